@@ -118,6 +118,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
       { ...counts, allocation: 'continues', limitMs: 43_200_000 },
       { ...counts, allocation: 'expires', limitMs: 43_200_000 },
       { ...counts, allocation: 'offline', limitMs: 43_200_000 },
+      { ...counts, allocation: 'pinned' },
       { ...counts, allocation: 'expired', limitMs: 43_200_000 },
       { ...counts, allocation: 'no-block', limitMs: 43_200_000 },
     ],
@@ -140,6 +141,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     ],
     'no-quorum': [{ pool, free: 0 }],
     storage: [{ pool, free: 0 }],
+    pinned: [{ pool, free: 0, pinnedBy: 'cedar', blocks: 2 }],
     migration: [{ pool, free: 0 }],
     full: [
       { pool, free: 0, isRestricted: false, hasRanges: false },

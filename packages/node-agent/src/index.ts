@@ -103,6 +103,7 @@ export type {
   NodeTold,
   OfflineStatus,
   PeerStatus,
+  PinStatus,
   PoolMap,
   PoolStatus,
   PoolUse,

@@ -71,6 +71,8 @@ interface Wishes {
   readonly skipped: readonly OpenPool[];
 }
 
+const codes = { never: 'tryAgain', silent: 'tryAgain' } as const;
+
 export const add: Verb = (request) => {
   const { port, version, config } = request;
   const attachment = readAttachment(port, config, { netns: true });
@@ -79,10 +81,9 @@ export const add: Verb = (request) => {
   if (!ipam.ok) return ipam;
   const names = readNames(port, config);
   if (!names.ok) return names;
-  const codes = { never: 'tryAgain', silent: 'tryAgain' } as const;
   const entered = enterServed(request, codes, ipam.value.waitMs, ipam.value.isDefaultWait);
   if (!entered.ok) return entered;
-  const { place, agent, waitedMs } = entered.value;
+  const { place, agent, waitedMs, onlyBlocks } = entered.value;
   const plain = inCni(checkPlain(port, wayToAttachment(place, attachment.value)));
   if (!plain.ok) return plain;
   const choice = choosePools(port, config, ipam.value.pools);
@@ -107,6 +108,7 @@ export const add: Verb = (request) => {
       now.set(pool.name, found);
       return found;
     },
+    onlyBlocks,
     ...names.value,
     previousName: previousNameOf(ipam.value, names.value.stickyName, attachment.value),
     ...readAliases(config),

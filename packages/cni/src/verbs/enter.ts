@@ -1,13 +1,14 @@
 /** Opens this boot's run directory and reads `agent.json`, for every verb. */
 import { ok } from '@hedgerow/core';
+import type { Prefix } from '@hedgerow/core/address';
 import {
   type AgentFile,
-  checkHeard,
   findPlace,
   isRunning,
   type RunPlace,
   readAgent,
 } from '@hedgerow/core/claims';
+import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
 import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
 import { startWaitMs, wasJustStarted } from '@hedgerow/core/internal/noSpace';
 import { type CniResult, cniError, type errorCode } from '../contract/errors.ts';
@@ -43,6 +44,12 @@ export function enter(
   return ok({ place: place.value, agent: found });
 }
 
+/** The run directory of a node that may allocate. `onlyBlocks` is set if it may use only its pinned blocks. */
+interface Served extends Entered {
+  readonly waitedMs: number;
+  readonly onlyBlocks: readonly Prefix[] | undefined;
+}
+
 const pauseMs = 20;
 
 /** The error codes to report if no agent has run on this boot (`never`), or if it has been silent for too long. */
@@ -61,7 +68,7 @@ export function enterServed(
   { never, silent }: HeardCodes,
   waitMs = 0,
   mayExtend = false,
-): CniResult<Entered & { readonly waitedMs: number }> {
+): CniResult<Served> {
   const { port, config } = request;
   const untilMs = request.beganMs + (mayExtend ? startWaitMs : waitMs);
   for (let waitedMs = 0; ; waitedMs += pauseMs) {
@@ -74,12 +81,17 @@ export function enterServed(
       return cniError(never, 'the agent has not been started', details);
     }
     const { agent, place } = entered.value;
-    const heard = checkHeard(port, agent);
+    const heard = usableBlocksOf(port, agent);
     const isServed = heard.ok && agent?.wasReady;
     const isStarting = !isServed && port.nowMs() < untilMs && wasJustStarted(port, place.root);
     if (!isStarting) {
       // With `mayExtend`, do not count the wait for the agent, so that the ADD still has time to wait for a block.
-      if (heard.ok) return ok({ ...entered.value, waitedMs: mayExtend ? 0 : waitedMs });
+      if (heard.ok)
+        return ok({
+          ...entered.value,
+          waitedMs: mayExtend ? 0 : waitedMs,
+          onlyBlocks: heard.value,
+        });
       if (waitedMs >= waitMs || !isRunning(port, agent))
         return inCni(heard, { 'not-started': never, silent });
     }

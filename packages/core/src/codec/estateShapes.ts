@@ -99,7 +99,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('commit'), ...block }),
   z.strictObject({ kind: z.literal('release'), ...block }),
   z.strictObject({ kind: z.literal('yield'), pool, prefix }),
-  z.strictObject({ kind: z.literal('grant'), ...numbered, generation, promisedTo, ...bound }),
+  z.strictObject({ kind: z.literal('grant'), ...numbered, rest, generation, promisedTo, ...bound }),
   z.strictObject({
     kind: z.literal('accept'),
     from: member,

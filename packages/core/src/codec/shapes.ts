@@ -193,6 +193,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     generation,
     promisedTo,
     ...bound,
+    rest: z.literal(true).exactOptional(),
     isLeaving: z.literal(true).exactOptional(),
   }),
   z.strictObject({
@@ -263,6 +264,8 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
       .array(z.strictObject({ record: z.string().regex(/^[0-9a-f]{16}$/), leftMs: counter }))
       .max(maxHoldDowns),
   }),
+  z.strictObject({ type: z.literal('pins'), id: hash, members: hash }),
+  z.strictObject({ type: z.literal('pinsStored'), id: hash }),
   z.strictObject({ type: z.literal('errand'), owner: member, errand }),
   z.strictObject({ type: z.literal('errandDone'), owner: member, result }),
   z.strictObject({

@@ -104,7 +104,8 @@ export function effectText({
   const allocation = args['allocation'];
   if (allocation === 'no-containers')
     return 'This node has no quorum, and cannot leave its cluster.';
-  if (allocation === 'continues') return 'This node has no quorum, and cannot open more blocks.';
+  if (allocation === 'continues' || allocation === 'pinned')
+    return 'This node has no quorum, and cannot open more blocks.';
   if (allocation === 'expires' || allocation === 'offline')
     return 'This node has no quorum, and can use its blocks only for a limited time.';
   return 'This node has no quorum, and containers get no addresses.';

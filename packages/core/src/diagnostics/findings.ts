@@ -29,7 +29,11 @@ export interface FindingArguments extends ContainerFindingArguments {
   };
   version: { agent: Versions; plugin: Versions & File };
   'pool-disabled': { disabled: { readonly pool: string } };
-  'no-offline-blocks': { unset: None };
+  'no-offline-blocks': {
+    unset: None;
+    unpinned: None;
+    awaited: { readonly awaited: readonly string[] };
+  };
   'up-unfinished': { interrupted: None };
   directory: { unusable: Detail; full: Room; 'nearly-full': Room };
   port: { closed: { readonly address: string }; 'in-use': { readonly address: string } };
@@ -222,7 +226,17 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message:
           'this host has no offline blocks, so if it boots alone, its containers wait for other members',
         remedy:
-          'read the risks in docs/how-to/edge-sites.md, and run "hedgerow up --offline-blocks auto", or set that option in config.yaml. The value 0 hides this advice',
+          'read the risks in docs/how-to/edge-sites.md, and run "hedgerow up --pin-blocks on", or set that option in config.yaml. "--offline-blocks 0" hides this advice',
+      }),
+      unpinned: () => ({
+        message:
+          "this host's offline blocks are not pinned, so if it boots alone after half the hold-down, or with its clock behind, its containers wait for other members",
+        remedy:
+          'run "hedgerow up --pin-blocks on", or set that option in config.yaml. The value off hides this advice',
+      }),
+      awaited: ({ awaited }) => ({
+        message: `some offline blocks still have a time limit, because these members have not stored their pins: ${awaited.join(', ')}`,
+        remedy: 'start and upgrade those members, or forget them if they are gone',
       }),
     },
   },

@@ -55,7 +55,7 @@ type Wording = (
 
 const withKey = '--authority-key FILE';
 const holdDown = (addresses: string, ms: number): string =>
-  `${addresses} stay in hold-down for ${durationText(ms)}. If you need them sooner, for example as fixed addresses, and none of those containers still runs, add \`--now\`; it has no effect afterwards.`;
+  `${addresses} stay in hold-down for ${durationText(ms)}, and their pinned blocks stay unused. \`hedgerow status\` then says how to get those back.`;
 
 /** The wording of each action. */
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {

@@ -18,6 +18,7 @@ export type Allocation =
   | 'continues'
   | 'expires'
   | 'offline'
+  | 'pinned'
   | 'expired'
   | 'no-block'
   | 'no-containers'
@@ -88,6 +89,8 @@ export interface WaitingArguments {
     stranded: Surveyed & Members & { readonly stranded: number; readonly held: number };
     /** `minutes`: until the first block on this node leaves its hold-down. */
     'hold-down': Surveyed & { readonly minutes: number; readonly isExtended?: boolean };
+    /** The forgotten member `pinnedBy` pins this many blocks of the pool. */
+    pinned: Shortage & { readonly pinnedBy: string; readonly blocks: number };
     cooldown: Surveyed & Members & { readonly cooling: number; readonly seconds: number };
     'owners-unreachable': Surveyed & Members;
   };
@@ -159,6 +162,7 @@ const allocations: Readonly<Record<Allocation, (limit: string) => string>> = {
     ` It allocates from its open blocks for at most ${limit} (half the hold-down) after it last confirmed them.`,
   offline: (limit) =>
     ` It allocates from its offline blocks for at most ${limit} (half the hold-down) after it last confirmed them.`,
+  pinned: () => ' It allocates from its pinned blocks without a time limit.',
   expired: () => ' It may no longer use its unconfirmed blocks, so containers get no addresses.',
   'no-block': () => ' It has no open block, so containers get no addresses.',
   'no-containers': () => '',
@@ -217,7 +221,7 @@ function holdDownText(args: WaitingArguments['space']['hold-down']): string {
   if (isExtended)
     return `this node's free addresses came from a forgotten member, and stay in hold-down while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddresses(args)}`;
   const left = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
-  return `this node's free addresses came from a forgotten member, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}. Only if that member's containers have all stopped, you can shorten the hold-down: see docs/runbooks/full-pool.md`;
+  return `this node's free addresses came from a forgotten member, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}. Only if that member will never run again, end the hold-down with \`hedgerow forget NAME --now\``;
 }
 
 function unacknowledged(member: string, isConnected: boolean): string {
@@ -408,6 +412,8 @@ export const waits: Catalogue<WaitingArguments> = {
       full: (args) =>
         `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or ${addAddresses(args)}`,
       stranded: strandedText,
+      pinned: (args) =>
+        `the pool has no block to spare, and the forgotten host ${args.pinnedBy} still pins ${counted(args.blocks, 'block')}. If its disk will never boot again, run \`hedgerow forget ${args.pinnedBy} --now\`. Otherwise ${addAddresses(args)}`,
       'hold-down': holdDownText,
       cooldown: ({ pool, cooling, members, seconds }) =>
         `no address is available yet: ${addresses(cooling)} in cooldown on ${names(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with \`hedgerow pool set ${pool} cooldown=TIME\``,

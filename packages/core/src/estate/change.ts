@@ -116,7 +116,8 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
   const prefix = prefixOf(record.body.prefix);
   const parts = overlapping(estate.holdings, pool, prefix);
   const isDurable = change.durableKeys !== undefined;
-  const use = isDurable || change.promisedTo?.member === to ? 'committed' : 'reserve';
+  const isOpen = isDurable || change.promisedTo?.member === to;
+  const use = change.rest ? 'resting' : isOpen ? 'committed' : 'reserve';
   const covered = parts.every(
     (part) =>
       part.use === use &&
@@ -135,7 +136,10 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
     holdings: left,
     ...serialAfter(estate, change),
     out: { ...estate.out, [to]: counter },
-    outbox: [...estate.outbox, { to, counter, record, ...carried }],
+    outbox: [
+      ...estate.outbox,
+      { to, counter, record, ...carried, ...(change.rest && { rest: true }) },
+    ],
   });
 }
 

@@ -21,6 +21,8 @@ export type Change =
       readonly counter: number;
       readonly record: SignedRecord;
       readonly generation?: number;
+      /** Grants a block in hold-down, instead of reserve. Needs feature level 5. */
+      readonly rest?: true;
       /** Grants the open block that is promised to this handover target, instead of reserve. */
       readonly promisedTo?: HandoverTarget;
       /** Grants the committed block that has exactly these durable addresses, instead of reserve. */

@@ -1,3 +1,4 @@
 /** Allocation without its deprecated call forms, for the plugin, whose start-up time grows with its size. */
 export { attach } from '../claims/allocation/attach.ts';
 export { isFull } from '../claims/layout/usage.ts';
+export { usableBlocksOf } from '../claims/messages/heard.ts';

@@ -1,7 +1,11 @@
 /** Offline blocks, for the agent and for tests. */
+export { departedPins } from '../cluster/blocks/index.ts';
 export {
+  awaitedByPins,
   isServingOffline,
   offlineBlocksOf,
   offlineCount,
   offlineTerm,
+  pinnedBlocksOf,
 } from '../cluster/supply/index.ts';
+export { signPins } from '../membership/pins.ts';

@@ -15,11 +15,12 @@ import { readEnvelope, signEnvelope } from '../entries/envelope.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
+import { isPinStatement } from './pins.ts';
 
 /**
  * The level of this build. 0 is release 0.1.1. 1 adds migration fences, further pool properties and growing pools; 2
  * adds checkpoints; 3 adds handovers and the zones of pools; 4 adds `durable=only` pools, and durable addresses that
- * outlive their node; 5 adds values and updates of the names in such pools, and isolated pools.
+ * outlive their node; 5 adds values and updates of the names in such pools, isolated pools, and pinned blocks.
  */
 export const featureLevel = 5;
 
@@ -34,6 +35,9 @@ export const inheritanceLevel = 4;
 
 /** The feature level needed to read the values and revisions in the name log. */
 export const valueLevel = 5;
+
+/** The feature level that an agent needs to keep the pinned blocks of other members unused. */
+export const pinLevel = 5;
 
 /** The feature level that an agent needs to use checkpoints. */
 export const checkpointLevel = 2;
@@ -86,6 +90,7 @@ export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
   if (entry.type === 'member' && entry.body.durable)
     return entry.body.durable.isInheritable ? inheritanceLevel : durableLevel;
+  if (entry.type === 'register') return isPinStatement(entry) ? pinLevel : 0;
   if (entry.type !== 'addition') return 0;
   return Math.max(levelOfPool(entry.body.pool), entry.body.grows === undefined ? 0 : growthLevel);
 }

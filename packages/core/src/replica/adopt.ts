@@ -10,7 +10,8 @@ import {
   maxCheckpointBytes,
 } from '../checkpoint/index.ts';
 import { equalBytes } from '../crypto/index.ts';
-import { recordId, type SignedEntry } from '../entries/index.ts';
+import { recordId, type SignedEntry, type SignedRegister } from '../entries/index.ts';
+import { isPinStatement, memberOfPins } from '../membership/pins.ts';
 import { setText } from '../register/quorum.ts';
 import { type Content, OwnContent } from './content.ts';
 import { livingIn, matters } from './fold.ts';
@@ -54,9 +55,21 @@ export function lostEntries(before: Held, { content, dropped }: AfterCut): reado
   for (const place of dropped) if (!content.set.has(place.id)) had.set(place.id, place.entry);
   return [...had].flatMap(([id, entry]) => {
     if (content.set.has(id)) return [];
+    if (entry.type === 'register' && isPinStatement(entry))
+      return isPinLost(content.set, entry) ? [entry] : [];
     const status = entry.type === 'ownership' ? view.status(recordId(entry.body)) : undefined;
     return status !== 'void' && status !== 'fallen' && matters(content.set, entry) ? [entry] : [];
   });
+}
+
+/**
+ * True if a pin statement that the new base lacks must be published again. That of a departed member is not: the base
+ * has dropped it together with the confirmation that ended it.
+ */
+function isPinLost({ ledger }: EntrySet, entry: SignedRegister): boolean {
+  const member = memberOfPins(entry);
+  if (member === undefined || ledger.registers.isGone(member)) return false;
+  return ledger.admissions.wasAdmitted(member) && ledger.pins?.of(member) === undefined;
 }
 
 /** True if taking this base would change neither the view, nor the living members, nor their guardians. */

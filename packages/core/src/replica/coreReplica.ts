@@ -7,6 +7,7 @@ import type { MemberBody } from '../entries/types.ts';
 import type { Fences } from '../fence/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import type { Levels } from '../membership/levels.ts';
+import type { Pins } from '../membership/pins.ts';
 import type { Pools } from '../membership/pools.ts';
 import type { Rulings } from '../membership/rulings.ts';
 import type { OwnershipView } from '../ownership/index.ts';
@@ -77,6 +78,10 @@ export abstract class CoreReplica implements Replica {
 
   get levels(): Levels | undefined {
     return this.core.set.ledger.levels;
+  }
+
+  get pins(): Pins | undefined {
+    return this.core.set.ledger.pins;
   }
 
   get members(): ReadonlyMap<MemberId, MemberBody> {

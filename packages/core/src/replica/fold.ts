@@ -16,6 +16,7 @@ import {
 import type { GuardianSet } from '../estate/index.ts';
 import { Fences, isStatement } from '../fence/index.ts';
 import { isLevel, memberOfLevel } from '../membership/levels.ts';
+import { isPinStatement } from '../membership/pins.ts';
 import { decodeProof } from '../register/index.ts';
 import type { Content } from './content.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
@@ -183,9 +184,10 @@ function isUnsettled({ view }: Ledger, id: RecordId, body: RecordBody): boolean 
   return status === 'pending' || (status === undefined && view.isOld?.(body) !== true);
 }
 
-function proofMatters({ registers }: Ledger, entry: SignedRegister): boolean {
+function proofMatters({ registers, pins }: Ledger, entry: SignedRegister): boolean {
   if (entry.body.owner === voteCarrier) return false;
   if (isStatement(entry)) return true;
+  if (isPinStatement(entry)) return pins?.isNeeded(entry) === true;
   if (isLevel(entry)) {
     const member = memberOfLevel(entry);
     return member !== undefined && !registers.isGone(member);

@@ -14,6 +14,7 @@ import type {
 import { Fences, isStatement } from '../fence/index.ts';
 import { Admissions, type TrustRoots } from '../membership/admissions.ts';
 import { checkpointLevel, isLevel, Levels } from '../membership/levels.ts';
+import { isAboutPins, Pins } from '../membership/pins.ts';
 import { Pools } from '../membership/pools.ts';
 import { Rulings } from '../membership/rulings.ts';
 import type { Genesis } from '../membership/types.ts';
@@ -29,6 +30,7 @@ export interface Ledger {
   readonly rulings: Rulings;
   readonly fences?: Fences | undefined;
   readonly levels?: Levels | undefined;
+  readonly pins?: Pins | undefined;
   /** The cluster id. This field and those below are not a stable API. */
   readonly network?: NetworkId | undefined;
   readonly checkpoint?: Checkpoint | undefined;
@@ -74,10 +76,11 @@ function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined):
   const rulings = new Rulings(admissions.authorities);
   const fences = new Fences(admissions, registers, verify);
   const levels = new Levels(trust.pools, verify, base === undefined ? 0 : checkpointLevel);
+  const pins = new Pins({ admissions, registers, verify });
   const proposals = new Proposals((base?.generation ?? 0) + 1, verify);
   const restart = (next: Checkpoint | undefined): Ledger => ledgerFrom(options, next);
   const checkpoints = { network, checkpoint, proposals, restart };
-  return { view, registers, admissions, pools, rulings, fences, levels, ...checkpoints };
+  return { view, registers, admissions, pools, rulings, fences, levels, pins, ...checkpoints };
 }
 
 function registerOf({ certificate }: SignedRecord): MemberId | undefined {
@@ -116,9 +119,9 @@ export function enter(
   }
 }
 
-/** Adds a register proof, or a checkpoint vote or fence statement that is encoded as one. */
+/** Adds a register proof, or a checkpoint vote, fence statement or pin statement that is encoded as one. */
 function enterProof(
-  { view, registers, fences, proposals }: Ledger,
+  { view, registers, fences, pins, proposals }: Ledger,
   entry: SignedRegister,
   place: Readonly<{ entry: SignedEntry }>,
 ): ViewChange {
@@ -128,6 +131,10 @@ function enterProof(
   }
   if (isStatement(entry)) {
     fences?.add(entry);
+    return unchanged;
+  }
+  if (isAboutPins(entry)) {
+    pins?.add(entry);
     return unchanged;
   }
   if (!registers.add(entry, place)) return unchanged;

@@ -4,6 +4,7 @@ import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
 import type { Fences } from '../fence/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import type { Levels } from '../membership/levels.ts';
+import type { Pins } from '../membership/pins.ts';
 import type { Pools } from '../membership/pools.ts';
 import type { Rulings } from '../membership/rulings.ts';
 import type { OwnershipView, ViewChange } from '../ownership/types.ts';
@@ -124,6 +125,8 @@ export interface Replica {
   readonly fences?: Fences | undefined;
   /** The feature levels that the members' agents have announced. Not stable; optional for compatibility. */
   readonly levels?: Levels | undefined;
+  /** The blocks that members have pinned. Not stable; optional for compatibility. */
+  readonly pins?: Pins | undefined;
   /** The checkpoint that the set continues from; undefined before the first. Not stable. */
   readonly checkpoint?: Checkpoint | undefined;
   /** The proposals for the next checkpoint. Not stable; optional for compatibility. */

@@ -25,6 +25,7 @@ import { serveNames } from './tasks/dns.ts';
 import { settleDurable } from './tasks/durable.ts';
 import { greet, runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
+import { endFormerPins } from './tasks/formerPins.ts';
 import { logAllocations } from './tasks/logAllocations.ts';
 import { watchNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
@@ -147,6 +148,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.unreachable,
     tasks.isolation,
     probeHoldDowns(parts),
+    endFormerPins(parts),
     repeatKeys(parts),
     sweepProbes(parts),
     reserveRoom(parts),

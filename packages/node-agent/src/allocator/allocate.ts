@@ -12,7 +12,6 @@ import {
   type Attachment,
   type AttachRefusal,
   attach,
-  checkHeard,
   checkPlain,
   defaultWaitMs,
   isRunning,
@@ -27,6 +26,7 @@ import {
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
+import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
   addAddresses,
@@ -181,7 +181,7 @@ function attempt(
     const pause = later.has(found.error.code) ? 'agent' : undefined;
     return { ok: false, pause, refusal: () => told(found.error) };
   }
-  const { place, pools, agent } = found.value;
+  const { place, pools, agent, onlyBlocks } = found.value;
   const wishes = wishesOf(ground, pools, asked);
   if (!wishes.ok) return { ok: false, pause: undefined, refusal: () => wishes };
   let pause: Pause<WatchedTicket> | undefined;
@@ -193,6 +193,7 @@ function attempt(
       attachment: asked.attachment,
       ...asked.named,
       netns: asked.netns,
+      onlyBlocks,
       // Make a repeated call return the same addresses. The library can do that safely, because no runtime undoes its
       // calls with a DEL.
       repeat: 'answer',
@@ -244,14 +245,15 @@ function lookUp(ground: Ground, { attachment, chains }: Asked) {
   const place = entered.value;
   const agent = readAgent(host, place);
   if (!agent.ok) return agent;
-  const heard = checkHeard(host, agent.value);
+  const heard = usableBlocksOf(host, agent.value);
   if (!heard.ok) return heard;
   const way = [...wayToAttachment(place, attachment)];
   for (const name of names) way.push(...wayToBlocks(place, name));
   const plain = checkPlain(host, way);
   if (!plain.ok) return plain;
   const pools = readPools(host.files, place, names, agent.value);
-  return pools.ok ? ok({ place, pools: pools.value, agent: agent.value }) : pools;
+  if (!pools.ok) return pools;
+  return ok({ place, pools: pools.value, agent: agent.value, onlyBlocks: heard.value });
 }
 
 /**
@@ -301,6 +303,7 @@ async function whyNot(
   const { code, message, pool = '' } = refused;
   switch (code) {
     case 'no-space': {
+      if (refused.advice !== undefined) return refuse(code, `${message}: ${refused.advice}`);
       const chains = wishes.map(chainOf);
       const what =
         noSpaceMessage(host, place, pool, message, shortage) + noSpaceNotes(chains, pool, shortage);

@@ -27,6 +27,7 @@ const flagGroups: Readonly<Record<string, readonly string[]>> = {
   Monitoring: ['http', 'ui'],
   'Outages and recovery': [
     'offline-blocks',
+    'pin-blocks',
     'rejoin',
     'forget-after',
     'hold-down',

@@ -80,6 +80,12 @@ export interface AgentOptions {
    * `offlineBlocks`. It applies only without `offlineBlocks` and `forgetAfterMs`, and with a hold-down. Default: false.
    */
   readonly autoOfflineBlocks?: boolean;
+  /**
+   * `on`: pins the offline blocks, so that the node uses them with no time limit and no clock. If it is forgotten, they
+   * stay unused until a `forget` with `now`. It implies `autoOfflineBlocks`, and applies only without `forgetAfterMs`
+   * and with a hold-down. Default: `off`.
+   */
+  readonly pinBlocks?: 'on' | 'off';
   /** `off`: do not release addresses whose network namespace is gone. Default: `on`. */
   readonly leakCollection?: 'on' | 'off';
   /** `on`: before a block on a host network opens, look for other machines on its addresses with ARP or NDP. Default: `off`. */

@@ -33,6 +33,8 @@ export interface ForgetReport {
   readonly durable?: number;
   /** Present if a plain `forget` passes the member's durable addresses to the heir. */
   readonly keepsDurable?: true;
+  /** How many blocks the member pins, if any. Only a `forget` with `now` lets other members use them. */
+  readonly pinnedBlocks?: number;
   /** The predicted answer to a `forget`. Absent if the member has departed, and from agents of earlier releases. */
   readonly preview?: {
     /** This says why a plain `forget` would be refused now. */
@@ -103,7 +105,7 @@ export interface DepartureMethods {
    * Removes a permanently stopped member and transfers all its space to this node. Returns immediately; the event `forgotten`
    * reports the outcome. Codes: those of `aboutForget`, and `not-authority` for `unsafe` and `order`.
    *
-   * - `now` skips the hold-down.
+   * - `now` confirms that its disk will never boot again. That ends its hold-down and its pins, also if it was forgotten earlier.
    * - `unsafe` replaces a lost quorum of its guardians with a census of all remaining members.
    * - `order` is signed by an authority. It is required unless this node has the operator role.
    */

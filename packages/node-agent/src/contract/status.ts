@@ -54,6 +54,8 @@ export interface Status {
   readonly migrations?: readonly MigrationReport[];
   /** The state of the offline blocks. Absent unless the agent runs with `offline-blocks`. */
   readonly offline?: OfflineStatus;
+  /** The forgotten members that still pin blocks. Absent if there are none. */
+  readonly pins?: readonly PinStatus[];
   /** Addresses of this node that other machines on a host network use. Absent if there are none. */
   readonly foreign?: readonly ForeignStatus[];
   /** False if the node has no block from which containers may get addresses. Absent in events, and from agents of earlier releases. */
@@ -101,16 +103,30 @@ export interface OfflineStatus {
   readonly isAuto?: boolean;
   /** The offline blocks that the node currently has. */
   readonly blocks: readonly { readonly pool: string; readonly prefix: Cidr }[];
+  /** The offline blocks that are pinned, and so never expire. Absent unless the agent runs with `pin-blocks`. */
+  readonly pinned?: readonly { readonly pool: string; readonly prefix: Cidr }[];
+  /** The names or ids of the members that must be reachable and upgraded before the other blocks can be pinned. */
+  readonly pinAwaits?: readonly string[];
   /**
-   * Whether the offline blocks are usable. `standby`: a start could use them until `until`. `in-use`: this start is
+   * Whether the offline blocks are usable. If some are pinned, it is one of the first two. `standby`: a start could use them until `until`. `in-use`: this start is
    * using them. `expired`: `until` has passed. `clock-behind`: the clock shows an earlier time than before.
    * `unconfirmed`: the node must first reach its guardians.
    */
   readonly state: 'standby' | 'in-use' | 'expired' | 'clock-behind' | 'unconfirmed';
   /**
-   * When the offline blocks expire, in ISO 8601. The time advances while the agent runs with its ownership confirmed.
+   * When the offline blocks that are not pinned expire, in ISO 8601. The time advances while the agent runs with its ownership confirmed.
    */
   readonly until?: string;
+}
+
+/** The blocks that a forgotten member pins. No node uses them, because that member may boot again. */
+export interface PinStatus {
+  readonly member: MemberId;
+  /** The member's name, or an empty string once the cluster has dropped it. */
+  readonly name: string;
+  readonly blocks: readonly { readonly pool: string; readonly prefix: Cidr }[];
+  /** The command that ends the pins. Run it only if the member's disk will never boot again. */
+  readonly command: string;
 }
 
 /** This node's part of one pool. */

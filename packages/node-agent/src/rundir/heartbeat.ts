@@ -27,6 +27,10 @@ export interface Readiness {
    * offline blocks without having confirmed that it still owns them.
    */
   readonly offlineUntilMs?: number;
+  /** The pinned blocks, from which plugins may allocate whatever the time limit. */
+  readonly pinned?: readonly string[];
+  /** True while the node allocates from pinned blocks without having confirmed that it still owns them. */
+  readonly isOnPins?: boolean;
   /**
    * Returns how many milliseconds plugins may allocate if the node gets no further quorum. It is called at each write
    * of agent.json. Default: no limit.
@@ -48,7 +52,7 @@ export interface Heartbeat {
   beat(): void;
   /** Writes the final state, which is not ready. `why` replaces the default reason, that the agent is stopped. */
   stop(why?: string): void;
-  /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
+  /** True once plugins allocate no more, because the blocks have been unconfirmed for too long and none is pinned. */
   hasExpired(): boolean;
   /** The error that keeps the agent from writing agent.json, or plugins from writing to the run directory, if any. */
   readonly failure: FileError;
@@ -68,7 +72,7 @@ export const ordinaryReasons: readonly string[] = [stoppedReason, startingReason
 
 /**
  * Removes the reasons that a stopped agent left in agent.json. Call it once its member is replaced, because they would
- * still tell the user to rejoin. The time limits for plugins stay as they are.
+ * still tell the user to rejoin. Its pins end too, but the time limits for plugins stay as they are.
  */
 export function clearReasons(files: Files, root: string): void {
   const last = readAgentFile(files, root);
@@ -80,6 +84,7 @@ export function clearReasons(files: Files, root: string): void {
   // Ignore a failure, because the next agent writes the file again.
   writeAgentFile(files, root, {
     ...last.value,
+    ...(last.value.pinned && { pinned: [] }),
     reasons: [stoppedReason],
     pools: Object.fromEntries(pools),
   });
@@ -91,6 +96,17 @@ const beatSeconds = 10;
  * long without a write.
  */
 const beatsInHalfRest = 4;
+
+/** The readiness of an agent that starts. `own` is what this member's previous agent wrote in this boot. */
+function startingAfter(own: ReturnType<typeof lastOfBoot>): Readiness {
+  return {
+    ready: false,
+    confirmed: false,
+    reasons: [startingReason],
+    pools: onDemandIn(own?.pools),
+    ...(own?.pinned && { pinned: own.pinned }),
+  };
+}
 
 /**
  * Creates the writer of agent.json, and writes the file as not ready. The writer calls `onStoodStill` if the agent was
@@ -105,12 +121,7 @@ export function createHeartbeat(
 ): Heartbeat {
   const last = lastOfBoot(files, root, identity.bootId);
   const own = last?.member === identity.member ? last : undefined;
-  let readiness: Readiness = {
-    ready: false,
-    confirmed: false,
-    reasons: [startingReason],
-    pools: onDemandIn(own?.pools),
-  };
+  let readiness = startingAfter(own);
   // Keep the previous agent's readiness, so that a restart does not mark a working node as not ready.
   let wasReady = own?.wasReady ?? false;
   let limit = limitIn(last);
@@ -133,12 +144,13 @@ export function createHeartbeat(
       onStoodStill();
       readiness = { ...readiness, confirmed: false };
     }
-    const { ready, confirmed, reasons, pools } = readiness;
+    const { ready, confirmed, reasons, pools, pinned, isOnPins } = readiness;
     if (confirmed) limit = { confirmedSeconds: now };
     else if (readiness.offlineUntilMs !== undefined)
       limit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
     limit = withDeadline(limit, readiness, forgetRestMs, now);
-    const state = { ready, wasReady, reasons, pools };
+    const pins = { ...(pinned && { pinned }), ...(isOnPins && { isOffline: true }) };
+    const state = { ready, wasReady, reasons, pools, ...pins };
     const seconds = { uptimeSeconds: now, ...limit };
     const written = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
     if (written === undefined) writtenAt = now;
@@ -159,7 +171,10 @@ export function createHeartbeat(
       readiness = { ...readiness, ready: false, reasons: [why ?? stoppedReason] };
       write();
     },
-    hasExpired: () => !readiness.confirmed && isPast({ forgetRestMs, ...limit }, uptimeSeconds()),
+    hasExpired: () =>
+      !readiness.confirmed &&
+      readiness.pinned === undefined &&
+      isPast({ forgetRestMs, ...limit }, uptimeSeconds()),
     get failure() {
       return failure;
     },

@@ -134,6 +134,7 @@ export const version9: DirectVersion = {
   encode: (message) =>
     typesOfVersion9.has(message.type) &&
     !writes(message, isAfterVersion9) &&
+    !isAfterVersion13(message) &&
     !namesCheckpoint(message)
       ? unlessPromised(encodeMessage(inVersion9(inVersion10(withoutCause(message)))))
       : undefined,
@@ -156,7 +157,7 @@ const typesOfVersion10: ReadonlySet<string> = new Set([
 export const version10: DirectVersion = {
   version: 10,
   encode: (message) =>
-    typesOfVersion10.has(message.type) && !writes(message, isPartial)
+    typesOfVersion10.has(message.type) && !writes(message, isPartial) && !isAfterVersion13(message)
       ? unlessPromised(encodeMessage(inVersion10(withoutCause(message))))
       : undefined,
   decode: decodeReleased,
@@ -169,17 +170,24 @@ const typesOfVersion11: ReadonlySet<string> = new Set([...typesOfVersion10, 'han
 export const version11: DirectVersion = {
   version: 11,
   encode: (message) =>
-    typesOfVersion11.has(message.type)
+    typesOfVersion11.has(message.type) && !isAfterVersion13(message)
       ? unlessAny(inheritanceStrings, encodeMessage(inVersion12(withoutCause(message))))
       : undefined,
   decode: decodeReleased,
 };
 
+/** True for a message that only version 14 can express: it is about clones or pins. */
+function isAfterVersion13(message: Message): boolean {
+  if (message.type === 'grant') return message.rest === true;
+  if (writes(message, (change) => change.kind === 'grant' && change.rest === true)) return true;
+  return message.type === 'disowned' || message.type === 'pins' || message.type === 'pinsStored';
+}
+
 /** The direct protocol of 0.2.1. */
 const version12: DirectVersion = {
   version: 12,
   encode: (message) =>
-    message.type === 'disowned'
+    isAfterVersion13(message)
       ? undefined
       : unlessAny(inheritanceStrings, encodeMessage(inVersion12(message))),
   decode: decodeMessage,
@@ -189,7 +197,7 @@ const version12: DirectVersion = {
 const version13: DirectVersion = {
   version: 13,
   encode: (message) =>
-    message.type === 'disowned' ? undefined : encodeMessage(inVersion13(message)),
+    isAfterVersion13(message) ? undefined : encodeMessage(inVersion13(message)),
   decode: decodeMessage,
 };
 

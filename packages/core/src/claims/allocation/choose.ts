@@ -14,7 +14,9 @@ import type { HeldAddress } from '../layout/entry.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import { claimAny, claimThis, type WishContext } from './claimWish.ts';
 import { claimOwn, runsWithAnother } from './follow.ts';
+import { confined, refuseOutside, refuseUnpinned } from './onlyBlocks.ts';
 import { type AttachRefusal, refuseFor } from './refused.ts';
+import { undoUnused } from './undo.ts';
 
 /** A claimed address. */
 export interface Chosen {
@@ -30,6 +32,18 @@ export function chainOf(wish: PoolWish): readonly PoolWish[] {
 
 /** Claims one address from a pool or its fallbacks. A refusal names the pool that was tried last. */
 export function choose(context: WishContext, first: PoolWish): Result<Chosen, AttachRefusal> {
+  const { files, place, attachment, onlyBlocks } = context;
+  if (onlyBlocks === undefined) return chooseAnywhere(context, first);
+  const outcome =
+    refuseUnpinned(chainOf(first), onlyBlocks) ??
+    chooseAnywhere(context, confined(first, onlyBlocks));
+  if (!outcome.ok) return outcome;
+  const refused = refuseOutside(outcome.value.held, onlyBlocks);
+  if (refused !== undefined) undoUnused(files, place, attachment, [outcome.value.held]);
+  return refused ?? outcome;
+}
+
+function chooseAnywhere(context: WishContext, first: PoolWish): Result<Chosen, AttachRefusal> {
   const chain = chainOf(first);
   const [wish, other] = chain.filter(({ requested }) => requested !== undefined);
   if (wish?.requested !== undefined) {

@@ -3,8 +3,9 @@
  * the caller may wait for a block. After that, an address in cooldown is used, starting with the one that was released
  * first, and then the previous address of another container.
  */
+
 import { formatAddress } from '../../address/index.ts';
-import type { Address } from '../../address/types.ts';
+import type { Address, Prefix } from '../../address/types.ts';
 import { blockOf, explainReserved, reservedReason } from '../../book/index.ts';
 import { ok, type Result } from '../../result.ts';
 import type { HeldAddress } from '../layout/entry.ts';
@@ -46,6 +47,8 @@ export interface WishContext extends ClaimContext {
   readonly nameKey?: string;
   /** @internal The hash of the name by which the container gets its previous address. */
   readonly previousKey?: string | undefined;
+  /** @internal The only blocks from which the ADD may allocate. Default: all open blocks. */
+  readonly onlyBlocks?: readonly Prefix[] | undefined;
   /** True for the pod of a VM. A migrating VM keeps its address, so its second pod must not get a different one. */
   readonly isVm?: boolean;
   /** False if the agent's list of names may be out of date. Default: true. */

@@ -43,6 +43,8 @@ export interface AgentFile {
    * `forgetRestMs` then encode when those blocks expire, so that plugins of every version stop in time.
    */
   readonly isOffline?: boolean;
+  /** The pinned blocks. Plugins still allocate from them once the time limit for all other blocks has passed. */
+  readonly pinned?: readonly string[];
   /**
    * Set if `forgetRestMs` encodes a deadline: the time at which the node will have been without a quorum for
    * `--forget-after`. The value is `ahead` at first, and `passed` once the agent has stopped allocation for that
@@ -174,7 +176,7 @@ export function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
   const object = parseLayoutFile('agent.json', text);
   if (!object.ok) return object;
   const { member, name, bootId, ready, wasReady, reasons, forgetRestMs, pools } = object.value;
-  const { uptimeSeconds, confirmedSeconds, cluster, quorumDeadline } = object.value;
+  const { uptimeSeconds, confirmedSeconds, cluster, quorumDeadline, pinned } = object.value;
   return ok({
     layout: layoutVersion,
     member: textOf(member),
@@ -188,6 +190,7 @@ export function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
     reasons: reasonsOf(reasons, numberOf(object.value.reasonCount)),
     forgetRestMs: numberOf(forgetRestMs),
     ...(object.value.isOffline === true ? { isOffline: true } : {}),
+    ...(Array.isArray(pinned) ? { pinned: pinned.map(textOf) } : {}),
     ...(quorumDeadline === 'ahead' || quorumDeadline === 'passed' ? { quorumDeadline } : {}),
     ...(object.value.wakesWaiters === true ? { wakesWaiters: true } : {}),
     ...(object.value.findsVms === true ? { findsVms: true } : {}),

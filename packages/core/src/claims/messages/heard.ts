@@ -2,6 +2,7 @@
  * Checks that the agent has confirmed its blocks recently. After half the hold-down without confirmation, the node
  * stops allocating: it may have been forgotten, and other nodes reuse its blocks when the hold-down ends.
  */
+import { type Prefix, parsePrefix } from '../../address/index.ts';
 import { ok, type Result } from '../../result.ts';
 import type { AgentFile } from './agentFile.ts';
 import { type Host, type HostRefusal, refuseHost } from './host.ts';
@@ -53,6 +54,23 @@ export function checkHeard(
   }
   const message = 'the agent is starting and has not yet confirmed which blocks this node owns';
   return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
+}
+
+/**
+ * Like `checkHeard`, but lets a node with pinned blocks continue after the time limit. It then returns those blocks,
+ * which the caller must pass to `attach` as `onlyBlocks`. Undefined means that all open blocks are usable.
+ */
+export function usableBlocksOf(
+  clock: Clock,
+  agent: AgentFile | undefined,
+): Result<readonly Prefix[] | undefined, HostRefusal> {
+  const heard = checkHeard(clock, agent);
+  if (heard.ok || heard.error.code !== 'silent') return heard;
+  const pinned = (agent?.pinned ?? []).flatMap((text) => {
+    const prefix = parsePrefix(text);
+    return prefix.ok ? [prefix.value] : [];
+  });
+  return pinned.length > 0 ? ok(pinned) : heard;
 }
 
 /** The refusal for a machine on which no agent has been ready since it booted. */

@@ -28,6 +28,7 @@ export {
   openMissing,
   openUnconfirmed,
 } from './open.ts';
+export { departedPins, pinsOfOthers, waiversDue, whollyPinned } from './pinned.ts';
 export { noteRequestedInHoldDown, wantedForProbe } from './probeOrder.ts';
 export { endWiped, quarantine } from './quarantine.ts';
 export { isStaleAnswer } from './requests.ts';

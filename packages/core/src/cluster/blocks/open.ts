@@ -33,11 +33,18 @@ export function hasOpen({ blocks }: NodeState, { name }: Pool): boolean {
   return false;
 }
 
+/** True if plugins may allocate from this block, which was found or opened before this start has booted. */
+function isUsableOffline({ offline }: NodeState, { pool, prefix }: Piece): boolean {
+  if ((offline?.untilMs ?? 0) > 0) return true;
+  const pinned = offline?.hasOpenedPins ? offline.stored?.pinned : undefined;
+  return pinned?.some((each) => each.pool === pool && each.prefix === prefix) === true;
+}
+
 /** Addresses that containers could take now, in blocks that are open or about to be. */
 export function freeCommitted(state: NodeState, pool: Pool): number {
   let free = 0;
   for (const block of state.blocks.values()) {
-    const isOffline = block.phase === 'found' && (state.offline?.untilMs ?? 0) > 0;
+    const isOffline = block.phase === 'found' && isUsableOffline(state, block);
     if (block.phase !== 'open' && block.phase !== 'opening' && !isOffline) continue;
     if (isKept(state, block.pool, block.prefix)) continue;
     if (block.pool === pool.name) free += Math.max(0, block.usable - block.used);

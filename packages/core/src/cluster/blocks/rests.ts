@@ -1,6 +1,7 @@
 /**
  * Hold-downs ("rests" in the code). A forgotten member's blocks wait before they are reused, because its containers may
- * still run. The wait is extended while a guardian is in contact with that member (see guarding/stillHeard.ts).
+ * still run. The wait is extended while a guardian is in contact with that member (see guarding/stillHeard.ts),
+ * and while that member pins the block (see pinned.ts).
  */
 import {
   covers,
@@ -23,7 +24,7 @@ import {
   stateOf,
   type Turn,
 } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { endHoldDown, whollyPinned } from './pinned.ts';
 
 /** A hold-down lasts at least this many heartbeats from its start, and from each contact with the former owner. */
 const leastRest = 2;
@@ -48,6 +49,7 @@ function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): bo
 export function restsDue(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
+  extendPinned(turn);
   for (const holding of estateOf(state).holdings) {
     const { pool, prefix, use } = holding;
     if (use !== 'resting' || needsProbe(state, holding)) continue;
@@ -55,7 +57,23 @@ export function restsDue(turn: Turn): void {
     const atMs = state.rests.get(key);
     if (atMs === undefined || env.nowMs < atMs) continue;
     sliceOf(state, 'blocks').rests.set(key, env.nowMs + state.tuning.persistRetryMs);
-    intend(turn, { kind: 'change', change: { kind: 'rested', pool, prefix } });
+    endHoldDown(turn, holding);
+  }
+}
+
+/** Keeps the hold-downs of pinned blocks from expiring, so that they cause no probes and reports show no end. */
+function extendPinned(turn: Turn): void {
+  const { state, env } = turn;
+  if (state.rests.size === 0) return;
+  const { rests, extended } = sliceOf(state, 'blocks');
+  const isPinned = whollyPinned(turn);
+  for (const holding of estateOf(state).holdings) {
+    if (holding.use !== 'resting') continue;
+    const key = blockKey(holding.pool, holding.prefix);
+    if (isPinned(holding)) {
+      rests.set(key, Math.max(rests.get(key) ?? 0, env.nowMs + leastRestMs(state)));
+      extended.set(key, { cause: 'pinned' });
+    } else if (extended.get(key)?.cause === 'pinned') extended.delete(key);
   }
 }
 
@@ -231,6 +249,5 @@ export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>)
   const silent = subtract(prefixOf(prefix), live).map(formatPrefix);
   if (silent.length > mostParts) return;
   if (live.length > 0 && held.length + silent.length > mostHoldDowns) return;
-  for (const part of silent)
-    intend(turn, { kind: 'change', change: { kind: 'rested', pool, prefix: part } });
+  for (const part of silent) endHoldDown(turn, { pool, prefix: part });
 }

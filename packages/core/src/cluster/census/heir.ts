@@ -26,7 +26,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import type { CensusAnswer, CensusOf, Input } from '../contract/index.ts';
 import { endangeredDurable, isPublishing, publishProof } from '../guarding/index.ts';
 import { isInReach, isOwnSealed } from '../members/index.ts';
-import { reportEnd } from '../recovery/index.ts';
+import { noteConfirmation, reportEnd } from '../recovery/index.ts';
 import { trustAlone } from '../register/index.ts';
 import { askForDiff } from '../replication/index.ts';
 import {
@@ -68,6 +68,7 @@ export function onGiveUp(turn: Turn, { orders, now, releaseDurable }: GiveUp): v
     for (const each of named) reportEnd(turn, each, 'refused', `${problem}; nothing was changed`);
     return;
   }
+  for (const member of named) noteConfirmation(turn, member, now);
   if (isLast(turn, named)) trustAlone(turn);
   // The census need not reclaim from a member that departed without a force-forget and has no space left. An operator
   // may still name such a member, because the census also restores the registers that lost their quorum with it.

@@ -2,13 +2,14 @@
  * Transfers the force-forgotten members' unclaimed space to this node. One signed override per member replaces its
  * guardians' votes.
  */
-import { formatPrefix, prefixOf, subtract } from '../../address/index.ts';
+import { formatPrefix, overlaps, prefixOf, subtract } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { recordId, signRecord } from '../../entries/names.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
 import type { RecordBody, SignedRecord } from '../../entries/types.ts';
 import { encodeOverride, merklePaths, signOverride } from '../../register/index.ts';
+import { pinsOfOthers } from '../blocks/index.ts';
 import type { CensusAnswer } from '../contract/index.ts';
 import { latestKept, publishProof } from '../guarding/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
@@ -51,13 +52,18 @@ interface Part {
  * Splits inherited records into register writes, and separates records that need a hold-down from the others.
  *
  * `now` waives the hold-down, except for space that the force-forgotten member had itself reclaimed. No member can tell
- * any more whether that space was still in hold-down. A `durable=only` pool has no containers, and so needs no
- * hold-down.
+ * any more whether that space was still in hold-down. Nor does it waive the pins of other members. A
+ * `durable=only` pool has no containers, and so needs no hold-down.
  */
-function inWrites({ env }: Turn, records: readonly SignedRecord[], now: boolean): readonly Part[] {
+function inWrites(turn: Turn, records: readonly SignedRecord[], now: boolean): readonly Part[] {
+  const { state, env } = turn;
+  const isPinned = ({ pool, prefix }: RecordBody): boolean =>
+    pinsOfOthers(turn, pool, state.censuses.taken?.named).some((pin) =>
+      overlaps(pin, prefixOf(prefix)),
+    );
   const rests = ({ body }: SignedRecord): boolean =>
     !env.replica.pools.current.get(body.pool)?.durable &&
-    (!now || env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim');
+    (!now || env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim' || isPinned(body));
   const parts: Part[] = [];
   const cut = (some: readonly SignedRecord[], more: Omit<Part, 'records'>): void => {
     for (let at = 0; at < some.length; at += recordsPerWrite) {

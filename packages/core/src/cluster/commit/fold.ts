@@ -131,6 +131,7 @@ function changeOf(
   const pool = state.pools.get(intent.pool);
   if (pool === undefined) return undefined;
   const usable = estateFor(turn, 'transfer', estate);
+  if (intent.rest) return grantInHoldDown(turn, usable, intent);
   // A grant of a named prefix, as in a leave, may cover any transferable space. Otherwise pick only space that
   // containers can use.
   const { length, minLeft } = intent;
@@ -154,6 +155,27 @@ function changeOf(
     ...ownStamp(turn),
     ...promiseOf(intent),
     ...(durable && boundOf(durable)),
+  };
+}
+
+/** Builds the grant of the holding that the intent names, with its durable addresses, if it is still in hold-down. */
+function grantInHoldDown(
+  turn: Turn,
+  estate: Estate,
+  { to, pool, prefix }: Extract<Intent, { kind: 'grant' }>,
+): Change | undefined {
+  const holding = estate.holdings.find((each) => each.pool === pool && each.prefix === prefix);
+  if (holding?.use !== 'resting') return undefined;
+  const body = grantBody(estate, turn.state.network, pool, holding.prefix, to);
+  return {
+    kind: 'grant',
+    to,
+    counter: (estate.out[to] ?? 0) + 1,
+    record: signRecord(turn.env.signer, body),
+    rest: true,
+    ...ownStamp(turn),
+    ...promiseOf(holding),
+    ...boundOf(holding),
   };
 }
 

@@ -178,6 +178,8 @@ export type Message =
       /** Present if a leaving donor passes on a block with durable addresses. */
       readonly durableKeys?: string;
       readonly durableNames?: string;
+      /** Present if a leaving donor passes on a block that another member pins. The block stays in hold-down. */
+      readonly rest?: true;
       /** The donor is leaving, so the recipient must not grant it space. */
       readonly isLeaving?: true;
     }
@@ -289,6 +291,13 @@ export type Message =
       readonly owner: MemberId;
       readonly blocks: readonly { readonly record: string; readonly leftMs: number }[];
     }
+  /**
+   * Asks the receiver to confirm that it has stored the sender's pin statement `id`. `members` is a hash of the members
+   * that the sender knows. The message is safe to repeat.
+   */
+  | { readonly type: 'pins'; readonly id: RecordId; readonly members: string }
+  /** Answers `pins`: that statement is the receiver's latest, it is on the sender's disk, and both know the same members. */
+  | { readonly type: 'pinsStored'; readonly id: RecordId }
   /**
    * A request about the register of `owner`, forwarded to one of its guardians by a member that is not one. Safe to
    * repeat.

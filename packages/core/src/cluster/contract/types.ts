@@ -8,7 +8,13 @@ import type { VmQuestion } from '../../claims/messages/vmLookups.ts';
 import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
-import type { ClusterEntry, MemberBody, RecordId, SignedRecord } from '../../entries/types.ts';
+import type {
+  ClusterEntry,
+  MemberBody,
+  RecordId,
+  SignedRecord,
+  SignedRegister,
+} from '../../entries/types.ts';
 import type { DurableChange } from '../../estate/changes.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { FenceStep } from '../../fence/index.ts';
@@ -27,7 +33,7 @@ export interface Env {
   /** Monotonic milliseconds. Timeouts and pacing only: safety never depends on it. */
   readonly nowMs: number;
   /**
-   * The wall clock, in milliseconds since the epoch. Only offline blocks need it. If it is missing, they do not open
+   * The wall clock, in milliseconds since the epoch. Only offline blocks that are not pinned need it. If it is missing, they do not open
    * before this start is confirmed.
    */
   readonly wallMs?: number;
@@ -53,6 +59,8 @@ export interface BlockUsage {
 /** The stored record of a node's offline blocks. Times are wall-clock milliseconds. */
 export interface OfflineMarks {
   readonly blocks: readonly Piece[];
+  /** The offline blocks whose pins every member has stored. They need no confirmation, and do not expire. */
+  readonly pinned?: readonly Piece[];
   /** The boot nonce of the start that last confirmed that this node owns the offline blocks. */
   readonly start: string;
   /** When the offline blocks were last confirmed. It is absent once the node has had a reason to doubt what it owns. */
@@ -114,6 +122,8 @@ export type Input =
        * and none in a small pool.
        */
       readonly fitsOfflineBlocks?: boolean;
+      /** If true, the node pins its offline blocks, and then uses them without a time limit. */
+      readonly pinsBlocks?: boolean;
       /**
        * The record of offline blocks that the last `persistOffline` effect stored. The shell must pass it even if
        * `offlineBlocks` is 0 now.
@@ -228,8 +238,8 @@ export type Input =
       /** This agent's feature level, which the node publishes once. This field is not a stable API. */
       readonly level?: number;
     }
-  /** Signed entries to publish, about membership, pools or dispute resolutions. */
-  | { readonly type: 'membership'; readonly entries: readonly ClusterEntry[] }
+  /** Signed entries to publish, about membership, pools, dispute resolutions or a former member's pins. */
+  | { readonly type: 'membership'; readonly entries: readonly (ClusterEntry | SignedRegister)[] }
   /**
    * Requests a step in the migration of a pool from another allocator. This input is not a stable API: programs call
    * `Agent.migrate`.
@@ -389,7 +399,16 @@ export type Effect =
    * restores lost entries.
    */
   | { readonly type: 'storeLater'; readonly update: Update }
-  | { readonly type: 'send'; readonly to: MemberId; readonly message: Message }
+  /**
+   * Sends a message. With `isAfterStore`, the shell first makes all updates of `storeLater` durable, and drops the
+   * message if it cannot.
+   */
+  | {
+      readonly type: 'send';
+      readonly to: MemberId;
+      readonly message: Message;
+      readonly isAfterStore?: true;
+    }
   /**
    * Gossips a stored update. The shell builds the message with `Replica.sent`, which may add this node's earlier
    * entries from the clock `since` on.

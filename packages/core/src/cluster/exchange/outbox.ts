@@ -40,6 +40,7 @@ function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
     ...stamp(generation),
     ...promiseOf(entry),
     ...boundOf(entry),
+    ...(entry.rest && { rest: entry.rest }),
   };
   return state.isLeaving ? { ...message, isLeaving: true } : message;
 }

@@ -129,6 +129,7 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
           ...stamp(message.generation),
           ...promiseOf(message),
           ...validBindings(state, message),
+          ...(message.rest && { rest: message.rest }),
         },
       });
       return;

@@ -19,6 +19,7 @@ import { guardedFrom, openBorn, readOwn } from '../register/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { passOnDurable } from './durable.ts';
+import { passOnPinned } from './pinned.ts';
 
 /**
  * How long a leaving node waits for its open blocks to return to the reserve before it grants the reserve. Example: it
@@ -50,7 +51,9 @@ export function leaveDue(turn: Turn): void {
   shutAll(turn, 'leaving');
   if (isOnItsWay(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
   if (estateOf(state).sealed) return farewell(turn);
-  passOnDurable(turn, (pool) => recipientsOf(turn, pool, heirsOf(turn)));
+  const recipients = (pool: string): readonly MemberId[] => recipientsOf(turn, pool, heirsOf(turn));
+  passOnDurable(turn, recipients);
+  passOnPinned(turn, recipients);
   if (handOver(turn) || estateOf(state).holdings.length > 0) return;
   if (estateOf(state).outbox.length > 0 || state.inFlight !== undefined) return;
   // Finish a running census before the seal, because members do not answer the census of a sealed node.

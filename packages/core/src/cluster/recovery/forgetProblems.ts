@@ -49,6 +49,12 @@ export function forgetProblem(turn: Turn, member: MemberId): ForgetRefusal | und
   if (member === state.member) return forgetRefusal('self', {});
   // Admission is enough: a member that never announced itself may still have been granted space.
   if (!env.replica.admissions.wasAdmitted(member)) return forgetRefusal('unknown', { member });
+  return presentProblem(turn, member);
+}
+
+/** Why this node cannot act on an operator's word that a member is off; undefined if it can. */
+export function presentProblem(turn: Turn, member: MemberId): ForgetRefusal | undefined {
+  const { state } = turn;
   if (isOwnSealed(turn)) return forgetRefusal('ended', {});
   if (!state.booted) return forgetRefusal('starting', {});
   if (state.quarantined) return forgetRefusal('quarantined', {});

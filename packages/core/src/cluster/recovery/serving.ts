@@ -10,6 +10,7 @@ import { isGivenUp, keptNow } from '../guarding/index.ts';
 import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
+import { settleConfirmation } from './confirming.ts';
 import { acknowledged } from './endGrants.ts';
 import {
   type ForgetRefusal,
@@ -159,12 +160,13 @@ export function tellForgotten(
 
 /** Emits the event `forgotten`, which reports how a `forget` ended. `heir` is the new owner of the space, if known. */
 export function reportEnd(
-  { effects }: Turn,
+  turn: Turn,
   member: MemberId,
   outcome: 'done' | 'refused',
   message: string,
   heir?: MemberId,
 ): void {
   const event = { type: 'forgotten' as const, member, outcome, message };
-  effects.push({ type: 'event', event: heir === undefined ? event : { ...event, heir } });
+  settleConfirmation(turn, member, outcome === 'done');
+  turn.effects.push({ type: 'event', event: heir === undefined ? event : { ...event, heir } });
 }

@@ -27,8 +27,16 @@ import { isWhole } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { startRecovery } from './cases.ts';
+import { noteConfirmation } from './confirming.ts';
 import { canEndGrant, endGrantToGone } from './endGrants.ts';
-import { type ForgetRefusal, forgetProblem, forgetRefusal } from './forgetProblems.ts';
+import {
+  type ForgetRefusal,
+  forgetProblem,
+  forgetRefusal,
+  hasValidOrder,
+  presentProblem,
+  unordered,
+} from './forgetProblems.ts';
 import { tellForgotten } from './serving.ts';
 
 /** The longest time between two runs of `watchKept`, in heartbeats. */
@@ -247,8 +255,16 @@ export function onCollect(turn: Turn, owner: MemberId): void {
 /** An operator forgets a permanently stopped member: starts the recovery case, or reports the refusal. */
 export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>): void {
   const { member, now, releaseDurable } = input;
-  const problem = forgetProblem(turn, member);
+  const { registers, view } = turn.env.replica;
   const order = input.order ?? ownOrder(turn, member);
+  noteConfirmation(turn, member, now, order);
+  // A member that has departed and owns nothing needs only the confirmation, also if its register is long deleted.
+  if (now && registers.isGone(member) && [...view.ownedBy(member)].length === 0) {
+    const isOrdered = hasValidOrder(turn, { owner: member, order });
+    const refusal = isOrdered ? undefined : unordered(turn, member);
+    return tellForgotten(turn, member, presentProblem(turn, member) ?? refusal);
+  }
+  const problem = forgetProblem(turn, member);
   if (
     problem === undefined &&
     startRecovery(turn, member, 'forget', { now, order, releaseDurable })

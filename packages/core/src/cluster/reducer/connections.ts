@@ -21,6 +21,7 @@ import {
 } from '../register/index.ts';
 import { compareWith, endNew, receiveUpdate } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
+import { pollPinsSoon } from '../supply/index.ts';
 
 type Hello = Extract<Message, { type: 'hello' }>;
 
@@ -114,6 +115,7 @@ function welcome(turn: Turn, member: MemberId, isCalled: boolean): void {
   memberBack(turn);
   resendNow(turn, member);
   compareNames(turn, member);
+  if (!isCalled) pollPinsSoon(turn);
   if (mayHelp(turn, member, isCalled)) endPause(turn);
 }
 

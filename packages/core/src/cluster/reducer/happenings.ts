@@ -12,7 +12,7 @@ import {
   readOwn,
 } from '../register/index.ts';
 import type { Happening, Turn } from '../state/index.ts';
-import { ensureAll, zonesDue } from '../supply/index.ts';
+import { ensureAll, pollPinsSoon, zonesDue } from '../supply/index.ts';
 import { greetAll, judgeConnections } from './connections.ts';
 
 /**
@@ -57,6 +57,7 @@ export function hear(turn: Turn, happening: Happening): void {
       // The best choice of guardians may have changed, and deferred grants may be acceptable now.
       membersChanged(turn);
       zonesDue(turn);
+      pollPinsSoon(turn);
       return retryWaiting(turn);
     case 'pools':
     case 'fences':

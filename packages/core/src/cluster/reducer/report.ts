@@ -11,6 +11,7 @@ import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import {
   capacityOf,
+  departedPins,
   freeCommitted,
   holdDownLeftMs,
   isHoldDownExtended,
@@ -149,6 +150,7 @@ function allocationOf(state: NodeState): Allocation {
   if (isIsolated(state)) return 'expired';
   if (!isServing(state)) return 'no-block';
   if (areBlocksConfirmed(state)) return 'continues';
+  if (state.offline?.hasOpenedPins) return 'pinned';
   if (isServingOffline(state)) return 'offline';
   return state.offline?.untilMs === 0 ? 'expired' : 'expires';
 }
@@ -275,10 +277,13 @@ function waitingForSpace(
   if (state.fences?.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
   const connected = [...state.peers.values()].some((peer) => peer.connected);
-  if (latest?.shortage !== undefined && (connected || latest.shortage.kind !== 'unreachable'))
-    return [waitingInVain(state, pool, latest, latest.shortage, env?.nowMs)];
   const owners = env?.replica.view.shares(name);
   const ownsAll = owners?.size === 1 && owners.has(state.member);
+  const hasNoDonor = latest?.shortage?.kind === 'stranded' || (ownsAll && free === 0);
+  const pinned = hasNoDonor && env !== undefined && waitingForPins(state, env, pool);
+  if (pinned) return [pinned];
+  if (latest?.shortage !== undefined && (connected || latest.shortage.kind !== 'unreachable'))
+    return [waitingInVain(state, pool, latest, latest.shortage, env?.nowMs)];
   // A node that is opening another block of its own pool lacks no space.
   if (ownsAll && free > 0 && isCommitting(stateOf(state), name)) return [];
   const isUsedUp = ownsAll && free === 0 && env !== undefined;
@@ -329,6 +334,21 @@ function answersOf({ answers }: ReadOnly<Demand>, search: ReadOnly<Search> | und
 function shortageIn(state: NodeState, pool: Pool) {
   const ranges = pool.range === undefined ? {} : { hasRanges: true };
   return { pool: pool.name, free: freeCommitted(state, pool), ...ranges };
+}
+
+/** Returns the waiting code for a pool without spare blocks, if forgotten members pin some of it. */
+function waitingForPins(
+  state: NodeState,
+  env: Pick<Env, 'replica'>,
+  pool: Pool,
+): Waiting | undefined {
+  if (freeOf(state, pool.name).reserve > 0) return undefined;
+  const [first] = departedPins(env).filter(({ blocks }) =>
+    blocks.some((block) => block.pool === pool.name),
+  );
+  if (first === undefined) return undefined;
+  const blocks = first.blocks.filter((block) => block.pool === pool.name).length;
+  return waiting('space', 'pinned', { ...shortageIn(state, pool), pinnedBy: first.member, blocks });
 }
 
 /** Returns the waiting code for a hold-down, if this node has addresses outside `excluded` in hold-down. */

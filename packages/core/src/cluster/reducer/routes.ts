@@ -81,6 +81,8 @@ import { isClone, type Local, type Turn } from '../state/index.ts';
 import {
   onOfferRefused,
   onOfflineStored,
+  onPins,
+  onPinsStored,
   onPublished,
   onStock,
   onUsage,
@@ -265,8 +267,16 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'censusAnswer':
       return onCensusAnswer(turn, from, message);
     default:
-      return onNameMessage(turn, from, message);
+      return onOtherMessage(turn, from, message);
   }
+}
+
+type PinMessage = Extract<Message, { type: 'pins' | 'pinsStored' }>;
+
+function onOtherMessage(turn: Turn, from: MemberId, message: PinMessage | NameMessage): void {
+  if (message.type === 'pins') onPins(turn, from, message);
+  else if (message.type === 'pinsStored') onPinsStored(turn, from, message.id);
+  else onNameMessage(turn, from, message);
 }
 
 type NameMessage = Extract<Message, { type: 'handover' | 'names' | 'findVm' | 'vmFound' }>;

@@ -11,7 +11,7 @@
  */
 
 import { alarm } from '../../diagnostics/index.ts';
-import { heldDue, isStaleAnswer, quarantine, rulingsDue } from '../blocks/index.ts';
+import { heldDue, isStaleAnswer, quarantine, rulingsDue, waiversDue } from '../blocks/index.ts';
 import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts';
 import { checkpointsDue } from '../checkpoints/index.ts';
 import { flush } from '../commit/index.ts';
@@ -24,7 +24,7 @@ import { announce } from '../members/index.ts';
 import { namesDue } from '../names/index.ts';
 import { peersDue } from '../peering/index.ts';
 import { poolsDue } from '../pools/index.ts';
-import { unpublishedDue } from '../recovery/index.ts';
+import { confirmationsDue, unpublishedDue } from '../recovery/index.ts';
 import {
   bootWhenReady,
   canTake,
@@ -37,7 +37,13 @@ import {
 } from '../register/index.ts';
 import { requestsDue } from '../requests/index.ts';
 import { alarmOf, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
-import { ensureAll, offlineMarksDue, offlineUseDue, smallPoolsDue } from '../supply/index.ts';
+import {
+  ensureAll,
+  offlineMarksDue,
+  offlineUseDue,
+  pinsDue,
+  smallPoolsDue,
+} from '../supply/index.ts';
 import { copyDue } from './connections.ts';
 import { hear } from './happenings.ts';
 import { route, workOff } from './routes.ts';
@@ -119,6 +125,14 @@ const stages: readonly Stage[] = [
     because: 'a block with a held address is committed before the stages below count free space',
   },
   {
+    does: waiversDue,
+    because: 'the stages above decide whether this node may still end a hold-down',
+  },
+  {
+    does: pinsDue,
+    because: 'the record of the offline blocks pins only what the latest statement lists',
+  },
+  {
     does: offlineMarksDue,
     because: 'the stages above decide what is in doubt, excluded, fenced or yielded',
   },
@@ -165,6 +179,10 @@ const stages: readonly Stage[] = [
   {
     does: (turn) => answerOwn(turn, countDue(turn)),
     because: 'the answer to a census must know of every write that this step has queued',
+  },
+  {
+    does: confirmationsDue,
+    because: 'the census above may have completed the command that confirms',
   },
   {
     does: unpublishedDue,

@@ -43,7 +43,7 @@ import {
 import { dropPastDiffs, firstLookEndsMs, tellAllMs } from '../replication/index.ts';
 import { requestsWakeMs } from '../requests/index.ts';
 import { estateOf, type State, type Turn } from '../state/index.ts';
-import { searchesWakeMs } from '../supply/index.ts';
+import { pinsWakeMs, searchesWakeMs } from '../supply/index.ts';
 import { askForGreetings } from './connections.ts';
 
 /** Runs the register timers that are due, and the work of each heartbeat. */
@@ -112,7 +112,7 @@ export function nextWakeMs(state: State, env: Env): number {
   if (!state.booted) return Math.max(least, Math.min(registersMs, startingWakeMs(state, env)));
   let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
-  atMs = Math.min(atMs, requestsWakeMs(state));
+  atMs = Math.min(atMs, requestsWakeMs(state), pinsWakeMs(state));
   atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);

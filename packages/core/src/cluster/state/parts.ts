@@ -28,6 +28,8 @@ export type Intent =
       readonly promisedTo?: HandoverTarget;
       /** Present if `prefix` is a withdrawn block that is granted with its durable addresses. */
       readonly keepsDurable?: true;
+      /** Present if `prefix` is a holding in hold-down, which is granted as it is. */
+      readonly rest?: true;
     }
   | { readonly kind: 'publish'; readonly entries: readonly SignedEntry[] }
   | { readonly kind: 'republish'; readonly ids: readonly string[] };
@@ -168,6 +170,10 @@ export interface Offline {
   readonly count: number;
   /** True if `count` is only an upper limit, and the node keeps as many offline blocks as its containers need. */
   readonly isFitted?: boolean;
+  /** True if this node pins its offline blocks. */
+  readonly pins?: boolean;
+  /** True once this start has opened its pinned blocks without a confirmation. */
+  hasOpenedPins?: boolean;
   stored: OfflineMarks | undefined;
   /** The record of offline blocks that is being stored. */
   writing?: OfflineMarks | undefined;
@@ -188,6 +194,16 @@ export interface Offline {
    * set from when this start first uses those blocks until it has booted.
    */
   untilMs?: number | undefined;
+}
+
+/** The poll in which this node asks all members to store its latest pin statement. */
+export interface PinPoll {
+  readonly id: string;
+  readonly storedBy: Set<MemberId>;
+  /** True once every member has stored the statement. */
+  isComplete: boolean;
+  askAtMs: number;
+  pauseMs: number;
 }
 
 /** One round of asking donors for space in a pool. */

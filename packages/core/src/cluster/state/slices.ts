@@ -8,6 +8,7 @@
 
 import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import type { Order } from '../../entries/order.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import type { FencesByPool } from '../../fence/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
@@ -38,6 +39,7 @@ import type {
   Pace,
   Partner,
   Peer,
+  PinPoll,
   Search,
   Wish,
 } from './parts.ts';
@@ -52,7 +54,7 @@ export interface Slices extends PublicSlices {
     /** The causes of extended hold-downs, by `blockKey`. */
     readonly extended: Map<
       string,
-      | { readonly cause: 'contact' }
+      | { readonly cause: 'contact' | 'pinned' }
       | { readonly cause: 'answers'; readonly addresses: readonly string[] }
       | { readonly cause: 'probe-failed'; readonly detail: string }
     >;
@@ -77,10 +79,17 @@ export interface Slices extends PublicSlices {
   readonly supply: Always<'supply', 'backlogs' | 'searches' | 'small' | 'onDemand'> & {
     /** The earliest time of the next unrequested grant to another zone. */
     zoneGrantsAtMs: number;
+    /** Present while this node's latest pin statement has blocks that its disk does not pin yet. */
+    pinPoll?: PinPoll | undefined;
   };
   readonly recovery: PublicSlices['recovery'] & {
     /** The blocks that this guardian was asked to reclaim for requested addresses, by `blockKey`. */
     readonly handOuts: Map<string, HandOut>;
+    /** The members that an operator forgets here with `--now`, until that confirmation is published. */
+    readonly confirming: Map<
+      MemberId,
+      { readonly order: Order | undefined; readonly wasGone: boolean; isForgotten: boolean }
+    >;
   };
   readonly requests: {
     /** The blocks of requested addresses that containers here wait for, by `blockKey`. */

@@ -95,6 +95,7 @@ export function createNode(options: NodeOptions): NodeState {
     recoveries: new Map(),
     errands: new Map(),
     handOuts: new Map(),
+    confirming: new Map(),
     endedRegisters: new Map(),
     accepted: new Map(),
     seen: new Map(),

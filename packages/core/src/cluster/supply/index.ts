@@ -1,6 +1,7 @@
 /**
- * Owns: how much spare space this node keeps, the search for a waiting container's address, and its offline blocks.
- * May call: blocks, exchange, members, register, writes.
+ * Owns: how much spare space this node keeps, the search for a waiting container's address, and its offline blocks
+ * with their pins.
+ * May call: blocks, exchange, members, register, replication, writes.
  * Emits: the effect `persistOffline`.
  * Never: request space that its reserve can supply.
  */
@@ -10,8 +11,22 @@ export {
   onOfflineStored,
   startOffline,
 } from './offlineMarks.ts';
-export { isServingOffline, offlineBlocksOf, offlineTerm, offlineUseDue } from './offlineUse.ts';
+export {
+  isServingOffline,
+  offlineBlocksOf,
+  offlineTerm,
+  offlineUseDue,
+  pinnedBlocksOf,
+} from './offlineUse.ts';
 export { usageEveryMs } from './pace.ts';
+export {
+  awaitedByPins,
+  onPins,
+  onPinsStored,
+  pinsDue,
+  pinsWakeMs,
+  pollPinsSoon,
+} from './pinning.ts';
 export { hasOnlyKept, isOfferPending, onOfferRefused, onStock, searchesWakeMs } from './search.ts';
 export { smallPoolsDue } from './small.ts';
 export { isCrumbled, seek } from './sought.ts';

@@ -27,6 +27,7 @@ import {
 } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { offlineCount } from './offlineCount.ts';
+import { pinnable } from './pinning.ts';
 
 /**
  * How often the timestamps in the stored record of offline blocks are renewed: every 5 minutes, or 20 times per
@@ -46,7 +47,8 @@ export function startOffline({ state, env }: Turn, input: Extract<Input, { type:
   const earliestMs = (stored?.seenAtMs ?? 0) - renewMs(state);
   const behind = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
   const fitted = input.fitsOfflineBlocks ? { isFitted: true } : {};
-  sliceOf(state, 'supply').offline = { count, stored, withdrawn: new Map(), ...behind, ...fitted };
+  const options = { ...fitted, ...(input.pinsBlocks && { pins: true }) };
+  sliceOf(state, 'supply').offline = { count, stored, withdrawn: new Map(), ...behind, ...options };
 }
 
 /** Stores the record of offline blocks if it changed. Reopens or releases those that have left the run directory. */
@@ -110,12 +112,18 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piec
 function nextMarks(turn: Turn, { stored }: Offline): OfflineMarks | undefined {
   const { state, env } = turn;
   const { wallMs = 0 } = env;
-  if (state.isInDoubt || state.register.doubt !== undefined)
-    return stored && { blocks: stored.blocks, start: stored.start, seenAtMs: stored.seenAtMs };
+  if (state.isInDoubt || state.register.doubt !== undefined) {
+    if (stored === undefined) return undefined;
+    // Keep the pins after a suspension, because they hold even if this node was forgotten meanwhile.
+    const { blocks, start, seenAtMs, pinned } = stored;
+    return { blocks, start, seenAtMs, ...(pinned && !state.isInDoubt && { pinned }) };
+  }
   if (!state.booted) return stored && { ...stored, seenAtMs: Math.max(stored.seenAtMs, wallMs) };
   const blocks = state.isLeaving ? [] : choose(turn, stored?.blocks ?? []);
   const confirmed = env.wallMs === undefined ? {} : { confirmedAtMs: wallMs };
-  return { blocks, start: state.bootNonce, seenAtMs: wallMs, ...confirmed };
+  const pinned = pinnable(turn, blocks);
+  const pins = pinned.length === 0 ? {} : { pinned };
+  return { blocks, start: state.bootNonce, seenAtMs: wallMs, ...confirmed, ...pins };
 }
 
 function isNews(state: NodeState, stored: OfflineMarks | undefined, next: OfflineMarks): boolean {
@@ -123,7 +131,7 @@ function isNews(state: NodeState, stored: OfflineMarks | undefined, next: Offlin
   if (before.length !== next.blocks.length) return true;
   if (stored === undefined || before.length === 0) return false;
   if (!next.blocks.every((block, at) => isSame(block, before[at]))) return true;
-  if (stored.start !== next.start) return true;
+  if (stored.start !== next.start || stored.pinned?.length !== next.pinned?.length) return true;
   if ((stored.confirmedAtMs === undefined) !== (next.confirmedAtMs === undefined)) return true;
   return next.seenAtMs < stored.seenAtMs || next.seenAtMs - stored.seenAtMs >= renewMs(state);
 }
@@ -174,6 +182,7 @@ export function lacksOffline(state: NodeState, { name }: Pool): boolean {
   return count < offlineCount(state, name);
 }
 
-function isSame(one: Piece, other: Piece | undefined): boolean {
+/** True if both name the same block. */
+export function isSame(one: Piece, other: Piece | undefined): boolean {
   return one.pool === other?.pool && one.prefix === other.prefix;
 }

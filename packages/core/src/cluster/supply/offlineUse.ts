@@ -3,7 +3,7 @@
  *
  * Guarantee: plugins may use only the offline blocks that are recorded on disk, and only while no quorum is reachable.
  * They must stop once half the hold-down has passed since the last confirmation, by the wall clock. A start without a
- * confirmation never extends that time.
+ * confirmation never extends that time. Pinned blocks are exempt from the time limit, and need no clock.
  */
 import { estateFor, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
@@ -16,7 +16,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isOpenIn } from './offlineMarks.ts';
+import { isOpenIn, isSame } from './offlineMarks.ts';
 
 /**
  * A start tries to reach its guardians for this long before it uses offline blocks. A forgotten node or a clone that
@@ -62,6 +62,18 @@ export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): re
   return served.flatMap((name) => blocks.filter(({ pool }) => pool === name).slice(0, count));
 }
 
+/**
+ * Returns the offline blocks that this node may use at any time. A copied state directory has none until its peers have
+ * confirmed it, because its original may use them.
+ */
+export function pinnedBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
+  const { pins, stored } = state.offline ?? {};
+  const { pinned } = stored ?? {};
+  if (!pins || pinned === undefined) return [];
+  if (state.isInDoubt || isIsolated(state) || isUnconfirmedCopy(state)) return [];
+  return offlineBlocksOf(state, env).filter((block) => pinned.some((each) => isSame(each, block)));
+}
+
 /** Opens the offline blocks, and decides until when plugins may use them. */
 export function offlineUseDue(turn: Turn): void {
   const { state, env } = turn;
@@ -71,12 +83,25 @@ export function offlineUseDue(turn: Turn): void {
   else offline.cutOffSinceMs ??= env.nowMs;
   if (state.booted) {
     offline.untilMs = undefined;
+    if (offline.hasOpenedPins) offline.hasOpenedPins = false;
     return;
   }
   const term = offlineTerm(state, env);
   const hasWaited = env.nowMs - (offline.cutOffSinceMs ?? env.nowMs) >= patienceMs;
   if (hasWaited && term.state === 'valid' && openMarked(turn)) offline.untilMs = term.untilMs;
   else if (offline.untilMs !== undefined) offline.untilMs = 0;
+  if (offline.pins && (hasWaited || offline.hasOpenedPins))
+    offline.hasOpenedPins = openPinned(turn);
+}
+
+/** Opens the pinned blocks, and returns true if any is open. That changes no time limit of other blocks. */
+function openPinned(turn: Turn): boolean {
+  const { state, env } = turn;
+  const blocks = pinnedBlocksOf(state, env);
+  if (!state.quarantined) for (const block of blocks) openUnconfirmed(turn, block);
+  return blocks.some(
+    ({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.phase === 'found',
+  );
 }
 
 /** True while no member can confirm this start. */
@@ -105,5 +130,5 @@ function openMarked(turn: Turn): boolean {
 
 /** True while plugins allocate from offline blocks without a confirmation. */
 export function isServingOffline({ offline }: NodeState): boolean {
-  return (offline?.untilMs ?? 0) > 0;
+  return (offline?.untilMs ?? 0) > 0 || offline?.hasOpenedPins === true;
 }

@@ -45,6 +45,11 @@ const aboutNames = {
   },
 } as const;
 
+const aboutPins = {
+  pins: { type: 'pins', id: zeros, members: zeros },
+  pinsStored: { type: 'pinsStored', id: zeros },
+} as const;
+
 /** One message of each type, as plausible as a non-member can make it. */
 function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['type'], Message>> {
   const { member } = target;
@@ -95,6 +100,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
     holdDown: { type: 'holdDown', owner: member, blocks: [] },
     handOut: { type: 'handOut', pool: 'default', block: '10.32.0.0/26' },
     stillUsed: { type: 'stillUsed', pool: 'default', prefix: '10.32.0.0/26' },
+    ...aboutPins,
     census: { type: 'census', owners: [member], stuck: [], orders: [] },
     censusAnswer: knowsNothing(member),
     ...aboutNames,

@@ -164,6 +164,7 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );
   const durable = knownDurable(shell.state, env, member);
+  const pins = env.replica.pins?.inForce().find((each) => each.member === member);
   const outcome =
     end?.outcome === 'done' && isBeingReplaced(parts, member) ? 'running' : end?.outcome;
   const message = end?.message ?? waits?.message;
@@ -181,6 +182,7 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
     })),
     ...(durable > 0 && { durable }),
     ...(durable > 0 && isDurableInheritable(env) && { keepsDurable: true }),
+    ...(pins && { pinnedBlocks: pins.blocks.length }),
     restMs: shell.state.tuning.forgetRestMs,
     state: outcome ?? (isAsked ? 'running' : 'none'),
     ...(message === undefined ? {} : { message: withNames(parts, message) }),

@@ -57,13 +57,13 @@ it('writes the rest when it is told to, and nothing afterwards', () => {
   expect(writes).toEqual([1]);
 });
 
-it('warns of what could not be stored, and drops it: others send it again', () => {
+it('warns of what could not be stored, and keeps it for the next write', () => {
   const { late, writes, warnings } = lateStore(refuse('storage-full', 'no room'));
   late.storeLater(update(1));
   late.flush();
   expect(warnings).toEqual([{ problem: 'no room' }]);
   late.storeLater(update(2));
   late.flush();
-  expect(writes).toEqual([1, 1]);
+  expect(writes).toEqual([1, 2]);
   expect(late.flush()).toBe(false);
 });

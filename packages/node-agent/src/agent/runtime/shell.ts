@@ -35,6 +35,8 @@ export interface StoragePorts {
   dropAcceptor(owner: MemberId, epoch: number): void;
   /** Queues an update for a later, batched write. */
   storeLater(update: Update): void;
+  /** Writes the queued updates. Returns true if all updates given to `storeLater` are durable. */
+  storeNow(): boolean;
 }
 
 /** All the I/O that effects need. */
@@ -144,6 +146,7 @@ export class Shell {
       case 'storeLater':
         return ports.storeLater(effect.update);
       case 'send':
+        if (effect.isAfterStore && !ports.storeNow()) return;
         return ports.send(effect.to, effect.message);
       case 'gossip':
         return ports.gossip(effect.update, effect.since);

@@ -143,10 +143,11 @@ export function createLateStore(
     timer = undefined;
     if (waiting.length === 0) return isWhole;
     const stored = store.appendUpdates(waiting);
-    // Empty the queue even after a failure, or it would keep growing. Anti-entropy restores the lost updates after a
-    // restart.
     if (!stored.ok)
       log.warn({ problem: stored.error.message }, 'cannot store updates from other members');
+    // After a failure, keep the updates for the next write. Drop a full queue, or it would keep growing; anti-entropy
+    // restores those updates after a restart.
+    if (!stored.ok && waiting.length < maxWaiting) return false;
     isWhole &&= stored.ok;
     if (stored.ok) waiting.forEach(onStored);
     waiting = [];

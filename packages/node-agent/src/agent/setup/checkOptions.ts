@@ -31,6 +31,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   restMs: 'a number?',
   offlineBlocks: 'a number?',
   autoOfflineBlocks: 'true or false?',
+  pinBlocks: 'a text?',
   leakCollection: 'a text?',
   probeAddresses: 'a text?',
   holdDownProbe: 'a text?',
@@ -65,6 +66,7 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   for (const name of [
     'probeAddresses',
     'holdDownProbe',
+    'pinBlocks',
     'preserveSource',
     'forwarding',
     'dns',

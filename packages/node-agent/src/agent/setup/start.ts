@@ -45,6 +45,8 @@ export function startOf(parts: Parts): Result<Start> {
   const noted = noteStart(state.store, { registered, next: bootNonce, machine, adopt });
   if (!noted.ok) return noted;
   const offline = offlineInput(options);
+  if (options.pinBlocks === 'on' && !offline.pinsBlocks)
+    parts.log.warn({}, 'this node pins no blocks, because it has `forgetAfterMs` or no hold-down');
   const needed = whyIdIsNeeded(state.store, machine, offline.offlineBlocks);
   if (needed !== undefined && parts.pools.length > 0) noteBlind(parts, 'machine', needed);
   return ok({
@@ -67,12 +69,14 @@ export function startOf(parts: Parts): Result<Start> {
 
 function offlineInput(
   options: Parts['options'],
-): Pick<Start, 'offlineBlocks' | 'fitsOfflineBlocks'> {
+): Pick<Start, 'offlineBlocks' | 'fitsOfflineBlocks' | 'pinsBlocks'> {
   const { offlineBlocks, autoOfflineBlocks, forgetAfterMs, tuning } = options;
   const hasHoldDown = (tuning?.forgetRestMs ?? tuning?.restMs) !== 0;
-  if (autoOfflineBlocks && offlineBlocks === undefined && !forgetAfterMs && hasHoldDown)
-    return { offlineBlocks: maxOfflineBlocks, fitsOfflineBlocks: true };
-  return { offlineBlocks: offlineBlocks ?? 0 };
+  if (forgetAfterMs || !hasHoldDown) return { offlineBlocks: offlineBlocks ?? 0 };
+  const pins = options.pinBlocks === 'on' && { pinsBlocks: true };
+  if ((autoOfflineBlocks || pins) && offlineBlocks === undefined)
+    return { offlineBlocks: maxOfflineBlocks, fitsOfflineBlocks: true, ...pins };
+  return { offlineBlocks: offlineBlocks ?? 0, ...pins };
 }
 
 /** The note that holds the table of sticky names. */
@@ -167,8 +171,10 @@ export function whyIdIsNeeded(
 
 const marksNote = 'offline blocks';
 
+const blocksShape = z.array(z.object({ pool: z.string(), prefix: z.string() }));
 const marksShape = z.object({
-  blocks: z.array(z.object({ pool: z.string(), prefix: z.string() })),
+  blocks: blocksShape,
+  pinned: blocksShape.exactOptional(),
   start: z.string(),
   confirmedAtMs: z.number().exactOptional(),
   seenAtMs: z.number(),

@@ -2,6 +2,7 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { areBlocksConfirmed, type NodeState } from '@hedgerow/core/cluster';
 import { wishId } from '@hedgerow/core/internal/noSpace';
+import { pinnedBlocksOf } from '@hedgerow/core/internal/offline';
 import { isIsolated } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../contract/status.ts';
 import type { Readiness } from '../../rundir/index.ts';
@@ -68,9 +69,12 @@ export function readinessOf(
   const ready = givesAddresses(status.state);
   const confirmed = areBlocksConfirmed(shell.state);
   const offlineUntilMs = shell.state.offline?.untilMs;
+  const pinned = pinnedBlocksOf(shell.state, env).map(({ prefix }) => prefix);
   return {
     ready,
     confirmed,
+    ...(pinned.length > 0 && { pinned }),
+    ...(shell.state.offline?.hasOpenedPins && { isOnPins: true }),
     ...(reports.allocationLeftMs && { leftMs: reports.allocationLeftMs }),
     ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
     ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),

@@ -16,12 +16,6 @@ import {
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
 import { knownDurable } from '@hedgerow/core/internal/durable';
-import {
-  isServingOffline,
-  offlineBlocksOf,
-  offlineCount,
-  offlineTerm,
-} from '@hedgerow/core/internal/offline';
 import { waitingForHoldDowns } from '@hedgerow/core/internal/recovery';
 import type {
   Counts,
@@ -42,8 +36,10 @@ import type { Parts } from '../runtime/parts.ts';
 import { sharedWithMachines } from './duplicates.ts';
 import { migrationsInForce } from './migrations.ts';
 import { noticeFields } from './notices.ts';
+import { isPinning, offlineStatus, pinStatus, waitingForOffline } from './offline.ts';
 import { isApart, namedIn, silentFor } from './peers.ts';
 import { poolStatus } from './poolStatus.ts';
+import { commandLineName } from './recovery.ts';
 import { alarmsForNames, waitingForNames, withReplica } from './sharedNames.ts';
 import { dialsOf, unlessClone, whileDialling, withCounts } from './waiting.ts';
 import { outsideZoneOf } from './zones.ts';
@@ -119,6 +115,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     ...noticeFields(parts, among === undefined),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
+    ...pinStatus(parts),
     ...(parts.runDirectory.hasExpired() && { areBlocksExpired: true }),
     ...(foreign.length === 0 ? {} : { foreign }),
   };
@@ -234,6 +231,8 @@ export function withNames(
   // Leave ids after `/p2p/` unchanged, because a multiaddr can be dialled only with the whole id.
   return worded.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;
+    // Keep the whole id of a member that pins blocks, because its name may be its successor's, or no longer known.
+    if (isPinning(env, word)) return commandLineName(env.replica.members, word);
     if (name) return memberWord(name, word);
     return idShape.test(word) ? shortId(word) : word;
   });
@@ -256,40 +255,4 @@ function isLast({ env: { replica }, shell }: StatusSources): boolean {
   for (const member of present.keys())
     if (member !== self && admissions.isAdmitted(member)) return false;
   return replica.checkpoint !== undefined || members.size > (members.has(self) ? 1 : 0);
-}
-
-/** The status of the offline blocks. Empty without `offlineBlocks`. */
-function offlineStatus({ shell: { state }, env }: StatusSources): Pick<Status, 'offline'> {
-  const wanted = Math.max(0, ...[...state.pools.keys()].map((name) => offlineCount(state, name)));
-  if (wanted === 0) return {};
-  const blocks = offlineBlocksOf(state, env);
-  const term = blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineTerm(state, env);
-  const until = 'untilMs' in term ? { until: isoTime(term.untilMs) } : {};
-  const valid = isServingOffline(state) ? 'in-use' : 'standby';
-  return {
-    offline: {
-      wanted,
-      blocks,
-      state: term.state === 'valid' ? valid : term.state,
-      ...until,
-      ...(state.offline?.isFitted && { isAuto: true }),
-    },
-  };
-}
-
-/** Reports why a starting node cannot use its offline blocks: they have expired, or its clock is behind. */
-function waitingForOffline({ shell: { state }, env }: StatusSources): readonly Waiting[] {
-  if (state.booted || offlineBlocksOf(state, env).length === 0) return [];
-  const term = offlineTerm(state, env);
-  if (term.state === 'expired')
-    return [waiting('start', 'offline-expired', { time: isoTime(term.untilMs) })];
-  if (term.state !== 'clock-behind') return [];
-  return [waiting('start', 'offline-clock', { time: isoTime(term.seenAtMs) })];
-}
-
-/** The latest time that a `Date` can hold. A very long hold-down ends after it. */
-const lastMs = 8.64e15;
-
-function isoTime(ms: number): string {
-  return new Date(Math.min(ms, lastMs)).toISOString().replace(/\.\d+Z$/, 'Z');
 }

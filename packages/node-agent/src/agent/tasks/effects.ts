@@ -95,6 +95,7 @@ function storagePorts(parts: Needs, onRegisterWrite: () => void): StoragePorts {
       if (dropped && !dropped.ok) log.debug({ owner }, dropped.error.message);
     },
     storeLater: (update) => lateStore.storeLater(bytesOf(update)),
+    storeNow: () => lateStore.flush(),
   };
 }
 

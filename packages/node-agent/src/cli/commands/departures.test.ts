@@ -29,13 +29,14 @@ describe('before a member is forgotten', () => {
 
   test('both prompts warn of offline blocks', () => {
     for (const text of [forgetPlanText(report, false), unsafePlanText([report], false, 'alder')])
-      expect(text).toMatch(/--offline-blocks .*cannot boot again/);
+      expect(text).toMatch(/offline blocks that are not pinned .*cannot boot again/);
+    expect(forgetPlanText({ ...report, pinnedBlocks: 2 }, false)).toContain('(2) stay unused');
   });
 
-  test('a force-forget says that all space is in hold-down, and how to reuse fixed addresses', () => {
+  test('a force-forget says that all space is in hold-down, and does not advise --now', () => {
     const text = unsafePlanText([report], false, 'alder');
-    expect(text).toMatch(/ALL of these addresses.*24 h\.\n.*fixed addresses.*--now/);
-    expect(unsafePlanText([report], true, 'alder')).not.toContain('add --now');
+    expect(text).toMatch(/ALL of these addresses.*24 h\./);
+    expect(text).not.toContain('--now');
   });
 
   test('--now says that nothing rests', () => {
@@ -71,8 +72,8 @@ test('times are rounded to what people say', () => {
   ]);
 });
 
-test('--now is called useless only once the space has passed to an heir', () => {
-  expect(lateNowText({ ...report, isGone: true, owned: [] })).toContain('no effect on birch');
-  expect(lateNowText({ ...report, isGone: true })).toBeUndefined();
-  expect(lateNowText({ ...report, owned: [] })).toBeUndefined();
+test('--now for a member that was forgotten earlier says what the operator confirms', () => {
+  expect(lateNowText({ ...report, isGone: true, owned: [], pinnedBlocks: 2 })).toMatch(
+    /^birch .*never boot again.*hold-down ends.* 2 pinned blocks/s,
+  );
 });

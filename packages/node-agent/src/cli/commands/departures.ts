@@ -38,8 +38,14 @@ import type { Caller, CommandContext, CommandSpec } from './types.ts';
 /** The most prefixes that `forget` lists before it asks for confirmation. */
 const maxRows = 8;
 
-const offlineRisk =
-  'A host with --offline-blocks (the default of "hedgerow up") can duplicate addresses even if it boots alone: make sure that it cannot boot again.';
+/** Says what happens if one of these members boots again while it is cut off. */
+function bootText(reports: readonly ForgetReport[], now: boolean): string {
+  if (now) return 'You also confirm that its disk will never boot again (--now).';
+  const pinned = reports.reduce((sum, each) => sum + (each.pinnedBlocks ?? 0), 0);
+  return pinned > 0
+    ? `Its pinned blocks (${pinned}) stay unused, in case it boots again. "hedgerow status" then says how to get them back.`
+    : 'A host with offline blocks that are not pinned can duplicate addresses if it boots alone: make sure that it cannot boot again.';
+}
 
 function durableLines({ durable, keepsDurable }: ForgetReport, released?: number): string[] {
   if (!durable) return [];
@@ -69,7 +75,7 @@ export function forgetPlanText(
     ...durableLines(report, releaseDurable),
     `Its addresses pass permanently to a remaining host. ${restText('Addresses that may have been in use', report, now)}`,
     'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
-    offlineRisk,
+    bootText([report], now),
     'It can return only as a new member, with an empty state directory.',
   ].join('\n');
 }
@@ -109,7 +115,7 @@ export function unsafePlanText(
     `The remaining hosts that this one knows: ${remaining}.`,
     'STOP if a host is missing, such as one that joined while this host was off. Wait until "hedgerow member ls" lists it here.',
     'This host may be the one that is cut off: check on those machines that they are off.',
-    offlineRisk,
+    bootText(reports, now),
   ].join('\n');
 }
 
@@ -125,16 +131,17 @@ async function remainingText({ config }: Caller, lost: readonly ForgetReport[]):
 
 function restText(addresses: string, { restMs }: ForgetReport, now: boolean): string {
   if (now) return 'The addresses can be allocated again immediately (--now).';
-  return [
-    `${addresses} are allocated again only after a hold-down of ${timeText(restMs)}.`,
-    'To reuse fixed addresses at once, add --now, but only if none of the old containers still runs. It has no effect afterwards.',
-  ].join('\n');
+  return `${addresses} are allocated again only after a hold-down of ${timeText(restMs)}.`;
 }
 
-/** The warning for `--now` on a member whose space has already passed to an heir; undefined for any other member. */
-export function lateNowText(report: ForgetReport): string | undefined {
-  if (!report.isGone || report.owned.length > 0) return undefined;
-  return `warning: --now has no effect on ${whoText(report)}, which was already removed. A hold-down that has begun continues: "hedgerow status" on the heir shows when it ends, and docs/runbooks/full-pool.md says how to shorten it.`;
+/** What `--now` will do for a member that was forgotten earlier. */
+export function lateNowText(report: ForgetReport): string {
+  return [
+    `${whoText(report)} was already removed. You confirm that none of its containers runs, and that its disk will never boot again.`,
+    ...(report.triedMs === undefined && report.answers === undefined ? [] : [heardText(report)]),
+    `Its hold-down ends, and other hosts use its ${plural(report.pinnedBlocks ?? 0, 'pinned block')} at once.`,
+    'If it does boot, or still runs, new containers will get the same addresses as its containers.',
+  ].join('\n');
 }
 
 /** The message for a completed `forget`. */
@@ -142,6 +149,10 @@ export function forgottenText(report: ForgetReport): string {
   const { heir, message } = report;
   const who = heir === undefined ? '' : ` Heir: ${whoText(heir)}.`;
   return `${whoText(report)} is forgotten: ${message ?? 'done'}.${who}`;
+}
+
+function confirmedText(report: ForgetReport): string {
+  return `${whoText(report)} is forgotten, and its pins and its hold-down end.`;
 }
 
 function whoText({ name, member }: { readonly name: string; readonly member: string }): string {
@@ -181,7 +192,10 @@ export const forget: CommandSpec = {
   help: 'remove a permanently stopped member (name, id or id prefix) and reclaim its address space',
   setUp: (command) => {
     command
-      .option('--now', 'skip the hold-down; safe only if none of its containers still runs')
+      .option(
+        '--now',
+        'confirm that its containers have stopped and its disk will never boot again: ends its hold-down and its pins, also if it was forgotten earlier',
+      )
       .option('--yes', 'do not ask for confirmation')
       .option(
         '--unsafe',
@@ -216,15 +230,11 @@ export const forget: CommandSpec = {
     const { member } = first;
     const orders = await prepare(context, plans.value, durable.value);
     if (!orders.ok) return orders;
-    const late = now ? plans.value.flatMap((plan) => lateNowText(plan) ?? []) : [];
-    for (const warning of late) io.err(warning);
-    if (unsafe || !first.isGone) {
-      const isNow = now && late.length < plans.value.length;
-      io.err(
-        unsafe
-          ? unsafePlanText(plans.value, isNow, await remainingText(context, plans.value))
-          : forgetPlanText(first, isNow, durable.value.releaseDurable),
-      );
+    if (unsafe || now || !first.isGone) {
+      if (unsafe)
+        io.err(unsafePlanText(plans.value, now, await remainingText(context, plans.value)));
+      else if (first.isGone) io.err(lateNowText(first));
+      else io.err(forgetPlanText(first, now, durable.value.releaseDurable));
       const meant = yes ? ok(undefined) : await confirm(io, plans.value.map(nameOrId).join(' '));
       if (!meant.ok) return meant;
     }
@@ -236,7 +246,8 @@ export const forget: CommandSpec = {
       const done = await untilDone(context, each.member, timeoutMs, timeout, unsafe);
       if (!done.ok) return done;
       ended.push(done.value);
-      if (!config.json) say(context, done.value, forgottenText);
+      const text = now && each.isGone ? confirmedText : forgottenText;
+      if (!config.json) say(context, done.value, text);
     }
     // Print one JSON document, even for several members.
     if (config.json) return say(context, unsafe ? ended : ended[0], () => '');

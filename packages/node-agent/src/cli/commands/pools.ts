@@ -12,11 +12,12 @@ import { callAgent } from '../../api/index.ts';
 import type { PoolTotals } from '../../contract/clusterView.ts';
 import { missingText, totalLabels } from '../../contract/clusterWords.ts';
 import type { PoolPlan, PoolRemainder, PoolReport } from '../../contract/pools.ts';
-import type { NodeReport } from '../../contract/status.ts';
+import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { pinLines } from '../text/pinsText.ts';
 import { table } from '../text/terminal.ts';
 import { containerText } from './addresses.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -38,9 +39,12 @@ const poolLs: CommandSpec = {
     const counted = await callAgent(run, 'GET /v1/cluster/totals');
     // Tolerate `not-found`, because an agent of an earlier release reports no totals.
     if (!counted.ok && counted.error.code !== 'not-found') return counted;
+    const status = await callAgent(run, 'GET /v1/status');
+    if (!status.ok) return status;
     const listed = pools.value.map((pool): ListedPool => {
       const totals = counted.ok && counted.value.find((each) => each.pool === pool.name);
-      return { ...withRemainder(pool, nodes.value), ...(totals && { totals }) };
+      const pins = pinsIn(pool.name, status.value.pins);
+      return { ...withRemainder(pool, nodes.value), ...(totals && { totals }), ...pins };
     });
     return say(context, listed, poolsText);
   },
@@ -135,6 +139,7 @@ export function poolsText(pools: readonly ListedPool[]): string {
       ...emptyZoneLines(pool).map((line) => `    ${line}`),
       ...remainderLines(pool).map((line) => `    ${line}`),
       ...keptLines(pool).map((line) => `    ${line}`),
+      ...(pool.pins ?? []).flatMap(pinLines).map((line) => `    ${line}`),
     ])
     .concat(totalsLines(pools))
     .join('\n');
@@ -261,9 +266,18 @@ function withRemainder(pool: PoolReport, nodes: readonly NodeReport[]): ListedPo
   return { ...pool, remaining: { used, nodes: users, uncounted } };
 }
 
+function pinsIn(pool: string, all: readonly PinStatus[] = []): Pick<ListedPool, 'pins'> {
+  const pins = all
+    .map((each) => ({ ...each, blocks: each.blocks.filter((block) => block.pool === pool) }))
+    .filter(({ blocks }) => blocks.length > 0);
+  return pins.length === 0 ? {} : { pins };
+}
+
 /** A pool in the output of `pool ls`. */
 interface ListedPool extends PoolReport {
   /** What is still in use of the pool. It is present only for a disabled pool. */
   readonly remaining?: PoolRemainder;
   readonly totals?: PoolTotals;
+  /** The forgotten members that still pin blocks of the pool. Absent if there are none. */
+  readonly pins?: readonly PinStatus[];
 }

@@ -32,6 +32,7 @@ type Optional =
   | 'dns'
   | 'probeAddresses'
   | 'holdDownProbe'
+  | 'pinBlocks'
   | 'forgetAfterMs';
 
 /** All options, with defaults filled in. An empty string or list leaves the choice to the agent. */
@@ -334,10 +335,18 @@ export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'offline-blocks',
     ...types.countOrAuto(maxOfflineBlocks),
-    help: 'blocks of each pool to keep open and to use after a reboot without reaching any member, for half the hold-down. "auto" keeps as many as the containers of this node have needed, and none of a small pool or with forget-after. Can duplicate addresses if this node is forgotten or cloned, or its disk is restored from before a leave or from before n was lowered',
+    help: 'blocks of each pool to keep open and to use after a reboot without reaching any member, for half the hold-down unless they are pinned. "auto" keeps as many as the containers of this node have needed, and none of a small pool or with forget-after. Can duplicate addresses if this node is forgotten or cloned, or its disk is restored from before a leave or from before n was lowered',
     otherwise: '0; "up" sets auto on a new host',
     field: 'offlineBlocks',
     agent: 'offlineBlocks',
+  },
+  {
+    key: 'pin-blocks',
+    ...types.onOff,
+    help: 'on or off: pin the offline blocks, so that this node uses them with no time limit and whatever its clock says. If it is forgotten, they stay unused until "forget --now". Implies offline-blocks auto unless that is set. No effect with forget-after',
+    otherwise: 'off; "up" sets on for a new host',
+    field: 'pinBlocks',
+    agent: 'pinBlocks',
   },
   {
     key: 'rejoin',

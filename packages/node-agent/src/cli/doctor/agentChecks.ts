@@ -202,10 +202,15 @@ export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
   return [fine('no pool overlaps another network of this host')];
 }
 
-/** Recommends offline blocks if this node has none, and `up` would turn them on for a new host with its options. */
+/** Recommends pinned offline blocks if this node has none, and `up` would turn them on for a new host with its options. */
 export function checkOfflineBlocks({ agent, isOfflineUndecided }: Facts): readonly Finding[] {
   const { offline, peers = [], pools = [] } = agent.status ?? {};
-  if (!isOfflineUndecided || offline !== undefined || peers.length === 0) return [];
+  if (offline?.pinAwaits !== undefined)
+    return [
+      reported('ok', finding('no-offline-blocks', 'awaited', { awaited: offline.pinAwaits })),
+    ];
+  if (!isOfflineUndecided || offline?.pinned !== undefined || peers.length === 0) return [];
+  if (offline !== undefined) return [reported('ok', finding('no-offline-blocks', 'unpinned', {}))];
   if (pools.every(({ prefix, blockLength }) => blockLength === (familyOf(prefix) === 4 ? 32 : 128)))
     return [];
   return [reported('ok', finding('no-offline-blocks', 'unset', {}))];

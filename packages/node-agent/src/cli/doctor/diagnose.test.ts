@@ -474,7 +474,7 @@ test('doctor advises offline blocks, unless they are configured or the pool is s
     const agent = { ...well.agent, status: { ...status, pools, peers } };
     return doctorText(diagnose({ ...well, agent, isOfflineUndecided }), { colour: false });
   };
-  expect(text(26, true)).toContain('hedgerow up --offline-blocks auto');
+  expect(text(26, true)).toContain('hedgerow up --pin-blocks on');
   expect(text(26, false) + text(32, true)).not.toContain('offline');
 });
 

@@ -17,7 +17,7 @@ export interface Facts {
   readonly version: string;
   /** True if `up` began to set up this host and did not finish. */
   readonly isHalfUp?: boolean;
-  /** True if the configuration sets neither `offline-blocks` nor an option that rules them out. */
+  /** True if the configuration sets neither `pin-blocks` nor an option that rules out offline blocks. */
   readonly isOfflineUndecided?: boolean;
   /** How the kernel differs from the agent's desired state. Undefined if that is unknown. */
   readonly kernel?: readonly Difference[] | undefined;

@@ -86,7 +86,8 @@ async function gatherNode(config: Config, places: CniPlaces, host: Host): Promis
     config,
     version,
     isOfflineUndecided:
-      config.offlineBlocks === undefined &&
+      config.pinBlocks === undefined &&
+      config.offlineBlocks !== 0 &&
       !config.forgetAfterMs &&
       config.tuning.forgetRestMs !== 0,
     isHalfUp:

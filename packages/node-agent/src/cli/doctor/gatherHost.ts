@@ -3,7 +3,6 @@
 import { existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import {
-  checkHeard,
   listPools,
   maxPoolFileBytes,
   parsePoolFile,
@@ -13,6 +12,7 @@ import {
   tryWriting,
   unwritableText,
 } from '@hedgerow/core/claims';
+import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
 import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
 import {
@@ -73,7 +73,7 @@ export function poolsIn(run: string): readonly FencedPool[] {
 export function isUnconfirmed(run: string): boolean {
   const agent = readAgentFile(nodeFiles, run);
   if (typeof agent === 'string' || !agent.ok) return false;
-  return !checkHeard({ bootId: readBootId, uptimeSeconds: readUptimeSeconds }, agent.value).ok;
+  return !usableBlocksOf({ bootId: readBootId, uptimeSeconds: readUptimeSeconds }, agent.value).ok;
 }
 
 /** Overlaps of the pools with this host's networks. Empty if those cannot be listed. */

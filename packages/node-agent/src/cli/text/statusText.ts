@@ -21,6 +21,7 @@ import {
 import { healthText } from './healthText.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
+import { pinsText } from './pinsText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
 import { type Screen, type Tone, table, tint } from './terminal.ts';
 
@@ -55,6 +56,7 @@ export function statusText(
     ...status.pools.map((pool) => poolText(pool, status.nodes)),
     ...sharedNamesText(status),
     ...offlineText(status),
+    ...pinsText(status.pins ?? []),
     ...(status.migrations ?? []).map(migrationText),
     ...checkpointText(status.checkpoint),
     guardianText(status, colour),
@@ -189,10 +191,11 @@ function guardianText({ guardians }: Status, colour: boolean): string {
 }
 
 function holdDownEnd(leftMs: number, isExtended = false): string {
-  if (isExtended) return 'it is extended for as long as containers of that member may still run';
+  if (isExtended)
+    return 'it is extended for as long as that member pins them, or its containers may still run';
   if (leftMs === 0)
     return 'the first are usable once this node has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses without a quorum';
-  return `the first are usable in ${timeText(leftMs)} at the earliest`;
+  return `the first are usable in ${timeText(leftMs)} at the earliest. If it will never run again, end the hold-down with: hedgerow forget NAME --now`;
 }
 
 /** The most offline blocks to list for one pool. */
@@ -208,7 +211,16 @@ function offlineText({ offline, pools }: Status): readonly string[] {
     const target = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
     return [name, `${prefixes.length} ${target}`, list];
   });
-  return [`offline blocks  ${termText(offline)}\n${table(rows)}`];
+  const { pinAwaits = [] } = offline;
+  const waits = `\n  pinning waits for ${listed(pinAwaits, maxListed)}: start or upgrade, or forget a member that is permanently off`;
+  const term = offline.pinned?.length ? pinnedText(offline) : termText(offline);
+  return [`offline blocks  ${term}\n${table(rows)}${pinAwaits.length > 0 ? waits : ''}`];
+}
+
+function pinnedText({ state, blocks, pinned = [] }: OfflineStatus): string {
+  const use = state === 'in-use' ? 'in use without a quorum' : 'usable after a reboot';
+  const which = pinned.length < blocks.length ? `${pinned.length} of ${blocks.length} ` : '';
+  return `${which}pinned: ${use}, with no time limit`;
 }
 
 function termText({ state, until }: OfflineStatus): string {

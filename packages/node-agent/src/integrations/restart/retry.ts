@@ -1,5 +1,6 @@
 /** Decides when to try again to start the containers that got no address. Docker and Podman try only once. */
-import { checkHeard, readAgent } from '@hedgerow/core/claims';
+import { readAgent } from '@hedgerow/core/claims';
+import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
 import { enter, nodeHost } from '../../allocator/ground.ts';
 
 /** The blocks that this node allocates from: none, only its offline blocks, or all. */
@@ -10,8 +11,10 @@ export function supplyOf(runDir: string): Supply {
   const place = enter({ host: nodeHost, root: runDir, network: '' });
   if (!place.ok) return 'none';
   const agent = readAgent(nodeHost, place.value);
-  if (!agent.ok || !agent.value?.wasReady || !checkHeard(nodeHost, agent.value).ok) return 'none';
-  return agent.value.isOffline ? 'offline' : 'all';
+  if (!agent.ok || !agent.value?.wasReady) return 'none';
+  const usable = usableBlocksOf(nodeHost, agent.value);
+  if (!usable.ok) return 'none';
+  return agent.value.isOffline || usable.value !== undefined ? 'offline' : 'all';
 }
 
 /** The interval between calls of `Retry.tick`, in milliseconds. */

@@ -6,11 +6,20 @@ type Options = Readonly<Record<string, unknown>>;
 
 /** The sentence with which `up` announces that it turns on offline blocks. */
 export const offlineText =
-  'With offline blocks, this host starts its containers even if it boots alone, except those in small pools or with fixed addresses outside these blocks. "--offline-blocks 0" turns offline blocks off';
+  'With pinned offline blocks, this host starts its containers even if it boots alone, except those in small pools or with fixed addresses outside these blocks. "--offline-blocks 0" turns offline blocks off';
 
-/** True if `up` may turn on offline blocks: the options neither set them, nor make them unsafe or useless. */
-export function suitsOfflineBlocks(options: Options): boolean {
-  if ('offline-blocks' in options) return false;
+/** The options that `up` adds on a new host: pinned offline blocks, as far as the given options leave that open. */
+export function offlineDefaults(options: Options): Options {
+  if (!suitsOfflineBlocks(options)) return {};
+  return {
+    ...(!('offline-blocks' in options) && { 'offline-blocks': 'auto' }),
+    ...(!('pin-blocks' in options) && { 'pin-blocks': 'on' }),
+  };
+}
+
+/** False if the options turn offline blocks off, or make them unsafe or useless. */
+function suitsOfflineBlocks(options: Options): boolean {
+  if (String(options['offline-blocks']) === '0') return false;
   if (parseDuration(String(options['forget-after']))) return false;
   return parseDuration(String(options['hold-down'] ?? options['rest'])) !== 0;
 }

@@ -8,7 +8,7 @@ import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/p
 import { camelCase } from '../../options.ts';
 import { type Host, systemctl } from '../../system/host.ts';
 import { isUsers, writeOwn } from '../../system/ownFiles.ts';
-import { offlineText, suitsOfflineBlocks } from './offlineBlocks.ts';
+import { offlineDefaults, offlineText } from './offlineBlocks.ts';
 import type { UpRequest } from './request.ts';
 import type { Step } from './runner.ts';
 
@@ -74,8 +74,7 @@ export function settingsSteps(settings: Settings, facts: SettingsFacts): readonl
   const text = settingsText(settings);
   if (facts.earlierText === text || facts.isEdited) return [];
   const values = Object.entries(settings).map(([key, value]) => `${key}: ${value}`);
-  const turnsOn =
-    settings['offline-blocks'] === 'auto' && facts.earlier['offline-blocks'] !== 'auto';
+  const turnsOn = settings['pin-blocks'] === 'on' && facts.earlier['pin-blocks'] !== 'on';
   return [
     {
       title: `Write the agent's options to ${upConfigFile}`,
@@ -123,9 +122,7 @@ export function settingsOf(
     }
     settings[sameAs] = value;
   }
-  if (isNewHost && suitsOfflineBlocks({ ...settings, ...users }))
-    settings['offline-blocks'] = 'auto';
-  return ok(settings);
+  return ok({ ...settings, ...(isNewHost && offlineDefaults({ ...settings, ...users })) });
 }
 
 /** Returns the text of up.yaml. The same options give the same text, whether they came from flags or from the file. */

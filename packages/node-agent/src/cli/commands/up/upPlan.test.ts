@@ -20,7 +20,7 @@ it('plans a new host without changing it', async () => {
   expect(linesOf(await upPlan(host))).toEqual([
     'Create a new cluster with the pool default=10.244.0.0/16',
     expect.stringMatching(
-      /^Write .*up.yaml \(routes: vxlan, forwarding: on, offline-blocks: auto\).* even if it boots alone, except .*fixed addresses/,
+      /^Write .*up.yaml \(routes: vxlan, forwarding: on, offline-blocks: auto, pin-blocks: on\).* even if it boots alone, except .*fixed addresses/,
     ),
     'Start the service hedgerow, and wait until the node is ready',
     ...['Docker', 'Podman', 'containerd', 'Nomad'].map(

@@ -1,0 +1,28 @@
+/** A leaving heir passes on the blocks that other members pin, because their hold-down may never end. */
+import { prefixOf } from '../../address/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { pinLevel } from '../../membership/levels.ts';
+import { estateFor, whollyPinned } from '../blocks/index.ts';
+import type { Turn } from '../state/index.ts';
+import { intend } from '../writes/index.ts';
+
+/** Queues the grants of pinned blocks, which stay in hold-down. Call it only while no change of the estate is pending. */
+export function passOnPinned(
+  turn: Turn,
+  recipientsOf: (pool: string) => readonly MemberId[],
+): void {
+  const { state, env } = turn;
+  if (state.rests.size === 0) return;
+  const isPinned = whollyPinned(turn);
+  for (const holding of estateFor(turn, 'transfer').holdings) {
+    if (holding.use !== 'resting' || !isPinned(holding)) continue;
+    const { pool, prefix } = holding;
+    const able = recipientsOf(pool).filter(
+      (each) => (env.replica.levels?.of(each) ?? 0) >= pinLevel,
+    );
+    const [to] = able.sort();
+    if (to === undefined) continue;
+    const { length } = prefixOf(prefix);
+    intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, rest: true });
+  }
+}

@@ -1,0 +1,159 @@
+/**
+ * Pins this node's offline blocks: it publishes them in a statement, and asks every member to store that.
+ *
+ * Guarantees: a block may be recorded on disk as pinned only once every member has stored the pin. It leaves the
+ * statement only after that record is durably gone. See docs/explanation/protocol/pins.md.
+ */
+import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { pinLevel } from '../../membership/levels.ts';
+import { isPinStatement, mostPins, signPins } from '../../membership/pins.ts';
+import type { Message, Piece } from '../contract/index.ts';
+import { isInReach, type Knowledge } from '../members/index.ts';
+import { askForDiff } from '../replication/index.ts';
+import {
+  blockKey,
+  isLargeCluster,
+  mayOpen,
+  type NodeState,
+  send,
+  sliceOf,
+  stateOf,
+  type Turn,
+} from '../state/index.ts';
+import { intend, isEntryOnItsWay } from '../writes/index.ts';
+
+/** The first pause between two rounds of the poll. It doubles up to one heartbeat. Milliseconds. */
+const firstPauseMs = 250;
+/** How many members one round asks in a large cluster, where each needs a new connection. */
+const mostAsked = 16;
+
+const keyOf = ({ pool, prefix }: Piece): string => blockKey(pool, prefix);
+
+/** The members that could become an heir. That includes one that has not announced itself, because it may have synced. */
+function possibleHeirs({ env }: Knowledge): readonly MemberId[] {
+  const { admissions, registers } = env.replica;
+  return admissions.members().filter((member) => !registers.isGone(member));
+}
+
+function hashOf(members: readonly MemberId[]): string {
+  return sha256Hex(utf8(members.join(' ')));
+}
+
+/** The other members whose agents would not keep a pinned block unused. */
+function tooOld(node: Knowledge): readonly MemberId[] {
+  const { levels } = node.env.replica;
+  return possibleHeirs(node).filter((member) => (levels?.of(member) ?? 0) < pinLevel);
+}
+
+/** The blocks that this node's statement should list: first those that its disk pins, then its other offline blocks. */
+function blocksToState({ offline }: NodeState): readonly Piece[] {
+  const { stored, writing, pins } = offline ?? {};
+  const wanted = pins ? (stored?.blocks ?? []) : [];
+  const all = [...(stored?.pinned ?? []), ...(writing?.pinned ?? []), ...wanted];
+  return [...new Map(all.map((block) => [keyOf(block), block])).values()].slice(0, mostPins);
+}
+
+function isWithin(some: readonly Piece[], all: readonly Piece[]): boolean {
+  const keys = new Set(all.map(keyOf));
+  return some.every((block) => keys.has(keyOf(block)));
+}
+
+function isStating(state: NodeState): boolean {
+  return isEntryOnItsWay(state, (entry) => entry.type === 'register' && isPinStatement(entry));
+}
+
+/** Publishes this node's pin statement if it is outdated, and otherwise continues the poll. Called in every step. */
+export function pinsDue(turn: Turn): void {
+  const { state, env } = turn;
+  const own = sliceOf(state, 'supply');
+  const latest = env.replica.pins?.of(state.member);
+  const stated = latest?.blocks ?? [];
+  if (!state.offline?.pins && stated.length === 0) return;
+  const before = own.pinPoll;
+  own.pinPoll = undefined;
+  if (!mayOpen(state) || isStating(state)) return;
+  const blocks = blocksToState(state);
+  if (!isWithin(stated, blocks) || !isWithin(blocks, stated)) {
+    if (latest === undefined && tooOld(turn).length > 0) return;
+    intend(turn, {
+      kind: 'publish',
+      entries: [signPins(env.signer, state.network, latest, blocks)],
+    });
+    return;
+  }
+  if (latest === undefined || isWithin(stated, state.offline?.stored?.pinned ?? [])) return;
+  const { id } = latest;
+  own.pinPoll =
+    before?.id === id
+      ? before
+      : { id, storedBy: new Set(), isComplete: false, askAtMs: env.nowMs, pauseMs: firstPauseMs };
+  askDue(turn);
+}
+
+function askDue(turn: Turn): void {
+  const { state, env } = turn;
+  const poll = sliceOf(state, 'supply').pinPoll;
+  if (poll === undefined || poll.isComplete || env.nowMs < poll.askAtMs) return;
+  const awaited = awaitedByPins(turn);
+  poll.isComplete = awaited.length === 0;
+  poll.askAtMs = env.nowMs + poll.pauseMs;
+  poll.pauseMs = Math.min(2 * poll.pauseMs, state.tuning.heartbeatMs);
+  const question = { type: 'pins', id: poll.id, members: hashOf(possibleHeirs(turn)) } as const;
+  const reachable = awaited.filter((member) => isInReach(turn, member));
+  for (const member of isLargeCluster(state) ? reachable.slice(0, mostAsked) : reachable)
+    send(turn, member, question);
+}
+
+/** The members that keep this node from pinning its offline blocks: they have not stored the pins, or are too old. */
+export function awaitedByPins(node: Knowledge): readonly MemberId[] {
+  const { member, pinPoll, offline } = stateOf(node.state);
+  if (!offline?.pins || blocksToState(node.state).length === 0) return [];
+  if (node.env.replica.pins?.of(member) === undefined)
+    return tooOld(node).filter((each) => each !== member);
+  if (pinPoll === undefined || pinPoll.isComplete) return [];
+  return possibleHeirs(node).filter((each) => each !== member && !pinPoll.storedBy.has(each));
+}
+
+/** Repeats the poll soon, because a member has answered, connected or departed. */
+export function pollPinsSoon({ state, env }: Turn): void {
+  const poll = sliceOf(state, 'supply').pinPoll;
+  if (poll === undefined) return;
+  poll.askAtMs = Math.min(poll.askAtMs, env.nowMs + firstPauseMs);
+  poll.pauseMs = firstPauseMs;
+}
+
+/** When the poll next has work to do, in monotonic milliseconds. */
+export function pinsWakeMs(state: NodeState): number {
+  const { pinPoll } = stateOf(state);
+  return pinPoll?.isComplete === false ? pinPoll.askAtMs : Number.POSITIVE_INFINITY;
+}
+
+/** Confirms another member's pin statement. If this node lacks it or knows other members, it syncs instead. */
+export function onPins(
+  turn: Turn,
+  from: MemberId,
+  { id, members }: Extract<Message, { type: 'pins' }>,
+): void {
+  const isKnown = turn.env.replica.pins?.of(from)?.id === id;
+  if (!isKnown || members !== hashOf(possibleHeirs(turn))) return void askForDiff(turn, from);
+  const message = { type: 'pinsStored', id } as const;
+  turn.effects.push({ type: 'send', to: from, message, isAfterStore: true });
+}
+
+/** Counts a member's confirmation that it has stored this node's pin statement. */
+export function onPinsStored(turn: Turn, from: MemberId, id: string): void {
+  const poll = sliceOf(turn.state, 'supply').pinPoll;
+  if (poll?.id !== id || poll.storedBy.has(from)) return;
+  poll.storedBy.add(from);
+  poll.isComplete ||= awaitedByPins(turn).length === 0;
+  pollPinsSoon(turn);
+}
+
+/** Those of `blocks` that the disk may record as pinned. Call it after `pinsDue`. */
+export function pinnable({ state, env }: Turn, blocks: readonly Piece[]): readonly Piece[] {
+  if (!state.offline?.pins) return [];
+  const stated = state.pinPoll?.isComplete ? env.replica.pins?.of(state.member)?.blocks : undefined;
+  const keys = new Set([...(state.offline.stored?.pinned ?? []), ...(stated ?? [])].map(keyOf));
+  return blocks.filter((block) => keys.has(keyOf(block)));
+}

@@ -1,0 +1,216 @@
+/**
+ * Pins: the blocks from which members may allocate at any time, even after they were forgotten. Statements and
+ * confirmations travel in envelopes (`entries/envelope.ts`). See docs/explanation/protocol/pins.md.
+ *
+ * Guarantee: a member's pins end only by its own later statement or, once it has departed, by an operator's
+ * confirmation. A revocation or a retirement ends none, because the member may not know of it.
+ */
+import { encode } from 'cborg';
+import * as z from 'zod';
+import type { Cidr } from '../address/types.ts';
+import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
+import { bytesField, readEnvelope, signEnvelope } from '../entries/envelope.ts';
+import { entryId } from '../entries/names.ts';
+import { isOrdered, type Order } from '../entries/order.ts';
+import { memberShape } from '../entries/shapeFields.ts';
+import type { RecordId, SignedRegister } from '../entries/types.ts';
+import { isCanonicalPrefix } from '../pool/table.ts';
+import type { Admissions } from './admissions.ts';
+
+/** The most blocks in a statement, and the most prefixes in a confirmation. That many always fit into an entry. */
+export const mostPins = 128;
+
+/** One pinned block. */
+export interface Pin {
+  readonly pool: string;
+  readonly prefix: Cidr;
+}
+
+/** All blocks that a member pins. The statement with the highest sequence counts. */
+export interface PinStatement {
+  readonly id: RecordId;
+  readonly member: MemberId;
+  readonly sequence: number;
+  readonly blocks: readonly Pin[];
+}
+
+/** A prefix whose hold-down may end while its owner has it by this record. `record` is the start of the record's id. */
+export interface Waiver {
+  readonly prefix: Cidr;
+  readonly record: string;
+}
+
+/** An operator's confirmation that a departed member's disk will never boot again. */
+export interface Confirmation {
+  readonly member: MemberId;
+  /** The order to forget the member. The heir of a force-forget needs none. */
+  readonly order: Order | undefined;
+  readonly waivers: readonly Waiver[];
+}
+
+/** What `Pins` needs to know about the members. */
+interface Standing {
+  readonly admissions: Pick<Admissions, 'mayOrder' | 'wasAdmitted'>;
+  readonly registers: {
+    isGone(member: MemberId): boolean;
+    readonly overridden: ReadonlyMap<MemberId, { readonly heir: MemberId }>;
+  };
+  readonly verify: Verify;
+}
+
+const statementCarrier = 'pins';
+const confirmationCarrier = 'pins-ended';
+
+const prefix = z.string().refine(isCanonicalPrefix);
+const statementShape = z.tuple([
+  z.int().min(1),
+  z.array(z.tuple([z.string(), prefix])).max(mostPins),
+]);
+const confirmationShape = z.tuple([
+  z.string(),
+  z.tuple([z.string().regex(memberShape), bytesField]).nullable(),
+  z.array(z.tuple([prefix, z.string().min(16)])).max(mostPins),
+]);
+
+function signingBytes(network: NetworkId, carrier: string, fields: readonly unknown[]): Uint8Array {
+  return encode([`hedgerow/${carrier}/1`, network, fields]);
+}
+
+function sign(
+  signer: Signer,
+  network: NetworkId,
+  owner: string,
+  fields: readonly unknown[],
+): SignedRegister {
+  return signEnvelope(signer, { network, owner }, fields, signingBytes(network, owner, fields));
+}
+
+/** Signs the statement that follows `previous`, the signer's latest. */
+export function signPins(
+  signer: Signer,
+  network: NetworkId,
+  previous: PinStatement | undefined,
+  blocks: readonly Pin[],
+): SignedRegister {
+  const pairs = blocks.map(({ pool, prefix }) => [pool, prefix]);
+  return sign(signer, network, statementCarrier, [(previous?.sequence ?? 0) + 1, pairs]);
+}
+
+/** Signs a confirmation with at most `mostPins` waivers. */
+export function signConfirmation(
+  signer: Signer,
+  network: NetworkId,
+  { member, order, waivers }: Confirmation,
+): SignedRegister {
+  const ordered = order === undefined ? null : [order.by, order.signature];
+  const pairs = waivers.map(({ prefix, record }) => [prefix, record.slice(0, 16)]);
+  return sign(signer, network, confirmationCarrier, [member, ordered, pairs]);
+}
+
+/** True for an entry that carries a pin statement, valid or not. */
+export function isPinStatement({ body }: SignedRegister): boolean {
+  return body.owner === statementCarrier;
+}
+
+/** True for an entry that carries a pin statement or a confirmation, valid or not. */
+export function isAboutPins(entry: SignedRegister): boolean {
+  return isPinStatement(entry) || entry.body.owner === confirmationCarrier;
+}
+
+/** Returns the member whose pins a statement lists, without verifying the signature. */
+export function memberOfPins({ body }: SignedRegister): MemberId | undefined {
+  return readEnvelope(body.certificate, statementShape)?.member;
+}
+
+/** Tracks each member's pins. The answers depend only on which entries were added, not on their order. */
+export class Pins {
+  readonly #standing: Standing;
+  readonly #statements = new Map<MemberId, PinStatement>();
+  readonly #confirmations: (Confirmation & { readonly signer: MemberId })[] = [];
+
+  constructor(standing: Standing) {
+    this.#standing = standing;
+  }
+
+  /** A member's latest statement, whether or not its pins have ended. */
+  of(member: MemberId): PinStatement | undefined {
+    return this.#statements.get(member);
+  }
+
+  /** The statements whose pins have not ended. */
+  inForce(): readonly PinStatement[] {
+    const { admissions, registers } = this.#standing;
+    const confirmed = new Set(this.confirmations().map(({ member }) => member));
+    return [...this.#statements.values()].filter(
+      ({ member, blocks }) =>
+        blocks.length > 0 &&
+        !confirmed.has(member) &&
+        (admissions.wasAdmitted(member) || registers.isGone(member)),
+    );
+  }
+
+  /** The confirmations that count: their member has departed, and an operator ordered that. */
+  confirmations(): readonly Confirmation[] {
+    const { admissions, registers } = this.#standing;
+    return this.#confirmations.filter(
+      ({ member, order, signer }) =>
+        registers.isGone(member) &&
+        ((order !== undefined && admissions.mayOrder(order.by)) ||
+          registers.overridden.get(member)?.heir === signer),
+    );
+  }
+
+  /**
+   * True if a checkpoint must keep this statement. That includes a living member's empty statement, whose sequence
+   * overrides the earlier ones.
+   */
+  isNeeded(entry: SignedRegister): boolean {
+    const latest = this.#statements.get(memberOfPins(entry) ?? '');
+    if (latest?.id !== entryId(entry)) return false;
+    const { admissions, registers } = this.#standing;
+    const { member, blocks } = latest;
+    if (!registers.isGone(member)) return admissions.wasAdmitted(member);
+    return blocks.length > 0 && !this.confirmations().some((each) => each.member === member);
+  }
+
+  /** Adds a statement or a confirmation. Ignores one that is malformed or forged. */
+  add(entry: SignedRegister): void {
+    if (isPinStatement(entry)) this.#addStatement(entry);
+    else this.#addConfirmation(entry);
+  }
+
+  #addStatement(entry: SignedRegister): void {
+    const read = this.#open(entry, statementShape);
+    if (read === undefined) return;
+    const { member, fields } = read;
+    const [sequence, pairs] = fields;
+    const id = entryId(entry);
+    const known = this.#statements.get(member) ?? { sequence: 0, id };
+    // A rolled-back member may use a sequence twice. The ids then decide, so that all nodes choose the same statement.
+    if (sequence < known.sequence || (sequence === known.sequence && id < known.id)) return;
+    const blocks = pairs.map(([pool, prefix]) => ({ pool, prefix }));
+    this.#statements.set(member, { id, member, sequence, blocks });
+  }
+
+  #addConfirmation(entry: SignedRegister): void {
+    const read = this.#open(entry, confirmationShape);
+    if (read === undefined) return;
+    const [member, ordered, pairs] = read.fields;
+    const given = ordered === null ? undefined : { by: ordered[0], signature: ordered[1] };
+    // Check only the order's signature here, because its signer's role may change.
+    const anySigner = { admissions: { mayOrder: () => true }, verify: this.#standing.verify };
+    const order = isOrdered(entry.body.network, anySigner, member, given) ? given : undefined;
+    const waivers = pairs.map(([prefix, record]) => ({ prefix, record }));
+    this.#confirmations.push({ member, order, waivers, signer: read.member });
+  }
+
+  #open<Fields extends readonly unknown[]>(
+    { body: { network, owner, certificate } }: SignedRegister,
+    shape: z.ZodType<Fields>,
+  ): { readonly member: MemberId; readonly fields: Fields } | undefined {
+    const read = readEnvelope(certificate, shape);
+    if (read === undefined) return undefined;
+    const signed = signingBytes(network, owner, read.fields);
+    return this.#standing.verify(read.member, signed, read.signature) ? read : undefined;
+  }
+}

@@ -1,0 +1,80 @@
+/** The status of this node's offline blocks, and of the blocks that forgotten members pin. */
+import type { Waiting } from '@hedgerow/core/cluster';
+import { waiting } from '@hedgerow/core/internal/diagnostics';
+import {
+  awaitedByPins,
+  departedPins,
+  isServingOffline,
+  offlineBlocksOf,
+  offlineCount,
+  offlineTerm,
+  pinnedBlocksOf,
+} from '@hedgerow/core/internal/offline';
+import type { OfflineStatus, Status } from '../../contract/status.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { namedIn } from './peers.ts';
+import { commandLineName } from './recovery.ts';
+
+type Sources = Pick<Parts, 'env' | 'shell'>;
+
+/** The status of the offline blocks. Empty without `offlineBlocks`. */
+export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
+  const { env } = sources;
+  const { state } = sources.shell;
+  const wanted = Math.max(0, ...[...state.pools.keys()].map((name) => offlineCount(state, name)));
+  if (wanted === 0) return {};
+  const blocks = offlineBlocksOf(state, env);
+  const pinned = pinnedBlocksOf(state, env);
+  const term = blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineTerm(state, env);
+  const expires = 'untilMs' in term && pinned.length < blocks.length;
+  const usable = isServingOffline(state) ? 'in-use' : 'standby';
+  return {
+    offline: {
+      wanted,
+      blocks,
+      state: term.state === 'valid' || pinned.length > 0 ? usable : term.state,
+      ...(expires && { until: isoTime(term.untilMs) }),
+      ...(state.offline?.isFitted && { isAuto: true }),
+      ...(state.offline?.pins && { pinned, ...awaited(sources) }),
+    },
+  };
+}
+
+function awaited({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAwaits'> {
+  const members = awaitedByPins({ state, env });
+  const pinAwaits = members.map((member) => commandLineName(env.replica.members, member));
+  return pinAwaits.length === 0 ? {} : { pinAwaits };
+}
+
+/** The forgotten members that still pin blocks. */
+export function pinStatus({ env }: Sources): Pick<Status, 'pins'> {
+  const pins = departedPins(env).map(({ member, blocks }) => ({
+    ...namedIn(env, member),
+    blocks,
+    command: `hedgerow forget ${commandLineName(env.replica.members, member)} --now`,
+  }));
+  return pins.length === 0 ? {} : { pins };
+}
+
+/** True for the id of a forgotten member that has pinned blocks. */
+export function isPinning({ replica }: Sources['env'], text: string): boolean {
+  return Boolean(replica.pins?.of(text)?.blocks.length) && replica.registers.isGone(text);
+}
+
+/** Reports why a starting node cannot use its offline blocks: they have expired, or its clock is behind. */
+export function waitingForOffline({ shell: { state }, env }: Sources): readonly Waiting[] {
+  if (state.booted || offlineBlocksOf(state, env).length === 0) return [];
+  if (pinnedBlocksOf(state, env).length > 0) return [];
+  const term = offlineTerm(state, env);
+  if (term.state === 'expired')
+    return [waiting('start', 'offline-expired', { time: isoTime(term.untilMs) })];
+  if (term.state !== 'clock-behind') return [];
+  return [waiting('start', 'offline-clock', { time: isoTime(term.seenAtMs) })];
+}
+
+/** The latest time that a `Date` can hold. A very long hold-down ends after it. */
+const lastMs = 8.64e15;
+
+function isoTime(ms: number): string {
+  return new Date(Math.min(ms, lastMs)).toISOString().replace(/\.\d+Z$/, 'Z');
+}

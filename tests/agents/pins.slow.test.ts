@@ -1,0 +1,114 @@
+// A host with pinned blocks boots alone with any clock, also after it was forgotten.
+
+import { randomUUID } from 'node:crypto';
+import { must } from '@hedgerow/core';
+import { contains, prefixOf } from '@hedgerow/core/address';
+import type { Agent, AgentOptions } from '@hedgerow/node-agent';
+import { afterEach, expect, it, vi } from 'vitest';
+import { joinAnew } from '../../packages/node-agent/src/agent/setup/joinAnew.ts';
+import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await cleanup.run();
+});
+
+const realNow = Date.now;
+const tuning = { ...quick, heartbeatMs: 300, forgetRestMs: 3_000 };
+
+/** Three hosts with two pinned blocks each. */
+async function site() {
+  const home = createHome(cleanup);
+  const optionsOf = (name: string): AgentOptions => ({
+    ...quickOptions(home, name),
+    offlineBlocks: 2,
+    pinBlocks: 'on',
+    tuning,
+  });
+  const hub = await found(cleanup, optionsOf('hub'), 'default=10.83.0.0/25,block=29');
+  const peer = await enter(cleanup, optionsOf('peer'), must(hub.createToken()));
+  const edge = await enter(cleanup, optionsOf('edge'), must(hub.createToken()));
+  await until('all have pinned their blocks, and have guardians', () =>
+    [hub, peer, edge].every((agent) => {
+      const { offline, guardians } = agent.status();
+      return offline?.pinned?.length === 2 && guardians?.members.length === 3;
+    }),
+  );
+  const pinned = (edge.status().offline?.pinned ?? []).map(({ prefix }) => prefix);
+  return { hub, peer, edge, pinned, optionsOf };
+}
+
+/** Allocates until the agent has no more addresses. */
+async function fill(agent: Agent, waitMs: number): Promise<readonly string[]> {
+  const addresses: string[] = [];
+  for (;;) {
+    const given = await agent.allocate({ pool: 'default', attachment: randomUUID(), waitMs });
+    if (!given.ok) return addresses;
+    addresses.push(given.value.address);
+  }
+}
+
+const within = (blocks: readonly string[], addresses: readonly string[]): readonly string[] =>
+  addresses.filter((address) =>
+    blocks.some((block) => contains(prefixOf(block), prefixOf(`${address}/32`))),
+  );
+
+async function forget(hub: Agent, edge: Agent): Promise<void> {
+  await edge.stop();
+  await until('the host is forgotten', () => {
+    const { state } = must(hub.aboutForget('edge'));
+    if (state === 'none' || state === 'refused') must(hub.forget('edge'));
+    return state === 'done' && hub.status().pins !== undefined;
+  });
+}
+
+it('keeps the pins of a forgotten host, which boots with any clock, until an operator ends them', async () => {
+  const { hub, peer, edge, pinned, optionsOf } = await site();
+  await forget(hub, edge);
+  expect(statusText(hub.status(), { colour: false })).toMatch(
+    /edge was forgotten and still pins 2 blocks: .*\n.*: hedgerow forget edge --now/,
+  );
+  const taken = [...(await fill(hub, 2 * tuning.forgetRestMs)), ...(await fill(peer, 1_000))];
+  expect(taken.length).toBeGreaterThan(80);
+  expect(within(pinned, taken)).toEqual([]);
+  await until('the status says why the pool is full', () =>
+    [hub, peer].some((agent) => agent.status().waiting.some(({ cause }) => cause === 'pinned')),
+  );
+
+  await Promise.all([hub.stop(), peer.stop()]);
+  for (const offsetMs of [365 * 86_400_000, 60_000 - realNow()]) {
+    vi.spyOn(Date, 'now').mockImplementation(() => realNow() + offsetMs);
+    const alone = await start(cleanup, { ...optionsOf('edge'), bootId: randomUUID() });
+    must(await alone.untilReady());
+    expect(alone.status()).toMatchObject({ state: 'isolated', offline: { state: 'in-use' } });
+    const addresses = await fill(alone, 1_000);
+    expect(addresses.length).toBeGreaterThan(12);
+    expect(within(pinned, addresses)).toEqual(addresses);
+    await alone.stop();
+  }
+  vi.restoreAllMocks();
+
+  const first = await start(cleanup, optionsOf('hub'));
+  const second = await start(cleanup, { ...optionsOf('peer'), peers: first.listening });
+  await until('both are ready', () =>
+    [first, second].every((each) => each.status().state === 'ready'),
+  );
+  must(first.forget('edge', { now: true }));
+  await until('the pins have ended', () => second.status().pins === undefined);
+  const freed = [...(await fill(first, 3_000)), ...(await fill(second, 1_000))];
+  expect(within(pinned, freed).length).toBeGreaterThan(12);
+}, 120_000);
+
+it('ends the pins of a forgotten host when it joins again', async () => {
+  const { hub, edge, optionsOf } = await site();
+  await forget(hub, edge);
+  const options = optionsOf('edge');
+  must(await joinAnew({ stateDir: options.stateDir, token: must(hub.createToken()) }));
+  await start(cleanup, { ...options, bootId: randomUUID() });
+  await until('the pins have ended', () => hub.status().pins === undefined);
+}, 60_000);
