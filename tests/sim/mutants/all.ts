@@ -21,6 +21,7 @@ import { names } from './names.ts';
 import { nameValues } from './nameValues.ts';
 import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
+import { pins } from './pins.ts';
 import { recovering } from './recovering.ts';
 import { registers } from './registers.ts';
 import { requests } from './requests.ts';
@@ -51,6 +52,7 @@ export const mutants: readonly Mutant[] = [
   ...restricting,
   ...advising,
   ...offline,
+  ...pins,
   ...runDirectory,
   ...starvation,
   ...requests,

@@ -30,8 +30,8 @@ export const offline: readonly Mutant[] = [
     'offlineNotOpened',
     'a start without a quorum does not open its offline blocks',
     use,
-    'if (!state.quarantined) for (const block of blocks) openUnconfirmed(turn, block);',
-    '',
+    'openUnconfirmed(turn, block);\n  return found().length > 0;',
+    ';\n  return found().length > 0;',
   ),
   one(
     'rebootedOften',
@@ -138,7 +138,7 @@ export const offline: readonly Mutant[] = [
     'offlineDoubtForgotten',
     'a quarantine leaves the confirmation on disk',
     marks,
-    '{ blocks: stored.blocks, start: stored.start, seenAtMs: stored.seenAtMs }',
+    '{ blocks, start, seenAtMs, ...(pinned && !state.isInDoubt && { pinned }) }',
     'stored',
   ),
   one(

@@ -23,6 +23,7 @@ import { migrating } from './migrating.ts';
 import { nearLimits } from './nearLimits.ts';
 import { outdated } from './outdated.ts';
 import { owedToRetired } from './owedToRetired.ts';
+import { pinnedSites } from './pinnedSites.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
 import { probeAnswered } from './probing.ts';
 import { replacing } from './replacing.ts';
@@ -211,6 +212,7 @@ export const situations = {
   ...deadEnds,
   censusBeforeDrop,
   ...edgeSites,
+  ...pinnedSites,
   ...holdDowns,
   probeAnswered,
   ...following,

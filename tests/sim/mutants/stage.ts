@@ -24,7 +24,15 @@ export function clusterOf(
   size: number,
   more: Pick<
     ClusterOptions,
-    'spare' | 'offlineBlocks' | 'pools' | 'tuning' | 'runDir' | 'countsWaiters'
+    | 'spare'
+    | 'offlineBlocks'
+    | 'pinsBlocks'
+    | 'featureLevels'
+    | 'checkpoints'
+    | 'pools'
+    | 'tuning'
+    | 'runDir'
+    | 'countsWaiters'
   > = {},
 ): Cluster {
   const options = { checkers: allCheckers, tuning, tolerated: ['L1'], ...more };

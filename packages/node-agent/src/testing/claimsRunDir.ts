@@ -269,6 +269,7 @@ export class ClaimsRunDir implements RunDir {
           ...(more?.name === undefined ? {} : { stickyName: more.name, isVm: true }),
           ...(more?.name?.startsWith('virt-launcher-') && { pod: `lab/${more.name}-bbbbb` }),
           guest: report && { ...report, skipped: [] },
+          onlyBlocks: more?.onlyBlocks?.map(prefixOf),
           takesFollowed: more?.isLast ?? true,
           waitForSpace: ({ pool, requested }) => {
             const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;

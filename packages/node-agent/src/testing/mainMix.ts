@@ -25,6 +25,7 @@ import { durableActions, durableNames, removeDurableHolder } from './durable.ts'
 import { forgetAfter } from './forgetAfter.ts';
 import { devicePool } from './nameLog/pool.ts';
 import { sharedNames, sharedNamesServed } from './nameLog/workload.ts';
+import { bootForgotten } from './pins.ts';
 import { answeredStaysHeld, forgetRunning, probedHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { acceptLossAtStart, slowLookActions, slowLooks } from './slowLooks.ts';
@@ -59,6 +60,7 @@ const scriptedShares = {
   forgottenWhileRunning: 0.2,
   requestedAddresses: 0.4,
   nameLog: 0.25,
+  pinnedBlocks: 0.35,
 };
 
 type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
@@ -104,6 +106,7 @@ const faultEvents: readonly FaultEvent[] = [
   acceptLossAtStart,
   removeDurableHolder,
   sharedNames,
+  bootForgotten,
 ];
 
 /** The features of a seed. */
@@ -142,8 +145,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     probesHoldDowns: true,
     founders: has('twoFounders') ? 2 : 1,
     zones: has('zones') || has('zonedPools') ? 3 : 0,
-    offlineBlocks: has('offlineBlocks') ? 1 + random.below(2) : 0,
-    ...(has('fittedOfflineBlocks') && { offlineBlocks: 256, fitsOfflineBlocks: true }),
+    ...offlineOf(has, random),
     operator: has('earlyOperator') ? 'early' : 'late',
     fillsPools: has('smallPool') && has('filledIfSmall'),
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
@@ -163,6 +165,22 @@ export function mainMix(seed: number): ReturnType<Preset> {
   return { script: { seed, nodes, lastsMs, events }, options };
 }
 
+/**
+ * Draws the options for offline blocks. As in the agent, `forgetAfter` rules out pins. Nodes that pin in a small pool get
+ * a fixed number of blocks, because a fitted one would be zero.
+ */
+function offlineOf(has: (feature: Feature) => boolean, random: Random): ClusterOptions {
+  const offlineBlocks = has('offlineBlocks') ? 1 + random.below(2) : 0;
+  const pinsBlocks = has('pinnedBlocks') && !has('forgetAfter');
+  const isFitted = has('fittedOfflineBlocks') || (pinsBlocks && offlineBlocks === 0);
+  const fixed = pinsBlocks && has('smallPool') ? 1 : 0;
+  return {
+    offlineBlocks: offlineBlocks || fixed,
+    ...(isFitted && fixed === 0 && { offlineBlocks: 256, fitsOfflineBlocks: true }),
+    pinsBlocks,
+  };
+}
+
 function scriptedActions(
   has: (feature: Feature) => boolean,
   seed: number,
@@ -173,6 +191,9 @@ function scriptedActions(
     ...(has('zonedPools') ? zoneActions(seed, lastsMs) : []),
     ...(has('forgottenWhileRunning')
       ? [action(10_000, forgetRunning, { node: new Random(seed, 63).below(1024) })]
+      : []),
+    ...(has('pinnedBlocks')
+      ? [action(30_000, bootForgotten, { node: new Random(seed, 65).below(1024), clock: seed % 4 })]
       : []),
     ...(has('requestedAddresses') ? requestActions(new Random(seed, 64), lastsMs) : []),
   ];
@@ -251,7 +272,7 @@ function tuningOf(has: (feature: Feature) => boolean, random: Random): Partial<T
   return {
     ...(!has('defaultTimers') && timers),
     ...(!has('defaultTimers') &&
-      has('forgottenWhileRunning') && { forgetRestMs: probedHoldDownMs }),
+      (has('forgottenWhileRunning') || has('pinnedBlocks')) && { forgetRestMs: probedHoldDownMs }),
     ...(!has('defaultWatermarks') && watermarks),
     ...(has('partialMesh') && { meshUpTo: 4 }),
   };

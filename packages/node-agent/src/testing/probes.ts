@@ -49,12 +49,13 @@ function cutOff(cluster: World, pick: number): void {
   }
 }
 
-function isWorking({ state, isGone, isLeaving }: Machine): boolean {
+/** True for a node that has started, and is neither quarantined nor leaving. */
+export function isWorking({ state, isGone, isLeaving }: Machine): boolean {
   return state?.booted === true && !state.quarantined && !isGone && !isLeaving;
 }
 
 /** Plays a built-in action now, unless the faults have ended. */
-function play(cluster: World, { name, args }: Action): void {
+export function play(cluster: World, { name, args }: Action): void {
   if (cluster.healedAtMs !== undefined) return;
   cluster.tried.add(name);
   const said = allFaultEvents.find((event) => event.name === name)?.play(cluster, args);

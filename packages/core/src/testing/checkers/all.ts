@@ -22,6 +22,7 @@ import { notFenced } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
 import { offlineBounded, offlineKept, offlineServed } from './offline.ts';
 import { ownedOnce } from './ownerCounts.ts';
+import { pinsKept } from './pins.ts';
 import { notExcluded, withinRanges } from './poolRules.ts';
 import { noStorm, quiet } from './quiet.ts';
 import { reclaimed } from './reclaimed.ts';
@@ -44,6 +45,7 @@ export function allCheckers(): readonly Checker[] {
     guestAddress(),
     offlineKept(),
     offlineBounded(),
+    pinsKept(),
     keptAnswers(),
     unionLaws(),
     sameViews(),

@@ -4,6 +4,7 @@ import type { Checker, Machine, World } from '../contract/index.ts';
 import { isNamedInCensus, wasGivenUp } from '../truth/index.ts';
 import { DetectedClones } from './detectedClones.ts';
 import { isVm } from './handedOver.ts';
+import { PinsInForce } from './pins.ts';
 import { TakenBlocks } from './takenBlocks.ts';
 
 /** One container's use of an address. */
@@ -28,6 +29,7 @@ export function liveOnce(): Checker {
   const live = new Map<number, readonly Use[]>();
   const taken = new TakenBlocks();
   const clones = new DetectedClones();
+  const pins = new PinsInForce();
   /** For each machine, the blocks that a clone has closed since the machine itself last wrote its register. */
   const closedByCopy = new Map<Machine, ReadonlySet<number>>();
 
@@ -47,8 +49,8 @@ export function liveOnce(): Checker {
     invariant: 'S1',
     says: 'no address is live on two nodes',
     stepped(node, input) {
-      taken.stepped(node, input);
-      return void clones.stepped(node, input);
+      for (const each of [taken, pins, clones]) each.stepped(node, input);
+      return undefined;
     },
     register(node, before, after) {
       if (before === undefined) return undefined;
@@ -74,10 +76,9 @@ export function liveOnce(): Checker {
         if (other.node === node) return `${node.name} allocates ${text} to two containers`;
         if (name === other.name && isVm(name)) continue;
         const what = `${text} is live on ${other.node.name} and on ${node.name}`;
-        const limit = limitOf(use, other, taken);
+        const limit = limitOf(use, other, taken, pins);
         if (limit === undefined) return what;
-        cluster.excuse('S1', what);
-        cluster.excused.set(`S1: ${limit}`, (cluster.excused.get(`S1: ${limit}`) ?? 0) + 1);
+        excuse(cluster, limit, what);
       }
       return undefined;
     },
@@ -89,6 +90,11 @@ export function liveOnce(): Checker {
   };
 }
 
+function excuse(cluster: World, limit: string, what: string): void {
+  cluster.excuse('S1', what);
+  cluster.excused.set(`S1: ${limit}`, (cluster.excused.get(`S1: ${limit}`) ?? 0) + 1);
+}
+
 function closedBlocks({ givenUp }: World, before: Estate, after: Estate): readonly number[] {
   const committed = ({ holdings }: Estate): readonly number[] =>
     givenUp.blocksOf(holdings.filter(({ use }) => use === 'committed'));
@@ -97,7 +103,7 @@ function closedBlocks({ givenUp }: World, before: Estate, after: Estate): readon
 }
 
 /** The limit in safety.md that allows a new use of an address beside an earlier one. */
-function limitOf(use: Use, other: Use, taken: TakenBlocks): string | undefined {
+function limitOf(use: Use, other: Use, taken: TakenBlocks, pins: PinsInForce): string | undefined {
   const { node, block } = use;
   if (use.isDetected || other.isDetected) return undefined;
   if (node.member === other.node.member) return 'two copies of a machine allocate from one block';
@@ -106,6 +112,7 @@ function limitOf(use: Use, other: Use, taken: TakenBlocks): string | undefined {
   if ([node, other.node].some((each) => keepsWhatItGave(each, node, block)))
     return 'a Byzantine member uses addresses that it granted';
   if (isGrantedTwice(node, block)) return 'a Byzantine member granted addresses twice';
+  if ([node, other.node].some((each) => pins.of(each).includes(block))) return undefined;
   return limitOfForgotten(other, taken) ?? limitOfForgotten(use, taken);
 }
 

@@ -10,6 +10,7 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
 import { changedHoldings, hasNoQuorum, isNamedInCensus } from '../truth/index.ts';
 import { isOutside } from './outsideZone.ts';
+import { pinsOnDisk } from './pins.ts';
 
 /**
  * Checks that a node owns the offline blocks that it may use without a quorum (S11). A block leaves a register's open
@@ -37,17 +38,22 @@ export function offlineKept(): Checker {
   };
 }
 
-/** S11: offline blocks expire after half the hold-down, measured in virtual time and not by the node's wall clock. */
+/** S11: offline blocks that are not pinned expire after half the hold-down, in virtual time and not by the wall clock. */
 export function offlineBounded(): Checker {
   /** When the offline blocks expire. The key is the member, because a clone shares the original's confirmation. */
   const untilMs = new Map<string, number>();
   const unconfirmed = new Set<Machine>();
+  /** The pins as of each agent's last step, which is when it last told the plugin. */
+  const pinned = new Map<Machine, readonly number[]>();
   return {
     invariant: 'S11',
     says: 'offline blocks serve for half the hold-down after the last confirmation at most',
     stepped(node) {
       const { state, cluster, member, wallErrorMs = 0 } = node;
-      if (state?.offline?.untilMs !== undefined) unconfirmed.add(node);
+      if (state?.offline?.untilMs !== undefined || state?.offline?.hasOpenedPins)
+        unconfirmed.add(node);
+      if (state?.offline?.pins && state.offline.writing === undefined)
+        pinned.set(node, pinsOnDisk(node));
       if (state?.booted !== true || !areBlocksConfirmed(state)) return undefined;
       unconfirmed.delete(node);
       if (state.offline === undefined) return undefined;
@@ -61,6 +67,7 @@ export function offlineBounded(): Checker {
       const { cluster, member, name } = node;
       const lateMs = cluster.nowMs - (untilMs.get(member) ?? 0);
       if (!unconfirmed.has(node) || lateMs <= 1) return undefined;
+      if (pinned.get(node)?.includes(address >> 8)) return undefined;
       return `${name} allocates ${cluster.space.textOf(address)} ${Math.round(lateMs)} ms after its offline blocks expired`;
     },
   };
@@ -98,19 +105,19 @@ export function offlineServed(): Checker {
 }
 
 /**
- * True if the node may open its offline blocks: its disk has a valid confirmation, and nothing else forbids allocation.
+ * True if the node may open its offline blocks: its disk has pins or a valid confirmation, and nothing else forbids allocation.
  */
 function isEntitled(node: Machine, state: NodeState): boolean {
-  const { blocks = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
+  const { blocks = [], pinned = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
   if (node.disk.isCopied) return false;
   // A node stops allocating once it has been without a quorum for `--forget-after`.
   if (isIsolated(state)) return false;
-  if (state.offline?.count === 0 || blocks.length === 0 || confirmedAtMs === undefined)
-    return false;
+  if (state.offline?.count === 0 || blocks.length === 0) return false;
   if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
   if (blocks.every(({ pool }) => isOutside(node, pool))) return false;
-  if ((node.wallErrorMs ?? 0) < 0) return false;
+  if (state.offline?.pins && pinned.length === blocks.length) return true;
+  if (confirmedAtMs === undefined || (node.wallErrorMs ?? 0) < 0) return false;
   const wallMs = wallMsOf(node);
   const isInTime = wallMs >= seenAtMs && wallMs < confirmedAtMs + state.tuning.forgetRestMs / 2;
   return isInTime && start === node.disk.register.estate.bootNonce;

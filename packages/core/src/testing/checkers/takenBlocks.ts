@@ -31,7 +31,9 @@ export class TakenBlocks {
     return this.all.filter((each) => each.block === block);
   }
 
-  stepped({ member, state }: Machine, input: Input): void {
+  stepped(node: Machine, input: Input): void {
+    const { member, state } = node;
+    if (input.type === 'forget' && input.now) this.waiveLater(node, input.member);
     if (input.type === 'start' && state) this.holdDownMs.set(member, state.tuning.forgetRestMs);
     if (input.type === 'forget' && input.now) this.waived.forget.add(input.member);
     if (input.type === 'giveUp' && input.now)
@@ -69,6 +71,16 @@ export class TakenBlocks {
         0,
       );
     return gainedMs >= leftMs ? 'after a hold-down that a fast clock shortened' : undefined;
+  }
+
+  /** `--now` for a member that has departed ends the hold-down of its blocks, and of its pins with any later heir. */
+  private waiveLater({ cluster, replica }: Machine, member: string): void {
+    if (!replica?.registers.isGone(member)) return;
+    const pinned = (replica.pins?.of(member)?.blocks ?? []).map(
+      ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
+    );
+    for (const each of this.all)
+      each.isWaived ||= each.member === member || pinned.includes(each.block);
   }
 
   private sealed({ cluster, member }: Machine, before: Estate, after: Estate): void {

@@ -110,6 +110,8 @@ export interface RunDir {
       readonly name: string | undefined;
       /** @internal The address that the container requests. */
       readonly requested?: number | undefined;
+      /** The only blocks from which the ADD may allocate. Default: all open blocks. */
+      readonly onlyBlocks?: readonly Cidr[] | undefined;
       /** The ADD will not be tried again. */
       readonly isLast: boolean;
       /** An output list, to which the run directory appends the addresses that the container waits for. */

@@ -31,7 +31,7 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
     case 'storeLater':
       return node.disk.storeLater(effect.update, cluster.nowMs);
     case 'send':
-      return cluster.links.send(node, effect.to, effect.message);
+      return send(node, effect);
     case 'gossip':
       return cluster.links.gossip(node, sent(node, effect));
     case 'peers':
@@ -51,6 +51,15 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
     case 'event':
       return respond(node, effect.event);
   }
+}
+
+function send(node: InnerMachine, effect: Extract<Effect, { type: 'send' }>): void {
+  const { disk, cluster } = node;
+  if (effect.isAfterStore) {
+    if (disk.isFull) return;
+    disk.flushed = disk.updates.length;
+  }
+  cluster.links.send(node, effect.to, effect.message);
 }
 
 function aim(node: InnerMachine, effect: Extract<Effect, { type: keyof typeof goals }>): void {

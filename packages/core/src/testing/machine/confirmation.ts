@@ -2,8 +2,10 @@
  * Models the time in `agent.json` at which the agent last confirmed its blocks. Half the hold-down after it, the plugin
  * stops allocating, because the node may have been forgotten.
  */
+import type { Cidr } from '../../address/types.ts';
 import { areBlocksConfirmed } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
+import { pinnedBlocksOf } from '../../cluster/supply/index.ts';
 import type { Machine } from '../contract/index.ts';
 
 /** The wall clock at the start of a run: far enough from the epoch for a clock to be unset. */
@@ -16,6 +18,8 @@ export function wallMsOf({ cluster, wallErrorMs = 0 }: Machine): number {
 
 /** One machine's last confirmation of its blocks. It survives a crash of the agent, but not a reboot. */
 export class Confirmation {
+  /** The blocks from which the plugin may allocate even without a fresh confirmation. */
+  pinned: readonly Cidr[] = [];
   private atMs = Number.NEGATIVE_INFINITY;
   private restMs = 0;
 
@@ -24,8 +28,10 @@ export class Confirmation {
    * and just before it stops. `isStep` is true when the call follows a step of the reducer.
    */
   note(machine: Machine, isStep: boolean = false): void {
-    const { state, cluster, pausedUntilMs } = machine;
+    const { state, replica, cluster, pausedUntilMs } = machine;
     if (state === undefined) return;
+    if (isStep && replica)
+      this.pinned = pinnedBlocksOf(state, { replica }).map((pin) => pin.prefix);
     if (isIsolated(state)) this.atMs = Number.NEGATIVE_INFINITY;
     else if (areBlocksConfirmed(state)) {
       if (pausedUntilMs > cluster.nowMs) return;
@@ -45,6 +51,7 @@ export class Confirmation {
 
   /** Discards the confirmation, which is valid for one boot only. */
   reboot(): void {
+    this.pinned = [];
     this.atMs = Number.NEGATIVE_INFINITY;
   }
 }

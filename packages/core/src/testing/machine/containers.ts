@@ -109,12 +109,14 @@ export class SimContainers implements Containers {
     const { node } = this;
     const { cluster } = node;
     const { isTakenOff } = this;
-    const mayGet = !isTakenOff && this.confirmation.isFresh(node);
+    const onlyBlocks = this.confirmation.isFresh(node) ? undefined : this.confirmation.pinned;
+    const mayGet = !isTakenOff && onlyBlocks?.length !== 0;
     const pools = this.networkOf(id);
     const awaited: SpaceWish[] = [];
     const more = {
       name,
       requested,
+      onlyBlocks,
       isLast: cluster.nowMs >= untilMs,
       awaited,
       lacking: '',

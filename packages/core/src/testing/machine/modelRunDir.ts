@@ -154,9 +154,14 @@ export class ModelRunDir implements RunDir {
     if (this.space.hasRoom) this.excluded = [...this.excluded, ...keptBySubnets(this.space, pools)];
   }
 
-  add(attachment: string, pools: readonly string[], nowMs: number): readonly number[] | undefined {
+  add(
+    attachment: string,
+    pools: readonly string[],
+    nowMs: number,
+    more?: Parameters<RunDir['add']>[3],
+  ): readonly number[] | undefined {
     if (this.attachments.has(attachment)) return undefined;
-    const found = pools.map((pool) => this.search(pool, nowMs));
+    const found = pools.map((pool) => this.search(pool, nowMs, more?.onlyBlocks));
     if (found.includes(-1)) return undefined;
     for (const address of found) {
       const each = this.byBlock.get(address >> 8) as Directory;
@@ -215,12 +220,13 @@ export class ModelRunDir implements RunDir {
     this.usageChanged = true;
   }
 
-  private search(pool: string, nowMs: number): number {
+  private search(pool: string, nowMs: number, onlyBlocks?: readonly Cidr[]): number {
     const { directories } = this;
     const start = this.searchStart();
     for (let step = 0; step < directories.length; step += 1) {
       const each = directories[(start + step) % directories.length] as Directory;
       if (each.pool !== pool || each.where !== 'open' || !each.isMarked) continue;
+      if (onlyBlocks?.includes(each.prefix) === false) continue;
       const addresses = this.space.addressesOf(each.block);
       if (each.used >= addresses.length) continue;
       for (let next = 0; next < addresses.length; next += 1) {

@@ -105,6 +105,8 @@ export class SimNode implements Machine {
   offlineBlocks?: number = 0;
   /** True if `offlineBlocks` is only an upper limit. */
   fitsOfflineBlocks?: boolean;
+  /** True if its agent pins its offline blocks, from the next start. */
+  pinsBlocks?: boolean;
   wallErrorMs?: number = 0;
   featureLevel?: number = 0;
   /** @internal */ probesHoldDowns?: boolean = false;
@@ -174,7 +176,11 @@ export class SimNode implements Machine {
     if (words.isAlone) disk.isCopied = false;
     const { isLeaving, offlineBlocks = 0, probesHoldDowns = false } = this;
     const names = disk.names === undefined ? {} : { names: disk.names };
-    const offline = { offlineBlocks, ...(this.fitsOfflineBlocks && { fitsOfflineBlocks: true }) };
+    const offline = {
+      offlineBlocks,
+      ...(this.fitsOfflineBlocks && { fitsOfflineBlocks: true }),
+      ...(this.pinsBlocks && { pinsBlocks: true }),
+    };
     this.take({ ...input, ...words, ...names, ...offline, found, isLeaving, probesHoldDowns });
     if (probesHoldDowns) probeHoldDowns(this, this.clock);
     this.take({ type: 'announce', body: this.announcement(), level: this.featureLevel ?? 0 });

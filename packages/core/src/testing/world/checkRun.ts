@@ -30,6 +30,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   counts: undefined,
   tuning: undefined,
   fitsOfflineBlocks: undefined,
+  pinsBlocks: undefined,
   offlineBlocks: ['whole number', 0],
   checkpoints: undefined,
   past: undefined,

@@ -131,6 +131,7 @@ export class Cluster implements World<SimNode> {
       countsWaiters: options.countsWaiters ?? false,
     });
     node.fitsOfflineBlocks = options.fitsOfflineBlocks ?? false;
+    node.pinsBlocks = options.pinsBlocks ?? false;
     node.offlineBlocks = options.offlineBlocks ?? 0;
     node.probesHoldDowns = options.probesHoldDowns ?? false;
     // A clone announces the same feature level as its original.

@@ -1,0 +1,56 @@
+/** S24: no other member gets a pinned block out of its hold-down, unless an operator has ended the pin. */
+import type { Input } from '../../cluster/contract/index.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+import { changedHoldings } from '../truth/index.ts';
+
+/** The numbers of the blocks that a machine's disk pins. */
+export function pinsOnDisk({ cluster, disk }: Machine): readonly number[] {
+  return (disk.offline?.pinned ?? []).map(
+    ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
+  );
+}
+
+/** Tracks which pins bind the cluster. It reads disks and operators' commands, and no statement. */
+export class PinsInForce {
+  /** The members for which an operator gave `--now`. */
+  private readonly ended = new Set<string>();
+
+  stepped(_node: Machine, input: Input): void {
+    if (input.type === 'forget' && input.now) this.ended.add(input.member);
+    if (input.type === 'giveUp' && input.now)
+      for (const order of input.orders) this.ended.add(order.member);
+  }
+
+  /** A member that runs on two machines has none, because either may end the pins of the other. */
+  of(node: Machine): readonly number[] {
+    const { cluster, member, disk } = node;
+    if (disk.offline?.pinned === undefined || this.ended.has(member)) return [];
+    return cluster.nodesOf(member).length > 1 || cluster.liars.has(member) ? [] : pinsOnDisk(node);
+  }
+}
+
+/** Checks each change of a register against the pins on the disks of all other members, dead or alive. */
+export function pinsKept(): Checker {
+  const pins = new PinsInForce();
+  return {
+    invariant: 'S24',
+    says: 'no other member gets a pinned block out of its hold-down',
+    stepped: (node, input) => void pins.stepped(node, input),
+    register({ cluster, member, name }, before, after) {
+      const pinners = cluster.nodes.filter(
+        (each) => each.member !== member && pins.of(each).length > 0,
+      );
+      if (pinners.length === 0 || before === undefined || cluster.liars.has(member))
+        return undefined;
+      for (const { use, pool, prefix } of changedHoldings(before, after).come) {
+        if (use !== 'reserve' && use !== 'committed') continue;
+        const { from, to } = cluster.space.range(pool, prefix);
+        const isHit = (block: number): boolean =>
+          block >= from && block < to && !cluster.tainted.has(block);
+        const pinner = pinners.find((each) => pins.of(each).some(isHit));
+        if (pinner) return `${name} may use ${prefix}, in which ${pinner.name} pins a block`;
+      }
+      return undefined;
+    },
+  };
+}

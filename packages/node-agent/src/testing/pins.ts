@@ -1,0 +1,62 @@
+/** The simulator event in which a forgotten node boots alone, with a wrong clock, and allocates from its pinned blocks. */
+import { action, type FaultEvent, type Machine, type World } from '@hedgerow/core/testing';
+import { isWorking, play } from './probes.ts';
+
+const retryMs = 10_000;
+const yearMs = 365 * 86_400_000;
+/** How far the clock is off at the boot: a year ahead, a year behind, at 1970, or not at all. Milliseconds. */
+const clockErrorsMs = [yearMs, -yearMs, -1e12, 0];
+/** The node stays off for this long. That outlasts the hold-down of most seeds that have the event. */
+const offMs = 240_000;
+
+/** Waits for a node with pins that the cluster can lose. It dies, is forgotten, and later boots without a network. */
+export const bootForgotten: FaultEvent = {
+  name: 'bootForgotten',
+  args: [
+    { name: 'node', says: 'which of the nodes with pins', least: 0, most: 1023 },
+    { name: 'clock', says: 'which error its clock has', least: 0, most: clockErrorsMs.length - 1 },
+  ],
+  hourly: () => 0,
+  draw: (random) => [random.below(1024), random.below(clockErrorsMs.length)],
+  play(cluster, [pick = 0, clock = 0]) {
+    switchOff(cluster, pick, clockErrorsMs[clock] ?? 0);
+    return 'a node with pinned blocks is going to be forgotten, and to boot again';
+  },
+};
+
+function switchOff(cluster: World, pick: number, errorMs: number): void {
+  if (cluster.healedAtMs !== undefined) return;
+  const pinning = cluster.nodes.filter((node) => isWorking(node) && node.disk.offline?.pinned);
+  const victim = pinning[pick % pinning.length];
+  if (victim) play(cluster, action(0, 'die', { node: victim.index }));
+  if (!victim?.isDead) return cluster.after(retryMs, () => switchOff(cluster, pick + 1, errorMs));
+  // Try several times, because other faults often make a `forget` fail.
+  for (let attempt = 1; attempt <= 6; attempt += 1)
+    cluster.after(attempt * retryMs, () => forget(victim, pick + attempt));
+  cluster.after(offMs, () => boot(victim, errorMs));
+}
+
+function forget(victim: Machine, node: number): void {
+  const { cluster } = victim;
+  const dead = cluster.nodes.filter(({ member }) =>
+    cluster.nodesOf(member).every((each) => each.isDead),
+  );
+  if (dead.includes(victim))
+    play(cluster, action(0, 'forget', { node, other: dead.indexOf(victim) }));
+}
+
+function boot(victim: Machine, errorMs: number): void {
+  const { cluster } = victim;
+  const off = cluster.nodes.filter(
+    ({ buriedBy }) => buriedBy !== undefined && buriedBy !== 'revoke',
+  );
+  if (!off.includes(victim) || cluster.healedAtMs !== undefined) return;
+  play(cluster, action(0, 'partition', { apart: [victim.index], lastsMs: offMs }));
+  victim.wallErrorMs = errorMs;
+  play(cluster, action(0, 'revive', { which: off.indexOf(victim) }));
+  for (let round = 1; round <= 6; round += 1) {
+    cluster.after(round * retryMs, () => {
+      for (const { index } of cluster.nodes) play(cluster, action(0, 'add', { node: index }));
+    });
+  }
+}

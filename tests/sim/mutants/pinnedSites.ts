@@ -1,0 +1,229 @@
+// Situations for pinned blocks. Each says what is wrong, or nothing.
+import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
+import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
+
+const yearMs = 365 * 86_400_000;
+const tuning = {
+  heartbeatMs: 10_000,
+  reclaimMs: 10 * minute,
+  forgetRestMs: 2 * minute,
+  withdrawAfterMs: 10_000,
+  lowFree: 1,
+  highFree: 2,
+};
+/** 32 blocks of four addresses, so that a few containers fill the pool. */
+const pools = [
+  { name: 'default', prefix: '10.32.0.0/25', blockLength: 30, subnet: 'pool' as const },
+];
+
+type More = Pick<ClusterOptions, 'checkpoints' | 'featureLevels'>;
+
+/** Nodes that pin one block each. `edge` is the last. */
+function stage(all: Testing, size: number, more: More = {}): { cluster: Cluster; edge: SimNode } {
+  const options = { offlineBlocks: 1, pinsBlocks: true, featureLevels: [5], pools, tuning };
+  const cluster = clusterOf(all, 7, size, { ...options, ...more });
+  return { cluster, edge: at(cluster, size - 1) };
+}
+
+const pinsOf = ({ disk }: SimNode): string[] =>
+  (disk.offline?.pinned ?? []).map(({ prefix }) => prefix);
+
+const living = ({ nodes }: Cluster): SimNode[] => nodes.filter(({ isUp }) => isUp);
+
+/** The living node that has this block in hold-down. */
+function heirOf(cluster: Cluster, block: string | undefined): SimNode | undefined {
+  return living(cluster).find(({ disk }) =>
+    disk.register.estate.holdings.some(({ prefix, use }) => prefix === block && use === 'resting'),
+  );
+}
+
+/** The machine dies and is forgotten. Returns after the hold-down. */
+function lose(all: Testing, node: SimNode, now: boolean = false): void {
+  const { cluster } = node;
+  all.bury(node, 'die');
+  wait(cluster, minute);
+  tell(all, node, now);
+}
+
+function tell(all: Testing, { cluster, member }: SimNode, now: boolean): void {
+  cluster.tried.add('forget');
+  all.tellForget(cluster.nodes.find(({ isUp }) => isUp) as SimNode, member, now);
+  wait(cluster, 5 * minute);
+}
+
+/** How many of so many new containers get an address. */
+function started({ containers, cluster }: SimNode, count: number): number {
+  const before = containers.running.length;
+  for (let each = 0; each < count; each += 1) containers.add();
+  wait(cluster, 6_000);
+  return containers.running.length - before;
+}
+
+/** The living nodes take all addresses that they can get. Returns how many. */
+function fill(cluster: Cluster): number {
+  let sum = 0;
+  for (let round = 0; round < 40; round += 1)
+    for (const node of living(cluster)) sum += started(node, 3);
+  return sum;
+}
+
+/** Boots a machine that is cut off. Returns how many containers start on it. */
+function bootAlone(node: SimNode, clockErrorMs: number): number {
+  const { cluster } = node;
+  for (const other of cluster.nodes) if (other !== node) separate(cluster, node, other);
+  if (node.isUp) node.crash('reboot', true);
+  node.containers.reboot();
+  Object.assign(node, { buriedBy: undefined, isGone: false, isDead: false });
+  cluster.returned.add(node.member);
+  node.wallErrorMs = clockErrorMs;
+  node.start();
+  wait(cluster, 20_000);
+  return started(node, 6);
+}
+
+/** A year passes, the others fill the pool, and the lost machine boots with one clock after another. */
+function bootsLater(cluster: Cluster, edge: SimNode): string | undefined {
+  for (const node of living(cluster)) node.changeClock(1, yearMs);
+  wait(cluster, 10 * minute);
+  const filled = fill(cluster);
+  const counts = [yearMs, -1e12, -minute, 0].map((errorMs) => bootAlone(edge, errorMs));
+  if (cluster.violation) return cluster.violation.message;
+  if (cluster.excused.has('S1')) return 'a duplicate was excused';
+  if (filled < 100) return `the other nodes get only ${filled} addresses`;
+  return counts.every((count) => count >= 2) ? undefined : `containers started: ${counts}`;
+}
+
+function pinnedAndForgotten(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 5);
+  lose(all, edge);
+  return bootsLater(cluster, edge);
+}
+
+/** One of two members is force-forgotten. */
+function pinnedInPair(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 2);
+  all.bury(edge, 'dieBeyond');
+  wait(cluster, minute);
+  cluster.tried.add('forgetUnsafe');
+  all.tellGiveUp(at(cluster, 0), [edge.member]);
+  wait(cluster, 5 * minute);
+  return bootsLater(cluster, edge);
+}
+
+/** The only member pins a block, and dies after the cluster has grown. */
+function pinnedAlone(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 1);
+  if (pinsOf(edge).length === 0) return 'the only member pins no block';
+  for (let count = 0; count < 2; count += 1) {
+    cluster.addNode(edge).start();
+    wait(cluster, 2 * minute);
+  }
+  all.bury(edge, 'dieBeyond');
+  wait(cluster, minute);
+  tell(all, edge, false);
+  return bootsLater(cluster, edge);
+}
+
+/** The heir leaves, and the next one dies and is forgotten with `--now`. */
+function pinnedThroughHeirs(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 7);
+  const [block] = pinsOf(edge);
+  lose(all, edge);
+  const first = heirOf(cluster, block);
+  if (first === undefined) return cluster.violation?.message ?? 'no heir has the pinned block';
+  first.isLeaving = true;
+  first.take({ type: 'leave' });
+  wait(cluster, 5 * minute);
+  const second = heirOf(cluster, block);
+  if (second === undefined || second === first)
+    return cluster.violation?.message ?? 'the heir does not leave';
+  lose(all, second, true);
+  return bootsLater(cluster, edge);
+}
+
+/** A census with `--now` takes the pinned block from a lost heir. */
+function pinnedThroughCensus(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 3);
+  const [block] = pinsOf(edge);
+  lose(all, edge);
+  const heir = heirOf(cluster, block);
+  if (heir === undefined) return cluster.violation?.message ?? 'no heir has the pinned block';
+  all.bury(heir, 'dieBeyond');
+  wait(cluster, minute);
+  cluster.tried.add('forgetUnsafe');
+  all.tellGiveUp(living(cluster)[0] as SimNode, [heir.member], true);
+  wait(cluster, 5 * minute);
+  return bootsLater(cluster, edge);
+}
+
+/** Checkpoints retire the forgotten member, and all agents restart. */
+function retire(all: Testing): { cluster: Cluster; edge: SimNode; isRetired: boolean } {
+  const { cluster, edge } = stage(all, 5, { checkpoints: { entries: 5, everyMs: 10_000 } });
+  lose(all, edge);
+  for (let round = 0; round < 30; round += 1) {
+    for (const node of living(cluster)) {
+      node.host = 100 + round;
+      node.take({ type: 'announce', body: node.announcement() });
+    }
+    wait(cluster, minute);
+  }
+  for (const node of living(cluster)) {
+    node.crash('crash', false);
+    node.start();
+    wait(cluster, 20_000);
+  }
+  return { cluster, edge, isRetired: at(cluster, 0).replica?.members.has(edge.member) === false };
+}
+
+function pinnedAndRetired(all: Testing): string | undefined {
+  const { cluster, edge, isRetired } = retire(all);
+  return bootsLater(cluster, edge) ?? (isRetired ? undefined : 'the member is not retired');
+}
+
+/** A later `--now` frees the pinned block, also once its member is retired. */
+function pinsEndedLater(all: Testing): string | undefined {
+  const { cluster, edge } = retire(all);
+  const [block] = pinsOf(edge);
+  if (heirOf(cluster, block) === undefined) return 'no heir has the pinned block';
+  tell(all, edge, true);
+  return cluster.violation?.message ?? (heirOf(cluster, block) && 'the block stays in hold-down');
+}
+
+/** A node pins nothing while a member is cut off, because a census may leave that member as the heir. */
+function pinnedWhileApart(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 3);
+  const apart = at(cluster, 0);
+  for (const other of cluster.nodes) if (other !== apart) separate(cluster, apart, other);
+  edge.offlineBlocks = 2;
+  edge.crash('crash', false);
+  edge.start();
+  wait(cluster, 2 * minute);
+  if (edge.disk.offline?.blocks.length !== 2) return 'the node gets no second offline block';
+  const lost = [at(cluster, 1), edge];
+  for (const node of lost) all.bury(node, 'dieBeyond');
+  cluster.tried.add('forgetUnsafe');
+  all.tellGiveUp(
+    apart,
+    lost.map(({ member }) => member),
+  );
+  wait(cluster, 5 * minute);
+  return bootsLater(cluster, edge);
+}
+
+/** No node pins while an older agent is a member. */
+function pinnedBesideOlder(all: Testing): string | undefined {
+  const { cluster } = stage(all, 3, { featureLevels: [4, 5, 5] });
+  return cluster.nodes.some((node) => pinsOf(node).length > 0) ? 'a node pins a block' : undefined;
+}
+
+export const pinnedSites = {
+  pinnedAndForgotten,
+  pinnedInPair,
+  pinnedAlone,
+  pinnedThroughHeirs,
+  pinnedThroughCensus,
+  pinnedAndRetired,
+  pinsEndedLater,
+  pinnedWhileApart,
+  pinnedBesideOlder,
+};
