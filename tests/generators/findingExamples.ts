@@ -15,8 +15,8 @@ const [network, remedy] = ['the Docker network', '<remedy>'];
 
 export const findingExamples: Examples<FindingArguments> = {
   'agent-down': {
-    'no-answer': [{ detail, hasRunDirectory: true }],
-    stopped: [{ command, hasRunDirectory: true }],
+    'no-answer': [{ detail, hasRunDirectory: true, canAllocate: false }],
+    stopped: [{ command, hasRunDirectory: true, canAllocate: true }],
   },
   'no-allocation': {
     unconfirmed: [{ hasPlan: true }],
@@ -39,7 +39,10 @@ export const findingExamples: Examples<FindingArguments> = {
     unreachable: [{ target, detail }],
     'not-connected': [{ target, detail: undefined }],
   },
-  clock: { skewed: [{ offsets: ['birch is 5 min behind'], isOwn: false }] },
+  clock: {
+    skewed: [{ offsets: ['birch is 5 min behind'], isOwn: false }],
+    undecided: [{ offsets: ['birch is 5 min behind'] }],
+  },
   'forwarding-off': { sysctl: [{ family: 4, setting: 'net.ipv4.ip_forward' }] },
   firewall: {
     drops: [dropped],

@@ -7,6 +7,8 @@ import type { Catalogue, None, Wording } from './types.ts';
 type Detail = { readonly detail: string };
 type Planned = { readonly hasPlan: boolean };
 type Room = { readonly what: string; readonly path: string; readonly left: string };
+/** `canAllocate` is true if the plugin allocates from open blocks without the agent. */
+type Down = { readonly hasRunDirectory: boolean; readonly canAllocate: boolean };
 type Versions = { readonly version: string; readonly ownVersion: string };
 type Dropped = { readonly chain: string; readonly pool: string; readonly command: string };
 type Bridge = { readonly bridge: string; readonly command: string };
@@ -16,8 +18,8 @@ type Places = { readonly directories: readonly string[] };
 /** The arguments of each cause of each finding. `name` is the name of a member. */
 export interface FindingArguments extends ContainerFindingArguments {
   'agent-down': {
-    'no-answer': Detail & { readonly hasRunDirectory: boolean };
-    stopped: { readonly command: string; readonly hasRunDirectory: boolean };
+    'no-answer': Detail & Down;
+    stopped: Down & { readonly command: string };
   };
   'no-allocation': {
     unconfirmed: Planned;
@@ -42,7 +44,10 @@ export interface FindingArguments extends ContainerFindingArguments {
     unreachable: Detail & { readonly target: string };
     'not-connected': { readonly target: string; readonly detail: string | undefined };
   };
-  clock: { skewed: { readonly offsets: readonly string[]; readonly isOwn: boolean } };
+  clock: {
+    skewed: { readonly offsets: readonly string[]; readonly isOwn: boolean };
+    undecided: { readonly offsets: readonly string[] };
+  };
   'forwarding-off': { sysctl: { readonly family: number; readonly setting: string } };
   firewall: {
     drops: Dropped;
@@ -115,6 +120,16 @@ function recover({ hasPlan }: Planned): string {
     : 'resolve what the agent waits for; "hedgerow status" has the details';
 }
 
+function withoutAgent({ canAllocate }: Down): string {
+  return canAllocate
+    ? 'Containers can still start while the open blocks have free addresses'
+    : 'Containers cannot start until the agent runs';
+}
+
+function clocksDiffer(offsets: readonly string[]): string {
+  return `join tokens may be rejected, or accepted after they expire: ${offsets.join(', ')}`;
+}
+
 function littleRoom({ what, path, left }: Room): Wording {
   return {
     message: `the ${what} ${path} has room for ${left} more`,
@@ -137,13 +152,11 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     steps: ['Start the agent. If it exits, read its log.'],
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
-      'no-answer': ({ detail, hasRunDirectory }) => ({
-        message: hasRunDirectory
-          ? `${detail} Containers can still start while the open blocks have free addresses.`
-          : detail,
+      'no-answer': ({ detail, ...down }) => ({
+        message: down.hasRunDirectory ? `${detail} ${withoutAgent(down)}.` : detail,
       }),
-      stopped: ({ command, hasRunDirectory }) => ({
-        message: `this host is a member, but its agent is not running${hasRunDirectory ? '. Containers can still start while the open blocks have free addresses' : ''}`,
+      stopped: ({ command, ...down }) => ({
+        message: `this host is a member, but its agent is not running${down.hasRunDirectory ? `. ${withoutAgent(down)}` : ''}`,
         remedy: `start it with "${command}", or name its run directory with --run`,
       }),
     },
@@ -315,8 +328,13 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/how-to/troubleshooting.md#a-host-cannot-join-or-connect',
     messages: {
       skewed: ({ offsets, isOwn }) => ({
-        message: `join tokens may be rejected, or accepted after they expire: ${offsets.join(', ')}`,
+        message: clocksDiffer(offsets),
         remedy: `set the clock ${isOwn ? 'of this host' : 'there'}, and keep it synchronized with chrony or systemd-timesyncd`,
+      }),
+      undecided: ({ offsets }) => ({
+        message: clocksDiffer(offsets),
+        remedy:
+          'run "date" on each host to see which clock is wrong. Correct that one, and keep it synchronized with chrony or systemd-timesyncd',
       }),
     },
   },

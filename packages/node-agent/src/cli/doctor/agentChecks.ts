@@ -11,6 +11,8 @@ import { type Finding, fault, fine, reported, skipped } from './findings.ts';
 /** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
 const leastBytes = 100 * 1024 * 1024;
 const leastFiles = 10_000;
+/** A small file system, such as /run on a host with 1 GB, needs only this share of its size free. */
+const leastShare = 0.1;
 
 /** The tolerated clock difference. Tokens last minutes or longer, and expire by the sponsor's clock. */
 const mostSkewMs = 30_000;
@@ -28,15 +30,11 @@ const elsewhere: ReadonlySet<string> = new Set([
 export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
   const { status } = agent;
   if (status === undefined) {
+    const down = { hasRunDirectory: run.isThere, canAllocate: agent.canAllocate === true };
     if (agent.startCommand !== undefined)
-      return [
-        fault('agent-down', 'stopped', {
-          command: agent.startCommand,
-          hasRunDirectory: run.isThere,
-        }),
-      ];
+      return [fault('agent-down', 'stopped', { command: agent.startCommand, ...down })];
     const detail = agent.problem ?? 'The agent is not responding.';
-    return [fault('agent-down', 'no-answer', { detail, hasRunDirectory: run.isThere })];
+    return [fault('agent-down', 'no-answer', { detail, ...down })];
   }
   const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
   const troubles = [
@@ -89,8 +87,11 @@ function aboutDirectory(
   if (trouble !== undefined) return [fault('directory', 'unusable', { detail: trouble })];
   if (!isThere) return [skipped(`the ${what} ${path} does not exist yet: ${maker} will create it`)];
   const { freeBytes = leastBytes, freeFiles = leastFiles } = disk ?? {};
-  if (freeBytes >= leastBytes && freeFiles >= leastFiles) return [fine(`${what} ${path}`)];
-  const left = freeFiles < leastFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
+  const { totalBytes = Infinity, totalFiles = Infinity } = disk ?? {};
+  const lacksBytes = freeBytes < Math.min(leastBytes, leastShare * totalBytes);
+  const lacksFiles = freeFiles < Math.min(leastFiles, leastShare * totalFiles);
+  if (!lacksBytes && !lacksFiles) return [fine(`${what} ${path}`)];
+  const left = lacksFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
   const cause = freeBytes === 0 || freeFiles === 0 ? 'full' : 'nearly-full';
   return [fault('directory', cause, { what, path, left })];
 }
@@ -151,7 +152,10 @@ export function checkClocks({ agent }: Facts): readonly Finding[] {
     const ahead = told?.clockAheadMs ?? 0;
     return `${name} is ${timeText(Math.abs(ahead))} ${ahead > 0 ? 'ahead' : 'behind'}`;
   });
-  return [fault('clock', 'skewed', { offsets, isOwn: wrong.length > heard.length / 2 })];
+  // The majority decides which clock is wrong. This node's own clock counts too, so two hosts always tie.
+  const agreeing = heard.length - wrong.length + 1;
+  if (wrong.length === agreeing) return [fault('clock', 'undecided', { offsets })];
+  return [fault('clock', 'skewed', { offsets, isOwn: wrong.length > agreeing })];
 }
 
 /** Waiting codes under which a node opens no block. */
@@ -197,7 +201,9 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
 export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
-  if (overlaps.length > 0) return overlaps.map((each) => reported('warning', each));
+  // `checkDirectories` reports a full disk.
+  const warnings = overlaps.filter(({ code }) => code !== 'disk-full');
+  if (warnings.length > 0) return warnings.map((each) => reported('warning', each));
   if (pools.length === 0) return [skipped('the pools are unknown until an agent runs')];
   return [fine('no pool overlaps another network of this host')];
 }

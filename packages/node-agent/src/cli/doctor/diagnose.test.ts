@@ -105,7 +105,12 @@ const back = {
 
 /** The check, what is different on the host, and what is said of it. */
 const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
-  ['agent', { agent: down }, /^problem No agent runs here\. Containers can still start/],
+  ['agent', { agent: down }, /^problem No agent runs here\. Containers cannot start/],
+  [
+    'agent',
+    { agent: { ...down, canAllocate: true } },
+    /^problem No agent runs here\. Containers can still start/,
+  ],
   [
     'agent',
     { agent: { status: { ...status, alarms: [{ code: 'clone', message: 'a copy runs' }] } } },
@@ -202,6 +207,26 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   ],
   [
     'directories',
+    {
+      run: {
+        isThere: true,
+        disk: { freeBytes: 95 << 20, totalBytes: 96 << 20, freeFiles: 10 ** 5 },
+      },
+    },
+    /^ok /,
+  ],
+  [
+    'directories',
+    {
+      run: {
+        isThere: true,
+        disk: { freeBytes: 9 << 20, totalBytes: 96 << 20, freeFiles: 10 ** 5 },
+      },
+    },
+    /^warning the run directory .* has room for 9 MiB more/,
+  ],
+  [
+    'directories',
     { run: { isThere: true, disk: { freeBytes: 10 ** 10, freeFiles: 0 } } },
     /^problem .* 0 files more/,
   ],
@@ -229,7 +254,12 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'clocks',
     { agent: { status, nodes: [node('birch', 'connected', -300_000)] } },
-    /^warning .*birch is 5 min behind .*do: set the clock of this host/,
+    /^warning .*birch is 5 min behind .*do: run "date" on each host/,
+  ],
+  [
+    'clocks',
+    { agent: { status, nodes: ['birch', 'oak'].map((name) => node(name, 'connected', -300_000)) } },
+    /^warning .*oak is 5 min behind .*do: set the clock of this host/,
   ],
   [
     'clocks',

@@ -79,6 +79,8 @@ export interface AgentFacts {
   readonly nodes?: readonly NodeReport[];
   /** True if the plugin refuses to allocate, because the running agent has not confirmed its blocks for too long. */
   readonly unconfirmed?: boolean;
+  /** True if no agent answers, but the plugin still allocates from open blocks. */
+  readonly canAllocate?: boolean;
   /** The command that starts the agent, if this host is a member whose agent was stopped. */
   readonly startCommand?: string;
   readonly problem?: string;
@@ -89,7 +91,13 @@ export interface DirectoryFacts {
   readonly isThere: boolean;
   /** What is wrong with the directory, and what to do. */
   readonly problem?: string;
-  readonly disk?: { readonly freeBytes: number; readonly freeFiles: number };
+  readonly disk?: {
+    readonly freeBytes: number;
+    readonly freeFiles: number;
+    /** The size of the file system. Absent if it has no limit. */
+    readonly totalBytes?: number;
+    readonly totalFiles?: number;
+  };
 }
 
 /** A port on which the agent is to listen. */

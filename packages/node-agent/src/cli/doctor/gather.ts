@@ -22,6 +22,7 @@ import { gatherFirewall } from './firewall/gather.ts';
 import { type CniPlaces, gatherCni } from './gatherCni.ts';
 import {
   aboutDirectory,
+  canAllocate,
   isUnconfirmed,
   overlapsOf,
   poolsIn,
@@ -126,7 +127,8 @@ function withoutAgent(run: string, host: Host, problem: string): AgentFacts {
 
 async function askAll(run: string, host: Host): Promise<AgentFacts> {
   const status = await callAgent(run, 'GET /v1/status');
-  if (!status.ok) return withoutAgent(run, host, status.error.message);
+  if (!status.ok)
+    return { ...withoutAgent(run, host, status.error.message), canAllocate: canAllocate(run) };
   const nodes = await callAgent(run, 'GET /v1/nodes');
   const unconfirmed = isUnconfirmed(run) ? { unconfirmed: true } : {};
   return { status: status.value, ...unconfirmed, ...(nodes.ok ? { nodes: nodes.value } : {}) };

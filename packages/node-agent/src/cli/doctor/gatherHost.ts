@@ -3,6 +3,7 @@
 import { existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import {
+  areaPath,
   listPools,
   maxPoolFileBytes,
   parsePoolFile,
@@ -25,6 +26,7 @@ import {
   withDriverBridges,
 } from '../../host/routes/index.ts';
 import { nodeFiles, readBootId, readUptimeSeconds, rootProblem } from '../../rundir/index.ts';
+import { namesIn } from '../../support/files.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 
 /** Inspects a directory of the agent. `look` finds further problems, and runs only if the current user owns it. */
@@ -42,9 +44,15 @@ export function aboutDirectory(path: string, look: () => string | undefined): Di
 function diskOf(path: string): NonNullable<DirectoryFacts['disk']> {
   let there = path;
   while (!existsSync(there)) there = dirname(there);
-  const { bavail, bsize, files, ffree } = statfsSync(there);
-  // A total of 0 inodes means no limit, because some file systems create inodes on demand.
-  return { freeBytes: bavail * bsize, freeFiles: files === 0 ? Number.MAX_SAFE_INTEGER : ffree };
+  const { bavail, blocks, bsize, files, ffree } = statfsSync(there);
+  // A total of 0 means no limit, as on file systems that create inodes on demand.
+  const unlimited = Number.MAX_SAFE_INTEGER;
+  return {
+    ...(blocks === 0
+      ? { freeBytes: unlimited }
+      : { freeBytes: bavail * bsize, totalBytes: blocks * bsize }),
+    ...(files === 0 ? { freeFiles: unlimited } : { freeFiles: ffree, totalFiles: files }),
+  };
 }
 
 /** What is wrong with the run directory, beside its owner. */
@@ -74,6 +82,13 @@ export function isUnconfirmed(run: string): boolean {
   const agent = readAgentFile(nodeFiles, run);
   if (typeof agent === 'string' || !agent.ok) return false;
   return !usableBlocksOf({ bootId: readBootId, uptimeSeconds: readUptimeSeconds }, agent.value).ok;
+}
+
+/** True if the run directory has an open block of this boot, from which the plugin may allocate. */
+export function canAllocate(run: string): boolean {
+  const place = runPlace(run, readBootId());
+  if (place === undefined || isUnconfirmed(run)) return false;
+  return poolsIn(run).some(({ name }) => namesIn(areaPath(place, name, 'blocks')).length > 0);
 }
 
 /** Overlaps of the pools with this host's networks. Empty if those cannot be listed. */
