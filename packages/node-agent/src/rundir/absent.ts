@@ -25,6 +25,7 @@ export function absentRunDirectory(
     withdraw: ({ pool, prefix }) => onEvent({ type: 'withdrawn', pool, prefix }),
     stock: () => [],
     setReadiness: nothing,
+    setPrevious: nothing,
     hasExpired: () => false,
     setPools: () => true,
     collect: async (dryRun) => ({ dryRun, leaks: [], swept: { entries: 0, leftovers: 0 } }),

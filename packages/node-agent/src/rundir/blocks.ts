@@ -72,6 +72,8 @@ export interface BlockContext {
   readonly restMs: number;
   /** Reads the wall clock in Unix milliseconds, for comparison with the timestamps of files. */
   readonly wallMs: () => number;
+  /** By pool and block: the `previous` of its usage report. */
+  readonly previous?: ReadonlyMap<string, ReadonlyMap<Cidr, number>>;
   /** Writes the claims of a block's durable addresses into its directory, before it opens. */
   readonly prepare?: ((block: BlockRef, directory: string) => FileError) | undefined;
   /** Restores the claims of a closed block's durable addresses, before it opens again. Returns false if that fails. */

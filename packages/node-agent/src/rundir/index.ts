@@ -9,7 +9,7 @@ export type { AddressPlace } from './holder.ts';
 export { createLoss, type Loss } from './loss.ts';
 export { nodeFiles } from './nodeFiles.ts';
 export { prepareRoot, readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
-export { PreviousAddresses } from './previous.ts';
+export { PreviousAddresses, type PreviousContext } from './previous.ts';
 export { watchReleases } from './releaseWatch.ts';
 export { claimedNames, claimsStamp } from './runAddresses.ts';
 export { createRunDirectory, type RunDirectory } from './runDirectory.ts';

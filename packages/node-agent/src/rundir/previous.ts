@@ -2,7 +2,7 @@
  * Keeps a pool's record of previous addresses (see core's `claims/layout/previous.ts`) across reboots, and limits its
  * size. It copies the run directory to the database in the background, so no ADD waits for the disk.
  */
-import { prefixOf, sizeOf } from '@hedgerow/core/address';
+import { type Cidr, enclosingPrefix, formatPrefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import {
   type Attachment,
   type Files,
@@ -48,11 +48,18 @@ interface Row {
 
 /** A shutdown stops the containers at most this long before the agent. */
 const shutdownMs = 300_000;
+/** The bounds on how many released addresses of a pool a node remembers. */
+const [leastReleased, mostReleased] = [16, 256];
+
 /**
- * A node remembers at most this many released addresses of a pool, and at most a quarter of the pool. It opens further
- * blocks rather than reuse them, so a higher limit costs address space.
+ * How many released addresses of a pool a node remembers. It keeps blocks open for them, so all members together spend
+ * about a sixteenth of the pool, and one node at most a quarter.
  */
-const mostReleased = 256;
+function releasedLimit({ prefix }: Pick<Pool, 'prefix'>, members: number): number {
+  const size = Number(sizeOf(prefixOf(prefix)));
+  const share = Math.max(leastReleased, size / 16 / Math.max(1, members));
+  return Math.floor(Math.min(share, mostReleased, size / 4));
+}
 
 /** What `PreviousAddresses` needs. */
 export interface PreviousContext {
@@ -60,6 +67,8 @@ export interface PreviousContext {
   readonly place: RunPlace;
   readonly notes: NoteStore;
   readonly wallMs: () => number;
+  /** Counts the members of the cluster. */
+  readonly members: () => number;
   /** True if the node has a block of the pool in its reserve. */
   readonly hasReserve: (pool: string) => boolean;
   /** Called when an address that was in use before has a container with another id. */
@@ -106,12 +115,12 @@ export class PreviousAddresses {
 
   /** Brings the database and the order of reuse up to date. `claimed` has the allocated addresses of all pools. */
   *update(
-    { prefix }: Pick<Pool, 'prefix'>,
+    pool: Pick<Pool, 'prefix'>,
     claimed: ReadonlyMap<string, Omit<AddressPlace, 'address'>>,
   ): Steps<void> {
-    const { files, place, notes } = this.#context;
+    const { files, place, notes, members } = this.#context;
     this.restore();
-    const used = [...claimed].flatMap(([name, { pool }]) => (pool === this.#pool ? [name] : []));
+    const used = [...claimed].flatMap(([name, at]) => (at.pool === this.#pool ? [name] : []));
     for (const name of new Set([...used, ...this.#rows.keys(), ...namesIn(files, this.#path())])) {
       const [address, at] = [parseAddressName(name), claimed.get(name)];
       if (address && at) this.#seeUsed(name, { ...at, address });
@@ -119,7 +128,7 @@ export class PreviousAddresses {
       else if (!previousOf(files, place, this.#pool, name)) files.unlink(this.#path(name));
       yield;
     }
-    const limit = Math.min(mostReleased, Number(sizeOf(prefixOf(prefix)) / 4n));
+    const limit = releasedLimit(pool, members());
     const released = this.#released();
     for (const name of released.slice(0, Math.max(0, released.length - limit))) {
       files.unlink(this.#path(name));
@@ -130,6 +139,18 @@ export class PreviousAddresses {
     // After a failed write, as on a full disk, the next update tries again.
     if (Object.keys(this.#unsaved).length > 0 && notes.putNotes(this.#unsaved).ok)
       this.#unsaved = {};
+  }
+
+  /** Counts the addresses of each block that are remembered for a name, whether or not they are in use. */
+  countByBlock({ blockLength }: Pick<Pool, 'blockLength'>): ReadonlyMap<Cidr, number> {
+    const linked = new Set(namesIn(this.#context.files, this.#path()));
+    const counts = new Map<Cidr, number>();
+    for (const [name, { keys }] of this.#rows) {
+      const address = keys !== noKey && linked.has(name) ? parseAddressName(name) : undefined;
+      const block = address && formatPrefix(enclosingPrefix(address, blockLength));
+      if (block) counts.set(block, (counts.get(block) ?? 0) + 1);
+    }
+    return counts;
   }
 
   #endBoot(): void {

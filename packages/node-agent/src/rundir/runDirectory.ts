@@ -108,6 +108,8 @@ export interface RunDirectory extends RunAddresses {
   hasExpired(): boolean;
   /** Writes the pool files for plugins. False if that failed; it is retried at each poll. */
   setPools(pools: readonly Pool[]): boolean;
+  /** Sets how many addresses of each block of a pool are remembered for named containers. Usage reports include that. */
+  setPrevious(pool: string, counts: ReadonlyMap<Cidr, number>): void;
   /** Looks now for leaks, and for files that interrupted plugin calls left. With `isDry`, it removes nothing. */
   collect(isDry: boolean): Promise<GcReport>;
   /** Reports and accepts what a wipe has removed. */
@@ -164,7 +166,8 @@ function start(
   const uncleaned: Diagnostic[] = [];
   void removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all));
   const heartbeat = heartbeatOf(options, bootId);
-  const keeper = createBlockKeeper(context, emit);
+  const previous = new Map<string, ReadonlyMap<Cidr, number>>();
+  const keeper = createBlockKeeper({ ...context, previous }, emit);
   const tell: WaitersContext['tell'] = (wish) => emit({ type: 'wanted', ...wish });
   const waiters = new Waiters({ files, place, nowMs, tellUsage: keeper.poll, tell });
   let onNames: (() => void) | undefined;
@@ -191,6 +194,7 @@ function start(
     hasExpired: heartbeat.hasExpired,
     ...createRunAddresses(files, place, namespaces, upkeep.claims, options.durable),
     setPools: wanted.setPools,
+    setPrevious: (pool, counts) => void previous.set(pool, counts),
     collect: upkeep.collect,
     loss: lossOf(options, context, keeper, upkeep),
     problems: () => [...keeper.problems(), ...fileProblems(context, heartbeat), ...uncleaned],

@@ -24,13 +24,13 @@ export function isOpen({ area, isMarked }: Lying): boolean {
 }
 
 /** A block's row in a usage report. */
-export function reportOf({ pool, prefix, used }: Lying, isOpenNow: boolean): BlockUsage {
-  return { pool, prefix, used, ...(isOpenNow && { isOpen: true }) };
+export function reportOf({ pool, prefix, used, previous }: Lying, isOpenNow: boolean): BlockUsage {
+  return { pool, prefix, used, ...(previous && { previous }), ...(isOpenNow && { isOpen: true }) };
 }
 
 /**
  * Returns a function that filters usage reports. It passes a report to `tell` only if the list of blocks or a count of
- * used addresses differs from the previous report, or if a block has opened.
+ * addresses differs from the previous report, or if a block has opened.
  */
 export function usageTeller(
   tell: (blocks: readonly BlockUsage[]) => void,
@@ -38,7 +38,7 @@ export function usageTeller(
   let lastCounts = '[]';
   let lastOpen = new Set<string>();
   return (blocks) => {
-    const counts = JSON.stringify(blocks, ['pool', 'prefix', 'used']);
+    const counts = JSON.stringify(blocks, ['pool', 'prefix', 'used', 'previous']);
     const open = blocks.filter((each) => each.isOpen).map(keyOf);
     if (counts !== lastCounts || open.some((key) => !lastOpen.has(key))) tell(blocks);
     lastCounts = counts;
@@ -69,17 +69,18 @@ export function allBlocks(context: BlockContext): Result<readonly Lying[]> {
   return ok(byPool.flat());
 }
 
-function blocksOf({ files, place }: BlockContext, pool: string): Result<readonly Lying[]> {
+function blocksOf(
+  { files, place, previous }: BlockContext,
+  pool: string,
+): Result<readonly Lying[]> {
   const there = blockUsage(files, place, pool);
   if (typeof there === 'string') return unreadable(poolPath(place, pool), there);
   return ok(
-    there.map(({ block, area, used, isMarked }) => ({
-      pool,
-      prefix: formatPrefix(block),
-      area,
-      used,
-      isMarked,
-    })),
+    there.map(({ block, area, used, isMarked }) => {
+      const prefix = formatPrefix(block);
+      const count = previous?.get(pool)?.get(prefix);
+      return { pool, prefix, area, used, isMarked, ...(count && { previous: count }) };
+    }),
   );
 }
 

@@ -142,8 +142,10 @@ function claimAll(
     beAnswered(files, place, attachment, key) ?? endAdd(files, place, attachment, add, 'answered');
   if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
   if (ending === 'answered' && held.every((one) => stillHolds(context, one))) {
-    for (const { held: one, isSecond } of chosen) {
-      if (!isSecond) rememberHeld(context, one);
+    for (const [at, { held: one, isSecond }] of chosen.entries()) {
+      // A requested address is not remembered, because its block must stay free to follow the next request.
+      const isRequested = chainOf(wishes[at] as PoolWish).some(({ requested }) => requested);
+      if (!isSecond && !isRequested) rememberHeld(context, one);
       files.appendTimed?.(changesPath(place), allocationLine(one, attachment, context.pod));
     }
     return ok(held);

@@ -11,11 +11,13 @@ import { watchStrays } from './letGo.ts';
  */
 export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<string, number> {
   const { state, env } = turn;
-  const used = new Map(usages.map((each) => [blockKey(each.pool, each.prefix), each.used]));
+  const reported = new Map(usages.map((each) => [blockKey(each.pool, each.prefix), each]));
   const taken = new Map<string, number>();
   for (const [key, block] of sliceOf(state, 'blocks').blocks) {
     const before = block.used;
-    block.used = used.get(key) ?? 0;
+    const { used = 0, previous } = reported.get(key) ?? {};
+    block.used = used;
+    if (previous !== block.previous) block.previous = previous;
     const more = block.isCounted ? Math.max(0, block.used - before) : 0;
     block.isCounted = true;
     if (more > 0) taken.set(block.pool, (taken.get(block.pool) ?? 0) + more);

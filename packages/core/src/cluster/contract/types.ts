@@ -50,6 +50,8 @@ export interface BlockUsage {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly used: number;
+  /** How many of the block's addresses, in use or not, the node remembers for named containers. */
+  readonly previous?: number;
   /** True if the block's address is on this node for a handover. It is set only for blocks found at startup. */
   readonly isBorrowed?: true;
   /** True if plugins can allocate from the block. The reducer closes such a block if the register does not list it. */

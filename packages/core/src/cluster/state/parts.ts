@@ -156,6 +156,8 @@ export interface BlockState {
   /** The number of addresses in the block that containers may get. */
   usable: number;
   used: number;
+  /** See `BlockUsage.previous`. */
+  previous?: number | undefined;
   /** False until the block's usage has been counted once, since it may have containers from before this start. */
   isCounted: boolean;
   /** Since when the block has been empty. It is undefined while the block is in use. */

@@ -17,7 +17,8 @@ const smallPoolAddresses = 256;
 
 /**
  * Returns how many offline blocks this node wants in a pool. That is the configured number, unless `isFitted` makes it
- * an upper limit. The node then adds one block at a time while its containers would fill those that it has.
+ * an upper limit. The node then adds one block at a time while its containers, with the previous addresses that
+ * it remembers for them, would fill those that it has.
  */
 export function offlineCount(state: NodeState, name: string): number {
   const { count = 0, isFitted, stored } = state.offline ?? {};
@@ -40,6 +41,7 @@ export function offlineCount(state: NodeState, name: string): number {
     if (block === undefined) return marked.length;
     room += block.usable;
   }
-  for (const block of state.blocks.values()) if (block.pool === name) room -= block.used;
+  for (const block of state.blocks.values())
+    if (block.pool === name) room -= Math.max(block.used, block.previous ?? 0);
   return marked.length + (room > 0 ? 0 : 1);
 }

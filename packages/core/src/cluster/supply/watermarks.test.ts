@@ -36,6 +36,8 @@ class Solo {
   /** Those of them that still have none. */
   waiting = 0;
   readonly blocks: Map<string, number> = new Map();
+  /** The blocks in which the run directory remembers a previous address. */
+  readonly remembered: Set<string> = new Set();
   readonly state: NodeState;
   readonly #due: { readonly atMs: number; readonly input: Input }[] = [];
   readonly #env: Parameters<typeof step>[2];
@@ -100,7 +102,12 @@ class Solo {
       while (this.waiting > 0 && this.#add()) this.waiting -= 1;
     }
     for (let del = 0; del < dels; del++) this.#del();
-    const blocks = [...this.blocks].map(([prefix, used]) => ({ pool: pool.name, prefix, used }));
+    const blocks = [...this.blocks].map(([prefix, used]) => ({
+      pool: pool.name,
+      prefix,
+      used,
+      ...(this.remembered.has(prefix) && { previous: 1 }),
+    }));
     this.take({ type: 'usage', blocks });
     this.take({ type: 'tick' });
   }
@@ -199,6 +206,18 @@ describe('the pace of ADDs', () => {
     expect(solo.commits).toBe(commits);
     expect(solo.withdrawals).toBeGreaterThan(10);
     expect(solo.free).toBeLessThan(defaultTuning.highFree + 64);
+  });
+
+  test('keeps an empty block open while it has a previous address', () => {
+    const solo = new Solo({ withdrawAfterMs: 60_000 }, lateMs);
+    for (let second = 0; second < 30; second++) solo.second(20);
+    const all = [...solo.blocks.keys()];
+    for (const prefix of all) solo.remembered.add(prefix);
+    for (let second = 0; second < 200; second++) solo.second(0, 20);
+    expect([...solo.blocks.keys()]).toEqual(all);
+    solo.remembered.clear();
+    solo.second(0);
+    expect(solo.withdrawals).toBeGreaterThan(0);
   });
 
   test('bounds what is kept free, and never brings back a block in the minute after one left', () => {

@@ -167,6 +167,8 @@ export function withdrawDue(turn: Turn): void {
     for (const block of state.blocks.values()) {
       if (block.pool !== pool.name || block.phase !== 'open') continue;
       if (block.emptySinceMs === undefined) continue;
+      // From the reserve, the previous addresses of stopped containers could go to those of another node.
+      if (block.previous && block.usable > 0) continue;
       if (isMarkedOffline(state, pool.name, block.prefix)) continue;
       if (isKept(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;

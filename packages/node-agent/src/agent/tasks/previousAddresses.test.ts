@@ -3,15 +3,18 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
+import { contains, prefixOf } from '@hedgerow/core/address';
 import { afterEach, expect, it, vi } from 'vitest';
 import { allocate } from '../../allocator/allocate.ts';
 import { type Ground, nodeHost } from '../../allocator/ground.ts';
 import { release } from '../../allocator/held.ts';
+import type { AgentOptions } from '../../contract/agent.ts';
 import { type Agent, createAgent, initCluster } from '../index.ts';
 
 let home = '';
 let agent: Agent | undefined;
 let ground: Ground;
+let options: Partial<AgentOptions> = {};
 let [boots, ids] = [0, 0];
 
 afterEach(async () => {
@@ -20,7 +23,8 @@ afterEach(async () => {
   rmSync(home, { recursive: true });
 });
 
-async function found(pool: string): Promise<void> {
+async function found(pool: string, more: Partial<AgentOptions> = {}): Promise<void> {
+  options = more;
   home = mkdtempSync(join(tmpdir(), 'hg-previous-'));
   must(initCluster({ stateDir: join(home, 'state'), cluster: 'one', pools: [`default=${pool}`] }));
   await boot();
@@ -33,7 +37,9 @@ async function boot(isNew = true): Promise<void> {
   if (isNew) rmSync(runDir, { recursive: true, force: true });
   const bootId = `b007000${isNew ? ++boots : boots}`;
   ground = { host: { ...nodeHost, bootId: () => bootId }, root: runDir, network: 'pods' };
-  agent = must(await createAgent({ stateDir, runDir, bootId, listen: ['/ip4/127.0.0.1/tcp/0'] }));
+  agent = must(
+    await createAgent({ ...options, stateDir, runDir, bootId, listen: ['/ip4/127.0.0.1/tcp/0'] }),
+  );
   must(await agent.untilReady());
 }
 
@@ -84,6 +90,21 @@ it('uses the addresses from before the reboot last, but uses them', async () => 
   expect((await startAll(['f', 'g', 'h'])).sort()).toEqual(others.sort());
   expect((await startAll(['i', 'j'])).sort()).toEqual(before);
 });
+
+it('makes the blocks with previous addresses offline blocks', async () => {
+  await found('10.244.0.0/16,block=29', { autoOfflineBlocks: true });
+  const names = numbered('job', 20);
+  const before: string[] = [];
+  for (const name of names) {
+    before.push(await start(name));
+    stop(before.at(-1) ?? '');
+  }
+  const isOffline = (address: string): boolean | undefined =>
+    agent
+      ?.status()
+      .offline?.blocks.some(({ prefix }) => contains(prefixOf(prefix), prefixOf(`${address}/32`)));
+  await vi.waitFor(() => expect(before.filter(isOffline)).toEqual(before), { timeout: 90_000 });
+}, 120_000);
 
 it('remembers a quarter of the pool, and forgets short jobs before a stopped service', async () => {
   await found('10.244.0.0/26,block=26');

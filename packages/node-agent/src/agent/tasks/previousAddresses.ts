@@ -1,15 +1,14 @@
 /** Stores which containers have which addresses within about a second, and restores that record after a reboot. */
 import { formatAddress } from '@hedgerow/core/address';
-import type { Attachment } from '@hedgerow/core/claims';
 import { previousPath } from '@hedgerow/core/internal/previous';
 import { announceMac } from '../../host/routes/announceMac.ts';
 import {
-  type AddressPlace,
   claimedNames,
   claimsStamp,
   nodeFiles as files,
   noBootId,
   PreviousAddresses,
+  type PreviousContext,
 } from '../../rundir/index.ts';
 import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
 import { placeOf } from '../runtime/assemble.ts';
@@ -25,19 +24,9 @@ const addressesPerSecond = 1_000;
 /** Creates the task that maintains the previous addresses of all pools. It must start before a block opens. */
 export function keepPreviousAddresses(parts: Parts): Task {
   if (parts.bootId === noBootId) return {};
-  const place = placeOf(parts);
   const end = new AbortController();
-  /** Docker 27 and older generate a MAC address with the prefix 02:42 at each start, and do not announce it. */
-  function onReuse({ address }: AddressPlace, { network, containerId }: Attachment): void {
-    const isUnannounced = network === 'docker' && containerId.startsWith('02-42-');
-    if (isUnannounced && address.family === 4 && parts.routes !== undefined)
-      void announceMac(formatAddress(address), containerId.replaceAll('-', ':'), end.signal);
-  }
-  function hasReserve(name: string): boolean {
-    const { holdings } = parts.shell.state.register.value.estate;
-    return holdings.some(({ pool, use }) => pool === name && use === 'reserve');
-  }
-  const context = { files, place, notes: parts.state.store, wallMs: Date.now, hasReserve, onReuse };
+  const context = contextOf(parts, end.signal);
+  const { place, hasReserve } = context;
   const records = new Map<string, PreviousAddresses>();
   function recordOf(pool: string): PreviousAddresses {
     const record = records.get(pool) ?? new PreviousAddresses(context, pool);
@@ -56,7 +45,11 @@ export function keepPreviousAddresses(parts: Parts): Task {
     if (stamp === lastStamp && performance.now() - updatedMs < refreshMs) return;
     [lastStamp, updatedMs] = [stamp, performance.now()];
     const claimed = yield* claimedNames(files, place);
-    for (const pool of pools) yield* recordOf(pool.name).update(pool, claimed);
+    for (const pool of pools) {
+      const record = recordOf(pool.name);
+      yield* record.update(pool, claimed);
+      parts.runDirectory.setPrevious(pool.name, record.countByBlock(pool));
+    }
     pauseSeconds = Math.floor(claimed.size / addressesPerSecond);
   }
   const timer = every(
@@ -78,6 +71,26 @@ export function keepPreviousAddresses(parts: Parts): Task {
       running?.return();
       updatedMs = Number.NEGATIVE_INFINITY;
       atOnce(update());
+    },
+  };
+}
+
+function contextOf(parts: Parts, end: AbortSignal): PreviousContext {
+  return {
+    files,
+    place: placeOf(parts),
+    notes: parts.state.store,
+    wallMs: Date.now,
+    members: () => parts.env.replica.present.size,
+    hasReserve(name) {
+      const { holdings } = parts.shell.state.register.value.estate;
+      return holdings.some(({ pool, use }) => pool === name && use === 'reserve');
+    },
+    onReuse({ address }, { network, containerId }) {
+      // Docker 27 and older generate a MAC address with the prefix 02:42 at each start, and do not announce it.
+      const isUnannounced = network === 'docker' && containerId.startsWith('02-42-');
+      if (isUnannounced && address.family === 4 && parts.routes !== undefined)
+        void announceMac(formatAddress(address), containerId.replaceAll('-', ':'), end);
     },
   };
 }

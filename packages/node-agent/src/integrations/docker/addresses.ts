@@ -128,7 +128,7 @@ async function give(
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(name === '' ? {} : { pod: name }),
   });
-  if (name === '') state.unnamed.answered(given.ok ? given.value[0]?.address : undefined);
+  if (isUnknown) state.unnamed.answered(given.ok ? given.value[0]?.address : undefined);
   noteAdd(state.allocator.runDir, { isGiven: given.ok, ms: performance.now() - beganMs });
   if (!given.ok) {
     const { code, message } = given.error;
