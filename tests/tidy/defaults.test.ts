@@ -111,7 +111,7 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'registers of departed': ['guarding/over.ts mostEnded', 'guarding/over.ts endedDelays'],
     'one dispute': ['clusterShape.ts maxUpheld', 'clusterShape.ts maxYielding'],
     'probe before': [
-      'tasks/probeHoldDowns.ts mostAddresses',
+      'tasks/probeTargets.ts batchSize',
       'tasks/probeTargets.ts maxComplete',
       'tasks/probeTargets.ts sampleSize',
     ],
