@@ -144,7 +144,9 @@ describe.each(Object.entries(rows))('the tables of %s', (page, expected) => {
       .find((line) => line.startsWith(`| ${start}`));
     const numbers = values.map(numberOf);
     const stated = figuresIn(row?.split('|').slice(2).join('|') ?? '');
-    expect([...new Set(stated.filter((figure) => numbers.includes(figure)))], row).toEqual(numbers);
+    expect([...new Set(stated.filter((figure) => numbers.includes(figure)))], row).toEqual([
+      ...new Set(numbers),
+    ]);
   });
 });
 
