@@ -25,7 +25,7 @@ export const giving: readonly Mutant[] = [
     'forgetOutbox',
     'a grant is sent once and not kept until it is acknowledged',
     change,
-    '{ to, counter, record, ...carried }',
+    '{ to, counter, record, ...carried, ...(change.rest && { rest: true }) },',
     '',
   ),
   mutant(

@@ -51,6 +51,7 @@ interface AddOptions {
   readonly stickyName?: string;
   /** The name by which the container gets its previous address. */
   readonly previousName?: string;
+  readonly onlyBlocks?: AttachContext['onlyBlocks'];
   readonly isVm?: boolean;
   readonly guest?: Guest;
 }
@@ -130,6 +131,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
         repeat: add.repeat ?? 'refuse',
         guest: add.guest,
         previousName: add.previousName,
+        onlyBlocks: add.onlyBlocks,
         isVm: add.isVm ?? false,
         takesResting: add.takesResting ?? true,
         ...(add.pod === undefined ? {} : { pod: add.pod }),

@@ -246,6 +246,8 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
     owner: `12D3KooW${'A'.repeat(44)}`,
     blocks: [{ record: '0123456789abcdef', leftMs: 86_400_000 }],
   } as const),
+  pins: fc.constant({ type: 'pins', id: 'ab'.repeat(32), members: 'cd'.repeat(32) } as const),
+  pinsStored: fc.constant({ type: 'pinsStored', id: 'ab'.repeat(32) } as const),
   handOut: fc.constant({ type: 'handOut', pool: 'default', block: '10.0.0.0/26' } as const),
   stillUsed: fc.constant({ type: 'stillUsed', pool: 'default', prefix: '10.0.0.0/26' } as const),
 };

@@ -9,7 +9,7 @@ const auto = 'offline-blocks: auto';
 it.each([{}, { token }, { flags: { forgetAfter: 'off' } }])(
   'turns them on with %j',
   async (request) => {
-    expect((await hostThatIsUp(request)).read(upConfigFile)).toContain(auto);
+    expect((await hostThatIsUp(request)).read(upConfigFile)).toContain(`${auto}\npin-blocks: on`);
   },
 );
 
