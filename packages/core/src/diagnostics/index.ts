@@ -10,6 +10,7 @@ export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 export { aloneIfCurrent, memberWord } from './phrases.ts';
 export {
+  endPinsCommand,
   type RecoveryAction,
   type RecoveryContext,
   type RecoveryStep,

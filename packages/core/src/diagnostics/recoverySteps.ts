@@ -57,6 +57,11 @@ const withKey = '--authority-key FILE';
 const holdDown = (addresses: string, ms: number): string =>
   `${addresses} stay in hold-down for ${durationText(ms)}, and their pinned blocks stay unused. \`hedgerow status\` then says how to get those back.`;
 
+/** The command that ends a forgotten member's pins and its hold-down. */
+export function endPinsCommand(member: string): string {
+  return `hedgerow forget ${member} --now`;
+}
+
 /** The wording of each action. */
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   'repair-connection': (members, { reasons = [] }) => ({

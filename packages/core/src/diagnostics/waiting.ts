@@ -405,7 +405,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.',
     ],
     risk: risks.forget,
-    riskyCauses: ['owners-unreachable'],
+    riskyCauses: ['pinned', 'hold-down', 'owners-unreachable'],
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
       requesting: request,

@@ -48,7 +48,7 @@ test('not open here: it may be a moment later, unless another node has it', () =
 test.each([
   ['in-use', 'containers there use that block'],
   ['in-use', 'Choose an address in another /30 block'],
-  ['hold-down', 'To shorten it, restart that agent'],
+  ['hold-down', 'If that host will never boot again, end it'],
   ['idle', 'only after its cooldown of 30 s'],
   ['hold-down', 'it is in hold-down'],
   ['unreachable', 'that node is unreachable, and a?detail. Restore'],

@@ -125,7 +125,7 @@ export function obstacleText(
     case 'idle':
       return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then, raise \`waitMs\`, or allocate on ${name}`;
     case 'hold-down':
-      return `it is in hold-down, because its previous owner was forgotten. The hold-down lasts 24 h by default; ${show} prints the time left. To shorten it, restart that agent with a lower hold-down, after reading the risk in docs/runbooks/full-pool.md`;
+      return `it is in hold-down, because its previous owner was forgotten. The hold-down lasts 24 h by default, and has no end for a pinned block; ${show} prints the time left. If that host will never boot again, end it as docs/runbooks/dead-node.md says`;
     case 'unreachable':
       return `that node is unreachable${detail && `, and ${detail}`}. Restore the connection, or run \`hedgerow forget ${name}\` if it is permanently off`;
     case 'requester':

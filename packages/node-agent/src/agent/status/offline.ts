@@ -1,6 +1,6 @@
 /** The status of this node's offline blocks, and of the blocks that forgotten members pin. */
 import type { Waiting } from '@hedgerow/core/cluster';
-import { waiting } from '@hedgerow/core/internal/diagnostics';
+import { endPinsCommand, waiting } from '@hedgerow/core/internal/diagnostics';
 import {
   awaitedByPins,
   departedPins,
@@ -51,7 +51,7 @@ export function pinStatus({ env }: Sources): Pick<Status, 'pins'> {
   const pins = departedPins(env).map(({ member, blocks }) => ({
     ...namedIn(env, member),
     blocks,
-    command: `hedgerow forget ${commandLineName(env.replica.members, member)} --now`,
+    command: endPinsCommand(commandLineName(env.replica.members, member)),
   }));
   return pins.length === 0 ? {} : { pins };
 }
