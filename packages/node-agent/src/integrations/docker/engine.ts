@@ -196,21 +196,31 @@ interface Inspected {
   };
 }
 
-/** The containers that did not run when Docker listed them, oldest first. Code: `engine`. */
-export async function readIdleContainers(
-  socket: string,
-  signal: AbortSignal,
-): Promise<Result<readonly Container[]>> {
+/** The containers that did not run when Docker listed them. */
+interface Idle {
+  /** The oldest comes first. */
+  readonly containers: readonly Container[];
+  /** False if Docker did not answer for some container, which is then omitted. */
+  readonly isComplete: boolean;
+}
+
+/** A listing waits this long for one container. Docker does not answer while it starts or stops that container. */
+const itemMs = 2000;
+
+/** Lists the containers that do not run. Code: `engine`, if Docker gives no list. */
+export async function readIdleContainers(socket: string, signal: AbortSignal): Promise<Result<Idle>> {
   try {
     const listed = (await get(socket, '/containers/json?all=1', signal)) ?? [];
     const containers: Container[] = [];
+    let isComplete = true;
     for (const { Id, State } of listed as readonly { Id: string; State: string }[]) {
       if (State === 'running') continue;
-      const container = await readContainer(socket, Id, signal);
-      if (!container.ok) return container;
-      if (container.value) containers.unshift(container.value);
+      const patience = AbortSignal.timeout(itemMs);
+      const container = await readContainer(socket, Id, AbortSignal.any([signal, patience]));
+      if (!container.ok) isComplete = false;
+      else if (container.value) containers.unshift(container.value);
     }
-    return ok(containers);
+    return ok({ containers, isComplete });
   } catch (error) {
     return noAnswer(socket, error);
   }

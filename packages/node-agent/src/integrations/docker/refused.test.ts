@@ -32,6 +32,7 @@ async function attempt(
           .reverse()
           .map((Id) => ({ Id })),
       );
+    if (status === 'hangs') return undefined;
     const HostConfig = { NetworkMode: mode, RestartPolicy: { Name: policy } };
     if (verb === 'json')
       return answer(200, {
@@ -66,6 +67,11 @@ it('starts refused containers, then those that share their network, and no other
     broken: { error: 'port is already allocated' },
   });
   expect(result).toEqual({ isDone: true, started: ['web', 'job', 'early', 'sidecar'] });
+});
+
+it('starts the others while one container hangs, and tries again', { timeout: 60_000 }, async () => {
+  const result = await attempt({ web: {}, stuck: { status: 'hangs' }, job: {} });
+  expect(result).toEqual({ isDone: false, started: ['web', 'job'] });
 });
 
 it('tries again only after another temporary refusal', async () => {

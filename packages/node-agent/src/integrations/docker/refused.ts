@@ -46,7 +46,7 @@ export async function startRefused(
 ): Promise<boolean> {
   const idle = await readIdleContainers(engine, signal);
   if (!idle.ok) return false;
-  const candidates = idle.value.filter(wantsToRun);
+  const candidates = idle.value.containers.filter(wantsToRun);
   const outcomes: Outcome[] = [];
   for (const container of candidates.filter(({ error }) => isRefusal(error)))
     outcomes.push(await start(engine, container, log, signal));
@@ -57,10 +57,10 @@ export async function startRefused(
       container.networkMode.replace('container:', ''),
       signal,
     );
-    if (!isDue.ok) return false;
-    if (isDue.value) outcomes.push(await start(engine, container, log, signal));
+    if (!isDue.ok) outcomes.push('later');
+    else if (isDue.value) outcomes.push(await start(engine, container, log, signal));
   }
-  return !outcomes.includes('later');
+  return idle.value.isComplete && !outcomes.includes('later');
 }
 
 /** True if the container runs, and has a network that uses this driver. Code: `engine`. */
