@@ -42,6 +42,7 @@ export const warningExamples: Examples<WarningArguments> = {
   'dns-incomplete': {
     members: [{ count: 70, limit: 64 }],
     names: [{ count: 2100, limit: 2000 }],
+    records: [{ count: 17_000, limit: 16_000 }],
     invalid: [{ name: 'my group.shop.default' }],
     files: [{ detail: 'ENOSPC' }],
   },

@@ -65,6 +65,7 @@ export interface WarningArguments {
   'dns-incomplete': {
     members: { readonly count: number; readonly limit: number };
     names: { readonly count: number; readonly limit: number };
+    records: { readonly count: number; readonly limit: number };
     invalid: { readonly name: string };
     files: { readonly detail: string };
   };
@@ -359,6 +360,10 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       names: ({ count, limit }) => ({
         message: `the containers of this node have ${count} names, but only ${limit} fit in its list`,
         remedy: 'Remove aliases, or move containers to other hosts',
+      }),
+      records: ({ count, limit }) => ({
+        message: `the containers of the cluster have ${count} pairs of a name and an address, but this node serves only ${limit}`,
+        remedy: 'Remove aliases, or use another service discovery and set "dns: off"',
       }),
       invalid: ({ name }) => ({
         message: `the container name ${JSON.stringify(name)} is not valid in DNS`,

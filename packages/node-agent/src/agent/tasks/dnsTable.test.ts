@@ -118,3 +118,13 @@ it('warns if a name hides a container on the network of its client', () => {
   expect(saidWith('172.18.0.2')).toMatch(/wiki-app-1, "db" .* not to wiki-db-1/);
   expect(saidWith('10.0.0.1')).toBe('');
 });
+
+it('serves at most 16,000 records, and warns of the rest', () => {
+  const many = (prefix: string): MemberNames => ({
+    records: Array.from({ length: 8001 }, (_, at) => [`${prefix}${at}`, '10.0.0.1']),
+    projects: [],
+  });
+  const { rows, said } = createHost()(many('a'), many('b'));
+  expect(rows.filter((row) => !row.endsWith('served'))).toEqual(['b7999 birch omitted', 'b8000 birch omitted']);
+  expect(said).toMatch(/16002 .* only 16000/);
+});

@@ -1,10 +1,10 @@
 /** Decides which of the members' DNS names this host serves, and explains the others. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../../contract/status.ts';
 import { type MemberNames, type NameClaim, settleClaims } from '../../host/dns/claims.ts';
 import type { Neighbour } from '../../host/dns/dockerFile.ts';
-import { type NameRecord, projectsByAddress, servedRecords } from '../../host/dns/names.ts';
+import { dnsLimits, type NameRecord, projectsByAddress, servedRecords } from '../../host/dns/names.ts';
 import { conflictWarnings, hiddenWarnings } from './dnsConflicts.ts';
 
 interface Inputs {
@@ -37,14 +37,17 @@ export function nameTable(inputs: Inputs): NameTable {
     ]),
   );
   const served = servedRecords(undisputed, inputs.isReachable);
+  const records = [...undisputed.values()].flat();
+  const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
+    ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
     ...conflictWarnings({ withheld, passed }, hostOf),
-    ...hiddenWarnings(inputs.neighbours, [...undisputed.values()].flat()),
+    ...hiddenWarnings(inputs.neighbours, records),
   ];
-  const rowsOf = ([member, { records, projects }]: [MemberId, MemberNames]): DnsName[] => {
-    const projectOf = projectsByAddress(projects ?? []);
+  const rowsOf = ([member, own]: [MemberId, MemberNames]): DnsName[] => {
+    const projectOf = projectsByAddress(own.projects ?? []);
     const isServed = new Set(served.get(member));
-    return records.map((record) => {
+    return own.records.map((record) => {
       const [name, address] = record;
       const project = projectOf.get(address);
       const reason = withheld.has(name) ? 'conflict' : 'omitted';

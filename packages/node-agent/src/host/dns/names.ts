@@ -29,6 +29,8 @@ export const dnsLimits = {
   /** The most members whose DNS names a node serves, because it opens at most this many on-demand connections. */
   members: 64,
   names: 2000,
+  /** The most records that a host serves. dnsmasq answers nothing while it reloads, which takes quadratic time. */
+  records: 16_000,
   /** The largest size of one member's list of DNS names, which must fit in one reply to another member. */
   listBytes: 250_000,
   /**
@@ -92,7 +94,10 @@ export function withinLimits(list: NameList, usedBytes = 0): NameList {
   return new Map(fitting);
 }
 
-/** Selects the records to serve for each member. An unreachable member loses the names that a reachable one has too. */
+/**
+ * Selects the records to serve for each member, up to the limit on records. An unreachable member loses the names that
+ * a reachable one has too.
+ */
 export function servedRecords(
   byMember: ReadonlyMap<string, readonly NameRecord[]>,
   isReachable: (member: string) => boolean,
@@ -101,12 +106,12 @@ export function servedRecords(
   const current = new Set(reachable.flatMap(([, records]) => records.map(([name]) => name)));
   const all = new Map<string, readonly string[]>();
   const served = new Map<string, readonly NameRecord[]>();
+  let room: number = dnsLimits.records;
   for (const [member, records] of byMember) {
     const kept = isReachable(member) ? records : records.filter(([name]) => !current.has(name));
-    served.set(
-      member,
-      kept.filter(([name, address]) => addRecord(all, name, address)),
-    );
+    const fitting = kept.filter(([name, address]) => addRecord(all, name, address)).slice(0, room);
+    room -= fitting.length;
+    served.set(member, fitting);
   }
   return served;
 }
