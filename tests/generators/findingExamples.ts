@@ -97,7 +97,17 @@ export const findingExamples: Examples<FindingArguments> = {
     'open-pool': [{ network: 'the Podman network back', closed: 'back', open: 'back6' }],
     unmanaged: [{ pools: ['back'] }],
   },
-  'dns-lookup': { failed: [{ origin: 'this host', detail: 'ECONNREFUSED' }] },
+  'dns-lookup': {
+    failed: [{ origin: 'this host', detail: 'ECONNREFUSED' }],
+    apparmor: [{ directory: '/run/hedgerow/dns/hosts' }],
+    'strict-forward-ports': [{}],
+    unnamed: [{ address: '10.244.0.2' }],
+    stale: [{ name: 'web', detail: 'ENOTFOUND' }],
+    'name-server': [
+      { name: 'web', detail: 'ETIMEOUT', servers: ['fe80::1%eth0'] },
+      { name: 'web', detail: 'ENOTFOUND', servers: ['172.18.0.53'] },
+    ],
+  },
   'kernel-module': { missing: [{ module: 'vxlan', remedy }] },
   plugin: { missing: [{ directories: ['/opt/cni/bin'] }], broken: [{ path: plugin, detail }] },
   network: {

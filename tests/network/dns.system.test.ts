@@ -55,6 +55,20 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('names', { time
     await expectDb(a.host, 'store');
   });
 
+  it('return to a client that kept its socket while the redirect was missing', async () => {
+    // Each run uses the same source port, as nginx's resolver does, and so the same conntrack entry.
+    const program = `const socket = require("dgram").createSocket("udp4").bind(40053);
+      const query = Buffer.from("\\0\\x01\\0\\0\\0\\x01\\0\\0\\0\\0\\0\\0\\x05store\\x08hedgerow\\x08internal\\0\\0\\x01\\0\\x01");
+      socket.on("message", () => console.log("answered")).send(query, 53, "127.0.0.1");
+      setTimeout(() => socket.close(), 1000);`;
+    const ask = (): Promise<string> => shellIn(a.host, `${process.execPath} -e '${program}'`);
+    await a.agent.stop();
+    await shellIn(a.host, 'iptables -w -t nat -F OUTPUT');
+    expect(await ask()).not.toContain('answered');
+    await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
+    await expect.poll(ask, patience).toContain('answered');
+  });
+
   it("outlast a restart while their host's agent is down", async () => {
     await b.agent.stop();
     await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');

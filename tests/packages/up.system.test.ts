@@ -14,6 +14,7 @@ import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
+import { checkDoctor, checkProjects, checkSearchOrder } from './nameChecks.ts';
 import { expectSample } from './sampleOutput.ts';
 
 const [readme, tutorial] = [openPage('../README.md'), openPage('getting-started.md')];
@@ -31,7 +32,7 @@ const writeOld = (subnet: string): string => `mkdir -p /etc/cni/net.d
   echo '{"name":"old","plugins":[{"type":"bridge","ipam":{"type":"host-local","subnet":"${subnet}"}}]}' >${oldFile}`;
 /** Everything that `up` may change, apart from its state directory and the forwarding switch. */
 const snapshot = `find /etc /opt /usr/local -type l -print -o -type f -size +0 -exec md5sum {} + | sort
-  iptables-save | grep '^-A' | sort; nft list tables | grep hedgerow || :; ip rule; ip -4 route show table all`;
+  iptables-save | grep '^-A' | sed 's/--zone-orig .*//' | sort; nft list tables | grep hedgerow || :; ip rule; ip -4 route show table all`;
 
 const lastLine = (text: string): string => text.split('\n').at(-1) ?? '';
 const tokenIn = (text: string): string => /^ {2}hedgerow up (\S+)$/m.exec(text)?.[1] ?? 'none';
@@ -67,7 +68,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
         debian,
         on: await subnets.addHost(name),
         runtimes: ['containerd', ...more],
-        extraPackages: more.includes('docker') ? ['dnsmasq-base'] : [],
+        extraPackages: more.includes('docker') ? ['dnsmasq-base', 'aardvark-dns'] : [],
         hasLossyDisks: true,
       });
     [alder, birch, cedar] = await Promise.all([
@@ -266,7 +267,8 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       await host.sh(`mkdir ${name}; cd ${name}; echo ${text} >compose.yaml; docker compose up -d`);
       await host.sh(`sync ${name}/compose.yaml`);
     }
-    const query = 'cd app; docker compose exec -T app timeout 5 wget -qO- http://db/hostname';
+    const query =
+      'cd app; docker compose exec -T app timeout 5 wget -qO- http://db.shop.hedgerow.internal/hostname';
     await until('app reaches db', () => birch.sh(query), 120_000);
     await Promise.all([alder.reboot(), birch.reboot()]);
     await until('app reaches db again', () => birch.sh(query), 240_000);
@@ -318,6 +320,12 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await alder.sh(`docker start kept; docker run --rm --network hedgerow busybox ping -c 1 alias
       docker rm -f kept; cd back; docker compose down -t 0`);
   });
+
+  it('keeps the projects of Docker and Podman apart', () => checkProjects(birch));
+
+  it("prefers names on a container's own network and on the LAN", () => checkSearchOrder(birch));
+
+  it('lets doctor resolve running containers', () => checkDoctor(birch));
 
   it("removes all but the user's files, also after kills and on the last node", async () => {
     // A leaving node would wait for the cooldown.

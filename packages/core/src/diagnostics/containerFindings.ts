@@ -33,7 +33,14 @@ export interface ContainerFindingArguments {
     'open-pool': Network & { readonly closed: string; readonly open: string };
     unmanaged: { readonly pools: readonly string[] };
   };
-  'dns-lookup': { failed: { readonly origin: string; readonly detail: string } };
+  'dns-lookup': {
+    failed: { readonly origin: string; readonly detail: string };
+    apparmor: { readonly directory: string };
+    'strict-forward-ports': None;
+    unnamed: { readonly address: string };
+    stale: Named & { readonly detail: string };
+    'name-server': Named & { readonly detail: string; readonly servers: readonly string[] };
+  };
   'kernel-module': { missing: Remedied & { readonly module: string } };
 }
 
@@ -158,6 +165,30 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
         message: `a lookup in hedgerow.internal from ${origin} failed: ${detail}`,
         remedy:
           'run "systemctl restart hedgerow-dns" or, without systemd, "hedgerow dns". If that does not help, let your firewall accept redirected packets on UDP port 4753',
+      }),
+      apparmor: ({ directory }) => ({
+        message: `AppArmor's profile for dnsmasq keeps it from reading the names in ${directory}`,
+        remedy: `add the line "${directory}/{,*} r," to /etc/apparmor.d/local/usr.sbin.dnsmasq, and run "apparmor_parser -r /etc/apparmor.d/usr.sbin.dnsmasq && systemctl restart hedgerow-dns"`,
+      }),
+      'strict-forward-ports': () => ({
+        message:
+          'with StrictForwardPorts=yes, firewalld rejects the queries that Hedgerow redirects to dnsmasq',
+        remedy:
+          'set StrictForwardPorts=no in /etc/firewalld/firewalld.conf, and run "firewall-cmd --reload". That also opens the ports that containers publish. To do without names, run "hedgerow up --dns off"',
+      }),
+      unnamed: ({ address }) => ({
+        message: `the Docker container with the address ${address} has no name, because the Docker driver does not update the names`,
+        remedy: 'run "systemctl restart hedgerow-docker"',
+      }),
+      stale: ({ name, detail }) => ({
+        message: `dnsmasq serves outdated names: it answers ${name}.hedgerow.internal with ${detail}`,
+        remedy: 'run "systemctl restart hedgerow-dns"',
+      }),
+      'name-server': ({ name, detail, servers }) => ({
+        message: `${name}.hedgerow.internal resolves on this host, but not in its own container, which asks ${servers.join(', ')}: ${detail}`,
+        remedy: servers.some((server) => /^fe80:/i.test(server))
+          ? 'containers cannot reach a link-local name server: put one with another address first in /etc/resolv.conf, and restart the container'
+          : 'recreate the container with "--dns ADDRESS", for a name server that it reaches through this host',
       }),
     },
   },

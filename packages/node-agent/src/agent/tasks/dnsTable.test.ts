@@ -125,6 +125,9 @@ it('serves at most 16,000 records, and warns of the rest', () => {
     projects: [],
   });
   const { rows, said } = createHost()(many('a'), many('b'));
-  expect(rows.filter((row) => !row.endsWith('served'))).toEqual(['b7999 birch omitted', 'b8000 birch omitted']);
+  expect(rows.filter((row) => !row.endsWith('served'))).toEqual([
+    'b7999 birch omitted',
+    'b8000 birch omitted',
+  ]);
   expect(said).toMatch(/16002 .* only 16000/);
 });

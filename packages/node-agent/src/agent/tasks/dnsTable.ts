@@ -4,7 +4,12 @@ import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../../contract/status.ts';
 import { type MemberNames, type NameClaim, settleClaims } from '../../host/dns/claims.ts';
 import type { Neighbour } from '../../host/dns/dockerFile.ts';
-import { dnsLimits, type NameRecord, projectsByAddress, servedRecords } from '../../host/dns/names.ts';
+import {
+  dnsLimits,
+  type NameRecord,
+  projectsByAddress,
+  servedRecords,
+} from '../../host/dns/names.ts';
 import { conflictWarnings, hiddenWarnings } from './dnsConflicts.ts';
 
 interface Inputs {

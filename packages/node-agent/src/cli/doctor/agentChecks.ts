@@ -201,7 +201,9 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
 export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
-  if (overlaps.length > 0) return overlaps.map((each) => reported('warning', each));
+  // `checkNames` reports the warnings about names.
+  const warnings = overlaps.filter(({ code }) => !code?.startsWith('dns-'));
+  if (warnings.length > 0) return warnings.map((each) => reported('warning', each));
   if (pools.length === 0) return [skipped('the pools are unknown until an agent runs')];
   return [fine('no pool overlaps another network of this host')];
 }

@@ -1,22 +1,57 @@
-/** Turns the results of the test DNS lookups in `hedgerow.internal` into findings. */
+/** Turns the results of the DNS lookups in `hedgerow.internal` into findings. */
 import type { Facts } from './facts.ts';
-import { type Finding, fault, fine } from './findings.ts';
-import type { Lookup } from './packets/types.ts';
+import { type Finding, fault, fine, reported } from './findings.ts';
+import type { ContainerLookup } from './nameFacts.ts';
 
-/** Reports the result of the test DNS lookup from the host and, if that succeeded, from each container network. */
-export function checkNames({
-  lookup,
-  packets = [],
-}: Pick<Facts, 'lookup' | 'packets'>): readonly Finding[] {
-  if (lookup === undefined) return [];
-  const networks = lookup.failure === undefined ? packets : [];
-  return [
-    judge('this host', lookup),
-    ...networks.flatMap((each) => (each.lookup ? judge(each.label, each.lookup) : [])),
-  ];
+/** Reports the agent's warnings about names, and the results of the lookups. */
+export function checkNames(
+  facts: Pick<Facts, 'lookup' | 'names' | 'overlaps' | 'packets'>,
+): readonly Finding[] {
+  const warnings = facts.overlaps.filter(({ code }) => code?.startsWith('dns-'));
+  return [...warnings.map((each) => reported('warning', each)), ...judgeLookups(facts)];
 }
 
-function judge(origin: string, { failure }: Lookup): Finding {
-  if (failure === undefined) return fine(`the names of containers resolve from ${origin}`);
-  return fault('dns-lookup', 'failed', { origin, detail: failure });
+/** Reports the test DNS lookup from the host and, if that succeeded, those from each network and from running containers. */
+function judgeLookups({
+  lookup,
+  names,
+  packets = [],
+}: Pick<Facts, 'lookup' | 'names' | 'packets'>): readonly Finding[] {
+  if (lookup === undefined) return [];
+  if (lookup.failure !== undefined) {
+    if (names?.hasStrictForwardPorts) return [fault('dns-lookup', 'strict-forward-ports', {})];
+    const directory = names?.confinedFrom;
+    return directory !== undefined && lookup.failure === 'ENOTFOUND'
+      ? [fault('dns-lookup', 'apparmor', { directory })]
+      : [failed('this host', lookup.failure)];
+  }
+  const ofNetworks = packets.flatMap(({ label: origin, lookup: result }) => {
+    if (result === undefined) return [];
+    return result.failure === undefined ? resolves(origin) : failed(origin, result.failure);
+  });
+  // A network's failure already explains those of its containers.
+  const isExplained = ofNetworks.some(({ level }) => level !== 'ok');
+  const ofContainers = isExplained ? [] : judgeContainers(names?.containers ?? []);
+  return [resolves('this host'), ...ofNetworks, ...ofContainers];
+}
+
+function resolves(origin: string): Finding {
+  return fine(`the names of containers resolve from ${origin}`);
+}
+
+function failed(origin: string, detail: string): Finding {
+  return fault('dns-lookup', 'failed', { origin, detail });
+}
+
+function judgeContainers(lookups: readonly ContainerLookup[]): readonly Finding[] {
+  const faults = lookups.flatMap((each) => {
+    if (each.outcome === 'resolves') return [];
+    if (each.outcome === 'unnamed')
+      return fault('dns-lookup', 'unnamed', { address: each.address });
+    const { name, detail } = each;
+    if (each.outcome === 'stale') return fault('dns-lookup', 'stale', { name, detail });
+    return fault('dns-lookup', 'name-server', { name, detail, servers: each.servers });
+  });
+  if (faults.length > 0 || lookups.length === 0) return faults;
+  return [fine('running containers resolve their own names')];
 }

@@ -8,6 +8,7 @@ import type { Config } from '../config/index.ts';
 import type { MissingModule } from '../system/kernelModules.ts';
 import type { Runtime, StoredNetwork } from '../system/runtime.ts';
 import type { ForwardChain } from './firewall/chains.ts';
+import type { NameFacts } from './nameFacts.ts';
 import type { Lookup, MainPlugin, PacketFacts } from './packets/types.ts';
 
 /** All facts about a host that the checks of `hedgerow doctor` use. */
@@ -46,6 +47,7 @@ export interface Facts {
   readonly modules?: readonly MissingModule[];
   /** The result of the test DNS lookup from the host itself. It is undefined while the option `dns` is off. */
   readonly lookup?: Lookup | undefined;
+  readonly names?: NameFacts | undefined;
   readonly packets?: readonly PacketFacts[];
   /** How to install the standard CNI plugins on this host. */
   readonly pluginAdvice?: string;

@@ -29,6 +29,7 @@ import {
   routesHere,
   runProblem,
 } from './gatherHost.ts';
+import { gatherNames } from './gatherNames.ts';
 import { bridgeSwitches } from './hostChecks.ts';
 import { gatherKernel } from './kernel.ts';
 import { gatherPackets } from './packets/gather.ts';
@@ -52,10 +53,14 @@ export async function gatherFacts(config: Config, places: CniPlaces, host: Host)
     ...node,
     runtimes,
     modules: neededModules(modules, { ...config, routes: (node.agent.status ?? config).routes }),
-    lookup: existsSync(dnsProbePath(config.run)) ? await lookUp(onHost, '127.0.0.1') : undefined,
+    lookup: existsSync(dnsProbePath(config.run)) ? await lookUp(onHost, ['127.0.0.1']) : undefined,
     pluginAdvice: installAdvice(host, ['cni-plugins']),
   };
-  return { ...facts, packets: await gatherPackets(facts, host) };
+  return {
+    ...facts,
+    packets: await gatherPackets(facts, host),
+    names: await gatherNames(facts, host),
+  };
 }
 
 async function gatherNode(config: Config, places: CniPlaces, host: Host): Promise<Facts> {

@@ -1,6 +1,6 @@
 /** Keeps the claims of projects on DNS names in the state directory, so that they outlast a reboot. */
 import * as z from 'zod';
-import { writeDurably } from '../../support/disk.ts';
+import { removeDurably, writeDurably } from '../../support/disk.ts';
 import { textOrEmpty } from '../../support/files.ts';
 import type { NameClaim } from './claims.ts';
 
@@ -31,4 +31,9 @@ export function readClaims(stateDir: string): readonly NameClaim[] {
 export function writeClaims(stateDir: string, claims: readonly NameClaim[]): void {
   const text = JSON.stringify(claims);
   if (text !== (textOrEmpty(pathIn(stateDir)) || '[]')) writeDurably(pathIn(stateDir), text, 0o600);
+}
+
+/** Removes the stored claims, which mean nothing to another cluster. */
+export function removeClaims(stateDir: string): void {
+  removeDurably(pathIn(stateDir));
 }

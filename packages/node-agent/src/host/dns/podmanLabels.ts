@@ -1,5 +1,5 @@
 /** Reads the labels of Podman's containers, which the Podman driver fetches shortly after each start. */
-import { rmSync, statSync } from 'node:fs';
+import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { podmanLabelsPath } from '@hedgerow/core/internal/podNames';
 import { namesIn, textOrEmpty } from '../../support/files.ts';
@@ -19,10 +19,11 @@ export function readPodmanLabels(runDir: string, container: string): Labels | 'p
   const path = podmanLabelsPath(runDir, container);
   // Look at the pending file first, because the driver renames it to the final one.
   const isPending = Math.abs(ageOf(`${path}.pending`)) < patienceMs;
+  if (!existsSync(path)) return isPending ? 'pending' : {};
   try {
     return { ...JSON.parse(textOrEmpty(path)) };
   } catch {
-    return isPending ? 'pending' : {};
+    return {};
   }
 }
 

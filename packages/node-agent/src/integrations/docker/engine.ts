@@ -208,7 +208,10 @@ interface Idle {
 const itemMs = 2000;
 
 /** Lists the containers that do not run. Code: `engine`, if Docker gives no list. */
-export async function readIdleContainers(socket: string, signal: AbortSignal): Promise<Result<Idle>> {
+export async function readIdleContainers(
+  socket: string,
+  signal: AbortSignal,
+): Promise<Result<Idle>> {
   try {
     const listed = (await get(socket, '/containers/json?all=1', signal)) ?? [];
     const containers: Container[] = [];

@@ -69,7 +69,9 @@ it('starts refused containers, then those that share their network, and no other
   expect(result).toEqual({ isDone: true, started: ['web', 'job', 'early', 'sidecar'] });
 });
 
-it('starts the others while one container hangs, and tries again', { timeout: 60_000 }, async () => {
+it('starts the others while one container hangs, and tries again', {
+  timeout: 60_000,
+}, async () => {
   const result = await attempt({ web: {}, stuck: { status: 'hangs' }, job: {} });
   expect(result).toEqual({ isDone: false, started: ['web', 'job'] });
 });

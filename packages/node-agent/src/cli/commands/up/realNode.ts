@@ -1,10 +1,12 @@
 /** The `LocalNode` of this machine, built from the functions behind `init`, `join`, `status` and `leave`. */
+
 import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
+import { removeClaims } from '../../../host/dns/claimsFile.ts';
 import { clearKernel } from '../../../host/routes/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../../store/index.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
@@ -97,6 +99,7 @@ async function containerNames(runDir: string): Promise<readonly string[]> {
  */
 function archive({ run, state }: Config, directory: string): Result<unknown> {
   removeDurably(run, { recursive: true });
+  removeClaims(state);
   mkdirDurably(directory, 0o700);
   const key = authorityKeyPath(state);
   if (existsSync(key)) renameDurably(key, authorityKeyPath(directory));

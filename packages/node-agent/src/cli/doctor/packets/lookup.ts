@@ -1,23 +1,29 @@
-/** Looks up a name in the domain of containers. The query goes to port 53 of this host, so it never leaves the host. */
+/** Looks up a name in the domain of containers. The firewall rules divert the query, so it never leaves the host. */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
-import { probeRecord } from '../../../host/dns/names.ts';
+import { type NameRecord, probeRecord } from '../../../host/dns/names.ts';
+import { familyOf } from '../../../support/addresses.ts';
 import type { Origin } from './namespace.ts';
 import type { Lookup } from './types.ts';
 
 const program = `
-const [server, name] = process.argv.slice(1);
+const [name, type, ...servers] = process.argv.slice(1);
 const resolver = new (require('node:dns').Resolver)({ timeout: 1500, tries: 2 });
-resolver.setServers([server]);
-resolver.resolve4(name, (error, addresses) => console.log(error?.code ?? addresses.join()));`;
+resolver.setServers(servers);
+resolver.resolve(name, type, (error, addresses) => console.log(error?.code ?? addresses.join()));`;
 
 /**
- * Sends a test DNS query to `server`. It succeeds only if the firewall rules divert it to dnsmasq, and dnsmasq answers.
+ * Asks `servers` for a record, by default the one that every host serves. It succeeds only if the firewall rules divert
+ * the query to dnsmasq, and dnsmasq answers with the record's address.
  */
-export async function lookUp(origin: Origin, server: string): Promise<Lookup> {
-  const [name, address] = probeRecord;
-  const ran = await origin.exec([process.execPath, '-e', program, server, `${name}.${dnsDomain}`]);
+export async function lookUp(
+  origin: Pick<Origin, 'exec'>,
+  servers: readonly string[],
+  [name, address]: NameRecord = probeRecord,
+): Promise<Lookup> {
+  const question = [`${name}.${dnsDomain}`, familyOf(address) === 4 ? 'A' : 'AAAA'];
+  const ran = await origin.exec([process.execPath, '-e', program, ...question, ...servers]);
   const answer = ran.ok ? ran.value.trim() : ran.error.message;
-  return answer === address ? {} : { failure: answer };
+  return answer.split(',').includes(address) ? {} : { failure: answer };
 }
 
 /** Sends the query to a namespace's default gateway. It returns undefined if there is none, or only a link-local one. */
@@ -25,7 +31,7 @@ export async function lookUpAtGateway(origin: Origin): Promise<Lookup | undefine
   for (const family of ['-4', '-6']) {
     const routes = await origin.exec(['ip', family, 'route', 'show', 'default']);
     const gateway = routes.ok ? /via (?!fe80)(\S+)/.exec(routes.value)?.[1] : undefined;
-    if (gateway !== undefined) return lookUp(origin, gateway);
+    if (gateway !== undefined) return lookUp(origin, [gateway]);
   }
   return undefined;
 }

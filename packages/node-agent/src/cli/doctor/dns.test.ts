@@ -1,0 +1,50 @@
+// `doctor` names the cause of a failed lookup.
+import { expect, it } from 'vitest';
+import { serversIn } from './containerResolvers.ts';
+import { checkNames } from './dns.ts';
+import type { NameFacts } from './nameFacts.ts';
+
+function problems(names: Partial<NameFacts>, ofHost?: string): string {
+  const lookupOf = (failure?: string) => (failure === undefined ? {} : { failure });
+  return checkNames({
+    lookup: lookupOf(ofHost),
+    overlaps: [],
+    names: { containers: [], hasStrictForwardPorts: false, ...names },
+    packets: [{ label: 'the network', repair: '', paths: [], lookup: {} }],
+  })
+    .filter(({ level }) => level === 'problem')
+    .map(({ message, todo }) => `${message}; ${todo}`)
+    .join('\n');
+}
+
+it('names AppArmor only if dnsmasq runs and knows no name', () => {
+  const confined = { confinedFrom: '/run/hedgerow/dns/hosts' };
+  expect(problems(confined, 'ENOTFOUND')).toMatch(
+    /AppArmor.*\/run\/hedgerow\/dns\/hosts\/\{,\*\} r,/,
+  );
+  expect(problems(confined, 'ECONNREFUSED')).not.toContain('AppArmor');
+  expect(problems(confined)).toBe('');
+});
+
+it('names StrictForwardPorts only if the lookup fails', () => {
+  const strict = { hasStrictForwardPorts: true };
+  expect(problems(strict, 'ECONNREFUSED')).toMatch(/StrictForwardPorts=yes.*StrictForwardPorts=no/);
+  expect(problems(strict)).toBe('');
+});
+
+it.each([
+  [{ outcome: 'resolves' }, /^$/],
+  [{ outcome: 'unnamed', address: '10.0.0.2' }, /10\.0\.0\.2.*restart hedgerow-docker/],
+  [{ outcome: 'stale', name: 'db', detail: 'ENOTFOUND' }, /db\.hedgerow.*restart hedgerow-dns/],
+  [
+    { outcome: 'name-server', name: 'db', detail: 'ETIMEOUT', servers: ['fe80::1%eth0'] },
+    /fe80::1.*link-local/,
+  ],
+] as const)('judges the lookup of a running container: %j', (lookup, said) => {
+  expect(problems({ containers: [lookup] })).toMatch(said);
+});
+
+it('reads name servers, also with a scope', () => {
+  const text = '# nameserver 192.0.2.9\nnameserver fe80::1%eth0\nnameserver\t192.0.2.1 # router\n';
+  expect(serversIn(text)).toEqual(['fe80::1%eth0', '192.0.2.1']);
+});

@@ -1,0 +1,92 @@
+/** Resolves the names of running containers as the containers themselves would, and reads the host settings that break names. */
+/// <reference lib="es2024.collection" />
+import { setTimeout as sleep } from 'node:timers/promises';
+import { dnsHostsPath } from '@hedgerow/core/internal/podNames';
+import { callAgent } from '../../api/index.ts';
+import type { NameRecord } from '../../host/dns/names.ts';
+import type { Host } from '../system/host.ts';
+import { type RunningContainer, runningContainers, serversIn } from './containerResolvers.ts';
+import type { Facts } from './facts.ts';
+import type { ContainerLookup, NameFacts } from './nameFacts.ts';
+import { lookUp } from './packets/lookup.ts';
+import { onHost } from './packets/namespace.ts';
+
+/** The most containers to look up from. Containers with the same name servers and gateway count once. */
+const mostLookups = 8;
+/** A container that has just started gets its name within this many attempts, a second apart. */
+const attempts = 6;
+/** Docker's own DNS server, which forwards to the host's name servers. */
+const dockerServer = '127.0.0.11';
+
+/** Gathers the facts about DNS names. Undefined while the option `dns` is off. */
+export async function gatherNames(facts: Facts, host: Host): Promise<NameFacts | undefined> {
+  if (facts.lookup === undefined) return undefined;
+  const directory = dnsHostsPath(facts.config.run);
+  const isConfined =
+    /^(\S*\/)?dnsmasq \(enforce\)/m.test(host.read('/sys/kernel/security/apparmor/profiles')) &&
+    !host.read('/etc/apparmor.d/local/usr.sbin.dnsmasq').includes(directory);
+  // firewalld has this chain only while the setting is in effect.
+  const strict = await host.exec('nft', 'list', 'chain', 'inet', 'firewalld', 'filter_INPUT_dnat');
+  return {
+    containers: facts.lookup.failure === undefined ? await lookUpPatiently(facts, host) : [],
+    confinedFrom: isConfined ? directory : undefined,
+    hasStrictForwardPorts: strict.ok,
+  };
+}
+
+async function lookUpPatiently(facts: Facts, host: Host): Promise<readonly ContainerLookup[]> {
+  for (let attempt = 1; ; attempt++) {
+    const lookups = await lookUpContainers(facts, host);
+    const isLate = lookups.some(({ outcome }) => outcome === 'unnamed' || outcome === 'stale');
+    if (!isLate || attempt === attempts) return lookups;
+    await sleep(1000);
+  }
+}
+
+async function lookUpContainers(facts: Facts, host: Host): Promise<readonly ContainerLookup[]> {
+  const allocations = await callAgent(facts.config.run, 'GET /v1/addresses');
+  const names = await callAgent(facts.config.run, 'GET /v1/names');
+  if (!allocations.ok || !names.ok || !host.isInstalled('nsenter')) return [];
+  // Skip the pools without routes, whose containers do not send their queries through this host.
+  const routed = facts.pools.filter(({ routes }) => routes !== 'none').map(({ name }) => name);
+  const running = runningContainers(allocations.value.filter(({ pool }) => routed.includes(pool)));
+  const namesOf = Map.groupBy(names.value, ({ address }) => address);
+  const isLimited = facts.agent.status?.notices?.some(({ code }) => code === 'dns-incomplete');
+  const unnamed = running.find(
+    ({ allocation }) => allocation.network === 'docker' && !namesOf.has(allocation.address),
+  );
+  if (unnamed && !isLimited) return [{ outcome: 'unnamed', address: unnamed.allocation.address }];
+  const samples = new Map<string, Promise<ContainerLookup>>();
+  for (const container of running.filter(asksOutside)) {
+    const { allocation, servers, gateway } = container;
+    const own = namesOf.get(allocation.address)?.find(({ state }) => state === 'served');
+    const key = `${gateway} ${servers}`;
+    if (own !== undefined && !samples.has(key) && samples.size < mostLookups)
+      samples.set(key, lookUpIn(container, [own.name, own.address], host));
+  }
+  return Promise.all(samples.values());
+}
+
+/** False for a container that has no name server, runs its own, or is on an internal network. */
+function asksOutside({ servers: [first], gateway, allocation }: RunningContainer): boolean {
+  if (first === undefined || (gateway === undefined && allocation.address.includes('.')))
+    return false;
+  return first === dockerServer || !/^(127\.|::1$)/.test(first);
+}
+
+async function lookUpIn(
+  { pid, servers }: RunningContainer,
+  record: NameRecord,
+  host: Host,
+): Promise<ContainerLookup> {
+  const [name] = record;
+  const fromHost = await lookUp(onHost, ['127.0.0.1'], record);
+  if (fromHost.failure !== undefined) return { outcome: 'stale', name, detail: fromHost.failure };
+  const enter = ['nsenter', `--net=/proc/${pid}/ns/net`];
+  const exec: typeof onHost.exec = (command) => onHost.exec([...enter, ...command]);
+  const { failure } = await lookUp({ exec }, servers, record);
+  // A container that has ended meanwhile says nothing about names.
+  if (failure === undefined || !host.exists(`/proc/${pid}/ns/net`)) return { outcome: 'resolves' };
+  const forwardedTo = servers[0] === dockerServer ? serversIn(host.read('/etc/resolv.conf')) : [];
+  return { outcome: 'name-server', name, detail: failure, servers: [...servers, ...forwardedTo] };
+}

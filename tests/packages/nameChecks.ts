@@ -1,0 +1,102 @@
+// Checks of container names on one host with Docker, Podman and aardvark-dns, after `up`. Each leaves the host as it found it.
+
+import { expect } from 'vitest';
+import type { BareHost } from './bareHost.ts';
+
+const patience = { timeout: 90_000, interval: 500 };
+const serve = '--stop-signal KILL busybox httpd -f -h /etc';
+
+/** Returns the options with which Compose starts the service `store` of a project. */
+function storeOf(project: string): string {
+  return `--name ${project}-store-1 --hostname of-${project} --network-alias store
+    --label com.docker.compose.project=${project} --label com.docker.compose.service=store`.replace(
+    '\n',
+    ' ',
+  );
+}
+
+/** Polls until a script prints this text, on standard output or as an error. */
+function expectOutput(host: BareHost, script: string, text: string | RegExp): Promise<void> {
+  return expect
+    .poll(async () => (await host.try(`exec 2>&1; ${script}`)).stdout, patience)
+    .toMatch(text);
+}
+
+function fetchFrom(name: string): string {
+  return `busybox timeout 5 wget -qO- http://${name}/hostname`;
+}
+
+/** One project runs in Docker and one in Podman. The short name never leads to the second, even while the first is stopped. */
+export async function checkProjects(host: BareHost): Promise<void> {
+  const resolve = (name: string): string => `getent hosts ${name}.hedgerow.internal || echo none`;
+  await host.sh(`docker run -d --network hedgerow ${storeOf('shop')} ${serve}`);
+  await expectOutput(host, resolve('store'), 'store.hedgerow.internal');
+  await host.sh(
+    `docker stop shop-store-1; podman run -d --network hedgerow ${storeOf('blog')} ${serve}`,
+  );
+  await expectOutput(
+    host,
+    `podman run --rm --network hedgerow ${fetchFrom('store.blog')}`,
+    'of-blog',
+  );
+  await host.sh('systemctl restart hedgerow');
+  await expectOutput(
+    host,
+    'hedgerow names',
+    / store\.hedgerow\.internal .* blog +no: two projects/,
+  );
+  expect(await host.sh(resolve('store'))).toBe('none');
+  expect(await host.sh('hedgerow status')).toMatch(/"store".*project shop.*project blog/s);
+  await host.sh('podman rm -f -t 0 blog-store-1; docker start shop-store-1');
+  await expectOutput(host, `podman run --rm --network hedgerow ${fetchFrom('store')}`, 'of-shop');
+  await host.sh('docker rm -f shop-store-1');
+}
+
+/** A name on a Podman container's own network wins over ours, and LAN names resolve without our dnsmasq. */
+export async function checkSearchOrder(host: BareHost): Promise<void> {
+  await host.sh(`cp /etc/resolv.conf resolv.saved
+    printf 'nameserver ${host.address}\\nsearch lan\\n' >/etc/resolv.conf
+    systemd-run --unit lan-dns dnsmasq -k -C /dev/null -R -h -z -a ${host.address} -u root --local=/#/ --host-record=nas.lan,192.0.2.7
+    podman network create inner
+    podman run -d --name own --hostname own --network inner --network-alias cache ${serve}
+    docker run -d --name cache --hostname shared --network hedgerow ${serve}`);
+  await expectOutput(host, `podman run --rm --network hedgerow ${fetchFrom('cache')}`, 'shared');
+  // Podman orders the search domains of the two networks anew at each start.
+  const both = 'podman run --rm --network inner --network hedgerow';
+  const answers = await host.sh(`for start in $(seq 8); do ${both} ${fetchFrom('cache')}; done`);
+  expect(answers.split('\n')).toEqual(Array(8).fill('own'));
+  await host.sh('systemctl stop hedgerow-dns');
+  for (const run of [
+    both,
+    'podman run --rm --network hedgerow',
+    'docker run --rm --network hedgerow',
+  ])
+    await expectOutput(host, `${run} busybox ping -c 1 -W 1 nas`, 'PING nas (192.0.2.7)');
+  await host.sh(`systemctl start hedgerow-dns; systemctl stop lan-dns; cat resolv.saved >/etc/resolv.conf
+    podman rm -f -t 0 own; podman network rm inner; docker rm -f cache; rm resolv.saved`);
+}
+
+/** `doctor` resolves running containers, also one with its default route on docker0, and names what keeps them from it. */
+export async function checkDoctor(host: BareHost): Promise<void> {
+  const healthy = 'running containers resolve their own names';
+  await host.sh(`docker create --name both --dns ${host.address} ${serve}
+    docker network connect hedgerow both; docker start both`);
+  expect(await host.sh('docker exec both ip route')).toContain('default via 172.17.');
+  await expectOutput(
+    host,
+    `docker exec both ${fetchFrom('both.hedgerow.internal')}`,
+    /^[0-9a-f]{12}$/m,
+  );
+  await expectOutput(host, 'hedgerow doctor', healthy);
+  await host.sh(`podman run -d --name lost --network hedgerow --dns fe80::1 ${serve}`);
+  await expectOutput(
+    host,
+    'hedgerow doctor',
+    /problem .*not in its own container.*fe80::1.*link-local/s,
+  );
+  await host.sh('podman rm -f -t 0 lost; rm /run/hedgerow/dns/docker.json');
+  await expectOutput(host, 'hedgerow doctor', /problem .*has no name.*restart hedgerow-docker/s);
+  await host.sh('systemctl restart hedgerow-docker');
+  await expectOutput(host, 'hedgerow doctor', healthy);
+  await host.sh('docker rm -f both');
+}
