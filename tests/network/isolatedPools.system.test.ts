@@ -76,6 +76,17 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('an isolated po
     for (const front of [frontA, frontB]) await expectSeparate(front, backA);
   });
 
+  test('refuses TCP at once, so that a client tries another address', async () => {
+    await shellIn(
+      backB,
+      "nft 'table inet silent { chain in { type filter hook input priority 0; tcp dport 80 drop; }; }'",
+    );
+    for (const address of backB.addresses)
+      expect(
+        await shellIn(frontA, `timeout 20 bash -c ': </dev/tcp/${address}/80' 2>&1 || :`),
+      ).toContain('refused');
+  });
+
   test('still carries its own traffic, that of all hosts, and the way out', async () => {
     await untilReached(backA, backB);
     await untilReached(frontA, frontB);

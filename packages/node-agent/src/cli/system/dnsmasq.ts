@@ -15,8 +15,6 @@ export function dnsmasqArguments(runDir: string): readonly string[] {
     `--port=${dnsPort}`,
     '--no-resolv',
     '--no-hosts',
-    // For a container on several networks, answer with its address on the client's, because the others may be isolated.
-    '--localise-queries',
     `--local=/${dnsDomain}/`,
     `--hostsdir=${dnsHostsPath(runDir)}`,
   ];

@@ -85,6 +85,8 @@ function separation(pools: readonly Pool[], tunnel: string): Chain {
     });
   const rules = [
     ...allowed.map((match) => `${match} accept`),
+    // Reset TCP connections, so that a client tries the next address of a container that is in both pools at once.
+    ...dropped.map((match) => `${match} meta l4proto tcp counter reject with tcp reset`),
     ...dropped.map((match) => `${match} counter drop`),
   ];
   return { name: 'isolated_pools', hook: 'type filter hook forward priority 0', rules };
