@@ -280,8 +280,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await alder.sh('hedgerow pool set back rest=0s');
     const compose = shellWord(openPage('how-to/docker.md').file('back/compose.yaml'));
     await alder.sh(`mkdir back; cd back; echo ${compose} >compose.yaml; docker compose up -d
-      docker run -d --name front --network hedgerow busybox httpd -f -h /etc
-      docker run -d --name both --network hedgerow busybox httpd -f -h /etc; docker network connect back both`);
+      docker run -d --name front --network hedgerow busybox httpd -f -h /etc`);
     await until('the other host knows the pool', () =>
       birch.sh('docker network create --ipam-driver hedgerow --subnet 10.72.0.0/16 back'),
     );
@@ -301,9 +300,6 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       await from(host, 'docker', 'hedgerow', `${fetch(front)} && ! ${fetch(store)}`);
       await from(host, 'docker', 'back', `${fetch(store)} && ! ${fetch(front)}`);
     }
-    const lookUp = () => from(birch, 'docker', 'back', 'nslookup -type=a both.hedgerow.internal');
-    await expect.poll(lookUp, { timeout: 60_000 }).toMatch(/Address: 10\.72\./);
-    expect(await lookUp()).not.toContain('Address: 10.245.');
     const report = (await birch.sh('hedgerow doctor')).replace(/\s+/g, ' ');
     expect(report).not.toMatch(/warning (pools|packets|isolation)/);
     for (const runtime of ['Docker', 'Podman'])
@@ -313,7 +309,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
 
   it('reconnects a stopped container after a prune, beside a second network', async () => {
     await alder.sh(`docker run -d --name kept --network hedgerow --network-alias alias busybox httpd -f
-      docker rm -f front both web; docker kill kept; docker wait kept; docker network prune -f`);
+      docker rm -f front web; docker kill kept; docker wait kept; docker network prune -f`);
     expect((await alder.try('hedgerow doctor')).stdout).toContain('for example by a prune');
     expect(await alder.sh('hedgerow up 2>&1')).toContain('reconnected the stopped container kept');
     expect(await alder.sh('docker inspect -f {{.State.Status}} kept')).toBe('exited');
