@@ -9,7 +9,7 @@ import { type KernelAccess, outputOf } from './access.ts';
 /** The rules are first written with this zone. */
 export const firstDnsZone = 4710;
 const zoneCount = 1000;
-const zoneOption = /--zone-orig (\d+)/;
+const zoneOption = /(?<=--zone-orig )\d+/;
 
 /**
  * Returns the changes to the raw table that give a new zone to the rules whose comment contains `mark`. The comments
@@ -22,7 +22,7 @@ export async function dnsZoneChanges(
 ): Promise<readonly string[]> {
   const listing = outputOf(`${program}-save`, await kernel.run(`${program}-save`, []));
   const lines = /^\*raw$(?:\n[^*].*)*/m.exec(listing)?.[0].split('\n') ?? [];
-  const used = lines.map((line) => Number(zoneOption.exec(line)?.[1]));
+  const used = lines.map((line) => Number(zoneOption.exec(line)?.[0]));
   let zone = firstDnsZone;
   while (zone === firstDnsZone || used.includes(zone)) zone = firstDnsZone + randomInt(zoneCount);
   return ['OUTPUT', 'PREROUTING'].flatMap((chain) =>
@@ -33,7 +33,7 @@ export async function dnsZoneChanges(
         text.includes(mark) && zoneOption.test(text)
           ? [
               `-D ${chain} ${text}`,
-              `-I ${chain} ${at + 1} ${text.replace(zoneOption, `--zone-orig ${zone}`)}`,
+              `-I ${chain} ${at + 1} ${text.replace(zoneOption, String(zone))}`,
             ]
           : [],
       ),
