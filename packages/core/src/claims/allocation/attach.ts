@@ -88,7 +88,9 @@ function tryOnce(
   const newClaim = (): string => claimId(add, count++);
   const { stickyName, previousName } = context;
   const named = stickyName === undefined ? {} : { nameKey: nameKey(attachment, stickyName) };
-  const previousKey = previousName && nameKey(attachment, previousName);
+  // The two names are usually the same, and a hash is slow in the plugin.
+  const previousKey =
+    previousName === stickyName ? named.nameKey : previousName && nameKey(attachment, previousName);
   const sight = sightOf(files, context.netns);
   const seen = sight === undefined ? {} : { sight };
   return claimAll({ ...context, ...named, ...seen, previousKey, add, newClaim }, wishes);
