@@ -71,7 +71,7 @@ it('keeps the pins of a forgotten host, which boots with any clock, until an ope
   const { hub, peer, edge, pinned, optionsOf } = await site();
   await forget(hub, edge);
   expect(statusText(hub.status(), { colour: false })).toMatch(
-    /edge was forgotten and still pins 2 blocks: .*\n.*: hedgerow forget edge --now/,
+    /edge was forgotten, .* boots again: \S+, \S+\n.*: hedgerow forget edge --now\n +Risk: /,
   );
   const taken = [...(await fill(hub, 2 * tuning.forgetRestMs)), ...(await fill(peer, 1_000))];
   expect(taken.length).toBeGreaterThan(80);

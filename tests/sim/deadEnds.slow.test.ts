@@ -1,7 +1,7 @@
 // No dead ends (L5): an operator who follows the recovery steps of `status` restores service.
 import { readFileSync } from 'node:fs';
 import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
-import { remediesOf, removalInMs } from '@hedgerow/core/internal/recovery';
+import { remediesOf } from '@hedgerow/core/internal/recovery';
 import * as testing from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
@@ -22,13 +22,7 @@ function lastStepOf({ state, replica, clock, cluster }: testing.SimNode): string
   if (state === undefined || replica === undefined) throw new Error('the node is down');
   const env = { replica, nowMs: clock.localMs(cluster.nowMs) };
   const plan = remediesOf(state, env);
-  const waitMs = removalInMs({ state, env }, plan);
-  const context = {
-    nameOf: String,
-    isOperator: true,
-    holdDownMs: 86_400_000,
-    ...(waitMs && { removalInMs: waitMs }),
-  };
+  const context = { nameOf: String, isOperator: true, holdDownMs: 86_400_000 };
   return plan.map((remedy) => recoveryStep(remedy, context).summary).at(-1) ?? '';
 }
 
@@ -65,10 +59,8 @@ describe('the recovery steps', () => {
       'check-others node-3 node-4',
       'reconnect node-3 node-4',
     ]);
-    const seconds = /permanently off appears .* in about (\d+) s/.exec(lastStepOf(at(cluster, 0)));
-    expect(Number(seconds?.[1])).toBeLessThanOrEqual(60);
-    cluster.runUntil(cluster.nowMs + Number(seconds?.[1]) * 1000 + 1000);
-    expect(lastStepOf(at(cluster, 0))).toMatch(/force-forget .* hold-down .*`--now`/);
+    cluster.runUntil(cluster.nowMs + 61_000);
+    expect(lastStepOf(at(cluster, 0))).toMatch(/force-forget .* hold-down .* pinned blocks/);
     expect(planOf(at(cluster, 0))).toEqual([
       'check-others node-3 node-4',
       'reconnect node-3 node-4',

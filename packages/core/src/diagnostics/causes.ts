@@ -52,6 +52,7 @@ function isEffect({ code, cause, args = {} }: Reported, present: Present): boole
     case 'start/offline-expired':
     case 'leaving/no-recipient':
       return present.waiting('connection');
+    case 'space/stranded':
     case 'space/owners-unreachable':
       return present.areUnreachable(args['members']);
     case 'acknowledgement/grant':
@@ -95,18 +96,19 @@ export function effectText({
   title = code,
 }: Reported & { readonly title?: string }): string {
   if (code === 'space' && 'pool' in args)
-    return `This node has ${args['free'] === 0 ? 'no' : 'few'} free addresses of pool ${args['pool']}.`;
+    return `This host has ${args['free'] === 0 ? 'no' : 'few'} free addresses of pool ${args['pool']}.`;
   if (code === 'start' && cause === 'offline')
-    return 'Only offline blocks are usable, so containers with fixed addresses in other blocks wait.';
+    return 'Containers with fixed addresses may have to wait.';
   if (code === 'start' && cause === 'offline-expired')
     return `This host could start containers alone until ${args['time']}.`;
+  if (code === 'start') return 'This host has not finished starting.';
+  if (code === 'acknowledgement') return 'Some addresses are on their way to a missing host.';
   if (code !== 'quorum') return `${title}.`;
   const allocation = args['allocation'];
-  if (allocation === 'no-containers')
-    return 'This node has no quorum, and cannot leave its cluster.';
+  if (allocation === 'no-containers') return 'This host cannot leave its cluster.';
   if (allocation === 'continues' || allocation === 'pinned')
-    return 'This node has no quorum, and cannot open more blocks.';
+    return 'This host cannot get more addresses.';
   if (allocation === 'expires' || allocation === 'offline')
-    return 'This node has no quorum, and can use its blocks only for a limited time.';
-  return 'This node has no quorum, and containers get no addresses.';
+    return 'This host can use its addresses only for a limited time.';
+  return 'On this host, containers get no addresses.';
 }

@@ -117,7 +117,7 @@ const noTraffic = 'Containers get addresses, but may not reach those of other no
 function recover({ hasPlan }: Planned): string {
   return hasPlan
     ? 'follow the recovery steps below'
-    : 'resolve what the agent waits for; "hedgerow status" has the details';
+    : 'run "hedgerow status" for the cause and the next command';
 }
 
 function withoutAgent({ canAllocate }: Down): string {
@@ -236,20 +236,19 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       unset: () => ({
-        message:
-          'this host has no offline blocks, so if it boots alone, its containers wait for other members',
+        message: 'if this host boots while the others are off, its containers wait for them',
         remedy:
           'read the risks in docs/how-to/edge-sites.md, and run "hedgerow up --pin-blocks on", or set that option in config.yaml. "--offline-blocks 0" hides this advice',
       }),
       unpinned: () => ({
         message:
-          "this host's offline blocks are not pinned, so if it boots alone after half the hold-down, or with its clock behind, its containers wait for other members",
+          'if this host boots alone after a long outage, or with its clock behind, its containers wait for the other hosts',
         remedy:
           'run "hedgerow up --pin-blocks on", or set that option in config.yaml. The value off hides this advice',
       }),
       awaited: ({ awaited }) => ({
-        message: `some offline blocks still have a time limit, because these members have not stored their pins: ${awaited.join(', ')}`,
-        remedy: 'start and upgrade those members, or forget them if they are gone',
+        message: `this host can boot alone only for a limited time, until it gets a confirmation from ${awaited.join(', ')}`,
+        remedy: 'start Hedgerow there, and upgrade it if it is older than here',
       }),
     },
   },
@@ -312,7 +311,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       unreachable: ({ target, detail }) => ({
         message: `${target} cannot be reached: ${detail}`,
         remedy:
-          'start the agent there, or open its TCP port in the firewalls between the two hosts. If that host is permanently off, replace it: see docs/how-to/membership.md#replace-a-dead-host',
+          'start Hedgerow there. If it runs, open its TCP port in the firewalls between the two hosts',
       }),
       'not-connected': ({ target, detail }) => ({
         message: `${target} answers, but is not connected`,

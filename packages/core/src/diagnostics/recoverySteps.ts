@@ -40,8 +40,6 @@ export interface RecoveryContext {
   readonly nameOf: (member: string) => string;
   /** True if this node may forget members without an authority key. */
   readonly isOperator: boolean;
-  /** Set while the plan cannot propose to remove unreachable members yet: milliseconds until it can. */
-  readonly removalInMs?: number;
   /** The hold-down of this node, in milliseconds. */
   readonly holdDownMs: number;
   /** Why the members of `repair-connection` are not connected, as sentences with their remedies. */
@@ -135,9 +133,5 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
 /** Adds the instructions for an operator to a remedy. `members` keeps the ids; the texts and commands use names. */
 export function recoveryStep(remedy: Remedy, context: RecoveryContext): RecoveryStep {
   const named = remedy.members.map(context.nameOf);
-  const step = { ...remedy, ...recoveryActions[remedy.action](named, context) };
-  const { removalInMs } = context;
-  if (remedy.action !== 'reconnect' || removalInMs === undefined) return step;
-  const later = `A step for members that are permanently off appears after three heartbeats without contact, in about ${Math.ceil(removalInMs / 1000)} s.`;
-  return { ...step, summary: `${step.summary} ${later}` };
+  return { ...remedy, ...recoveryActions[remedy.action](named, context) };
 }

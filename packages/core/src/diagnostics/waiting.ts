@@ -156,6 +156,9 @@ export interface WaitingArguments {
 const aloneIfLast =
   'Only if all other members are permanently off and no copy of this node runs, start the agent once with `alone`; otherwise that can duplicate addresses';
 
+/** It shares a sentence with its command, because a refused container's error is cut between sentences. */
+const forgetRisk = 'forgetting a running host duplicates addresses';
+
 const allocations: Readonly<Record<Allocation, (limit: string) => string>> = {
   continues: () => ' It still allocates from its open blocks.',
   expires: (limit) =>
@@ -203,25 +206,24 @@ function addresses(count: number): string {
 
 function strandedText(args: WaitingArguments['space']['stranded']): string {
   const { members, stranded, held } = args;
-  const places = [
-    ...(stranded === 0 ? [] : [`${addresses(stranded)} stranded in partly used blocks`]),
-    ...(held === 0
-      ? []
-      : [
-          `${addresses(held)} in blocks that cannot be granted now (offline, in hold-down, kept for a sticky name, or on a node that cannot write)`,
-        ]),
-  ].join(' and ');
-  const first =
-    stranded > 0 ? 'Start the container there' : 'Run `hedgerow status` there for details';
-  return `no block can move to this node: ${places}, on ${names(members)}. ${first}, or ${addAddresses(args)}`;
+  const first = stranded > 0 ? 'Start the container there' : 'Stop containers here';
+  return `${addresses(stranded + held)} on ${names(members)}, and cannot move to this host. ${first}, or ${addAddresses(args)}`;
+}
+
+function ownersText({ members }: Members): string {
+  const cause = `the rest of the pool belongs to ${names(members)}, which this host cannot reach`;
+  const [only] = members;
+  if (members.length > 1)
+    return `${cause}. Start them. For one that is permanently off, run \`hedgerow forget NAME\`; ${forgetRisk}`;
+  return `${cause}. Start ${only}. If it is permanently off, run \`hedgerow forget ${only}\`; ${forgetRisk}`;
 }
 
 function holdDownText(args: WaitingArguments['space']['hold-down']): string {
   const { minutes, isExtended } = args;
   if (isExtended)
-    return `this node's free addresses came from a forgotten member, and stay in hold-down while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddresses(args)}`;
+    return `this host's free addresses came from a forgotten host, and stay in hold-down while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddresses(args)}`;
   const left = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
-  return `this node's free addresses came from a forgotten member, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}. Only if that member will never run again, end the hold-down with \`hedgerow forget NAME --now\``;
+  return `this host's free addresses came from a forgotten host, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}. If that host will never boot again, run \`hedgerow forget NAME --now\`; a later boot would duplicate addresses`;
 }
 
 function unacknowledged(member: string, isConnected: boolean): string {
@@ -413,12 +415,11 @@ export const waits: Catalogue<WaitingArguments> = {
         `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or ${addAddresses(args)}`,
       stranded: strandedText,
       pinned: (args) =>
-        `the pool has no block to spare, and the forgotten host ${args.pinnedBy} still pins ${counted(args.blocks, 'block')}. If its disk will never boot again, run \`hedgerow forget ${args.pinnedBy} --now\`. Otherwise ${addAddresses(args)}`,
+        `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. If it never will, run \`hedgerow forget ${args.pinnedBy} --now\`; a later boot would duplicate addresses. Otherwise ${addAddresses(args)}`,
       'hold-down': holdDownText,
       cooldown: ({ pool, cooling, members, seconds }) =>
         `no address is available yet: ${addresses(cooling)} in cooldown on ${names(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with \`hedgerow pool set ${pool} cooldown=TIME\``,
-      'owners-unreachable': ({ members }) =>
-        `no reachable member has a block to spare, and the rest of the pool belongs to ${names(members)}, which this node cannot reach. Restore the connection, or run \`hedgerow forget NAME\` for a node that is permanently off`,
+      'owners-unreachable': ownersText,
       'no-quorum': ({ free }) =>
         `the open blocks of this node are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. Run \`hedgerow doctor\` for the recovery steps`,
       migration: (args) =>

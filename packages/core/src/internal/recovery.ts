@@ -10,7 +10,6 @@ export {
   dueForProbe,
   previewForget,
   remediesOf,
-  removalInMs,
   waitingForHoldDowns,
 } from '../cluster/reducer/index.ts';
 export { hasConfirmedQuorum, isIsolated, isKeptAlone } from '../cluster/register/index.ts';

@@ -30,6 +30,11 @@ export function followsFromOutage({ code, cause }: Condition): boolean {
   return consequences.has(`${code}/${cause}`);
 }
 
+/** True for a shortage of addresses on a node that reaches no other member to ask. */
+export function lacksDonors({ code, args }: Condition): boolean {
+  return code === 'space' && args?.['donors'] === 'unreachable';
+}
+
 /** The first address or host name that a member advertises. IPv6 comes last, because it is the longest. */
 export function hostAddress(dial: readonly string[]): string {
   const multiaddr = dial.find((each) => !each.startsWith('/ip6/')) ?? dial[0];

@@ -8,7 +8,7 @@
 export { defaultTuning, estateOf, isSettled } from './deprecated.ts';
 export { previewForget } from './forgetPreview.ts';
 export { hear } from './happenings.ts';
-export { remediesOf, removalInMs } from './remedies.ts';
+export { remediesOf } from './remedies.ts';
 export {
   alarmsOf,
   areBlocksConfirmed,

@@ -45,17 +45,6 @@ export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[
   return hasLeft || isCensusRunning(node) ? [] : clusterRemedies(node);
 }
 
-/**
- * Returns the milliseconds until a blocked node starts to advise the operator to remove its unreachable members.
- * Returns undefined if the advised steps (`plan`) are not waiting for that.
- */
-export function removalInMs(node: Node, plan: readonly Remedy[]): number | undefined {
-  const [first, last] = [plan[0], plan.at(-1)];
-  if (first?.action !== 'check-others' || last?.action !== 'reconnect') return undefined;
-  const leastMissedMs = Math.min(...last.members.map((member) => missedMs(node, member)));
-  return Math.max(0, silentHeartbeats * node.state.tuning.heartbeatMs - leastMissedMs);
-}
-
 function quarantineRemedy({ state, env }: Node): RecoveryAction | undefined {
   if (!state.quarantined || state.hasLeft) return undefined;
   if (!state.isInDoubt) return 'accept-loss';

@@ -2,22 +2,27 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
-import { followsFromOutage, hostText, isUnanswered } from '../../support/outage.ts';
+import { followsFromOutage, hostText, isUnanswered, lacksDonors } from '../../support/outage.ts';
 import { listed, printable } from '../../support/text.ts';
 import { commandLineName } from './recovery.ts';
 
 /** The most hosts to name. `agent.json` limits the length of a reason. */
 const mostHosts = 3;
 
+/** True for a waiting entry that ends when the missing hosts answer. */
+export function waitsForHosts(state: Status['state'], entry: Status['waiting'][number]): boolean {
+  return followsFromOutage(entry) || (state === 'isolated' && lacksDonors(entry));
+}
+
 /**
  * Names the missing hosts and the next command. Undefined if this node does not wait for them, or if an alarm or a
  * rejected connection shows that starting them may not help.
  */
 export function missingHostsText(
-  { alarms, waiting }: Pick<Status, 'alarms' | 'waiting'>,
+  { state, alarms, waiting }: Pick<Status, 'state' | 'alarms' | 'waiting'>,
   members: ReadonlyMap<MemberId, { readonly name: string; readonly dial: readonly string[] }>,
 ): string | undefined {
-  if (alarms.length > 0 || !waiting.some(followsFromOutage)) return undefined;
+  if (alarms.length > 0 || !waiting.some((each) => waitsForHosts(state, each))) return undefined;
   const failed = waiting.filter(({ code }) => code === 'connection');
   if (!failed.every(isUnanswered)) return undefined;
   const targets = new Set(failed.map(({ args }) => String(args?.['target'])));

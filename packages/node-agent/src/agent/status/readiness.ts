@@ -8,7 +8,7 @@ import type { Status } from '../../contract/status.ts';
 import type { Readiness } from '../../rundir/index.ts';
 import { followsFromOutage, isUnanswered } from '../../support/outage.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { missingHostsText } from './missingHosts.ts';
+import { missingHostsText, waitsForHosts } from './missingHosts.ts';
 
 const noContainers =
   'it serves no containers: name another pool, or allocate with `hedgerow addr add`';
@@ -58,7 +58,7 @@ export function readinessOf(
   const stop = shell.state.quarantined ? alarms.join('; ') : '';
   for (const { name } of all) {
     const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);
-    const missing = space && followsFromOutage(space) ? outage : undefined;
+    const missing = space && waitsForHosts(status.state, space) ? outage : undefined;
     const reason = stop || missing || space?.message;
     const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
     const why = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };

@@ -1,7 +1,7 @@
 /** The recovery plan of this node, with commands that an operator can paste. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { memberWord, type Remedy, recoveryStep } from '@hedgerow/core/internal/diagnostics';
-import { isServing, remediesOf, removalInMs } from '@hedgerow/core/internal/recovery';
+import { isServing, remediesOf } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { answeringMembers } from './waiting.ts';
@@ -18,9 +18,7 @@ export function recoveryOf(
   const answering = answeringMembers(parts);
   const plan = sparing(remediesOf(state, env), answering);
   const reasons = plan[0]?.members.flatMap((member) => answering.get(member) ?? []) ?? [];
-  const waitMs = removalInMs({ state, env }, plan);
   const context = {
-    ...(waitMs === undefined ? {} : { removalInMs: waitMs }),
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
     holdDownMs: state.tuning.forgetRestMs,

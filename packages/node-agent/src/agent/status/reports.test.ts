@@ -290,6 +290,15 @@ describe('what plugins are told', () => {
       expect(pools.six).toEqual({ reason: reasons[0], isBlocked: true });
     });
 
+    it('is the missing host if a running node has no other to ask for addresses', () => {
+      const parts = node();
+      (parts.env.replica.members as Map<string, unknown>).set('Kb', { name: 'h1', dial: [] });
+      const args = { pool: 'six', free: 0, donors: 'unreachable', answers: [] } as const;
+      const entries = [waiting('space', 'requesting', args), failed('Kb')];
+      const { pools } = readinessOf(parts, { ...status, state: 'isolated', waiting: entries });
+      expect(pools.six?.reason).toMatch(/^this host cannot reach h1\. Start h1\./);
+    });
+
     it('suggests no forget for several hosts, and keeps other causes', () => {
       const clock = waiting('start', 'offline-clock', { time: 'noon' });
       expect(told(clock, start, failed('Kb'), failed('Kc')).reasons).toEqual([

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { refuse } from '@hedgerow/core';
 import { alreadySaid, say } from '../answer.ts';
 import { collect } from '../options.ts';
+import { stepsToShow } from '../outageSteps.ts';
 import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -49,8 +50,12 @@ export const doctor: CommandSpec = {
     };
     const { diagnose, doctorText, gatherFacts } = await import('../doctor/index.ts');
     const { hostToDiagnose } = await import('./up/realHost.ts');
-    const diagnosis = diagnose(await gatherFacts(context.config, places, hostToDiagnose(context)));
-    const told = say(context, diagnosis, (all) => doctorText(all, io));
+    const facts = await gatherFacts(context.config, places, hostToDiagnose(context));
+    const diagnosis = diagnose(facts);
+    const { status } = facts.agent;
+    const recovery = status && !context.config.json ? await stepsToShow(context, status) : [];
+    const shown = recovery.length > 0 ? { ...diagnosis, recovery } : diagnosis;
+    const told = say(context, shown, (all) => doctorText(all, io));
     return diagnosis.problems === 0 ? told : refuse(alreadySaid, 'at least one check failed');
   },
 };

@@ -3,10 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent, followEvents } from '../../api/index.ts';
 import type { JournalEntry } from '../../contract/journal.ts';
+import type { Status } from '../../contract/status.ts';
 import { printable } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { askWithNodes, badTimeout } from '../ask.ts';
 import { parseDuration } from '../config/index.ts';
+import { stepsToShow } from '../outageSteps.ts';
 import { waitUntilReady } from '../readiness.ts';
 import { withRunbookPaths } from '../surroundings.ts';
 import { mapText } from '../text/mapText.ts';
@@ -41,7 +43,7 @@ export const status: CommandSpec = {
       .option('--timeout <time>', 'with --wait: how long to wait, such as 30s or 5m', '1m');
   },
   async run(context) {
-    const { verbose, wait, watch = false, timeout } = context.command.opts<Flags>();
+    const { wait, watch = false, timeout } = context.command.opts<Flags>();
     // Check `--timeout` even without `--wait`, so that a typo fails now instead of in a script that adds that flag
     // later.
     if (parseDuration(timeout) === undefined) return badTimeout(timeout);
@@ -52,26 +54,27 @@ export const status: CommandSpec = {
     if (!waited.ok) return waited;
     if (watch) return watchStatus(context);
     const look = await askWithNodes(context.config.run, 'GET /v1/status');
-    return look.ok
-      ? say(context, look.value, (told) => statusText(withRunbookPaths(told), context.io, verbose))
-      : look;
+    if (!look.ok) return look;
+    const text = context.config.json ? '' : await textOf(context, look.value);
+    return say(context, look.value, () => text);
   },
 };
 
+async function textOf(context: CommandContext, told: Status): Promise<string> {
+  const { verbose } = context.command.opts<Flags>();
+  const recovery = await stepsToShow(context, told, verbose);
+  return statusText(withRunbookPaths(printable({ ...told, recovery })), context.io, verbose);
+}
+
 /** Redraws the status until the process is interrupted. With `--json`, prints one line per refresh. */
-async function watchStatus({ config, command, io }: CommandContext): Promise<Result<unknown>> {
-  const { verbose } = command.opts<Flags>();
+async function watchStatus(context: CommandContext): Promise<Result<unknown>> {
+  const { config, io } = context;
   const ending = io.untilStopped();
   const draw = io.redraw ?? io.out;
   for (;;) {
     const look = await askWithNodes(config.run, 'GET /v1/status');
     if (config.json) io.out(JSON.stringify(look.ok ? look.value : look.error));
-    else
-      draw(
-        look.ok
-          ? statusText(withRunbookPaths(printable(look.value)), io, verbose)
-          : `hedgerow: ${look.error.message}`,
-      );
+    else draw(look.ok ? await textOf(context, look.value) : `hedgerow: ${look.error.message}`);
     const ended = await Promise.race([ending, sleep(watchPauseMs)]);
     if (ended !== undefined) return ok(undefined);
   }

@@ -455,6 +455,16 @@ test('the text folds the warnings that follow from an unreachable host', () => {
   expect(doctorText(diagnose(facts), { colour: false })).toContain(start.message);
 });
 
+test('the text gives the reason for a full pool as its remedy', () => {
+  const full = waitingFor('space', 'full', { pool: 'default', free: 0, isRestricted: false });
+  const agent = { status: { ...status, waiting: [full] } };
+  const text = doctorText(diagnose({ ...well, agent }), { colour: false });
+  expect(text).toMatch(
+    /^1 problem\n +PROBLEM .* pool default .*\n +do: the pool is full.*pool grow/,
+  );
+  expect(text).not.toContain('waiting:');
+});
+
 test('a node without a quorum that still has addresses is only a warning', () => {
   const low = waitingFor('space', 'no-quorum', { pool: 'default', free: 3 });
   const { status: cutOff } = waiting('quorum');

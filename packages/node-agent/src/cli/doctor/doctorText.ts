@@ -1,6 +1,6 @@
 /** Formats the result of `hedgerow doctor` as text. */
 
-import { followsFromOutage } from '../../support/outage.ts';
+import { followsFromOutage, lacksDonors } from '../../support/outage.ts';
 import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';
 import { type Screen, type Tone, tint } from '../text/terminal.ts';
@@ -21,17 +21,18 @@ export function doctorText(
   { colour }: Screen,
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
-  const lines = withEffectsFolded(findings).flatMap(
-    ({ level, check, code, message, todo, risk }) => {
-      const [sign, tone] = signs[level === 'ok' && code !== undefined ? 'advice' : level];
-      const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${check.padEnd(width)}  ${message}`;
-      const notes = [todo && `do: ${todo}`, risk && `risk: ${risk}`].filter(Boolean);
-      return [line, ...notes.map((note) => `${' '.repeat(width + 13)}${note}`)];
-    },
-  );
+  const folded = withEffectsFolded(findings);
+  const shown = withShortagesMerged(folded);
+  const warningsLeft = warnings - (folded.length - shown.length);
+  const lines = shown.flatMap(({ level, check, code, message, todo, risk }) => {
+    const [sign, tone] = signs[level === 'ok' && code !== undefined ? 'advice' : level];
+    const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${check.padEnd(width)}  ${message}`;
+    const notes = [todo && `do: ${todo}`, risk && `risk: ${risk}`].filter(Boolean);
+    return [line, ...notes.map((note) => `${' '.repeat(width + 13)}${note}`)];
+  });
   const found = [
     ...(problems > 0 ? [plural(problems, 'problem')] : []),
-    ...(warnings > 0 ? [plural(warnings, 'warning')] : []),
+    ...(warningsLeft > 0 ? [plural(warningsLeft, 'warning')] : []),
   ];
   const plan = recovery === undefined ? [] : ['', 'recovery steps', ...recoveryLines(recovery)];
   return [found.length === 0 ? 'no problems found' : found.join(', '), ...lines, ...plan].join(
@@ -39,10 +40,34 @@ export function doctorText(
   );
 }
 
+/** True for a finding that ends when the unreachable hosts return or are removed. */
+function isEffect(finding: Diagnosed): boolean {
+  const { code, cause } = finding;
+  if (code === 'space' && cause === 'owners-unreachable') return true;
+  return followsFromOutage(finding) || lacksDonors(finding);
+}
+
+/** Prints why a pool has no address as the remedy of that problem, instead of as a warning with a second remedy. */
+function withShortagesMerged(findings: readonly Diagnosed[]): readonly Diagnosed[] {
+  const reasonFor = ({ code, cause, args }: Diagnosed): Diagnosed | undefined =>
+    code === 'no-allocation' && cause === 'no-address'
+      ? findings.find((each) => each.code === 'space' && each.args?.['pool'] === args?.['pool'])
+      : undefined;
+  const reasons = new Set(findings.map(reasonFor));
+  return findings
+    .filter((each) => !reasons.has(each))
+    .map((each) => {
+      const reason = reasonFor(each);
+      if (reason === undefined) return each;
+      const todo = reason.message.replace(/^waiting: /, '');
+      return { ...each, todo, ...(reason.risk && { risk: reason.risk }) };
+    });
+}
+
 /** Replaces the warnings that follow from an unreachable host with one line, because their remedies compete with its own. */
 function withEffectsFolded(findings: readonly Diagnosed[]): readonly Diagnosed[] {
   const host = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
-  const effects = findings.filter((each) => each.level === 'warning' && followsFromOutage(each));
+  const effects = findings.filter((each) => each.level === 'warning' && isEffect(each));
   if (host === undefined || effects.length === 0) return findings;
   const summary: Diagnosed = {
     level: 'warning',

@@ -103,6 +103,15 @@ test('a full pool gets one command', () => {
   expect(textOf({ waiting: [full] }).match(/hedgerow \w+ \w+/g)).toEqual(['hedgerow pool grow']);
 });
 
+test('free addresses on another host get one command, and none while that host is off', () => {
+  const args = { ...short, isRestricted: false, members: ['birch'], stranded: 0, held: 7 };
+  const elsewhere = waiting('space', 'stranded', args);
+  expect(textOf({ waiting: [elsewhere] })).toContain(
+    'default: 7 free addresses are on birch, and cannot move to this host. Stop containers here, or add addresses with `hedgerow pool grow default CIDR`\n',
+  );
+  expect(textOf({ waiting: [elsewhere, down] })).toMatch(/^cause\n.*birch: refused\n.*\n\neffect/);
+});
+
 test('a force-forget appears only with the checks before it', () => {
   const status = { waiting: [down], recovery: plan('check-others', 'reconnect', 'force-forget') };
   expect(textOf(status)).toMatch(/next\n {2}1\. Start birch.*\n.*--verbose$/);

@@ -1,17 +1,18 @@
 /** The text on the blocks that forgotten members pin, for `status` and `pool ls`. */
 import type { PinStatus } from '../../contract/status.ts';
-import { listed, plural, shortId } from '../../support/text.ts';
+import { listed, shortId } from '../../support/text.ts';
 
 /** The most blocks to list for one member. */
 const maxListed = 4;
 
-/** Two lines: which blocks the member pins, and how to get them back. */
+/** Three lines: which blocks the member pins, how to get them back, and the risk of that. */
 export function pinLines({ member, name, blocks, command }: PinStatus): readonly string[] {
   const prefixes = blocks.map(({ prefix }) => prefix);
   const who = name || shortId(member);
   return [
-    `${who} was forgotten and still pins ${plural(blocks.length, 'block')}: ${listed(prefixes, maxListed)}`,
+    `${who} was forgotten, and these addresses stay unused in case it boots again: ${listed(prefixes, maxListed)}`,
     `If its disk will never boot again, reuse them with: ${command}`,
+    `Risk: If ${who} boots after that, two containers can get the same address.`,
   ];
 }
 

@@ -56,7 +56,7 @@ test('says nothing of a starting node, and nothing of what unreachable nodes own
 test('counts the free addresses in blocks that other nodes use', () => {
   const here = node('a', 13, { state: 'here' });
   expect(strandedText('p', [here, node('b', 13), node('c', 13)])).toBe(
-    '  26 free addresses are stranded in blocks that other nodes use',
+    '  26 free addresses can be used only on other hosts',
   );
   expect(strandedText('p', [here])).toBeUndefined();
 });

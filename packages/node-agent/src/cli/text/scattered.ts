@@ -51,5 +51,5 @@ export function strandedText(pool: string, nodes: readonly NodeReport[] = []): s
     .flatMap(blocksOf)
     .reduce((sum, { used, usable }) => sum + (used === 0 ? 0 : Math.max(0, usable - used)), 0);
   if (count === 0) return undefined;
-  return `  ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} stranded in blocks that other nodes use`;
+  return `  ${plural(count, 'free address')} can be used only on other hosts`;
 }

@@ -60,8 +60,6 @@ test('a status says first what is wrong, then what is there, and whom this node 
       '  10.0.0.0/28    committed  13 of 13 in use; 3 of 16 cannot be allocated',
       '  10.0.0.128/25  reserve    128 addresses',
       '',
-      'guardians  this node itself',
-      '',
       '4 nodes',
       '           STATE                        ID',
       '  dogwood  gone, but still running      12D3d',
@@ -127,7 +125,8 @@ test('guardians are named, and said to be too few when they are', () => {
   ];
   const members = connections.map(({ member }) => member);
   const guardians = { epoch: 4, members, quorum: 2, reachable: 2, connections };
-  expect(statusText({ ...status, guardians }, plain)).toContain(
+  expect(statusText({ ...status, guardians }, plain)).not.toContain('guardians');
+  expect(statusText({ ...status, guardians }, plain, true)).toContain(
     'guardians  2 of 3 reachable, 2 needed (epoch 4)\n  alder, 12D3c (not connected), dogwood (not connected)\n',
   );
   expect(statusText({ ...status, guardians: { ...guardians, reachable: 1 } }, plain)).toContain(
@@ -301,6 +300,6 @@ test('a node that allocates from offline blocks is not called "not ready"', () =
     { code: 'start', cause: 'offline', title: 'The node is not ready', message: '' },
   ];
   const text = statusText({ ...status, state: 'isolated', hasOpenBlock: true, waiting }, plain);
-  expect(text).toMatch(/Containers can start.*fixed addresses in other blocks wait/s);
+  expect(text).toMatch(/Containers can start.*fixed addresses may have to wait/s);
   expect(text).not.toContain('not ready');
 });

@@ -46,6 +46,7 @@ export function statusText(
   isVerbose: boolean = false,
 ): string {
   const { colour } = screen;
+  const { reachable, quorum } = status.guardians;
   const hasNoQuorum = status.waiting.some(({ code }) => code === 'quorum');
   const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : tones[status.state];
   return [
@@ -53,13 +54,13 @@ export function statusText(
     ...containersText(status),
     ...healthText(status, colour, isVerbose),
     selfText(status),
-    ...status.pools.map((pool) => poolText(pool, status.nodes)),
+    ...status.pools.map((pool) => poolText(pool, status.nodes, isVerbose)),
     ...sharedNamesText(status),
     ...offlineText(status),
     ...pinsText(status.pins ?? []),
     ...(status.migrations ?? []).map(migrationText),
     ...checkpointText(status.checkpoint),
-    guardianText(status, colour),
+    ...(isVerbose || hasNoQuorum || reachable < quorum ? [guardianText(status, colour)] : []),
     nodesText(status, status.nodes, screen),
   ].join('\n\n');
 }
@@ -76,7 +77,7 @@ function containersText(status: Status): readonly string[] {
   const full = waiting.filter(({ code, args }) => code === 'space' && args?.['free'] === 0);
   if (full.length > 0)
     return [
-      `Containers cannot start in pool ${listed(full.map(({ pool = '' }) => pool))}: this node has no free address there.`,
+      `Containers cannot start in pool ${listed(full.map(({ pool = '' }) => pool))}: this host has no free address there.`,
     ];
   return ['Containers can start while this host has usable addresses left.'];
 }
@@ -110,7 +111,11 @@ function sharedNamesText(status: Status): readonly string[] {
   return [[...lines, `  voters: ${voterNames.join(', ') || 'none yet'}`].join('\n')];
 }
 
-function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): string {
+function poolText(
+  pool: PoolStatus,
+  nodes: readonly NodeReport[] | undefined,
+  isVerbose: boolean,
+): string {
   const committed = pool.holdings.filter((holding) => holding.use === 'committed');
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
@@ -120,12 +125,15 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
   const rows = rowsOf(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
-  return [...lines, ...notesOf(pool, nodes).filter((note) => note !== undefined)].join('\n');
+  return [...lines, ...notesOf(pool, nodes, isVerbose).filter((note) => note !== undefined)].join(
+    '\n',
+  );
 }
 
 function notesOf(
   { name, disabled, outsideZone, holdings, holdDownLeftMs, holdDownExtended }: PoolStatus,
   nodes: readonly NodeReport[] | undefined,
+  isVerbose: boolean,
 ): readonly (string | undefined)[] {
   if (disabled === true)
     return [
@@ -134,12 +142,12 @@ function notesOf(
   const holdDown =
     holdDownLeftMs === undefined
       ? undefined
-      : `  addresses of a forgotten member are in hold-down here; ${holdDownEnd(holdDownLeftMs, holdDownExtended)}`;
+      : `  addresses of a forgotten host are in hold-down here; ${holdDownEnd(holdDownLeftMs, holdDownExtended)}`;
   if (outsideZone !== undefined) {
     const moves = '  this space moves to a member there once it is unused and one is reachable';
     return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moves, holdDown];
   }
-  return [holdDown, scatteredText(name, nodes), strandedText(name, nodes)];
+  return [holdDown, isVerbose ? scatteredText(name, nodes) : undefined, strandedText(name, nodes)];
 }
 
 /**
@@ -192,10 +200,10 @@ function guardianText({ guardians }: Status, colour: boolean): string {
 
 function holdDownEnd(leftMs: number, isExtended = false): string {
   if (isExtended)
-    return 'it is extended for as long as that member pins them, or its containers may still run';
+    return 'they stay unused while that host may boot again, or its containers may still run';
   if (leftMs === 0)
     return 'the first are usable once this node has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses without a quorum';
-  return `the first are usable in ${timeText(leftMs)} at the earliest. If it will never run again, end the hold-down with: hedgerow forget NAME --now`;
+  return `the first are usable in ${timeText(leftMs)} at the earliest. If it will never run again, end the hold-down with: hedgerow forget NAME --now\n  Risk: If it boots after that, two containers can get the same address.`;
 }
 
 /** The most offline blocks to list for one pool. */
@@ -212,7 +220,7 @@ function offlineText({ offline, pools }: Status): readonly string[] {
     return [name, `${prefixes.length} ${target}`, list];
   });
   const { pinAwaits = [] } = offline;
-  const waits = `\n  pinning waits for ${listed(pinAwaits, maxListed)}: start or upgrade, or forget a member that is permanently off`;
+  const waits = `\n  the time limit ends once this host gets a confirmation from ${listed(pinAwaits, maxListed)}: start Hedgerow there, or upgrade it`;
   const term = offline.pinned?.length ? pinnedText(offline) : termText(offline);
   return [`offline blocks  ${term}\n${table(rows)}${pinAwaits.length > 0 ? waits : ''}`];
 }

@@ -146,7 +146,7 @@ it('does not suggest ending the cluster during an outage', async () => {
 });
 
 function outage(...more: readonly Finding[]): Partial<Diagnosis> {
-  const context = { nameOf: String, isOperator: true, holdDownMs: 1000, removalInMs: 130_000 };
+  const context = { nameOf: String, isOperator: true, holdDownMs: 1000 };
   const findings = [
     fault('peer', 'isolated', {}),
     fault('peer', 'unreachable', { target: 'alder', detail: 'no answer' }),
@@ -163,7 +163,7 @@ function outage(...more: readonly Finding[]): Partial<Diagnosis> {
 it('reports a dead host once, and keeps the whole diagnosis in JSON', async () => {
   const text = await printed(await serve({ dead: 'alder' }), 'member', {}, 0, outage());
   expect(text).toMatch(/No answer from alder.*can be duplicated.*hedgerow forget alder/s);
-  expect(text).not.toMatch(/130 s|run "hedgerow up"|recovery steps|no problems/);
+  expect(text).not.toMatch(/run "hedgerow up"|recovery steps|no problems/);
   const json = await printed(await serve({ dead: 'alder', json: true }), 'member', {}, 0, outage());
   expect(JSON.parse(json).doctor).toMatchObject(outage());
 });

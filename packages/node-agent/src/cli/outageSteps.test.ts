@@ -1,0 +1,111 @@
+// These tests print the opening of `status` on h1, whose agent is a stub.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must, ok } from '@hedgerow/core';
+import { alarm, type Remedy, recoveryStep, waiting } from '@hedgerow/core/internal/diagnostics';
+import { expect, onTestFinished, test } from 'vitest';
+import { authorityKeyPath } from '../agent/index.ts';
+import type { AgentHandle } from '../api/index.ts';
+import { startApi } from '../api/server.ts';
+import type { Status } from '../contract/status.ts';
+import type { Caller } from './commands/types.ts';
+import { stepsToShow } from './outageSteps.ts';
+import { healthText } from './text/healthText.ts';
+
+/** The host hN has the id KN. The first `count` hosts exist, and those in `off` do not answer. */
+async function printed({
+  count = 2,
+  off = ['K2'],
+  operator = 'K1',
+  hasKey = true,
+  fault = 'no-answer',
+  contactLeftMs = 0,
+  plan = [] as Remedy['action'][],
+  more = {} as Partial<Status>,
+  isVerbose = false,
+}): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'hg-outage-'));
+  if (hasKey) writeFileSync(authorityKeyPath(folder), '');
+  const members = Array.from({ length: count }, (_, at) => ({
+    member: `K${at + 1}`,
+    name: `h${at + 1}`,
+    role: `K${at + 1}` === operator ? 'operator' : 'member',
+    dial: [`/ip4/192.0.2.${at + 1}/tcp/4710`],
+  }));
+  const nameOf = (id: string): string => id.replace('K', 'h');
+  const forceWith = off.length * 2 >= count ? off.map(nameOf) : [];
+  const agent = {
+    members: () => members,
+    aboutForget: () => ok({ preview: { forceWith, contactLeftMs } }),
+  };
+  const server = must(await startApi(folder, agent as unknown as AgentHandle));
+  onTestFinished(async () => {
+    await server.close();
+    rmSync(folder, { recursive: true });
+  });
+  const context = { nameOf, isOperator: true, holdDownMs: 1 };
+  const status = {
+    member: 'K1',
+    alarms: [],
+    waiting: off.map((target) => waiting('connection', 'failed', { target, fault, detail: fault })),
+    recovery: plan.map((action) => recoveryStep({ action, members: off }, context)),
+    nodes: members,
+    ...more,
+  } as unknown as Status;
+  const caller = { config: { run: folder, state: folder } } as Caller;
+  const recovery = await stepsToShow(caller, status, isVerbose);
+  return healthText({ ...status, recovery }, false, isVerbose).join('\n');
+}
+
+test.each<[Remedy['action'][]]>([
+  [[]],
+  [['check-others', 'reconnect']],
+  [['check-others', 'reconnect', 'force-forget']],
+])('one of two hosts is off: the same two steps while the agent plans %j', async (plan) => {
+  expect((await printed({ plan })).split('\n')).toEqual([
+    'cause',
+    '  - no connection to h2 (192.0.2.2): it does not answer. Check that it is on and has this address',
+    'next',
+    '  1. Start h2, or repair the network. The hosts then reconnect automatically.',
+    '  2. Only if h2 is permanently off, remove it.',
+    '     Risk: This cannot be undone. If h2 still runs, two containers can get the same address. Check on that machine, because this host may be the one that is cut off.',
+    '       hedgerow forget h2 --unsafe',
+  ]);
+});
+
+test('a host without the key says which file the command needs', async () => {
+  expect(await printed({ hasKey: false })).toMatch(
+    /copy of authority\.key.*\n.*Risk.*\n +hedgerow forget h2 --unsafe --authority-key FILE$/,
+  );
+});
+
+test('one of three hosts is off: a plain forget, on a host that may run it', async () => {
+  expect(await printed({ count: 3 })).toMatch(/remove it\.\n.*Risk.*\n +hedgerow forget h2$/);
+  expect(await printed({ count: 3, operator: 'K3' })).toContain('Run this on h3.');
+  expect(await printed({ count: 3, operator: 'K2' })).toMatch(/forget h2 --authority-key FILE$/);
+  expect(await printed({ count: 3, contactLeftMs: 1000 })).toMatch(/forget h2 --wait$/);
+});
+
+test('a host that misses two of three offers their removal only after the checks', async () => {
+  const cutOff = { count: 3, off: ['K2', 'K3'] };
+  const plan: Remedy['action'][] = ['check-others', 'reconnect'];
+  expect(await printed(cutOff)).not.toContain('forget');
+  expect(await printed({ ...cutOff, plan })).not.toContain('forget');
+  expect(await printed({ ...cutOff, plan, isVerbose: true })).toMatch(
+    /1\. Check from another.*3\. Only if all of h2.*Risk.*hedgerow forget h2 h3 --unsafe$/s,
+  );
+});
+
+test("--verbose prints the commands of the agent's plan unchanged", async () => {
+  const text = await printed({ plan: ['reconnect', 'force-forget'], isVerbose: true });
+  expect(text.match(/hedgerow forget .*/g)).toEqual([
+    'hedgerow forget h2 --unsafe --authority-key FILE',
+  ]);
+});
+
+test('no removal is offered for a host that answers, or beside an alarm', async () => {
+  expect(await printed({ fault: 'wrong-key' })).not.toContain('forget h2');
+  const alarms = [alarm('revoked', 'revoked', {})];
+  expect(await printed({ more: { alarms } })).not.toContain('forget h2');
+});
