@@ -52,6 +52,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
         expect((await agent.status()).alarms).toEqual([]);
       }
       expect(given.size).toBe(18);
+      expect((await node.cli('status')).stdout).toContain('is full');
+      rmSync(join(stateDir, 'logs'));
+      expect((await node.cli('status')).stdout).not.toContain('is full');
     });
 
     it('keeps thousands of writes, and the record of Podman, through restarts and a power cut', async () => {

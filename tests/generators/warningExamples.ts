@@ -35,6 +35,7 @@ export const warningExamples: Examples<WarningArguments> = {
     'large-blocks': [{ ...vms, bits: 32 }],
   },
   'no-pool': { zone: [{ zone: 'rack-3', detail }] },
+  'disk-full': { state: [{ path: '/var/lib/hedgerow' }] },
   'state-removed': { database: [{ path: '/var/lib/hedgerow/hedgerow.db' }] },
   'forget-paused': { 'cut-off': [{}], storage: [{ detail }] },
   'no-operator': { 'none-left': [promotion, { ...promotion, sponsors: [] }] },

@@ -57,6 +57,7 @@ export interface WarningArguments {
     'large-blocks': Vms & { readonly bits: number };
   };
   'no-pool': { zone: { readonly zone: string; readonly detail: string } };
+  'disk-full': { state: { readonly path: string } };
   'state-removed': { database: { readonly path: string } };
   'state-copied': { unconfirmed: { readonly members: readonly string[] }; 'no-peers': None };
   'forget-paused': { 'cut-off': None; storage: { readonly detail: string } };
@@ -250,6 +251,20 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
         remedy:
           'Restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`. ' +
           "On Kubernetes, the agent's pod copies the Node's label topology.kubernetes.io/zone only when it is created: set the label, then delete that pod",
+      }),
+    },
+  },
+  'disk-full': {
+    title: 'The disk of the state directory is full',
+    severity: 'warning',
+    impact:
+      'The node stops opening blocks when the space that its database has reserved is used up.',
+    steps,
+    runbook: 'docs/runbooks/storage-failure.md#the-disk-is-full',
+    messages: {
+      state: ({ path }) => ({
+        message: `the disk of ${path} is full, so the agent can write only into space that it reserved earlier`,
+        remedy: 'Free space on that disk',
       }),
     },
   },

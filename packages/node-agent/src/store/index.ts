@@ -6,6 +6,7 @@ export { newStoreId } from './meta.ts';
 export { type DamagedState, damagedState, moveState, setAside } from './moveState.ts';
 export { importedNameNote } from './notes.ts';
 export { repeatedOverrides, storeOverrides } from './overrides.ts';
+export { isDiskFull } from './room.ts';
 export { exportedSchema, schemaOf, schemaOf623671a } from './schema.ts';
 export {
   authorityKeyPath,

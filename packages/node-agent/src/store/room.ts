@@ -62,11 +62,17 @@ function hasLogRoom(path: string): boolean {
   }
 }
 
+/** True if the disk has next to no free space. Some file systems refuse writes before they report none. */
+export function isDiskFull(directory: string): boolean {
+  return freeBytes(directory) < 64 * pageBytes;
+}
+
+/** Infinity if the file system reports no size. */
 function freeBytes(path: string): number {
   try {
-    const { bavail, bsize } = statfsSync(path);
-    return bavail * bsize;
+    const { bavail, blocks, bsize } = statfsSync(path);
+    return blocks === 0 ? Infinity : bavail * bsize;
   } catch {
-    return 0;
+    return Infinity;
   }
 }

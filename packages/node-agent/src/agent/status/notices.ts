@@ -1,6 +1,12 @@
 /** Collects the warnings and the advice of the status. */
-import { type Condition, membershipCodes, warningText } from '@hedgerow/core/internal/diagnostics';
+import {
+  type Condition,
+  membershipCodes,
+  warning,
+  warningText,
+} from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
+import { isDiskFull } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { membershipWarnings } from './warnings.ts';
 import { unservedWarnings } from './zones.ts';
@@ -21,7 +27,7 @@ export function noticeFields(
     ...reworded(parts, parts.reports.copyWarnings ?? []),
     ...parts.findings.foreign.warnings,
     ...unservedWarnings(parts),
-    ...(isWhole ? [...forgetPaused(parts), ...membershipWarnings(parts)] : []),
+    ...(isWhole ? [...diskFull(parts), ...forgetPaused(parts), ...membershipWarnings(parts)] : []),
   ];
   const warnings = notices.filter(({ severity }) => severity !== 'info');
   const membership = notices.filter(({ code }) => membershipCodes.has(code));
@@ -29,6 +35,10 @@ export function noticeFields(
     ...(notices.length > 0 && { notices, warnings: warnings.map(warningText) }),
     ...(isWhole && { membershipWarnings: membership.map(warningText) }),
   };
+}
+
+function diskFull({ options: { stateDir } }: Needs): readonly Condition[] {
+  return isDiskFull(stateDir) ? [warning('disk-full', 'state', { path: stateDir })] : [];
 }
 
 /** Spells the options in remedies as the user knows them. */

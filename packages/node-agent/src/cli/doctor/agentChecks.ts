@@ -201,8 +201,8 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
 export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
-  // `checkNames` reports the warnings about names.
-  const warnings = overlaps.filter(({ code }) => !code?.startsWith('dns-'));
+  // `checkNames` reports the warnings about names, and `checkDirectories` a full disk.
+  const warnings = overlaps.filter(({ code }) => !code?.startsWith('dns-') && code !== 'disk-full');
   if (warnings.length > 0) return warnings.map((each) => reported('warning', each));
   if (pools.length === 0) return [skipped('the pools are unknown until an agent runs')];
   return [fine('no pool overlaps another network of this host')];
