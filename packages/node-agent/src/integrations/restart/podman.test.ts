@@ -62,6 +62,13 @@ it.each([
   expect(waiting.map(({ Id }) => Id)).toEqual(ids);
 });
 
+it('lists the other containers when Podman cannot inspect one', async () => {
+  const { exec } = podman([container('damaged'), container('web')]);
+  const failing: Exec = async (...words) =>
+    words.includes('damaged') ? refuse('install', 'Error: layer not known') : exec(...words);
+  expect(must(await findWaiting(failing, [])).map(({ Id }) => Id)).toEqual(['web']);
+});
+
 it('leaves alone what the user has stopped, run or removed meanwhile', async () => {
   const waiting = ['stopped', 'ran', 'removed', 'web'].map((id) => container(id));
   const { exec, started } = podman([

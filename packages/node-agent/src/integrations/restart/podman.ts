@@ -136,7 +136,14 @@ async function inspectAll(exec: Exec): Promise<Result<readonly PodmanContainer[]
   const ids = listed.value.match(/\S+/g);
   if (ids === null) return ok([]);
   const inspected = await exec('podman', 'container', 'inspect', ...ids);
-  return inspected.ok ? ok(rowsOf<PodmanContainer>(inspected.value)) : inspected;
+  if (inspected.ok) return ok(rowsOf<PodmanContainer>(inspected.value));
+  // One damaged or just removed container fails the whole command, and must not keep the others from starting.
+  const readable: PodmanContainer[] = [];
+  for (const id of ids) {
+    const one = await exec('podman', 'container', 'inspect', id);
+    if (one.ok) readable.push(...rowsOf<PodmanContainer>(one.value));
+  }
+  return readable.length > 0 ? ok(readable) : inspected;
 }
 
 function usesHedgerow({ name, driver, ipam_options: ipam }: Network): boolean {
