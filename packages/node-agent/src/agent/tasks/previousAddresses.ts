@@ -87,9 +87,8 @@ function contextOf(parts: Parts, end: AbortSignal): PreviousContext {
       return holdings.some(({ pool, use }) => pool === name && use === 'reserve');
     },
     onReuse({ address }, { network, containerId }) {
-      // Docker 27 and older generate a MAC address with the prefix 02:42 at each start, and do not announce it.
-      const isUnannounced = network === 'docker' && containerId.startsWith('02-42-');
-      if (isUnannounced && address.family === 4 && parts.routes !== undefined)
+      // Docker generates a new MAC address at each start, and not every version announces it.
+      if (network === 'docker' && address.family === 4 && parts.routes !== undefined)
         void announceMac(formatAddress(address), containerId.replaceAll('-', ':'), end);
     },
   };
