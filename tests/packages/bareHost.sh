@@ -1,7 +1,7 @@
-# Boots a bare host under its own systemd: bareHost.sh NAME ROOT DISK. It runs as the first process of new namespaces.
-# ROOT is never written to: all changes go to DISK, DISK.var and DISK.safe.
+# Boots a bare host under its own systemd: bareHost.sh NAME ROOT DISK SCRIPT. It runs as the first process of new namespaces.
+# ROOT is never written to: all changes go to DISK, DISK.var and DISK.safe. SCRIPT runs on the host, before systemd.
 set -eu
-name=$1 root=$2 disk=$3
+name=$1 root=$2 disk=$3 script=$4
 
 echo "$name" >/proc/sys/kernel/hostname
 mkdir -p "$disk"/{upper,work,top}
@@ -61,5 +61,6 @@ pivot_root . mnt
 hash -r
 umount -l /mnt
 mount --make-rshared /
+bash -ec "$script"
 exec setpriv --bounding-set=-sys_module,-sys_time,-sys_rawio \
   env -i container=test /usr/lib/systemd/systemd

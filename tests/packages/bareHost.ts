@@ -38,8 +38,11 @@ export interface BareHost {
   cutPower(): Promise<void>;
   /** Lets systemd stop every unit, and then cuts the power. */
   shutDown(): Promise<void>;
-  /** Boots from the same disk. Resolves as soon as a user could log in, while services are still starting. */
-  powerOn(): Promise<void>;
+  /**
+   * Boots from the same disk. Resolves as soon as a user could log in, while services are still starting.
+   * `earlyScript` runs on the host before systemd does.
+   */
+  powerOn(earlyScript?: string): Promise<void>;
   /** Lists the ids of its processes, as the test sees them. */
   processes(): readonly number[];
   /** Reads the journal of all its boots from its disk, so the host may be off. */
@@ -94,7 +97,7 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
   const lossyDisks = await prepareDisks(cleanup, disk, options);
   const syncDisks = () => Promise.all(lossyDisks.map((each) => each.sync()));
   const args = [name, await debianRoot('forky', [...packages, ...extraPackages]), disk];
-  let enter = await boot(cleanup, on, args);
+  let enter = await boot(cleanup, on, [...args, '']);
   const group = cgroupOf(on);
   // Another host may boot in the same network namespace and cgroup while this one is off.
   let hasPower = true;
@@ -126,9 +129,9 @@ export async function createBareHost(cleanup: Cleanup, options: Options): Promis
       await syncDisks();
       await host.cutPower();
     },
-    async powerOn() {
+    async powerOn(earlyScript = '') {
       hasPower = true;
-      enter = await boot(cleanup, on, args);
+      enter = await boot(cleanup, on, [...args, earlyScript]);
     },
     processes: () => (hasPower ? processesIn(group) : []),
     async journal() {

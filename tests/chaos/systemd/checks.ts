@@ -1,7 +1,7 @@
 // What must hold throughout the run, and what must hold again after each fault.
 
-import { run } from '../../support/run.ts';
-import { type Container, containersOn, urlOf } from './containers.ts';
+import { containersOn } from './containers.ts';
+import { askAll, type Reply } from './requests.ts';
 import { note, type Server, type Site, settle } from './site.ts';
 
 /** Lists the addresses that are live twice, and the containers that run although their user stopped them. */
@@ -27,37 +27,55 @@ export function checkSafety(site: Site): void {
   if (confirmed.length > 0) site.failure.abort(new Error(confirmed.join('; ')));
 }
 
-/** Lists the containers of these hosts that do not run, or else the pairs that do not reach each other. */
-export async function outages(servers: readonly Server[]): Promise<readonly string[]> {
+/** The result of one round of requests between the containers of some hosts. */
+export interface Survey {
+  /** The requests that another container answered. None may occur, even during a recovery. */
+  readonly wrongAnswers: readonly string[];
+  /** The containers that do not run, or else the requests that need an answer and got none. */
+  readonly outages: readonly string[];
+}
+
+/** Lets each running container of these hosts ask every other, by name and at the address that its clients kept. */
+export async function survey(servers: readonly Server[]): Promise<Survey> {
   const wanted = servers.flatMap((server) => [...server.wanted]);
   const running = servers
     .flatMap(containersOn)
     .filter(({ name, addresses }) => wanted.includes(name) && addresses.length > 0);
   const missing = wanted.filter((name) => !running.some((each) => each.name === name));
-  if (missing.length > 0) return missing.map((name) => `${name} does not run with an address`);
-  return (await Promise.all(running.map((from) => unreachable(from, running)))).flat();
+  const replies = await askAll(servers, running);
+  const wrongAnswers = replies
+    .filter(({ to, answer }) => answer !== '' && answer !== to)
+    .map(({ from, to, at, answer }) => `${from} asked ${to} at ${at}, and ${answer} answered`);
+  if (missing.length > 0)
+    return { wrongAnswers, outages: missing.map((name) => `${name} does not run with an address`) };
+  const outages = replies
+    .filter((reply) => reply.answer === '' && needsAnswer(reply))
+    .map(({ from, to, at }) => `${from} does not reach ${to} at ${at}`);
+  return { wrongAnswers, outages };
 }
 
-/** Waits until every container of these hosts runs and reaches every other. */
+/** Docker 28 does not tell the driver which container asks for an address, so its containers may return with another one. */
+function needsAnswer({ to, isKeptAddress }: Reply): boolean {
+  return !isKeptAddress || to.includes('-podman-');
+}
+
+/** Waits until every container of these hosts runs and reaches every other. Rejects at the first wrong answer. */
 export async function checkService(site: Site, servers: readonly Server[]): Promise<void> {
-  await settle(site, () => {
+  await settle(site, async () => {
     checkSafety(site);
-    return outages(servers);
+    const { wrongAnswers, outages } = await survey(servers);
+    site.failure.signal.throwIfAborted();
+    if (wrongAnswers.length > 0) throw new Error(wrongAnswers.join('; '));
+    return outages;
   });
+  for (const server of servers) keepNewAddresses(server);
   note(site, `the containers of ${servers.map(({ name }) => name).join(', ')} reach each other`);
 }
 
-async function unreachable(from: Container, all: readonly Container[]): Promise<readonly string[]> {
-  const others = all.filter((to) => to !== from);
-  const requests = others.map((to) => `echo "${to.name}=$(timeout 3 wget -qO- ${urlOf(to)})" &`);
-  const enter = [`--target=${from.pid}`, '--net', '--mount', '--root', '/bin/env', '-i'];
-  const { stdout } = await run('nsenter', [
-    ...enter,
-    '/bin/sh',
-    '-c',
-    `${requests.join(' ')} wait`,
-  ]);
-  return others
-    .filter(({ name }) => !stdout.split('\n').includes(`${name}=${name}`))
-    .map((to) => `${from.name} does not reach ${to.name} at ${urlOf(to)}`);
+function keepNewAddresses(server: Server): void {
+  const { wanted, keptAddresses } = server;
+  for (const { name, addresses } of containersOn(server)) {
+    const [address] = addresses;
+    if (address && wanted.has(name) && !keptAddresses.has(name)) keptAddresses.set(name, address);
+  }
 }

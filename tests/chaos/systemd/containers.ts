@@ -66,8 +66,3 @@ function containerOf(pid: number): Container | undefined {
     return undefined;
   }
 }
-
-/** Returns the URL at which other containers ask this one for its name. */
-export function urlOf({ name }: Container): string {
-  return `http://${name}.hedgerow.internal/hostname`;
-}

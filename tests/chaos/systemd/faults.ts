@@ -3,9 +3,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { together } from '../cluster.ts';
 import { checkService } from './checks.ts';
+import { bootWith } from './hardships.ts';
 import { replace } from './operator.ts';
-import type { Activity, Fault, Outage, Partition, Restart } from './schedule.ts';
-import { attempt, note, plugIn, type Server, type Site, unplug } from './site.ts';
+import type { Activity, Boot, Fault, Outage, Partition, Restart } from './schedule.ts';
+import { attempt, plugIn, type Server, type Site, unplug } from './site.ts';
 import type { User } from './user.ts';
 
 /** Resolves when every host has power and a network again. */
@@ -13,6 +14,7 @@ export function strike(site: Site, user: User, fault: Fault): Promise<void> {
   switch (fault.kind) {
     case 'power cut':
     case 'reboot':
+    case 'long outage':
       return outage(site, user, fault);
     case 'partition':
       return partition(site, user, fault);
@@ -33,20 +35,24 @@ async function outage(site: Site, user: User, { kind, boots, gapMs }: Outage): P
     if (kind === 'reboot') await server.shutDown();
     // The kernel closes the connections of killed processes, which peers would not see after a real power cut.
     await unplug(site, server);
-    if (kind === 'power cut') await server.cutPower();
+    if (kind !== 'reboot') await server.cutPower();
   };
-  const turnOn = async (activity: Activity): Promise<void> => {
-    const server = serverOf(site, activity);
-    note(site, `${server.name} boots`);
-    await plugIn(site, server);
-    await server.powerOn();
-    user.begin(activity);
+  const turnOn = async (boot: Boot): Promise<void> => {
+    await bootWith(site, serverOf(site, boot), boot);
+    user.begin(boot);
   };
-  const [first, ...others] = boots as [Activity, ...Activity[]];
+  const connectAndTurnOn = async (boot: Boot): Promise<void> => {
+    await plugIn(site, serverOf(site, boot));
+    await turnOn(boot);
+  };
+  const [first, ...others] = boots as [Boot, ...Boot[]];
+  const hasGap = site.servers.length > 1 && gapMs > 0;
+  const isCutOff = hasGap && others.length === 0;
   await together(site, boots.map(turnOff));
-  await turnOn(first);
-  if (others.length > 0 && gapMs > 0) await stayAlone(site, serverOf(site, first), gapMs);
-  await together(site, others.map(turnOn));
+  await (isCutOff ? turnOn(first) : connectAndTurnOn(first));
+  if (hasGap) await stayAlone(site, serverOf(site, first), gapMs);
+  if (isCutOff) await plugIn(site, serverOf(site, first));
+  await together(site, others.map(connectAndTurnOn));
 }
 
 async function partition(site: Site, user: User, fault: Partition): Promise<void> {

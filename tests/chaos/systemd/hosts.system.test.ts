@@ -5,8 +5,9 @@ import { describe, expect, it, vi } from 'vitest';
 import { requires } from '../../support/requires.ts';
 import { sample } from '../../support/sample.ts';
 import { needs, runSeed } from './run.ts';
+import { defaultSeed } from './schedule.ts';
 
-const first = Number(process.env['CHAOS_SEED'] ?? 1);
+const first = Number(process.env['CHAOS_SEED'] ?? defaultSeed);
 const count = process.env['CHAOS_SEEDS'];
 const seeds = Array.from({ length: Number(count ?? 6) }, (_, at) => first + at);
 

@@ -20,8 +20,14 @@ interface Advice {
   readonly forget?: readonly string[];
 }
 
-/** Installs the hosts, runs on each the line that the previous one printed, and starts their containers. */
+/** Creates the cluster, and starts the containers of each host. */
 export async function setUp(site: Site, hosts: number): Promise<void> {
+  await createCluster(site, hosts);
+  await together(site, site.servers.map(startServices));
+}
+
+/** Installs the hosts, and runs on each the line that the previous one printed. */
+export async function createCluster(site: Site, hosts: number): Promise<void> {
   const install = async (name: string, at: number): Promise<void> => {
     site.servers[at] = await installServer(site, name);
   };
@@ -32,7 +38,6 @@ export async function setUp(site: Site, hosts: number): Promise<void> {
     words = /^ {2}hedgerow up (\S+)$/m.exec(printed)?.[1] ?? 'no-token-was-printed';
     site.authorityKey ||= await server.sh('base64 -w0 /var/lib/hedgerow/authority.key');
   }
-  await together(site, site.servers.map(startServices));
 }
 
 async function up(site: Site, server: Server, words: string): Promise<string> {
@@ -53,8 +58,10 @@ export async function replace(site: Site, { host, joinsFirst }: Replacement): Pr
     : await installServer(site, old.name, old.network);
   site.servers[host] = fresh;
   const { token, forget: commands = [] } = await advice(site, sponsor, sponsor !== old);
+  // A new disk in the old machine lets the operator confirm that the old one never boots again. Its addresses then return at once.
+  const lines = commands.map((command) => (joinsFirst ? command : `${command} --now`));
   const remove = (): Promise<void> =>
-    sponsor === old ? takeDown(old) : forget(site, sponsor, commands);
+    sponsor === old ? takeDown(old) : forget(site, sponsor, lines);
   if (!joinsFirst) await remove();
   await up(site, fresh, token);
   await startServices(fresh);
@@ -78,10 +85,10 @@ async function advice(site: Site, on: Server, hasDeadHost: boolean): Promise<Adv
   return printed as Advice;
 }
 
-/** Repeats each command while the guardians cannot tell yet that the host is off. With `--now`, its addresses return at once. */
+/** Repeats each command while the guardians cannot tell yet that the host is off. */
 async function forget(site: Site, on: Server, commands: readonly string[]): Promise<void> {
   for (const command of commands) {
-    const line = `${command.replace('FILE', 'authority.key')} --yes --now`;
+    const line = `${command.replace('FILE', 'authority.key')} --yes`;
     await settle(site, () => refusalOf(site, on, line), retryMs);
   }
 }

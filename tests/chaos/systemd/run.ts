@@ -5,8 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createCleanup } from '../../support/cleanup.ts';
 import type { Needs } from '../../support/requires.ts';
+import { together } from '../cluster.ts';
 import { checkSafety, checkService } from './checks.ts';
 import { strike } from './faults.ts';
+import { endHardships } from './hardships.ts';
 import { setUp } from './operator.ts';
 import { drawSchedule, type Fault } from './schedule.ts';
 import { createSite, note, type Site } from './site.ts';
@@ -22,7 +24,7 @@ export const needs: Needs = {
 export async function runSeed(seed: number): Promise<void> {
   const schedule = drawSchedule(seed);
   const cleanup = createCleanup();
-  const site = await createSite(cleanup, seed, schedule);
+  const site = await createSite(cleanup, `seed-${seed}`, schedule);
   const watch = setInterval(() => checkSafety(site), 500);
   note(
     site,
@@ -50,6 +52,7 @@ async function survive(site: Site, fault: Fault): Promise<void> {
   await strike(site, user, fault);
   // The containers with restart policies must return before the user retries anything.
   await checkService(site, site.servers);
+  await together(site, site.servers.map(endHardships));
   await user.finish();
   await checkService(site, site.servers);
   await user.removeJobs();
@@ -59,8 +62,8 @@ const inspect = `for command in 'hedgerow status --verbose' 'docker ps -a' 'podm
   timeout 30 $command 2>&1 || :; done`;
 
 /** Saves each host's journal and state, and returns their last lines for a CI log. */
-async function keepEvidence({ installed, seed }: Site): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), `hedgerow-chaos-${seed}-`));
+export async function keepEvidence({ installed, label }: Site): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), `hedgerow-chaos-${label}-`));
   const lines: string[] = [];
   for (const [at, server] of installed.entries()) {
     const isOn = server.processes().length > 0;

@@ -1,7 +1,7 @@
 // Draws everything that a seed decides before the run starts, so that timing cannot change it and a failure can print it.
 
 import { Random } from '@hedgerow/core/testing';
-import { shuffled } from '../../support/shuffled.ts';
+import { pick, shuffled } from '../../support/shuffled.ts';
 
 export const runtimes = ['docker', 'podman'] as const;
 export type Runtime = (typeof runtimes)[number];
@@ -15,10 +15,23 @@ export interface Activity {
   readonly command: string;
 }
 
-/** The hosts of `boots` go off together. The first boots alone, and the others follow after `gapMs`. */
+/** What a host finds when it boots. */
+export interface Hardships {
+  /** How far the clock is from that of the last boot, as libfaketime writes it: `-30m`, `+13h`. */
+  readonly clockOffset?: string;
+  readonly isDiskFull?: boolean;
+}
+
+/** A host boots, and a user works on it. */
+export interface Boot extends Activity, Hardships {}
+
+/**
+ * The hosts of `boots` go off together. The first boots alone, and the others follow after `gapMs`.
+ * If only one host went off, it reaches no other for `gapMs`.
+ */
 export interface Outage {
-  readonly kind: 'power cut' | 'reboot';
-  readonly boots: readonly Activity[];
+  readonly kind: 'power cut' | 'reboot' | 'long outage';
+  readonly boots: readonly Boot[];
   readonly gapMs: number;
 }
 
@@ -72,34 +85,33 @@ const agentRestarts = [
   'systemctl kill --signal=KILL hedgerow',
 ];
 
+/** A clock that was last saved a while ago or never, and one that is wrong by years. */
+const clocksBehind = ['-30m', '-56y'];
+const clocksAhead = ['+2y', '+20y'];
+/** Each is longer than half the default hold-down, which limits offline blocks that are not pinned. */
+const outageLengths = ['+13h', '+30d'];
+
+/** The first seed unless CHAOS_SEED is set, and the only one of the system tier. schedule.test.ts says what it must draw. */
+export const defaultSeed = 863;
+
 /** Draws one fault of each kind, in any order. A single host has no partition. */
 export function drawSchedule(seed: number): Schedule {
   const random = new Random(seed);
-  const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
-  const hosts = pick([1, 2, 2, 2, 3, 3]);
-  const settings = pick(['defaults', 'defaults', 'no offline blocks', 'small pool'] as const);
+  const hosts = pick(random, [1, 2, 2, 2, 3, 3]);
+  const settings = pick(random, [
+    'defaults',
+    'defaults',
+    'no offline blocks',
+    'small pool',
+  ] as const);
   // A host without offline blocks stays alone for longer than the runtimes wait for an address.
   const aloneMs = settings === 'defaults' ? 1_000 : 40_000;
-  const activityOn = (host: number): Activity => ({
-    host,
-    delayMs: random.below(3_000),
-    runtime: pick(runtimes),
-    command: `hedgerow ${pick(commands)}`,
-  });
-  const outage = (kind: Outage['kind']): Outage => ({
-    kind,
-    boots: shuffled([...Array(hosts).keys()], random)
-      .slice(0, pick([1, 2, 3]))
-      .map(activityOn),
-    gapMs: pick([0, 5_000, aloneMs]),
-  });
   const faults: Fault[] = [
-    outage('power cut'),
-    outage('reboot'),
+    ...drawOutages(random, hosts, aloneMs),
     {
       kind: 'restart',
-      script: `${pick(agentRestarts)}; ${pick(runtimeRestarts)}`,
-      activity: activityOn(random.below(hosts)),
+      script: `${pick(random, agentRestarts)}; ${pick(random, runtimeRestarts)}`,
+      activity: drawActivity(random, random.below(hosts)),
     },
     {
       kind: 'replacement',
@@ -109,8 +121,8 @@ export function drawSchedule(seed: number): Schedule {
   ];
   if (hosts > 1) {
     const host = random.below(hosts);
-    const inside = activityOn(host);
-    const outside = activityOn((host + 1) % hosts);
+    const inside = drawActivity(random, host);
+    const outside = drawActivity(random, (host + 1) % hosts);
     const losesPower = random.chance(0.3);
     const lengthMs = (losesPower ? aloneMs : 4_000) + random.below(10_000);
     faults.push({ kind: 'partition', inside, outside, losesPower, lengthMs });
@@ -120,5 +132,45 @@ export function drawSchedule(seed: number): Schedule {
     settings,
     faults: shuffled(faults, random),
     hasPodmanRestart: random.chance(0.5),
+  };
+}
+
+/**
+ * In one short outage, the first host boots with a clock that is behind, and in the other with one that is far ahead.
+ * In one of the three outages, its disk is full.
+ */
+function drawOutages(random: Random, hosts: number, aloneMs: number): readonly Outage[] {
+  const wrongClocks = shuffled([pick(random, clocksBehind), pick(random, clocksAhead)], random);
+  const fullDiskAt = pick(random, ['power cut', 'reboot', 'long outage'] as const);
+  const drawBoots = (kind: Outage['kind']): Boot[] =>
+    shuffled([...Array(hosts).keys()], random).map((host, at) => ({
+      ...drawActivity(random, host),
+      isDiskFull: at === 0 && kind === fullDiskAt,
+    }));
+  const shortOutage = (kind: Outage['kind'], clockOffset: string): Outage => ({
+    kind,
+    boots: drawBoots(kind)
+      .slice(0, pick(random, [1, 2, 3]))
+      .map((boot, at) => (at === 0 ? { ...boot, clockOffset } : boot)),
+    gapMs: pick(random, [0, 5_000, aloneMs]),
+  });
+  const longOutage = (clockOffset: string): Outage => ({
+    kind: 'long outage',
+    boots: drawBoots('long outage').map((boot) => ({ ...boot, clockOffset })),
+    gapMs: aloneMs,
+  });
+  return [
+    shortOutage('power cut', wrongClocks[0] as string),
+    shortOutage('reboot', wrongClocks[1] as string),
+    longOutage(pick(random, outageLengths)),
+  ];
+}
+
+function drawActivity(random: Random, host: number): Activity {
+  return {
+    host,
+    delayMs: random.below(3_000),
+    runtime: pick(random, runtimes),
+    command: `hedgerow ${pick(random, commands)}`,
   };
 }

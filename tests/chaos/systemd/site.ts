@@ -18,10 +18,13 @@ export interface Server extends BareHost {
   readonly wanted: Set<string>;
   /** The names of the containers that their user stopped. */
   readonly stopped: Set<string>;
+  /** The first address of each container that must run. Clients keep it, as nginx does. */
+  readonly keptAddresses: Map<string, string>;
 }
 
 export interface Site {
-  readonly seed: number;
+  /** Tells this run's lines in the log from those of others. */
+  readonly label: string;
   readonly cleanup: Cleanup;
   readonly subnets: Subnets;
   readonly settings: Schedule['settings'];
@@ -36,6 +39,9 @@ export interface Site {
   authorityKey: string;
 }
 
+/** The last two are for the Compose projects, which share the unpacked root with the seeded run. */
+const extraPackages = ['dnsmasq-base', 'libfaketime', 'nginx', 'redis-server'];
+
 /** Recovery may take three heartbeats of a minute each, after which an agent gives up a silent connection. */
 const patienceMs = 240_000;
 
@@ -45,7 +51,7 @@ export const retryMs = 8_000;
 /** Creates a site without hosts. */
 export async function createSite(
   cleanup: Cleanup,
-  seed: number,
+  label: string,
   { settings, hasPodmanRestart }: Pick<Schedule, 'settings' | 'hasPodmanRestart'>,
 ): Promise<Site> {
   const subnets = await createSubnets(cleanup);
@@ -64,7 +70,7 @@ export async function createSite(
     failure,
     servers: [],
     installed: [],
-    seed,
+    label,
     authorityKey: '',
   };
 }
@@ -78,10 +84,17 @@ export async function installServer(site: Site, name: string, reused?: Host): Pr
     home: createHome(site.cleanup),
     runtimes: ['containerd', 'docker', 'podman'],
     debian: await builtPackage(),
-    extraPackages: ['dnsmasq-base'],
+    extraPackages,
     hasLossyDisks: true,
   });
-  const server: Server = { ...host, name, network, wanted: new Set(), stopped: new Set() };
+  const server: Server = {
+    ...host,
+    name,
+    network,
+    wanted: new Set(),
+    stopped: new Set(),
+    keptAddresses: new Map(),
+  };
   site.installed.push(server);
   if (site.hasPodmanRestart) await host.sh('systemctl enable --now podman-restart');
   await host.sh('apt install ./*.deb; rm ./*.deb');
@@ -100,8 +113,8 @@ export async function plugIn({ subnets }: Site, { address }: Server): Promise<vo
 }
 
 /** Prints a line of the timeline. Its time is in UTC, like that of the journals. */
-export function note({ seed }: Site, text: string): void {
-  process.stderr.write(`seed ${seed} ${new Date().toISOString().slice(11, 21)} ${text}\n`);
+export function note({ label }: Site, text: string): void {
+  process.stderr.write(`${label} ${new Date().toISOString().slice(11, 21)} ${text}\n`);
 }
 
 /** Runs a command that may be refused, and notes the result. Rejects if it prints a stack trace. */

@@ -46,6 +46,7 @@ export class User {
   async removeJobs(): Promise<void> {
     for (const { server, runtime, name } of this.#jobs) {
       server.wanted.delete(name);
+      server.keptAddresses.delete(name);
       await server.sh(`${runtime} rm -f ${name}`);
     }
   }
