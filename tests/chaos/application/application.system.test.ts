@@ -1,0 +1,149 @@
+// Two Compose projects on two systemd hosts, set up as docs/how-to/docker.md teaches. Their clients run from the first test
+// to the last, and one answer from a wrong service fails the test that is running. The tests share the hosts, in order.
+//
+//   alder   both projects' nginx, and the shop's Redis
+//   birch   both projects' application, and the wiki's Redis
+
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { createCleanup } from '../../support/cleanup.ts';
+import { requires } from '../../support/requires.ts';
+import { together } from '../cluster.ts';
+import { createCluster } from '../systemd/operator.ts';
+import { keepEvidence, needs } from '../systemd/run.ts';
+import {
+  createSite,
+  note,
+  plugIn,
+  type Server,
+  type Site,
+  settle,
+  unplug,
+} from '../systemd/site.ts';
+import { Client } from './client.ts';
+import { compose, crash, installProjects, type Project, ports } from './projects.ts';
+
+const binaries = [...(needs.binaries ?? []), 'curl'];
+
+describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two hosts', () => {
+  const cleanup = createCleanup();
+  let site: Site;
+  let alder: Server;
+  let birch: Server;
+  /** Each project has a client of its `proxy` and one of its `plain` nginx. */
+  let shop: Record<'proxy' | 'plain', Client>;
+  let wiki: Record<'proxy' | 'plain', Client>;
+
+  const startClient = (project: Project, nginx: 'proxy' | 'plain', query = ''): Client =>
+    new Client(
+      site,
+      project,
+      `http://${alder.address}:${ports[project][nginx]}/cgi-bin/visit${query}`,
+    );
+
+  /** Waits until these clients are served, without a command. */
+  const served = (...clients: readonly Client[]): Promise<void> => {
+    const sinceMs = performance.now();
+    return settle(site, () => clients.flatMap((client) => client.outages(sinceMs)));
+  };
+
+  /** The shop's application may have a new address by then, so its plain nginx may fail. It must still reach no other service. */
+  const recovered = (): Promise<void> => served(shop.proxy, wiki.proxy, wiki.plain);
+
+  const cutPower = async (server: Server): Promise<void> => {
+    await unplug(site, server);
+    await server.cutPower();
+  };
+
+  const powerOn = async (server: Server): Promise<void> => {
+    await plugIn(site, server);
+    await server.powerOn();
+  };
+
+  beforeAll(async () => {
+    site = await createSite(cleanup, 'application', {
+      settings: 'defaults',
+      hasPodmanRestart: false,
+    });
+    await createCluster(site, 2);
+    [alder, birch] = site.servers as [Server, Server];
+    await together(site, site.servers.map(installProjects));
+  });
+
+  beforeEach(({ task, onTestFailed }) => {
+    site.failure.signal.throwIfAborted();
+    note(site, `--- ${task.name}`);
+    onTestFailed(async () => {
+      site.failure.abort(new Error(`an earlier test failed: ${task.name}`));
+      note(site, await keepEvidence(site));
+    });
+  });
+
+  afterAll(async () => {
+    await cleanup.run();
+    site.failure.signal.throwIfAborted();
+  });
+
+  it('serve a client of the bare name db while one project has it', async () => {
+    await together(site, [compose(birch, 'shop', 'up -d app'), compose(alder, 'shop', 'up -d db')]);
+    await compose(alder, 'shop', 'up -d proxy plain');
+    await expect(served(startClient('shop', 'plain', '?bare'))).resolves.toBeUndefined();
+  });
+
+  it('reach their own db once both have one', async () => {
+    shop = { proxy: startClient('shop', 'proxy'), plain: startClient('shop', 'plain') };
+    wiki = { proxy: startClient('wiki', 'proxy'), plain: startClient('wiki', 'plain') };
+    // From now on, requests for the bare name may fail, but must not arrive at the wiki.
+    startClient('shop', 'proxy', '?bare');
+    await compose(birch, 'wiki', 'up -d app db');
+    await compose(alder, 'wiki', 'up -d proxy plain');
+    await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
+  });
+
+  it('recover from restarts and crashes, also behind an nginx that resolves only once', async () => {
+    // A container returns with a new MAC address. The host must learn it, and not only once its ARP entry has expired.
+    await birch.sh('sysctl net.ipv4.neigh.hedgerow0.base_reachable_time_ms=3600000');
+    await compose(birch, 'shop', 'restart app');
+    await served(shop.proxy, shop.plain);
+    await crash(birch, 'shop', 'app');
+    await crash(birch, 'wiki', 'app');
+    await together(site, [crash(alder, 'shop', 'db'), crash(birch, 'wiki', 'db')]);
+    await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
+  });
+
+  it('recover from a power cut of the applications, while nginx runs on', async () => {
+    await cutPower(birch);
+    await powerOn(birch);
+    await recovered();
+  });
+
+  it('recover from redeploys, during which only the wiki has a db', async () => {
+    await compose(alder, 'shop', 'rm -sf db');
+    await compose(birch, 'wiki', 'up -d --force-recreate app db');
+    await served(wiki.proxy, wiki.plain);
+    await compose(birch, 'shop', 'down');
+    await together(site, [compose(birch, 'shop', 'up -d app'), compose(alder, 'shop', 'up -d db')]);
+    await recovered();
+  });
+
+  it('use the replicas of a service on both hosts, and recover when they are removed', async () => {
+    const sinceMs = performance.now();
+    await together(site, [
+      compose(birch, 'shop', 'up -d --scale app=2 app'),
+      compose(alder, 'shop', 'up -d app'),
+    ]);
+    await expect.poll(() => shop.proxy.replicas(sinceMs)).toBe(3);
+    await compose(alder, 'shop', 'rm -sf app');
+    await compose(birch, 'shop', 'up -d --scale app=1 app');
+    await recovered();
+  });
+
+  it('recover from a power cut of both hosts, after which nginx starts before its backends', async () => {
+    await together(site, [cutPower(alder), cutPower(birch)]);
+    await powerOn(alder);
+    await settle(site, async () =>
+      (await alder.try('docker exec shop-proxy-1 true')).code === 0 ? [] : ['nginx does not run'],
+    );
+    await powerOn(birch);
+    await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
+  });
+});

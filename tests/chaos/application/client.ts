@@ -1,0 +1,82 @@
+// A client outside the cluster that sends requests to one project without a break, and checks who answers each.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { run } from '../../support/run.ts';
+import { note, type Site } from '../systemd/site.ts';
+import type { Project } from './projects.ts';
+
+interface Answer {
+  readonly askedAtMs: number;
+  /** The services that took part, from nginx to Redis. A request that fails has fewer than three. */
+  readonly services: readonly string[];
+  /** The container of the application. */
+  readonly replica: string | undefined;
+}
+
+const pauseMs = 300;
+
+/** A client is served once this many requests in a row have reached the database. */
+const streak = 4;
+
+function endOf({ services }: Answer): string {
+  return services.at(-1) ?? 'nothing';
+}
+
+export class Client {
+  readonly #site: Site;
+  readonly #url: string;
+  readonly #expected: readonly string[];
+  readonly #answers: Answer[] = [];
+
+  /** Starts to send requests. The first wrong answer fails the site. */
+  constructor(site: Site, project: Project, url: string) {
+    this.#site = site;
+    this.#url = url;
+    this.#expected = ['nginx', 'app', 'db'].map((service) => `${project}/${service}`);
+    const end = new AbortController();
+    const running = this.#run(end.signal).catch((error) => site.failure.abort(error));
+    site.cleanup.add(`the client of ${url}`, () => {
+      end.abort();
+      return running;
+    });
+  }
+
+  /** Says why the client has not been served since that time, as a problem for `settle`. */
+  outages(sinceMs: number): readonly string[] {
+    const last = this.#since(sinceMs).slice(-streak);
+    const complete = last.filter(({ services }) => services.length === this.#expected.length);
+    if (complete.length === streak) return [];
+    return [`the last requests to ${this.#url} reached ${last.map(endOf).join(', ')}`];
+  }
+
+  /** Counts the containers of the application that have answered since that time. */
+  replicas(sinceMs: number): number {
+    return new Set(this.#since(sinceMs).flatMap(({ replica }) => replica ?? [])).size;
+  }
+
+  #since(sinceMs: number): readonly Answer[] {
+    return this.#answers.filter(({ askedAtMs }) => askedAtMs >= sinceMs);
+  }
+
+  async #run(end: AbortSignal): Promise<void> {
+    while (!end.aborted) {
+      const answer = await this.#ask();
+      if (answer.services.some((service, at) => service !== this.#expected[at]))
+        throw new Error(`${this.#url} was answered by ${answer.services.join(' > ')}`);
+      const previous = this.#answers.at(-1);
+      if (previous === undefined || endOf(previous) !== endOf(answer))
+        note(this.#site, `${this.#url} reaches ${endOf(answer)}`);
+      this.#answers.push(answer);
+      await sleep(pauseMs);
+    }
+  }
+
+  async #ask(): Promise<Answer> {
+    const askedAtMs = performance.now();
+    const curl = ['curl', '--silent', '--include', '--noproxy', '*', '--max-time', '5', this.#url];
+    const { stdout } = await run('nsenter', [`--net=${this.#site.subnets.router.path}`, ...curl]);
+    const values = (header: string): string[] =>
+      stdout.match(new RegExp(`(?<=^${header}: )\\S+`, 'gm')) ?? [];
+    return { askedAtMs, services: values('Answered-By').reverse(), replica: values('Replica')[0] };
+  }
+}
