@@ -81,3 +81,26 @@ it.each([2, 3])(
     expect(cluster.violation).toBe(undefined);
   },
 );
+
+it('adds an offline block if all previous addresses lie outside those that it has', () => {
+  const pools = [
+    { name: 'default', prefix: '10.96.0.0/20', blockLength: 26, subnet: 'pool' },
+  ] as const;
+  const cluster = new testing.Cluster(1, 1, { pools, offlineBlocks: 256, fitsOfflineBlocks: true });
+  const node = at(cluster, 0);
+  const offline = (): readonly string[] =>
+    node.disk.offline?.blocks.map(({ prefix }) => prefix) ?? [];
+  const second = '10.96.3.0/26';
+  wait(cluster, minute);
+  node.take({ type: 'wanted', pool: 'default', requested: '10.96.3.9/32' });
+  wait(cluster, 1_000);
+  expect(node.state?.blocks.get(`default ${second}`)?.phase).toBe('open');
+  const before = offline();
+  expect(before).not.toContain(second);
+
+  const blocks = [{ pool: 'default', prefix: second, used: 1, usable: 64, previous: 1 }];
+  node.take({ type: 'usage', blocks });
+  node.take({ type: 'tick' });
+  wait(cluster, 1_000);
+  expect(offline()).toEqual([...before, second]);
+});

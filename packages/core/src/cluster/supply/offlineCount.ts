@@ -5,6 +5,7 @@
  * because only an operator's action may remove one from that record.
  */
 import { capacityOf } from '../blocks/index.ts';
+import type { Piece } from '../contract/index.ts';
 import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
 
 /**
@@ -18,7 +19,7 @@ const smallPoolAddresses = 256;
 /**
  * Returns how many offline blocks this node wants in a pool. That is the configured number, unless `isFitted` makes it
  * an upper limit. The node then adds one block at a time while its containers, with the previous addresses that
- * it remembers for them, would fill those that it has.
+ * it remembers for them, would fill those that it has, or while all those addresses lie in other blocks.
  */
 export function offlineCount(state: NodeState, name: string): number {
   const { count = 0, isFitted, stored } = state.offline ?? {};
@@ -43,5 +44,19 @@ export function offlineCount(state: NodeState, name: string): number {
   }
   for (const block of state.blocks.values())
     if (block.pool === name) room -= Math.max(block.used, block.previous ?? 0);
-  return marked.length + (room > 0 ? 0 : 1);
+  return marked.length + (room > 0 && !missesContainers(state, name, marked) ? 0 : 1);
+}
+
+/**
+ * True if containers have previous addresses, but none in an offline block, so that all would change their address on a
+ * node that boots alone. That happens if a new node opens two blocks, and its containers start in the second. One
+ * previous address in an offline block is enough, because the blocks of fixed addresses must stay free to move.
+ */
+function missesContainers(state: NodeState, name: string, marked: readonly Piece[]): boolean {
+  const remembered = [...state.blocks.values()].filter(
+    ({ pool, phase, usable, previous }) =>
+      pool === name && phase === 'open' && usable > 0 && previous,
+  );
+  const isMarked = ({ prefix }: Piece): boolean => marked.some((each) => each.prefix === prefix);
+  return remembered.length > 0 && !remembered.some(isMarked);
 }

@@ -136,7 +136,7 @@ function isNews(state: NodeState, stored: OfflineMarks | undefined, next: Offlin
   return next.seenAtMs < stored.seenAtMs || next.seenAtMs - stored.seenAtMs >= renewMs(state);
 }
 
-/** Chooses the offline blocks of each pool: the current ones that still qualify, then other open blocks. */
+/** Chooses the offline blocks of each pool: the current ones that still qualify, then other open blocks, those with previous addresses first. */
 function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const estate = estateOf(state);
@@ -151,6 +151,7 @@ function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
     const others = [...state.blocks.values()]
       .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
       .filter((block) => isOpenIn(owned, block) && !ofPool.some((each) => isSame(each, block)))
+      .sort((a, b) => (b.previous ?? 0) - (a.previous ?? 0))
       .map(({ pool, prefix }) => ({ pool, prefix }));
     return [...ofPool, ...others].slice(0, count);
   });
