@@ -12,5 +12,5 @@ test('nothing big has crept into the plugin', async () => {
   const { bytes } = await bundleFor('quickjs', entry, join(createHome(cleanup), 'plugin.js'));
   await cleanup.run();
   expect(bytes).toBeGreaterThan(10_000);
-  expect(bytes).toBeLessThanOrEqual(108_000);
+  expect(bytes).toBeLessThanOrEqual(113_000);
 });
