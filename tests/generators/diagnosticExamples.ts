@@ -118,7 +118,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
       { ...counts, allocation: 'continues', limitMs: 43_200_000 },
       { ...counts, allocation: 'expires', limitMs: 43_200_000 },
       { ...counts, allocation: 'offline', limitMs: 43_200_000 },
-      { ...counts, allocation: 'pinned' },
+      { ...counts, allocation: 'pinned', limitMs: 0 },
       { ...counts, allocation: 'expired', limitMs: 43_200_000 },
       { ...counts, allocation: 'no-block', limitMs: 43_200_000 },
     ],

@@ -33,7 +33,13 @@ describe('what a node knows', () => {
 
   it('can be changed by the room whose slice it is', () => {
     expectTypeOf<Assignable<Slices['blocks']>>().toEqualTypeOf<
-      'quarantined' | 'isInDoubt' | 'withheld' | 'held' | 'nextBlockRequest' | 'probesHoldDowns'
+      | 'quarantined'
+      | 'isInDoubt'
+      | 'withheld'
+      | 'held'
+      | 'nextBlockRequest'
+      | 'probesHoldDowns'
+      | 'requestedInHoldDown'
     >();
     const genesis = {
       cluster: 't',

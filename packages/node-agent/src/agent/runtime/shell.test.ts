@@ -42,6 +42,7 @@ function shellWith(
     },
     dropAcceptor: (owner, epoch) => done.push(`drop ${owner} ${epoch}`),
     storeLater: () => done.push('storeLater'),
+    storeNow: () => true,
     send: (to) => done.push(`send ${to}`),
     gossip: () => done.push('gossip'),
     peers: () => done.push('peers'),
