@@ -94,7 +94,7 @@ describe('help that was asked for', () => {
     const offered = out.split('\n').map((line) => /^ {2}([a-z][a-z-]+)/.exec(line)?.[1]);
     const names = [
       'up status doctor token forget down',
-      'pool addr map',
+      'pool addr names map',
       'member leave rejoin key authority',
       'import migration',
       'events run-dir checkpoint dispute',
