@@ -51,6 +51,7 @@ export const warningExamples: Examples<WarningArguments> = {
     shared: [
       {
         names: ['db'],
+        example: 'db.blog',
         projects: [
           { project: 'shop', hosts: ['alder'], isRemoved: false },
           { project: 'blog', hosts: ['birch'], isRemoved: false },
@@ -60,6 +61,7 @@ export const warningExamples: Examples<WarningArguments> = {
     passed: [
       {
         names: ['db'],
+        example: 'db.blog',
         projects: [
           { project: 'shop', hosts: ['alder'], isRemoved: true },
           { project: 'blog', hosts: ['birch'], isRemoved: false },

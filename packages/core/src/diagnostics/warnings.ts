@@ -26,7 +26,12 @@ type Rival = {
   readonly hosts: readonly string[];
   readonly isRemoved: boolean;
 };
-type Rivalry = { readonly names: readonly string[]; readonly projects: readonly Rival[] };
+/** `example` is a full name that exists, without the domain. */
+type Rivalry = {
+  readonly names: readonly string[];
+  readonly projects: readonly Rival[];
+  readonly example?: string;
+};
 
 /** The arguments of each cause of each warning. */
 export interface WarningArguments {
@@ -120,8 +125,8 @@ function shortNames(all: readonly string[]): string {
   return `the short ${all.length === 1 ? 'name' : 'names'} ${names(all.map((name) => `"${name}"`))}`;
 }
 
-function fullName({ names: [name], projects }: Rivalry): string {
-  return `${name}.${projects.findLast(({ project }) => project !== '')?.project}.hedgerow.internal`;
+function fullName({ example = 'SERVICE.PROJECT' }: Rivalry): string {
+  return `${example}.hedgerow.internal`;
 }
 
 function promote({ member, name }: Promotion): string {
@@ -398,7 +403,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/names.md#short-names',
     messages: {
       shared: (args) => ({
-        message: `Hedgerow does not resolve ${shortNames(args.names)}, claimed by ${args.projects.map(rival).join(' and ')}`,
+        message: `Hedgerow does not resolve ${shortNames(args.names)}, claimed by ${args.projects.map(rival).join(' and ')}, and Docker may answer plain "${args.names[0]}" with the wrong project's container`,
         remedy: `Use full names, such as ${fullName(args)}. "hedgerow names" lists them`,
       }),
       passed: (args) => ({

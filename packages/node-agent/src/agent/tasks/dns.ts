@@ -10,6 +10,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { DnsName } from '../../contract/status.ts';
+import type { NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
 import { dockerNamesPath, type Neighbour } from '../../host/dns/dockerFile.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
@@ -76,6 +77,7 @@ class NameService {
       self: parts.state.key.member,
       query: (member, question) => parts.transport.query(member, question),
       ownerOf: (address) => ownerOf(parts, address),
+      claims: () => (this.#isRunning ? this.#claims() : []),
       onChange: this.#write,
     });
     const place = placeOf(parts);
@@ -187,7 +189,8 @@ class NameService {
       member === state.member || this.#isConnecting || seemsAlive({ state, env }, member);
     this.#table = nameTable({
       byMember: this.#exchange.byMember(),
-      claims: this.#table?.claims ?? readClaims(options.stateDir),
+      claims: this.#claims(),
+      received: this.#exchange.takeClaims(),
       neighbours: this.#neighbours,
       nowMs: Date.now(),
       isReachable,
@@ -196,6 +199,10 @@ class NameService {
     writeHosts(placeOf(this.#parts).root, this.#table.served);
     writeClaims(options.stateDir, this.#table.claims);
     return warnings;
+  }
+
+  #claims(): readonly NameClaim[] {
+    return this.#table?.claims ?? readClaims(this.#parts.options.stateDir);
   }
 
   #clear(): void {

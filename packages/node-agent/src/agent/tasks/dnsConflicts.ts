@@ -10,30 +10,44 @@ const mostWarnings = 8;
 
 type Rivals = ReadonlyMap<string, readonly NameClaim[]>;
 
-/** Returns one warning for each group of projects that compete for names. `hostOf` returns a member's name. */
+/** Returns one warning for each set of projects that compete for names. `hostOf` returns a member's name. */
 export function conflictWarnings(
   { withheld, passed }: Pick<Settlement, 'withheld' | 'passed'>,
+  records: readonly NameRecord[],
   hostOf: (member: string) => string,
 ): readonly Condition[] {
   const describe = (rivals: Rivals, cause: 'shared' | 'passed'): readonly Condition[] => {
-    const described = [...rivals].map(([name, claims]) => ({
-      name,
-      projects: claims.map(({ project, members, goneAt }) => ({
-        project,
-        hosts: members.map(hostOf),
-        isRemoved: goneAt !== undefined,
-      })),
-    }));
-    const groups = Map.groupBy(described, ({ projects }) => JSON.stringify(projects));
-    return [...groups.values()].slice(0, mostWarnings).map((group) =>
-      warning('dns-conflict', cause, {
-        names: group.map(({ name }) => name),
-        projects: group[0]?.projects ?? [],
-      }),
-    );
+    const groups = Map.groupBy(rivals.values(), (claims) => {
+      const projects = claims.map(({ project }) => project);
+      // The order matters only for a name that has passed from the first project to the second.
+      return JSON.stringify(cause === 'passed' ? projects : projects.sort());
+    });
+    return [...groups.values()].slice(0, mostWarnings).map((group) => {
+      const claims = group.flat();
+      const byProject = Map.groupBy(claims, ({ project }) => project);
+      const fullNames = new Set(claims.map(({ name, project }) => `${name}.${project}`));
+      const [example] = records.find(([name]) => fullNames.has(name)) ?? [];
+      return warning('dns-conflict', cause, {
+        names: [...new Set(claims.map(({ name }) => name))],
+        projects: [...byProject].map(([project, own]) => rivalOf(project, own, hostOf)),
+        ...(example && { example }),
+      });
+    });
   };
   const inUse = [...withheld].filter(([, claims]) => claims.some(({ goneAt }) => !goneAt));
   return [...describe(new Map(inUse), 'shared'), ...describe(passed, 'passed')];
+}
+
+/** Names the hosts on which a project has any of the names, or else those on which it had them. */
+function rivalOf(
+  project: string,
+  claims: readonly NameClaim[],
+  hostOf: (member: string) => string,
+) {
+  const current = claims.filter(({ goneAt }) => goneAt === undefined);
+  const isRemoved = current.length === 0;
+  const members = (isRemoved ? claims : current).flatMap((claim) => claim.members);
+  return { project, hosts: [...new Set(members.map(hostOf))], isRemoved };
 }
 
 /** Warns of each container whose clients get another container for its short name, because they search our domain first. */

@@ -2,6 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
+import type { NameClaim } from '../../host/dns/claims.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
 import { fromDisplayName, listOf, servedRecords, withinLimits } from '../../host/dns/names.ts';
 import { NameExchange } from './dnsExchange.ts';
@@ -10,7 +11,7 @@ const json = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 const db = ['db', ['10.0.1.1']];
 
 /** Creates the exchange of alder, whose peer birch sends this reply. */
-async function alderWith(reply: unknown) {
+async function alderWith(reply: unknown, claims: readonly NameClaim[] = []) {
   const birch = { reply, questions: [] as string[] };
   const owners = new Map([
     ['10.0.0.1', 'alder'],
@@ -19,6 +20,7 @@ async function alderWith(reply: unknown) {
   ]);
   const exchange = new NameExchange({
     self: 'alder',
+    claims: () => claims,
     onChange: () => undefined,
     ownerOf: (address) => owners.get(address),
     async query(_member, question) {
@@ -117,7 +119,18 @@ it('exchanges projects, and only names with 0.3.0', async () => {
   expect(exchange.byMember().get('birch')).toEqual({ records: [['db', '10.0.1.1']] });
   exchange.publish(listOf([['db', '10.0.1.1']]), projects);
   const answer = exchange.answer(json({ type: 'names', withProjects: true }), 'birch');
-  expect(answer).toEqual(json({ names: [db], projects }));
+  expect(answer).toEqual(json({ names: [db], projects, claims: [] }));
+});
+
+it('passes claims on with their age, takes each once, and sends none to 0.3.0', async () => {
+  const goneAt = Date.now() - 600_000;
+  const claim = { name: 'db', project: 'blog', members: ['cedar'], wasServed: true, goneAt };
+  const sender = (await alderWith([], [claim, { ...claim, name: 'a b' }])).exchange;
+  expect(sender.answer(json({ type: 'names' }), 'birch')).toEqual(json([['stored', ['10.0.1.1']]]));
+  const reply = sender.answer(json({ type: 'names', withProjects: true }), 'birch');
+  const { exchange } = await alderWith(JSON.parse(String(reply)));
+  expect(exchange.takeClaims()).toEqual([{ ...claim, goneAt: expect.closeTo(goneAt, -5) }]);
+  expect(exchange.takeClaims()).toEqual([]);
 });
 
 it('bounds addresses, names and bytes', () => {

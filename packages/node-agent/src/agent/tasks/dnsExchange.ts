@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
-import type { MemberNames } from '../../host/dns/claims.ts';
+import type { MemberNames, NameClaim } from '../../host/dns/claims.ts';
 import {
   dnsLimits,
   listOf,
@@ -15,6 +15,7 @@ import {
   type Project,
   recordsOf,
 } from '../../host/dns/names.ts';
+import { claimsToSend, mostSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
 import type { Transport } from '../../transport/index.ts';
 import { boundedList, decode } from '../operations/addressQueries.ts';
 import { inSequence } from './schedule.ts';
@@ -24,6 +25,8 @@ interface Cluster extends Pick<Transport, 'query'> {
   readonly self: MemberId;
   /** Returns the member that owns an address. Undefined if it has no owner, or is not in canonical notation. */
   ownerOf(address: string): MemberId | undefined;
+  /** Returns the claims that this node remembers, which it sends with its list. */
+  claims(): readonly NameClaim[];
   /** The exchange calls this whenever the records to serve may have changed. */
   onChange(): void;
 }
@@ -32,6 +35,8 @@ interface Source {
   list: NameList;
   /** Undefined until the member has told its projects. */
   projects?: readonly Project[] | undefined;
+  /** The claims of the member's latest reply, until `takeClaims` has returned them. */
+  claims?: readonly NameClaim[] | undefined;
   /** A cache of the DNS records in `list` whose addresses the member owns. */
   owned?: readonly NameRecord[] | undefined;
   readonly ask: (flag: boolean) => Promise<void>;
@@ -44,6 +49,9 @@ interface Source {
 const askPauseMs = 250;
 /** After a question without a reply, the pause before the next attempt doubles between these bounds. */
 const retryMs = { first: 2000, longest: 300_000 };
+
+/** Claims fill a reply up to this size, which is just below the transport's limit. */
+const replyBytes = 260_000;
 
 /** 0.3.0 ignores `withProjects`, and replies with its names alone. */
 const questions = z.object({
@@ -59,9 +67,20 @@ const project = z.object({
   addresses: boundedList(z.string(), 2 * dnsLimits.addresses * dnsLimits.names),
   stopped: boundedList(z.string(), dnsLimits.names),
 });
+const claim = z.object({
+  name: z.string(),
+  project: z.string().max(253),
+  members: boundedList(z.string().max(64), dnsLimits.members),
+  wasServed: z.boolean(),
+  goneMs: z.number().nonnegative().optional(),
+});
 const replies = z.union([
-  z.object({ names: entries, projects: boundedList(project, 2 * dnsLimits.names).optional() }),
-  entries.transform((names) => ({ names, projects: undefined })),
+  z.object({
+    names: entries,
+    projects: boundedList(project, 2 * dnsLimits.names).optional(),
+    claims: boundedList(claim, mostSentClaims).default([]),
+  }),
+  entries.transform((names) => ({ names, projects: undefined, claims: [] })),
 ]);
 
 function encode(value: unknown): Uint8Array {
@@ -127,7 +146,13 @@ export class NameExchange {
         list: [],
         projects: [],
       };
-      return encode(question.withProjects ? { names: [...list], projects } : [...list]);
+      if (!question.withProjects) return encode([...list]);
+      const own = { names: [...list], projects };
+      const roomBytes = replyBytes - encode(own).length;
+      return encode({
+        ...own,
+        claims: claimsToSend(this.#cluster.claims(), Date.now(), roomBytes),
+      });
     }
     void this.ask(from);
     return encode({});
@@ -152,6 +177,14 @@ export class NameExchange {
       byMember.set(member, { records: source.owned, projects: source.projects });
     }
     return byMember;
+  }
+
+  /** Returns the claims that members have sent, each only once, so that an old reply cannot renew an expired claim. */
+  takeClaims(): readonly NameClaim[] {
+    const sources = [...this.#sources.values()];
+    const claims = sources.flatMap((source) => source.claims ?? []);
+    for (const source of sources) source.claims = undefined;
+    return claims;
   }
 
   /** Stops querying other members about DNS names. */
@@ -190,8 +223,12 @@ export class NameExchange {
   async #fetch(member: MemberId): Promise<void> {
     const reply = await this.#query(member, 'names');
     const sent = reply && decode(replies, reply);
-    if (sent !== undefined)
+    const source = this.#sources.get(member);
+    if (sent !== undefined && source !== undefined) {
+      source.claims = receivedClaims(sent.claims, Date.now());
       this.#store(member, listOf(recordsOf(new Map(sent.names))), sent.projects);
+      if (source.claims.length > 0) this.#cluster.onChange();
+    }
     await sleep(askPauseMs, undefined, { ref: false });
   }
 

@@ -2,9 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
-import { claimMs, type MemberNames } from '../../host/dns/claims.ts';
+import { claimMs, type MemberNames, type NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
 import type { Neighbour } from '../../host/dns/dockerFile.ts';
+import { claimsToSend, receivedClaims, type SentClaim } from '../../host/dns/sentClaims.ts';
 import { nameTable } from './dnsTable.ts';
 
 const none: MemberNames = { records: [], projects: [] };
@@ -26,15 +27,16 @@ const shop = runs('shop', '10.0.0.1');
 const blog = runs('blog', '10.0.1.1');
 
 /** Returns a host that sees the lists of alder and birch. It restarts between any two looks. */
-function createHost(neighbours: readonly Neighbour[] = []) {
+function createHost(neighbours: readonly Neighbour[] = [], startMs = 1) {
   const stateDir = mkdtempSync(`${tmpdir()}/claims-`);
   onTestFinished(() => rmSync(stateDir, { recursive: true }));
-  let nowMs = 1;
-  return (alder: MemberNames, birch: MemberNames, laterMs = 0) => {
+  let nowMs = startMs;
+  return (alder: MemberNames, birch: MemberNames, laterMs = 0, sent: readonly SentClaim[] = []) => {
     nowMs += laterMs;
     const table = nameTable({
       byMember: new Map(Object.entries({ alder, birch })),
       claims: readClaims(stateDir),
+      received: receivedClaims(sent, nowMs),
       neighbours,
       nowMs,
       isReachable: () => true,
@@ -43,8 +45,10 @@ function createHost(neighbours: readonly Neighbour[] = []) {
     writeClaims(stateDir, table.claims);
     const records = [...table.served.values()].flat();
     return {
+      sent: claimsToSend(table.claims, nowMs, 10_000),
       db: records.filter(([name]) => name === 'db').map(([, address]) => address),
       rows: table.rows().map(({ name, host, state }) => `${name} ${host} ${state}`),
+      remedies: table.warnings.map(({ remedy }) => remedy).join('\n'),
       said: table.warnings.map(({ message }) => message).join('\n'),
     };
   };
@@ -58,7 +62,7 @@ it('serves all replicas of one project', () => {
 it('withholds a name of two projects until the second is removed, and names both', () => {
   const look = createHost();
   look(shop, none);
-  expect(look(shop, blog)).toEqual({
+  expect(look(shop, blog)).toMatchObject({
     db: [],
     rows: [
       'db alder conflict',
@@ -96,6 +100,86 @@ it.each([
     said: expect.stringMatching(/passed from project shop .* to project blog/),
   });
   expect(look(alder, blog, claimMs.remembered).said).toBe('');
+});
+
+it.each([
+  ['came second', [shop, none], claimMs.least],
+  ['had the name first', [none, blog], claimMs.withClients],
+] as const)(
+  'a new host with another clock waits as long as the others for a project that %s',
+  (_, [alder, birch], lastsMs) => {
+    const [old, joined] = [createHost(), createHost([], 1e12)];
+    const clients = runs('blog', '10.0.1.2', 'web');
+    old(alder, birch);
+    old(shop, blog);
+    old(shop, clients);
+    const before = old(shop, clients, lastsMs - 1);
+    expect(before.remedies).toContain('such as db.shop.hedgerow.internal');
+    expect(joined(shop, clients, 0, before.sent)).toMatchObject({
+      db: [],
+      said: expect.stringContaining('blog (until recently on birch)'),
+    });
+    const { db, said } = old(shop, clients, 1);
+    expect(db).toEqual(['10.0.0.1']);
+    expect(joined(shop, clients, 1)).toMatchObject({ db, said });
+  },
+);
+
+it('learns the claim of a project whose host is off', () => {
+  const { sent } = createHost()(shop, none);
+  const joined = createHost();
+  joined(untold, blog, 0, sent);
+  expect(joined(untold, blog, 10 * claimMs.remembered).db).toEqual([]);
+});
+
+it('forgets a claim in time, although hosts keep sending it to each other with delays', () => {
+  const [one, other] = [createHost(), createHost()];
+  one(shop, none);
+  let { sent } = one(none, blog);
+  const stepMs = claimMs.remembered / 8;
+  other(none, blog, 0, sent);
+  for (let step = 0; step < 8; step++) {
+    const answer = other(none, blog, stepMs).sent;
+    const early = answer.map((each) =>
+      each.goneMs ? { ...each, goneMs: each.goneMs - 5000 } : each,
+    );
+    sent = one(none, blog, stepMs, early).sent;
+    other(none, blog, 0, sent);
+  }
+  expect(sent.map(({ project }) => project)).toEqual(['blog']);
+});
+
+it('sends contested claims first, and none whose age is unknown', () => {
+  const claimOf = (name: string, project: string, goneAt?: number): NameClaim => ({
+    name,
+    project,
+    members: [],
+    wasServed: true,
+    goneAt,
+  });
+  const claims = [
+    claimOf('web', 'shop'),
+    claimOf('mq', 'shop', 11),
+    claimOf('db', 'shop'),
+    claimOf('db', 'blog', 4),
+  ];
+  const sentIn = (bytes: number) => claimsToSend(claims, 10, bytes).map(({ name }) => name);
+  expect([sentIn(1000), sentIn(150)]).toEqual([
+    ['db', 'db', 'web'],
+    ['db', 'db'],
+  ]);
+});
+
+it('warns once for two projects, wherever their services run, and names the risk in Docker', () => {
+  const both = (one: MemberNames, other: MemberNames): MemberNames => ({
+    records: [...one.records, ...other.records],
+    projects: [...(one.projects ?? []), ...(other.projects ?? [])],
+  });
+  const alder = both(shop, runs('blog', '10.0.0.2', 'web'));
+  const birch = both(blog, runs('shop', '10.0.1.2', 'web'));
+  expect(createHost()(alder, birch).said).toMatch(
+    /^[^\n]*"db", "web".*shop \(on alder, birch\).*Docker may answer plain "db" with the wrong project's container$/,
+  );
 });
 
 it('does not mix a project with a container outside Compose', () => {

@@ -16,6 +16,8 @@ interface Inputs {
   readonly byMember: ReadonlyMap<MemberId, MemberNames>;
   /** The claims of the previous table. */
   readonly claims: readonly NameClaim[];
+  /** The claims that other members have sent since then. */
+  readonly received: readonly NameClaim[];
   readonly neighbours: readonly Neighbour[];
   readonly nowMs: number;
   isReachable(member: MemberId): boolean;
@@ -34,7 +36,12 @@ export interface NameTable {
 /** Computes the table of DNS names. It is pure. */
 export function nameTable(inputs: Inputs): NameTable {
   const { byMember, hostOf } = inputs;
-  const { claims, withheld, passed } = settleClaims(inputs.claims, byMember, inputs.nowMs);
+  const { claims, withheld, passed } = settleClaims(
+    inputs.claims,
+    byMember,
+    inputs.nowMs,
+    inputs.received,
+  );
   const undisputed = new Map(
     [...byMember].map(([member, { records }]) => [
       member,
@@ -46,7 +53,7 @@ export function nameTable(inputs: Inputs): NameTable {
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
     ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
-    ...conflictWarnings({ withheld, passed }, hostOf),
+    ...conflictWarnings({ withheld, passed }, records, hostOf),
     ...hiddenWarnings(inputs.neighbours, records),
   ];
   const rowsOf = ([member, own]: [MemberId, MemberNames]): DnsName[] => {

@@ -48,6 +48,9 @@ export const claimMs: Readonly<Record<'least' | 'withClients' | 'remembered', nu
 /** The most claims to remember. Those that have ended go first. */
 const mostClaims = 20_000;
 
+/** Another member's end of a claim counts only if it is this much later, so that delays in transit never add up. */
+const toleranceMs = 60_000;
+
 /** What the members' lists say at one moment. */
 interface Present {
   /** The claims of running containers, by `keyOf`. */
@@ -60,14 +63,20 @@ interface Present {
   readonly nowMs: number;
 }
 
-/** Updates the claims from the members' lists, and finds the names that more than one project claims. */
+/**
+ * Updates the claims from the members' lists, and finds the names that more than one project claims. `received` has the
+ * claims that other members have sent since the previous call.
+ */
 export function settleClaims(
   previous: readonly NameClaim[],
   byMember: ReadonlyMap<string, MemberNames>,
   nowMs: number,
+  received: readonly NameClaim[],
 ): Settlement {
   const present = presentIn(byMember, nowMs);
   const all = new Map(previous.map((claim) => [keyOf(claim), renewed(claim, present)]));
+  for (const claim of received)
+    all.set(keyOf(claim), merged(all.get(keyOf(claim)), claim, present));
   for (const [key, claim] of present.running) if (!all.has(key)) all.set(key, claim);
   const recent = [...all.values()].filter((each) => ageOf(each, present) < claimMs.remembered);
   const isRunning = (claim: NameClaim): boolean => present.running.has(keyOf(claim));
@@ -125,6 +134,15 @@ function renewed({ goneAt, ...claim }: NameClaim, present: Present): NameClaim {
     present.stopped.has(keyOf(claim)) ||
     (goneAt === undefined && claim.members.some((member) => present.untold.has(member)));
   return isKept ? claim : { ...claim, goneAt: goneAt ?? present.nowMs };
+}
+
+/** Combines this host's claim with another member's. The one that lasts longer wins, so that all hosts wait alike. */
+function merged(own: NameClaim | undefined, received: NameClaim, present: Present): NameClaim {
+  const other = renewed(received, present);
+  if (own === undefined) return other;
+  const isLater = (received.goneAt ?? 0) > (own.goneAt ?? Number.POSITIVE_INFINITY) + toleranceMs;
+  const longer = other.goneAt === undefined || isLater ? other : own;
+  return { ...longer, wasServed: own.wasServed || other.wasServed };
 }
 
 function ageOf({ goneAt }: NameClaim, { nowMs }: Present): number {

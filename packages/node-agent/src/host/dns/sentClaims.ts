@@ -1,0 +1,45 @@
+/** The form in which members send each other their claims on DNS names. It has ages, because their clocks may differ. */
+/// <reference lib="es2024.collection" />
+import type { NameClaim } from './claims.ts';
+import { isDnsName } from './names.ts';
+
+/** `goneMs` says for how long no container of the project has had the name. */
+export type SentClaim = Omit<NameClaim, 'goneAt'> & { readonly goneMs?: number | undefined };
+
+/** The most claims in one reply. */
+export const mostSentClaims = 500;
+
+/** Selects the claims that fit in `roomBytes`: first those on contested names, then those that have ended. */
+export function claimsToSend(
+  claims: readonly NameClaim[],
+  nowMs: number,
+  roomBytes: number,
+): readonly SentClaim[] {
+  const byName = Map.groupBy(claims, ({ name }) => name);
+  const rankOf = ({ name, goneAt }: NameClaim): number => {
+    if (byName.get(name)?.length !== 1) return 0;
+    return goneAt === undefined ? 2 : 1;
+  };
+  // Omit a claim that ends in the future, because the clock was set back and its age is unknown.
+  const dated = claims.filter(({ goneAt = nowMs }) => goneAt <= nowMs);
+  let bytes = 0;
+  return dated
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .slice(0, mostSentClaims)
+    .map(({ goneAt, ...claim }) =>
+      goneAt === undefined ? claim : { ...claim, goneMs: nowMs - goneAt },
+    )
+    .filter((claim) => {
+      bytes += Buffer.byteLength(JSON.stringify(claim)) + 1;
+      return bytes <= roomBytes;
+    });
+}
+
+/** Dates another member's claims by this host's clock, and omits those with invalid names. */
+export function receivedClaims(sent: readonly SentClaim[], nowMs: number): readonly NameClaim[] {
+  return sent
+    .filter(({ name }) => isDnsName(name))
+    .map(({ goneMs, ...claim }) =>
+      goneMs === undefined ? claim : { ...claim, goneAt: nowMs - goneMs },
+    );
+}
