@@ -6,6 +6,7 @@ export {
   noKey,
   previousOf,
   previousPath,
+  probeNetwork,
   remember,
   reuseOrderPath,
 } from '../claims/layout/previous.ts';

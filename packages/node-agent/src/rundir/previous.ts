@@ -22,6 +22,7 @@ import {
 } from '@hedgerow/core/internal/previous';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Pool } from '@hedgerow/core/pool';
+import { probeNetwork, tunnelNetwork } from '../support/holderNames.ts';
 import type { Steps } from '../support/turns.ts';
 import type { NoteStore } from './blockNotes.ts';
 import type { AddressPlace } from './holder.ts';
@@ -44,6 +45,8 @@ interface Row {
   readonly container: string;
   readonly sinceMs: number;
   readonly releasedMs: number;
+  /** Present for the tunnel device's address, which is no reason to keep a block open or offline. */
+  readonly isTunnel?: true;
 }
 
 /** A shutdown stops the containers at most this long before the agent. */
@@ -141,11 +144,12 @@ export class PreviousAddresses {
       this.#unsaved = {};
   }
 
-  /** Counts the addresses of each block that are remembered for a name, whether or not they are in use. */
+  /** Counts the addresses of each block that are remembered for a container's name, whether or not they are in use. */
   countByBlock({ blockLength }: Pick<Pool, 'blockLength'>): ReadonlyMap<Cidr, number> {
     const linked = new Set(namesIn(this.#context.files, this.#path()));
     const counts = new Map<Cidr, number>();
-    for (const [name, { keys }] of this.#rows) {
+    for (const [name, { keys, isTunnel }] of this.#rows) {
+      if (isTunnel) continue;
       const address = keys !== noKey && linked.has(name) ? parseAddressName(name) : undefined;
       const block = address && formatPrefix(enclosingPrefix(address, blockLength));
       if (block) counts.set(block, (counts.get(block) ?? 0) + 1);
@@ -169,9 +173,10 @@ export class PreviousAddresses {
   #seeUsed(name: string, at: AddressPlace): void {
     const { files, place, wallMs, onReuse } = this.#context;
     const attachment = holderAt(files, place, at)?.attachment;
-    if (attachment === undefined) return;
+    if (attachment === undefined || attachment.network === probeNetwork) return;
+    const isTunnel = attachment.network === tunnelNetwork;
     // An allocation of the library, durable or not, belongs to no container.
-    if (attachment.ifname === onlyInterface) {
+    if (attachment.ifname === onlyInterface && !isTunnel) {
       this.#set(name, undefined);
       return;
     }
@@ -179,7 +184,14 @@ export class PreviousAddresses {
     const [keys, container] = [targetOf(files, this.#path(name)) ?? noKey, attachment.containerId];
     const isSame = before && (before.container === container || shareKey(before.keys, keys));
     const sinceMs = isSame ? before.sinceMs : wallMs();
-    this.#set(name, { state: 'used', keys, container, sinceMs, releasedMs: 0 });
+    this.#set(name, {
+      state: 'used',
+      keys,
+      container,
+      sinceMs,
+      releasedMs: 0,
+      ...(isTunnel && { isTunnel }),
+    });
     if (before && before.container !== container) onReuse(at, attachment);
   }
 

@@ -4,8 +4,7 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 /** The network under which the agent allocates the addresses of its tunnel device. */
 export const tunnelNetwork = 'hedgerow-tunnel';
 
-/** The network under which `doctor` allocates the addresses of its packet probe. */
-export const probeNetwork = 'hedgerow-probe';
+export { probeNetwork } from '@hedgerow/core/internal/previous';
 
 const maxBytes = 256;
 

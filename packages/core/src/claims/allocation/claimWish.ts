@@ -12,7 +12,7 @@ import type { HeldAddress } from '../layout/entry.ts';
 import { blockState } from '../layout/marks.ts';
 import { blockPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import { forgetHolder, isRemembered } from '../layout/previous.ts';
+import { forgetHolder, isRemembered, probeNetwork } from '../layout/previous.ts';
 import { endRest, restLeft } from '../layout/resting.ts';
 import { type NameLookup, readNames } from '../messages/namesFile.ts';
 import type { PoolWish } from '../messages/wanted.ts';
@@ -206,8 +206,12 @@ function claimResting(
  * a sticky pool, where the marker also determines how long the address is kept. There, `attach` removes the marker once
  * the ADD has all its addresses.
  */
-function awake({ files, place }: WishContext, pool: OpenPool, held: HeldAddress): HeldAddress {
-  forgetHolder(files, place, held.pool, held.address);
+function awake(
+  { files, place, attachment }: WishContext,
+  pool: OpenPool,
+  held: HeldAddress,
+): HeldAddress {
+  if (attachment.network !== probeNetwork) forgetHolder(files, place, held.pool, held.address);
   if (!pool.stickyMs) endRest(files, place, held.pool, held.address);
   return held;
 }

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { parseAddress, prefixOf } from '../../address/index.ts';
 import { must } from '../../result.ts';
 import { drainBlock, publishBlock, removeDrained } from '../agent/publish.ts';
-import { formatReuseOrder, reuseOrderPath } from '../layout/previous.ts';
+import { formatReuseOrder, probeNetwork, reuseOrderPath } from '../layout/previous.ts';
 import { createTestbed, pod, smallPool, smallPool6, type Testbed, texts } from '../testbed.ts';
 
 const restMs = 30_000;
@@ -105,5 +105,32 @@ describe('another container', () => {
     };
     bed.files.writeText(reuseOrderPath(bed.place, 'default'), formatReuseOrder(order));
     expect([...'efgh'].map((name) => start(bed, name)?.at(-1))).toEqual(['7', '5', '6', '4']);
+  });
+});
+
+describe("doctor's probe", () => {
+  function probe(bed: Testbed): void {
+    const attachment = { ...pod(`c${++ids}`), network: probeNetwork };
+    expect(texts(bed.add(attachment, { previousName: `probe${ids}` }))).toHaveLength(1);
+    bed.del(attachment);
+    bed.pass(restMs);
+  }
+
+  test('does not use up the unused addresses', () => {
+    const bed = fourAddresses();
+    const first = run(bed, 'web');
+    bed.pass(restMs);
+    for (let count = 0; count < 4; count++) probe(bed);
+    expect([start(bed), start(bed), start(bed)]).not.toContain(first);
+  });
+
+  test('leaves a previous address to its container, even if it had to borrow it', () => {
+    const bed = fourAddresses();
+    const before = [...'abcd'].map((name) => run(bed, name));
+    bed.pass(restMs);
+    probe(bed);
+    const wait = (): boolean =>
+      !publishBlock(bed.files, bed.place, 'default', prefixOf('10.244.0.8/30'));
+    expect([...'abcd'].map((name) => start(bed, name, { wait }))).toEqual(before);
   });
 });

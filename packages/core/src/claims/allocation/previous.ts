@@ -10,7 +10,7 @@ import { ok, type Result } from '../../result.ts';
 import { namesIn } from '../layout/access.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { addressName, areaPath, type RunPlace } from '../layout/paths.ts';
-import { previousOf, readReuseOrder, remember } from '../layout/previous.ts';
+import { previousOf, probeNetwork, readReuseOrder, remember } from '../layout/previous.ts';
 import { endRest } from '../layout/resting.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { Files } from '../types.ts';
@@ -58,7 +58,7 @@ export function claimPrevious(
 /** Remembers the address of a successful ADD for the container's next start. */
 export function rememberHeld(context: PreviousContext, { pool, address }: HeldAddress): void {
   const { files, place, previousKey } = context;
-  if (previousKey === undefined) return;
+  if (previousKey === undefined || context.attachment.network === probeNetwork) return;
   // Keep a link that is right, because it may have further keys of this container.
   if (previousOf(files, place, pool, previousKey)?.value === address.value) return;
   remember(files, place, pool, address, [previousKey]);

@@ -17,6 +17,9 @@ export function previousPath(place: RunPlace, pool: string, name: string = ''): 
   return name === '' ? path : `${path}/${name}`;
 }
 
+/** The network under which `doctor` allocates the addresses of its packet probe. A probe leaves this record as it is. */
+export const probeNetwork: string = 'hedgerow-probe';
+
 /** The target of the link of an address whose holder had no known name. */
 export const noKey = '-';
 

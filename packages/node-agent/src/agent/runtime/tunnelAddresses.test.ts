@@ -1,4 +1,11 @@
-import { expect, it } from 'vitest';
+import { must } from '@hedgerow/core';
+import { runPlace } from '@hedgerow/core/claims';
+import { expect, it, onTestFinished } from 'vitest';
+import { allocate } from '../../allocator/allocate.ts';
+import { nodeHost } from '../../allocator/ground.ts';
+import { claimedNames, nodeFiles, PreviousAddresses } from '../../rundir/index.ts';
+import * as run from '../../rundir/testRun.ts';
+import { atOnce } from '../../support/turns.ts';
 import { tunnelAddresses } from './tunnelAddresses.ts';
 
 it.each([
@@ -13,4 +20,52 @@ it.each([
     shell: { state: { isLeaving: true, register } },
   } as unknown as Parameters<typeof tunnelAddresses>[0];
   expect(await tunnelAddresses(node)).toEqual({ addresses: [], isComplete: !isNeeded });
+});
+
+/** Starts a boot with one open block. `store` does what the agent does once a second. */
+function boot(bootId: string) {
+  const directory = run.start({ bootId });
+  const place = runPlace(run.runDir, bootId);
+  if (place === undefined) throw new Error('the boot id is invalid');
+  const record = new PreviousAddresses(
+    {
+      files: nodeFiles,
+      place,
+      notes: run.notes,
+      wallMs: Date.now,
+      members: () => 1,
+      hasReserve: () => false,
+      onReuse: () => undefined,
+    },
+    run.pool.name,
+  );
+  record.restore();
+  directory.publish(run.block);
+  const register = { value: { estate: { holdings: [{ use: 'committed', ...run.block }] } } };
+  const node = {
+    options: { runDir: run.runDir },
+    bootId,
+    pools: [run.pool],
+    shell: { state: { booted: true, register } },
+  } as unknown as Parameters<typeof tunnelAddresses>[0];
+  const store = (): void => atOnce(record.update(run.pool, atOnce(claimedNames(nodeFiles, place))));
+  return { directory, record, node, store };
+}
+
+it('keeps its address across a reboot, although a container starts first', async () => {
+  run.setUp();
+  onTestFinished(run.tearDown);
+  const first = boot(run.bootId);
+  const before = await tunnelAddresses(first.node);
+  expect(before.addresses).toHaveLength(1);
+  first.store();
+  expect(first.record.countByBlock(run.pool).size).toBe(0);
+  first.directory.stop();
+
+  const bootId = run.bootId.replace('0', 'f');
+  const second = boot(bootId);
+  const ground = { host: { ...nodeHost, bootId: () => bootId }, root: run.runDir, network: 'pods' };
+  const [container] = must(await allocate(ground, { attachment: 'db', pools: [run.pool.name] }));
+  expect(before.addresses).not.toContain(container?.address);
+  expect(await tunnelAddresses(second.node)).toEqual(before);
 });

@@ -67,7 +67,8 @@ export async function tunnelAddresses(
     addresses.some((address) => isIP(address) === familyOf(prefix));
   for (const pool of booted ? pools : []) {
     if (isServed(pool) || held.some((each) => each.pool === pool.name)) continue;
-    const wish = { attachment: `tunnel-${pool.name}`, pools: [pool.name], waitMs: 0 };
+    const attachment = `tunnel-${pool.name}`;
+    const wish = { attachment, previousName: attachment, pools: [pool.name], waitMs: 0 };
     const allocated = await allocate(groundOf(node), wish);
     if (allocated.ok) addresses.push(...allocated.value.map(({ address }) => address));
   }
