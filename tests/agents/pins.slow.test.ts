@@ -3,10 +3,13 @@
 import { randomUUID } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import { contains, prefixOf } from '@hedgerow/core/address';
+import { signGiveUp } from '@hedgerow/core/entries';
 import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
+import { authorityKeyPath } from '../../packages/node-agent/src/agent/index.ts';
 import { joinAnew } from '../../packages/node-agent/src/agent/setup/joinAnew.ts';
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
+import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
@@ -103,6 +106,31 @@ it('keeps the pins of a forgotten host, which boots with any clock, until an ope
   const freed = [...(await fill(first, 3_000)), ...(await fill(second, 1_000))];
   expect(within(pinned, freed).length).toBeGreaterThan(12);
 }, 120_000);
+
+it('gives a command that ends the hold-down after a new host has taken the name', async () => {
+  const home = createHome(cleanup);
+  const hubOptions = { ...quickOptions(home, 'hub'), tuning: { ...quick, heartbeatMs: 300 } };
+  const hub = await found(cleanup, hubOptions, 'default=10.83.0.0/25,block=29');
+  const edge = await enter(cleanup, quickOptions(home, 'edge'), must(hub.createToken()));
+  must(await edge.allocate({ pool: 'default', attachment: 'db' }));
+  const { member, network } = edge.status();
+  await edge.stop();
+  const authority = signerOf(must(loadAuthorityKey(authorityKeyPath(hubOptions.stateDir))));
+  const orders = [signGiveUp(network, authority, { member, heir: hub.status().member })];
+  await until('the host is force-forgotten', () => {
+    const { state } = must(hub.aboutForget('edge'));
+    if (state === 'none' || state === 'refused') hub.forget('edge', { unsafe: { orders } });
+    return state === 'done';
+  });
+  await enter(cleanup, quickOptions(createHome(cleanup), 'edge'), must(hub.createToken()));
+  await until('the status gives the id', () =>
+    statusText(hub.status(), { colour: false }).includes(
+      `hold-down with: hedgerow forget ${member} --now`,
+    ),
+  );
+  must(hub.forget(member, { now: true }));
+  await until('the hold-down has ended', () => hub.status().pools[0]?.holdDownLeftMs === undefined);
+}, 60_000);
 
 it('ends the pins of a forgotten host when it joins again', async () => {
   const { hub, edge, optionsOf } = await site();

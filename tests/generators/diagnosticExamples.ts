@@ -151,7 +151,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
       { ...surveyed, stranded: 14, held: 0 },
       { ...surveyed, stranded: 0, held: 1 },
     ],
-    'hold-down': [{ pool, free: 0, isRestricted: false, minutes: 1380 }],
+    'hold-down': [{ pool, free: 0, isRestricted: false, minutes: 1380, heldFor: 'cedar' }],
     cooldown: [{ ...surveyed, cooling: 25, seconds: 22 }],
     'owners-unreachable': [surveyed],
   },
@@ -236,7 +236,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
     'heir-full': [{ member: 'birch', heir: 'alder', count: 3000 }],
     'census-incomplete': [{ members }],
   },
-  connected: { forget: [{ member }] },
+  connected: { forget: [{ member }], successor: [{ member, former: ['ID'] }] },
   timeout: { forget: [{ timeout: '1m', detail }], leave: [{ timeout: '10m' }] },
   'cannot-leave': {
     'no-recipient': [{ members: ['birch'] }],

@@ -1,7 +1,7 @@
 /** Faults that only `hedgerow doctor` finds, because it inspects the host and works without an agent. */
 
 import { type ContainerFindingArguments, containerFindings } from './containerFindings.ts';
-import { counted } from './phrases.ts';
+import { counted, replaceHost } from './phrases.ts';
 import type { Catalogue, None, Wording } from './types.ts';
 
 type Detail = { readonly detail: string };
@@ -305,8 +305,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       isolated: () => ({
         message:
           'this node is isolated: it allocates from its open blocks, but may be unable to get more',
-        remedy:
-          'start the other members, or repair the network to them. To replace a dead host that "up" set up, run "hedgerow up" here: it prints the steps',
+        remedy: `start the other members, or repair the network to them. ${replaceHost}`,
       }),
       unreachable: ({ target, detail }) => ({
         message: `${target} cannot be reached: ${detail}`,

@@ -8,9 +8,10 @@ export { type AlarmArguments, alarms } from './alarms.ts';
 export { causesAndEffects, effectText } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
-export { aloneIfCurrent, memberWord } from './phrases.ts';
+export { aloneIfCurrent, memberWord, replaceHost } from './phrases.ts';
 export {
   endPinsCommand,
+  formerNamesake,
   type RecoveryAction,
   type RecoveryContext,
   type RecoveryStep,

@@ -18,6 +18,10 @@ export function counted(count: number, noun: string): string {
 /** How a machine becomes a new member when its state cannot be used any more. */
 export const joinAnew: string = 'move its state directory away and run `hedgerow join TOKEN`';
 
+/** How a user of `up` learns the steps that replace a host. */
+export const replaceHost: string =
+  'To replace a dead host that "up" set up, run "hedgerow up" here: it prints the steps';
+
 /** The command that removes members whose registers have lost their quorum. */
 export const forceForget: string = '`hedgerow forget NAME --unsafe --authority-key FILE`';
 

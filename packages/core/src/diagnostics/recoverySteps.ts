@@ -60,6 +60,12 @@ export function endPinsCommand(member: string): string {
   return `hedgerow forget ${member} --now`;
 }
 
+/** Says how to confirm the end of the departed members `former`, whose name now means another member. */
+export function formerNamesake(name: string, former: readonly string[]): string {
+  const commands = former.map((member) => `\`${endPinsCommand(member)}\``).join(' or ');
+  return `A former member also had the name ${name}. If you mean that one, and its disk will never boot again, run ${commands}.`;
+}
+
 /** The wording of each action. */
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   'repair-connection': (members, { reasons = [] }) => ({

@@ -3,6 +3,7 @@
  * that finds it.
  */
 import { forceForget, joinAnew, memberWord, names, stillRunning } from './phrases.ts';
+import { formerNamesake } from './recoverySteps.ts';
 import type { Catalogue, None } from './types.ts';
 
 type Peer = { readonly member: string };
@@ -42,7 +43,8 @@ export interface RefusalArguments {
     durable: Members & { readonly count: number };
     'heir-full': { readonly member: string; readonly heir: string; readonly count: number };
   };
-  connected: { forget: Peer };
+  /** `former` has the ids of the departed members that had the name `member`. */
+  connected: { forget: Peer; successor: Peer & { readonly former: readonly string[] } };
   timeout: { forget: Timeout & Detail; leave: Timeout };
   alone: { leave: None };
   'cannot-leave': {
@@ -144,6 +146,8 @@ export const refusals: Catalogue<RefusalArguments> = {
     messages: {
       forget: ({ member }) =>
         `${member} is still connected to this node; nothing was changed. If it runs, run \`hedgerow leave\` on it. If it has just lost power, try again in a minute, when its connection has timed out.`,
+      successor: ({ member, former }) =>
+        `${member} is a current member, and is connected; nothing was changed. ${formerNamesake(member, former)}`,
     },
   },
   timeout: {

@@ -87,8 +87,12 @@ export interface WaitingArguments {
     migration: Shortage;
     full: Surveyed;
     stranded: Surveyed & Members & { readonly stranded: number; readonly held: number };
-    /** `minutes`: until the first block on this node leaves its hold-down. */
-    'hold-down': Surveyed & { readonly minutes: number; readonly isExtended?: boolean };
+    /** `minutes`: until the first block on this node leaves its hold-down. `heldFor`: the forgotten member. */
+    'hold-down': Surveyed & {
+      readonly minutes: number;
+      readonly isExtended?: boolean;
+      readonly heldFor?: string;
+    };
     /** The forgotten member `pinnedBy` pins this many blocks of the pool. */
     pinned: Shortage & { readonly pinnedBy: string; readonly blocks: number };
     cooldown: Surveyed & Members & { readonly cooling: number; readonly seconds: number };
@@ -219,11 +223,13 @@ function ownersText({ members }: Members): string {
 }
 
 function holdDownText(args: WaitingArguments['space']['hold-down']): string {
-  const { minutes, isExtended } = args;
+  const { minutes, isExtended, heldFor } = args;
   if (isExtended)
     return `this host's free addresses came from a forgotten host, and stay in hold-down while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddresses(args)}`;
   const left = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
-  return `this host's free addresses came from a forgotten host, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}. If that host will never boot again, run \`hedgerow forget NAME --now\`; a later boot would duplicate addresses`;
+  const cause = `this host's free addresses came from a forgotten host, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}`;
+  if (heldFor === undefined) return cause;
+  return `${cause}. If that host will never boot again, run \`hedgerow forget ${heldFor} --now\`; a later boot would duplicate addresses`;
 }
 
 function unacknowledged(member: string, isConnected: boolean): string {

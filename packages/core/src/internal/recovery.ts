@@ -6,6 +6,7 @@ export {
   wantedForProbe,
 } from '../cluster/blocks/index.ts';
 export { hasSynchronized, seemsAlive } from '../cluster/members/index.ts';
+export { heldDownFor } from '../cluster/recovery/index.ts';
 export {
   dueForProbe,
   previewForget,

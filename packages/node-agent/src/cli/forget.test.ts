@@ -139,6 +139,21 @@ describe('forget', () => {
     expect(asked).toEqual(['about birch']);
   });
 
+  test.each([true, false])(
+    '--now names the former member of that name; successor connected: %s',
+    async (connected) => {
+      const members: readonly MemberReport[] = [
+        { member: '12D3old', name: 'birch', role: 'operator', connected: false, isGone: true },
+        { member: '12D3b', name: 'birch', role: 'operator', connected, isGone: false },
+      ];
+      const asked = await serve({ forgets: [ok(plan)], more: { members: () => members } });
+      const { code, err } = await hedgerow('forget birch --now', 'no');
+      expect(err).toMatch(/former member also had the name birch.*`hedgerow forget 12D3old --now`/);
+      expect(err).not.toContain('hedgerow leave');
+      expect({ code, asked }).toEqual({ code: 1, asked: connected ? [] : ['about birch'] });
+    },
+  );
+
   test('says why it was refused, and when it takes longer', async () => {
     await serve({ forgets: [ok(plan), ok(refused)] });
     expect(await hedgerow('forget birch --yes')).toMatchObject({

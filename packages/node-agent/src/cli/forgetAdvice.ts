@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { notForgotten } from '@hedgerow/core/internal/diagnostics';
+import { formerNamesake, notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
@@ -44,6 +44,25 @@ export async function findLost(runDir: string, text: string): Promise<Result<For
   );
   if (lost === undefined || more.length > 0) return found;
   return callAgent(runDir, 'GET /v1/forget', { member: lost.member });
+}
+
+/**
+ * Checks a name given with `--now`, which may be meant for a former member whose successor has the same name. It
+ * refuses if the successor is connected, and otherwise prints a note.
+ */
+export async function checkNamesake(
+  { config, io }: CommandContext,
+  name: string,
+): Promise<Result<void>> {
+  const members = await callAgent(config.run, 'GET /v1/members');
+  const named = members.ok ? members.value.filter((each) => each.name === name) : [];
+  const former = named.filter(({ isGone }) => isGone).map(({ member }) => member);
+  const current = named.filter(({ isGone }) => !isGone);
+  if (former.length === 0 || current.length === 0) return ok(undefined);
+  if (current.every(({ connected }) => connected))
+    return refusal('connected', 'successor', { member: name, former });
+  io.err(formerNamesake(name, former));
+  return ok(undefined);
 }
 
 /** Refuses a plain `forget` that has no quorum. The message gives the force-forget command to run instead. */

@@ -149,6 +149,11 @@ export interface PoolStatus {
   readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
   /** Milliseconds until the next hold-down ends in this node's part of the pool. Absent if nothing is in hold-down. */
   readonly holdDownLeftMs?: number;
+  /**
+   * The commands that end the hold-down, one for each forgotten member. Run one only if that member's disk will never
+   * boot again. Absent if only time ends it.
+   */
+  readonly holdDownCommands?: readonly string[];
   /** Present if `holdDownLeftMs` is only the time until the next check. The waiting code `hold-down` says why. */
   readonly holdDownExtended?: true;
 }

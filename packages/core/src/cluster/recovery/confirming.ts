@@ -11,7 +11,8 @@ import type { Order } from '../../entries/order.ts';
 import type { RecordKind } from '../../entries/types.ts';
 import { mostPins, type Pin, signConfirmation, type Waiver } from '../../membership/pins.ts';
 import { decodeProof } from '../../register/index.ts';
-import { sliceOf, type Turn } from '../state/index.ts';
+import type { Env } from '../contract/index.ts';
+import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
 /** Remembers whether the operator's latest command for this member had `--now`. */
@@ -71,18 +72,42 @@ const mayHaveRested: ReadonlySet<RecordKind | undefined> = new Set([
 
 /** The prefixes that heirs took directly from this member, as far as the set still has their records. */
 function reclaimedFrom({ env }: Turn, member: MemberId): readonly Waiver[] {
-  const { replica } = env;
-  const { view } = replica;
+  const { view } = env.replica;
   const owners = new Set(view.pools.flatMap((pool) => [...view.shares(pool).keys()]));
   return [...owners]
-    .flatMap((owner) => replica.recordsBy?.(owner) ?? [])
-    .flatMap((id) => {
-      const entry = replica.get(id);
-      if (entry?.type !== 'ownership' || entry.body.kind !== 'reclaim') return [];
-      const { body, certificate } = entry;
-      const proof = certificate && decodeProof(certificate);
-      if (!proof?.ok || proof.value.owner !== member) return [];
-      if (mayHaveRested.has(view.kindOf(body.predecessors[0] ?? ''))) return [];
-      return [{ prefix: body.prefix, record: recordId(body) }];
-    });
+    .flatMap((owner) => reclaimsBy(env, owner))
+    .filter(({ from }) => from === member)
+    .map(({ prefix, record }) => ({ prefix, record }));
+}
+
+/** The prefixes that an heir took from departed members, and whose hold-down a confirmation for that member ends. */
+function reclaimsBy(
+  { replica }: Pick<Env, 'replica'>,
+  heir: MemberId,
+): readonly (Waiver & { readonly from: MemberId })[] {
+  return (replica.recordsBy?.(heir) ?? []).flatMap((id) => {
+    const entry = replica.get(id);
+    if (entry?.type !== 'ownership' || entry.body.kind !== 'reclaim') return [];
+    const { body, certificate } = entry;
+    const proof = certificate && decodeProof(certificate);
+    if (!proof?.ok) return [];
+    if (mayHaveRested.has(replica.view.kindOf(body.predecessors[0] ?? ''))) return [];
+    return [{ prefix: body.prefix, record: recordId(body), from: proof.value.owner }];
+  });
+}
+
+/** The forgotten members for which `forget --now` would end a hold-down of the pool on this node. */
+export function heldDownFor(
+  state: NodeState,
+  env: Pick<Env, 'replica'>,
+  pool: string,
+): readonly MemberId[] {
+  const held = estateOf(state).holdings.filter(
+    (each) => each.pool === pool && each.use === 'resting',
+  );
+  if (held.length === 0) return [];
+  const reclaims = reclaimsBy(env, state.member).filter(({ record }) =>
+    held.some((each) => each.record.startsWith(record)),
+  );
+  return [...new Set(reclaims.map(({ from }) => from))].sort();
 }

@@ -5,7 +5,7 @@
  * Never: take space without a decision of its owner's guardians.
  */
 export { dropRecovery, dropRetired, guardiansKnown, longestPauseMs } from './cases.ts';
-export { confirmationsDue, noteConfirmation } from './confirming.ts';
+export { confirmationsDue, heldDownFor, noteConfirmation } from './confirming.ts';
 export { publishedTakeBacks } from './endGrants.ts';
 export { errandsDue, onErrandDone } from './errands.ts';
 export { forgetProblem, hearers } from './forgetProblems.ts';

@@ -22,7 +22,7 @@ import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { waitingForHandovers } from '../handover/index.ts';
 import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
-import { hearers } from '../recovery/index.ts';
+import { hearers, heldDownFor } from '../recovery/index.ts';
 import {
   awaitedByCopy,
   canTake,
@@ -283,11 +283,12 @@ function waitingForSpace(
   const pinned = hasNoDonor && env !== undefined && waitingForPins(state, env, pool);
   if (pinned) return [pinned];
   if (latest?.shortage !== undefined && (connected || latest.shortage.kind !== 'unreachable'))
-    return [waitingInVain(state, pool, latest, latest.shortage, env?.nowMs)];
+    return [waitingInVain(state, pool, latest, latest.shortage, env)];
   // A node that is opening another block of its own pool lacks no space.
   if (ownsAll && free > 0 && isCommitting(stateOf(state), name)) return [];
   const isUsedUp = ownsAll && free === 0 && env !== undefined;
-  const holdDown = isUsedUp && waitingForHoldDown(state, pool, latest?.excluded ?? [], env.nowMs);
+  const holdDown =
+    isUsedUp && waitingForHoldDown(state, pool, latest?.excluded ?? [], env.nowMs, env);
   if (holdDown) return [holdDown];
   const others = connected ? 'reachable' : 'unreachable';
   return [
@@ -357,15 +358,18 @@ function waitingForHoldDown(
   pool: Pool,
   excluded: ReadOnly<Search>['excluded'],
   nowMs: number,
+  env: Pick<Env, 'replica'> | undefined,
 ): Waiting | undefined {
   const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
   const leftMs = holdDownLeftMs(state, pool.name, nowMs, area);
   if (leftMs === undefined) return undefined;
   const about = { ...shortageIn(state, pool), isRestricted: excluded.length > 0 };
   const extended = isHoldDownExtended(state, pool.name, area) ? { isExtended: true } : {};
+  const heldFor = env && heldDownFor(state, env, pool.name)[0];
   return waiting('space', 'hold-down', {
     ...about,
     ...extended,
+    ...(heldFor && { heldFor }),
     minutes: Math.ceil(leftMs / 60_000),
   });
 }
@@ -376,14 +380,15 @@ function waitingInVain(
   pool: Pool,
   { excluded }: ReadOnly<Search>,
   { kind, members, stranded, held, cooling, cooldownMs = 0, atMs }: Shortage,
-  nowMs: number = atMs,
+  env: Pick<Env, 'replica' | 'nowMs'> | undefined,
 ): Waiting {
+  const nowMs = env?.nowMs ?? atMs;
   const about = { ...shortageIn(state, pool), isRestricted: excluded.length > 0 };
   if (kind === 'full') return waiting('space', 'full', about);
   if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...about, members });
   if (kind === 'stranded') {
     // Report this node's hold-down only if no other node has free addresses, since the container could start there.
-    const here = stranded > 0 ? undefined : waitingForHoldDown(state, pool, excluded, nowMs);
+    const here = stranded > 0 ? undefined : waitingForHoldDown(state, pool, excluded, nowMs, env);
     return here ?? waiting('space', 'stranded', { ...about, members, stranded, held });
   }
   const seconds = Math.max(0, Math.ceil((atMs + cooldownMs - nowMs) / 1000));

@@ -243,6 +243,14 @@ it.each(['n2;date', '$(date)', 'a`date`', '--now', 'a"b', '*'])(
   },
 );
 
+it('a command with --now has the id of a member whose name another has taken', () => {
+  const parts = node();
+  (parts.env.replica.members as Map<string, unknown>).set('Knew', { name: 'birch' });
+  expect(withNames(parts, 'Kc: `hedgerow forget Kb --now`')).toBe(
+    'cedar: `hedgerow forget Kb --now`',
+  );
+});
+
 describe('what plugins are told', () => {
   const status = { ...statusOf(node()), waiting: [], alarms: [] };
   const space = { code: 'space', pool: 'six', message: 'for a block of six' } as const;

@@ -11,6 +11,7 @@ import {
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
   adviceFor,
+  endPinsCommand,
   memberWord,
   type WaitingArguments,
   waiting,
@@ -231,8 +232,9 @@ export function withNames(
   // Leave ids after `/p2p/` unchanged, because a multiaddr can be dialled only with the whole id.
   return worded.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;
-    // Keep the whole id of a member that pins blocks, because its name may be its successor's, or no longer known.
-    if (isPinning(env, word)) return commandLineName(env.replica.members, word);
+    // Keep the whole id of a forgotten member in a command, because its name may be its successor's, or no longer known.
+    const isConfirmed = worded.includes(endPinsCommand(word));
+    if (isConfirmed || isPinning(env, word)) return commandLineName(env.replica.members, word);
     if (name) return memberWord(name, word);
     return idShape.test(word) ? shortId(word) : word;
   });

@@ -20,6 +20,7 @@ import { type Config, parseDuration } from '../config/index.ts';
 import { upDoneFile } from '../config/places.ts';
 import {
   checkAuthority,
+  checkNamesake,
   checkOperator,
   checkPreview,
   checkQuorum,
@@ -314,6 +315,10 @@ async function plansOf(
 ): Promise<Result<Reports>> {
   const plans: ForgetReport[] = [];
   for (const text of members) {
+    const meant = context.command.opts<Flags>().now
+      ? await checkNamesake(context, text)
+      : ok(undefined);
+    if (!meant.ok) return meant;
     const found = await findLost(context.config.run, text);
     if (!found.ok) return found;
     const plan = await waitOutContact(context, found.value);

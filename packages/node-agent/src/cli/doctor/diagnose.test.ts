@@ -455,6 +455,13 @@ test('the text folds the warnings that follow from an unreachable host', () => {
   expect(doctorText(diagnose(facts), { colour: false })).toContain(start.message);
 });
 
+test('the folded text still says how to replace a dead host', () => {
+  const agent = { status: { ...status, state: 'isolated' as const } };
+  const tries = [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'no answer' }];
+  const text = doctorText(diagnose({ ...well, agent, tries }), { colour: false });
+  expect(text).toMatch(/causes 1 more warning,.*\n +do: To replace a dead host .*"hedgerow up"/);
+});
+
 test('the text gives the reason for a full pool as its remedy', () => {
   const full = waitingFor('space', 'full', { pool: 'default', free: 0, isRestricted: false });
   const agent = { status: { ...status, waiting: [full] } };

@@ -1,5 +1,6 @@
 /** Formats the result of `hedgerow doctor` as text. */
 
+import { replaceHost } from '@hedgerow/core/internal/diagnostics';
 import { followsFromOutage, lacksDonors } from '../../support/outage.ts';
 import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';
@@ -69,10 +70,13 @@ function withEffectsFolded(findings: readonly Diagnosed[]): readonly Diagnosed[]
   const host = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
   const effects = findings.filter((each) => each.level === 'warning' && isEffect(each));
   if (host === undefined || effects.length === 0) return findings;
+  // The recovery steps only remove a host, so keep the hint on replacing it.
+  const isIsolated = effects.some(({ code, cause }) => code === 'peer' && cause === 'isolated');
   const summary: Diagnosed = {
     level: 'warning',
     check: host.check,
     message: `this causes ${plural(effects.length, 'more warning')}, which --json lists`,
+    ...(isIsolated && { todo: replaceHost }),
   };
   return findings
     .filter((each) => !effects.includes(each))

@@ -217,6 +217,11 @@ test('a pool says that it is disabled, or when its hold-down ends', () => {
   expect(textOf({ holdings, holdDownLeftMs: 82_800_000 })).toMatch(
     /hold-down +1 address\n.* usable in 23 h/,
   );
+  expect(textOf({ holdings, holdDownLeftMs: 1000 })).not.toContain('--now');
+  const holdDownCommands = ['hedgerow forget 12D3old --now'];
+  expect(textOf({ holdings, holdDownLeftMs: 1000, holdDownCommands })).toMatch(
+    /end the hold-down with: hedgerow forget 12D3old --now\n +Risk: /,
+  );
   expect(textOf({ holdings, holdDownLeftMs: 0 })).toContain('usable once this node has probed');
 });
 

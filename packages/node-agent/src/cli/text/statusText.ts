@@ -131,10 +131,11 @@ function poolText(
 }
 
 function notesOf(
-  { name, disabled, outsideZone, holdings, holdDownLeftMs, holdDownExtended }: PoolStatus,
+  pool: PoolStatus,
   nodes: readonly NodeReport[] | undefined,
   isVerbose: boolean,
 ): readonly (string | undefined)[] {
+  const { name, disabled, outsideZone, holdings, holdDownLeftMs } = pool;
   if (disabled === true)
     return [
       `  disabled: no node allocates new addresses. To undo that, run: hedgerow pool enable ${name}`,
@@ -142,7 +143,7 @@ function notesOf(
   const holdDown =
     holdDownLeftMs === undefined
       ? undefined
-      : `  addresses of a forgotten host are in hold-down here; ${holdDownEnd(holdDownLeftMs, holdDownExtended)}`;
+      : `  addresses of a forgotten host are in hold-down here; ${holdDownEnd(holdDownLeftMs, pool)}`;
   if (outsideZone !== undefined) {
     const moves = '  this space moves to a member there once it is unused and one is reachable';
     return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moves, holdDown];
@@ -198,12 +199,14 @@ function guardianText({ guardians }: Status, colour: boolean): string {
   return `guardians  ${reachable} of ${members.length} reachable, ${needed} (epoch ${epoch})\n  ${names.join(', ')}`;
 }
 
-function holdDownEnd(leftMs: number, isExtended = false): string {
-  if (isExtended)
+function holdDownEnd(leftMs: number, { holdDownExtended, holdDownCommands }: PoolStatus): string {
+  if (holdDownExtended)
     return 'they stay unused while that host may boot again, or its containers may still run';
   if (leftMs === 0)
     return 'the first are usable once this node has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses without a quorum';
-  return `the first are usable in ${timeText(leftMs)} at the earliest. If it will never run again, end the hold-down with: hedgerow forget NAME --now\n  Risk: If it boots after that, two containers can get the same address.`;
+  const end = `the first are usable in ${timeText(leftMs)} at the earliest`;
+  if (holdDownCommands === undefined) return end;
+  return `${end}. If it will never run again, end the hold-down with: ${holdDownCommands.join('; ')}\n  Risk: If it boots after that, two containers can get the same address.`;
 }
 
 /** The most offline blocks to list for one pool. */
