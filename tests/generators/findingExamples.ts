@@ -90,6 +90,7 @@ export const findingExamples: Examples<FindingArguments> = {
     'docker-chains': [{ command }],
     'forward-policy': [{}],
     'disconnected-containers': [{ containers: ['web', 'db'] }],
+    'other-network-removed': [{ network: 'back', containers: ['store'], subnet: '10.72.0.0/16' }],
     'filtered-bridge': [{ network: `${network} back`, option: '<option>' }],
     'ipv6-bridge': [{ network: `${network} back`, pool: 'back6' }],
   },

@@ -307,12 +307,17 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await birch.sh('docker network rm back; podman network rm back');
   });
 
-  it('reconnects a stopped container after a prune, beside a second network', async () => {
+  it('reconnects stopped containers after a prune, beside a second network', async () => {
+    await alder.sh(`cd db; docker compose up -d; docker exec shop-db-1 touch /written
+      docker compose stop -t 0`);
     await alder.sh(`docker run -d --name kept --network hedgerow --network-alias alias busybox httpd -f
       docker rm -f front web; docker kill kept; docker wait kept; docker network prune -f`);
     expect((await alder.try('hedgerow doctor')).stdout).toContain('for example by a prune');
     expect(await alder.sh('hedgerow up 2>&1')).toContain('reconnected the stopped container kept');
     expect(await alder.sh('docker inspect -f {{.State.Status}} kept')).toBe('exited');
+    expect(await alder.sh('docker inspect -f {{.State.Status}} shop-db-1')).toBe('exited');
+    await alder.sh(`cd db; docker compose start; docker exec shop-db-1 test -e /written
+      docker compose down -t 0`);
     await alder.sh(`docker start kept; docker run --rm --network hedgerow busybox ping -c 1 alias
       docker rm -f kept; cd back; docker compose down -t 0`);
   });

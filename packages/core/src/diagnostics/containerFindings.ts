@@ -26,6 +26,10 @@ export interface ContainerFindingArguments {
     'docker-chains': { readonly command: string };
     'forward-policy': None;
     'disconnected-containers': { readonly containers: readonly string[] };
+    'other-network-removed': Network & {
+      readonly containers: readonly string[];
+      readonly subnet: string;
+    };
     'filtered-bridge': Network & { readonly option: string };
     'ipv6-bridge': Network & { readonly pool: string };
   };
@@ -123,6 +127,11 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
       'disconnected-containers': ({ containers }) => ({
         message: `Docker cannot start these stopped containers, because their network was removed and created again: ${containers.join(', ')}`,
         remedy: 'run "hedgerow up", which reconnects them',
+        severity: 'warning',
+      }),
+      'other-network-removed': ({ network, containers, subnet }) => ({
+        message: `Docker cannot start these stopped containers, because their network ${network} was removed: ${containers.join(', ')}`,
+        remedy: `if it used Hedgerow, create it as before, for example with "docker network create --ipam-driver hedgerow --subnet ${subnet} ${network}", or with "docker compose create" if a project defines it. Then run "hedgerow up"`,
         severity: 'warning',
       }),
       'filtered-bridge': ({ network, option }) => ({

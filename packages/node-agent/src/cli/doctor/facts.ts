@@ -62,10 +62,20 @@ export interface RuntimeFacts extends Pick<Runtime, 'id' | 'name' | 'obstacle'> 
   readonly networks?: readonly RuntimeNetwork[];
   /** The stopped containers that Docker cannot start, because their network was created again. */
   readonly disconnected?: readonly string[];
+  /** The user's networks that stopped Docker containers need, and that no longer exist. */
+  readonly removedNetworks?: readonly RemovedNetwork[];
   /**
    * Whether Docker's iptables chains exist, and the command that restarts Docker. Absent unless Docker uses iptables.
    */
   readonly iptables?: { readonly hasChains: boolean; readonly restart: string } | undefined;
+}
+
+/** A removed Docker network that may have used Hedgerow's driver. */
+export interface RemovedNetwork {
+  readonly network: string;
+  readonly containers: readonly string[];
+  /** The prefix of the pool that it probably used, or `CIDR` if several are possible. */
+  readonly subnet: string;
 }
 
 /** A Docker or Podman network that uses Hedgerow's driver. */

@@ -1,7 +1,6 @@
 /** Checks what containers need of the installed software: a network in each runtime, the firewall rules of Docker, and kernel modules. */
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../support/addresses.ts';
-import { findDisconnected } from '../system/dockerReconnect.ts';
 import { type Host, hasService } from '../system/host.ts';
 import { gatherNetworks } from '../system/networks.ts';
 import { networkName, type StoredNetwork } from '../system/runtime.ts';
@@ -9,6 +8,7 @@ import { recordedRuntimes } from '../system/runtimeRecord.ts';
 import type { Facts, RuntimeFacts, RuntimeNetwork } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 import { fateOf, outsidePrefix } from './firewall/chains.ts';
+import { gatherStopped } from './stoppedContainers.ts';
 
 /** Inspects the installed container runtimes, without calling any that the last `up` skipped. */
 export async function gatherRuntimes(
@@ -24,7 +24,7 @@ export async function gatherRuntimes(
     hasNetwork: stored !== undefined || hasFile === true,
     wasConfigured: configured.includes(id),
     networks: networks.map((network) => networkFacts(name, network, pools)),
-    disconnected: id === 'docker' && !obstacle ? await disconnectedNames(host) : [],
+    ...(id === 'docker' && !obstacle && (await gatherStopped(host, networks))),
     iptables: id === 'docker' && !obstacle ? await dockerRules(host) : undefined,
   }));
   return Promise.all(gathered);
@@ -40,11 +40,6 @@ function networkFacts(
     label: name === networkName ? `the ${runtime} network` : `the ${runtime} network ${name}`,
     pools: pools.filter(uses).map((pool) => pool.name),
   };
-}
-
-async function disconnectedNames(host: Host): Promise<readonly string[]> {
-  const found = await findDisconnected(host);
-  return found.ok ? [...new Set(found.value.map(({ name }) => name))] : [];
 }
 
 /**
@@ -97,8 +92,12 @@ function judgeBridge(facts: RuntimeNetwork, pools: readonly Pool[]): readonly Fi
   return [...findings, fault('runtime', 'filtered-bridge', { network, option })];
 }
 
-function judgeContainers({ disconnected: containers = [] }: RuntimeFacts): readonly Finding[] {
-  return containers.length > 0 ? [fault('runtime', 'disconnected-containers', { containers })] : [];
+function judgeContainers(runtime: RuntimeFacts): readonly Finding[] {
+  const { disconnected: containers = [], removedNetworks = [] } = runtime;
+  return [
+    ...(containers.length > 0 ? [fault('runtime', 'disconnected-containers', { containers })] : []),
+    ...removedNetworks.map((removed) => fault('runtime', 'other-network-removed', removed)),
+  ];
 }
 
 function judgeNetwork({ id, name, obstacle, hasNetwork, wasConfigured }: RuntimeFacts): Finding {

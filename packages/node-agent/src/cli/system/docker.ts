@@ -9,6 +9,7 @@ import { defaultEngine, defaultSocket } from '../../integrations/docker/places.t
 import { familyOf } from '../../support/addresses.ts';
 import { backendOptions, checkBackend, missingOption } from './dockerFirewall.ts';
 import { reconnectContainers } from './dockerReconnect.ts';
+import { placeholderLabel } from './dockerStopped.ts';
 import { type Host, systemctl } from './host.ts';
 import { networkPools } from './networkPools.ts';
 import { writeOwn } from './ownFiles.ts';
@@ -53,7 +54,7 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
   const stored = await Promise.all(own.map((each) => describe(host, each)));
   const existing = networkOfUp(own, own.length > 0 ? await chosenPools(host) : undefined);
   const clash = others.some(({ Name }) => Name === networkName) ? nameTaken : undefined;
-  const isOwn = networks.some(({ Name, Labels }) => Name === networkName && Labels?.[ownLabel]);
+  const createdByUp = networks.filter(isCreatedByUp).map(({ Name }) => Name);
   return [
     {
       id: 'docker',
@@ -72,11 +73,15 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
         if (ready.ok) await reconnectContainers(target);
         return ready;
       },
-      ...(isOwn && {
-        remove: (target: Host) => target.exec('docker', 'network', 'rm', networkName),
+      ...(createdByUp.length > 0 && {
+        remove: (target: Host) => target.exec('docker', 'network', 'rm', ...createdByUp),
       }),
     },
   ];
+}
+
+function isCreatedByUp({ Name, Labels }: Network): boolean {
+  return Boolean(Labels?.[Name === networkName ? ownLabel : placeholderLabel]);
 }
 
 /**

@@ -1,25 +1,20 @@
 /**
  * Reconnects stopped Docker containers to a network that was removed and created again, as after a prune. Docker stores
  * the network's id with each container, and then fails to start it with "network not found".
+ *
+ * Compose before 2.30 also makes the id of an external network the container's network mode, which no request can change.
+ * Docker 24 and later start the container only if the mode matches a network, by id or by name. A placeholder provides
+ * that match: a config-only network whose name is the former id. It has no device and no addresses, and survives a prune.
  */
 import { ok, type Result } from '@hedgerow/core';
+import { listed } from '../../support/text.ts';
+import {
+  isDisconnected,
+  placeholderLabel,
+  type Stopped,
+  surveyContainers,
+} from './dockerStopped.ts';
 import type { Host } from './host.ts';
-
-/** A stopped container that refers to a removed network, whose name a network of Hedgerow has now. */
-export interface Disconnected {
-  readonly id: string;
-  readonly name: string;
-  readonly network: string;
-}
-
-interface Listed {
-  readonly Id: string;
-  readonly Names?: readonly string[] | null;
-  readonly State: string;
-  readonly NetworkSettings?: {
-    readonly Networks?: Readonly<Record<string, { readonly NetworkID?: string } | null>> | null;
-  } | null;
-}
 
 interface Inspected {
   /** `MacAddress` is the address that the user chose for the network `NetworkMode`. */
@@ -33,48 +28,62 @@ type Endpoint = Readonly<Record<string, unknown>>;
 /** The fields of an endpoint that the user sets. Docker fills in the others at each start. */
 const userFields = ['Aliases', 'IPAMConfig', 'Links', 'DriverOpts', 'GwPriority'];
 
-/** Lists the stopped containers that Docker cannot start on a network of Hedgerow. Code: `engine`. */
-export async function findDisconnected(host: Host): Promise<Result<readonly Disconnected[]>> {
-  const networks =
-    await host.callDocker<readonly { Id: string; Name: string; IPAM?: { Driver?: string } }[]>(
-      '/networks',
-    );
-  if (!networks.ok) return networks;
-  const containers = await host.callDocker<readonly Listed[]>('/containers/json?all=1');
-  if (!containers.ok) return containers;
-  const own = networks.value.filter(({ IPAM }) => IPAM?.Driver === 'hedgerow');
-  const stopped = containers.value.filter(({ State }) => ['exited', 'created'].includes(State));
-  return ok(
-    stopped.flatMap(({ Id: id, Names, NetworkSettings }) =>
-      own.flatMap(({ Name: network }) => {
-        // A container that has never started has no id yet, and finds its network by name.
-        const stored = NetworkSettings?.Networks?.[network]?.NetworkID;
-        if (!stored || networks.value.some(({ Id }) => Id === stored)) return [];
-        return { id, name: Names?.[0]?.split('/').at(-1) ?? id, network };
-      }),
-    ),
-  );
-}
-
 /** Reconnects all such containers, and leaves them stopped. A failure is only a warning, because the network works. */
 export async function reconnectContainers(host: Host): Promise<void> {
-  const found = await findDisconnected(host);
+  const found = await surveyContainers(host);
   if (!found.ok) {
     host.tell(`warning: cannot check Docker's stopped containers: ${found.error.message}`);
     return;
   }
-  for (const container of found.value) {
-    const { name, network } = container;
-    const done = await reconnect(host, container);
+  const placeholders = new Set<string>();
+  for (const container of found.value.stopped.filter(isDisconnected)) {
+    const { name, stale, networks } = container;
+    const targets = stale.length > 0 ? stale : networks;
+    const what = `the stopped container ${name} to the network${targets.length > 1 ? 's' : ''} ${listed(targets)}`;
+    const done = await repair(host, container, placeholders);
     host.tell(
       done.ok
-        ? `note: reconnected the stopped container ${name} to the network ${network}`
-        : `warning: cannot reconnect the stopped container ${name} to the network ${network}: ${done.error.message}. Create the container again`,
+        ? `note: reconnected ${what}`
+        : `warning: cannot reconnect ${what}: ${done.error.message}. Create the container again`,
     );
+  }
+  for (const name of found.value.unusedPlaceholders) {
+    const removed = await host.exec('docker', 'network', 'rm', name);
+    if (!removed.ok)
+      host.tell(`warning: cannot remove the unused network ${name}: ${removed.error.message}`);
   }
 }
 
-async function reconnect(host: Host, { id, name, network }: Disconnected): Promise<Result<void>> {
+/** `placeholders` collects those that this run has created, because containers share them. */
+async function repair(
+  host: Host,
+  container: Stopped,
+  placeholders: Set<string>,
+): Promise<Result<unknown>> {
+  for (const network of container.stale) {
+    const done = await reconnect(host, container, network);
+    if (!done.ok) return done;
+  }
+  const { lostMode } = container;
+  if (lostMode === undefined || placeholders.has(lostMode)) return ok(undefined);
+  const created = await host.callDocker('/networks/create', {
+    Name: lostMode,
+    ConfigOnly: true,
+    Labels: { [placeholderLabel]: 'true' },
+  });
+  if (!created.ok) return created;
+  placeholders.add(lostMode);
+  host.tell(
+    `note: created the empty Docker network ${lostMode}. Keep it: containers that refer to this former id need it to start`,
+  );
+  return created;
+}
+
+async function reconnect(
+  host: Host,
+  { id, name }: Stopped,
+  network: string,
+): Promise<Result<void>> {
   const daemon = await host.callDocker<{ Version: string }>('/version');
   if (!daemon.ok) return daemon;
   const major = Number.parseInt(daemon.value.Version, 10);

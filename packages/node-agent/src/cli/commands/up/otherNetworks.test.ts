@@ -1,6 +1,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { gatherRuntimes } from '../../doctor/runtimes.ts';
+import { findDocker } from '../../system/docker.ts';
 import { type FakeHost, hostThatIsUp, up } from './testHost.ts';
 
 const pools = ['default=10.1.0.0/16', 'back=10.2.0.0/16'];
@@ -75,4 +76,104 @@ it.each([
   expect(changes).toEqual([['/networks/hedgerow/connect', { Container: 'db', EndpointConfig }]]);
   expect(host.err.join()).toContain('cannot reconnect the stopped container broken');
   expect(host.err.join().includes(`drops the MAC address ${mac}`)).toBe(losesMac);
+});
+
+const [formerId, currentId] = ['a'.repeat(64), 'b'.repeat(64)];
+const current = { Id: currentId, ...bridge('hedgerow', '10.1.0.0/16') };
+const placeholder = {
+  Name: formerId,
+  ConfigOnly: true,
+  Labels: { 'hedgerow.placeholder': 'true' },
+};
+
+/** A stopped container whose network mode is an id, as Compose before 2.30 creates it. `ids` are its endpoints' network ids. */
+function ofCompose(name: string, ids: Record<string, string>, NetworkMode = formerId): object {
+  const endpoints = Object.entries(ids).map(([network, NetworkID]) => [network, { NetworkID }]);
+  return {
+    Id: name,
+    Names: [`/${name}`],
+    State: 'exited',
+    Config: {},
+    HostConfig: { NetworkMode },
+    NetworkSettings: { Networks: Object.fromEntries(endpoints) },
+  };
+}
+
+/** Gives Docker these networks and containers, and returns the requests that change something. */
+function withDocker(host: FakeHost, networks: object[], containers: object[]): readonly unknown[] {
+  const replies: Record<string, unknown> = {
+    '/version': { Version: '26.1.5' },
+    '/networks': networks,
+    '/containers/json?all=1': containers,
+    '/containers/db/json': containers[0],
+  };
+  const changes: unknown[] = [];
+  host.callDocker = async (path, body) => {
+    if (path === host.failing) return refuse('engine', 'refused');
+    if (body) changes.push([path, body]);
+    return ok(replies[path] as never);
+  };
+  return changes;
+}
+
+it('creates one placeholder for the containers whose network mode is a former id', async () => {
+  const host = await hostThatIsUp();
+  const containers = [
+    ofCompose('db', { hedgerow: formerId }),
+    ofCompose('unstarted', { hedgerow: '' }),
+    ofCompose('current', { hedgerow: currentId }, currentId),
+    ofCompose('foreign', { other: 'c'.repeat(64), hedgerow: currentId }, 'c'.repeat(64)),
+  ];
+  const changes = withDocker(host, [current], containers);
+  const [docker] = await gatherRuntimes(host, host.state.pools);
+  expect(docker?.disconnected).toEqual(['db', 'unstarted']);
+  must(await up(host));
+  expect(changes).toEqual([
+    ['/networks/hedgerow/connect', { Container: 'db', EndpointConfig: {} }],
+    ['/networks/create', placeholder],
+  ]);
+  expect(host.err.join()).toContain('note: reconnected the stopped container unstarted');
+});
+
+it('claims no repair if Docker refuses the placeholder', async () => {
+  const host = await hostThatIsUp();
+  withDocker(host, [current], [ofCompose('db', { hedgerow: formerId })]);
+  host.failing = '/networks/create';
+  must(await up(host));
+  expect(host.err.join()).toContain('cannot reconnect the stopped container db');
+  expect(host.err.join()).not.toContain('note: reconnected');
+});
+
+it.each([
+  ['keeps a placeholder that a container needs', [ofCompose('db', { hedgerow: '' })], 0],
+  ['removes a placeholder that no container needs', [], 1],
+])('up %s', async (_name, containers, removals) => {
+  const host = await hostThatIsUp();
+  const changes = withDocker(host, [current, placeholder], containers);
+  const exec = vi.spyOn(host, 'exec');
+  must(await up(host));
+  expect(changes).toEqual([]);
+  expect(exec.mock.calls.filter((call) => call.includes(formerId))).toHaveLength(removals);
+});
+
+it('removes the placeholders together with the network of up', async () => {
+  const host = await hostThatIsUp();
+  host.state.networks.docker.push({ ...placeholder, IPAM: { Driver: 'default' } });
+  const exec = vi.spyOn(host, 'exec');
+  const [docker] = await findDocker(host);
+  await docker?.remove?.(host);
+  expect(exec).toHaveBeenLastCalledWith('docker', 'network', 'rm', 'hedgerow', formerId);
+});
+
+it.each([
+  ['no second pool', pools.slice(0, 1), undefined],
+  ['a pool of its name', [...pools, 'more=10.3.0.0/16'], '10.2.0.0/16'],
+  ['one vacant pool', ['default=10.1.0.0/16', 'more=10.3.0.0/16'], '10.3.0.0/16'],
+  ['two vacant pools', ['default=10.1.0.0/16', 'a=10.3.0.0/16', 'b=10.4.0.0/16'], 'CIDR'],
+])("doctor judges a removed network of the user's with %s", async (_name, pools, subnet) => {
+  const host = await hostThatIsUp({ pools });
+  withDocker(host, [], [ofCompose('store', { back: formerId, hedgerow: currentId })]);
+  const [docker] = await gatherRuntimes(host, host.state.pools);
+  const expected = subnet ? [{ network: 'back', containers: ['store'], subnet }] : [];
+  expect(docker?.removedNetworks).toEqual(expected);
 });

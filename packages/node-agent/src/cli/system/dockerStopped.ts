@@ -1,0 +1,94 @@
+/** Finds the references to removed networks that keep Docker from starting its stopped containers. Changes nothing. */
+import { ok, type Result } from '@hedgerow/core';
+import type { Host } from './host.ts';
+
+/** Marks the placeholder networks of `up`. See `dockerReconnect.ts`. */
+export const placeholderLabel = 'hedgerow.placeholder';
+
+/** A stopped container, and the removed networks that it refers to. */
+export interface Stopped {
+  readonly id: string;
+  readonly name: string;
+  /** Its networks that use Hedgerow's driver. */
+  readonly networks: readonly string[];
+  /** Those of `networks` that were created again, and that the container still knows by their former id. */
+  readonly stale: readonly string[];
+  /** Its network mode, if that is the former id of one of `networks`, and has no placeholder. */
+  readonly lostMode: string | undefined;
+  /** Its networks that no longer exist. Docker does not record which driver they used. */
+  readonly removed: readonly string[];
+}
+
+interface Survey {
+  readonly stopped: readonly Stopped[];
+  /** The names of the placeholders that no container needs any more. */
+  readonly unusedPlaceholders: readonly string[];
+}
+
+interface Network {
+  readonly Id: string;
+  readonly Name: string;
+  readonly IPAM?: { readonly Driver?: string };
+  readonly Labels?: Readonly<Record<string, string>> | null;
+}
+
+interface Container {
+  readonly Id: string;
+  readonly Names?: readonly string[] | null;
+  readonly State: string;
+  readonly HostConfig?: { readonly NetworkMode?: string };
+  readonly NetworkSettings?: {
+    readonly Networks?: Readonly<Record<string, { readonly NetworkID?: string } | null>> | null;
+  } | null;
+}
+
+/** Compares Docker's containers with its networks. Code: `engine`. */
+export async function surveyContainers(host: Host): Promise<Result<Survey>> {
+  const networks = await host.callDocker<readonly Network[]>('/networks');
+  if (!networks.ok) return networks;
+  const containers = await host.callDocker<readonly Container[]>('/containers/json?all=1');
+  if (!containers.ok) return containers;
+  const modes = new Set(containers.value.map(({ HostConfig }) => HostConfig?.NetworkMode));
+  return ok({
+    stopped: containers.value
+      .filter(({ State }) => ['exited', 'created'].includes(State))
+      .map((container) => describe(container, networks.value)),
+    unusedPlaceholders: networks.value
+      .filter(({ Name, Labels }) => Labels?.[placeholderLabel] && !modes.has(Name))
+      .map(({ Name }) => Name),
+  });
+}
+
+/** True if the container cannot start until `up` reconnects it. */
+export function isDisconnected({ stale, lostMode }: Stopped): boolean {
+  return stale.length > 0 || lostMode !== undefined;
+}
+
+function describe(container: Container, all: readonly Network[]): Stopped {
+  const endpoints = container.NetworkSettings?.Networks ?? {};
+  const names = Object.keys(endpoints);
+  const hasId = (id: string): boolean => all.some(({ Id }) => Id === id);
+  const named = (name: string): Network | undefined => all.find(({ Name }) => Name === name);
+  const networks = names.filter((name) => named(name)?.IPAM?.Driver === 'hedgerow');
+  const mode = container.HostConfig?.NetworkMode ?? '';
+  const isGone = isNetworkId(mode) && !hasId(mode) && !named(mode);
+  const isOfOther = names.some(
+    (name) => !networks.includes(name) && endpoints[name]?.NetworkID === mode,
+  );
+  return {
+    id: container.Id,
+    name: container.Names?.[0]?.split('/').at(-1) ?? container.Id,
+    networks,
+    stale: networks.filter((name) => {
+      // An endpoint that has never started has no id yet, and finds its network by name.
+      const stored = endpoints[name]?.NetworkID;
+      return stored && !hasId(stored);
+    }),
+    lostMode: isGone && networks.length > 0 && !isOfOther ? mode : undefined,
+    removed: names.filter((name) => !named(name) && !isNetworkId(name)),
+  };
+}
+
+function isNetworkId(text: string): boolean {
+  return /^[0-9a-f]{64}$/.test(text);
+}
