@@ -151,7 +151,10 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('a cluster', 
   });
 
   it('checks a copy although `alone` was left in the options', async () => {
-    await Promise.all((await cluster(2)).map((each) => each.close()));
+    const all = await cluster(2);
+    // A replica stores that it votes only with the next entry, and is not ready alone before that.
+    await allocated(all[1], 'laptop');
+    await Promise.all(all.map((each) => each.close()));
     await (await open('b', { alone: true })).close();
     move('b');
     const moved = await open('b', { alone: true });
