@@ -107,7 +107,7 @@ export async function startAgain(setting: Setting): Promise<void> {
 
 /** Links that are neither an address nor a record of one: hints, counters, marks, and the agent's trials of the file system. */
 const others =
-  /\/(cursor|notes|heartbeat|attachments\/_[^/]+|marks\/[^/]+|trial\/\d+|resting\/[^/]+\.of)$/;
+  /\/(cursor|notes|heartbeat|previous\/[^/]+|attachments\/_[^/]+|marks\/[^/]+|trial\/\d+|resting\/[^/]+\.of)$/;
 
 /** Neither an address nor a record of one: those are symbolic links. */
 export async function expectNothingHeld(setting: Setting): Promise<void> {

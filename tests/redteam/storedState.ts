@@ -21,6 +21,7 @@ export function storedState(stateDir: string): string {
       database
         .prepare(`SELECT * FROM ${table}`)
         .all()
+        .filter((row) => !isPreviousAddress(row))
         .map((row) => `${table} ${textOf(row)}`),
     );
     database.close();
@@ -28,6 +29,11 @@ export function storedState(stateDir: string): string {
   } finally {
     rmSync(copy, { recursive: true });
   }
+}
+
+/** The test's own containers, which start and end during an attack, change these notes. */
+function isPreviousAddress({ name }: Record<string, unknown>): boolean {
+  return typeof name === 'string' && name.startsWith('previous ');
 }
 
 /** An owner looks into its own register now and then, which raises what its guardians promised it: that is no change. */
