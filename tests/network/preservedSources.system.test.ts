@@ -11,10 +11,12 @@ async function tablesAfter(clusters: readonly number[]): Promise<readonly string
   const agents = `
     const { applyState } = await import('${source}reconcile.ts');
     const { desiredState } = await import('${source}desiredState.ts');
+    const { testInputs } = await import('${source}testKernel.ts');
     for (const at of ${JSON.stringify(clusters)}) {
       const network = 'sha256:ab' + String(at).repeat(62);
       const pools = [0, 1].map((pool) => ({ prefix: '10.' + at + '.' + pool + '.0/24' }));
-      await applyState(desiredState({ network, pools, options: { preserveSource: 'on' }, script: 'absent' }));
+      const options = { preserveSource: 'on' };
+      await applyState(desiredState(testInputs({ network, pools, options, script: 'absent' })));
     }`;
   const old = 'table inet hedgerow_sha256ab { chain sources { ip saddr 10.1.0.0/24 accept; }; }';
   const script = `nft '${old}' && "$0" --input-type=module --eval "$1" && nft list tables`;
