@@ -80,8 +80,14 @@ export abstract class CoreReplica implements Replica {
     return this.core.set.ledger.levels;
   }
 
-  get pins(): Pins | undefined {
-    return this.core.set.ledger.pins;
+  /** A released type must not gain a required member, and TypeScript cannot declare an optional getter. */
+  declare readonly pins?: Pins | undefined;
+  static {
+    Object.defineProperty(CoreReplica.prototype, 'pins', {
+      get(this: CoreReplica): Pins | undefined {
+        return this.core.set.ledger.pins;
+      },
+    });
   }
 
   get members(): ReadonlyMap<MemberId, MemberBody> {
