@@ -6,10 +6,10 @@ import type { BareHost } from './bareHost.ts';
 const patience = { timeout: 90_000, interval: 500 };
 const serve = '--stop-signal KILL busybox httpd -f -h /etc';
 
-/** Returns the options with which Compose starts the service `store` of a project. */
-function storeOf(project: string): string {
-  return `--name ${project}-store-1 --hostname of-${project} --network-alias store
-    --label com.docker.compose.project=${project} --label com.docker.compose.service=store`.replace(
+/** Returns the options with which Compose starts the service `queue` of a project. */
+function queueOf(project: string): string {
+  return `--name ${project}-queue-1 --hostname of-${project} --network-alias queue
+    --label com.docker.compose.project=${project} --label com.docker.compose.service=queue`.replace(
     '\n',
     ' ',
   );
@@ -29,27 +29,27 @@ function fetchFrom(name: string): string {
 /** One project runs in Docker and one in Podman. The short name never leads to the second, even while the first is stopped. */
 export async function checkProjects(host: BareHost): Promise<void> {
   const resolve = (name: string): string => `getent hosts ${name}.hedgerow.internal || echo none`;
-  await host.sh(`docker run -d --network hedgerow ${storeOf('shop')} ${serve}`);
-  await expectOutput(host, resolve('store'), 'store.hedgerow.internal');
+  await host.sh(`docker run -d --network hedgerow ${queueOf('shop')} ${serve}`);
+  await expectOutput(host, resolve('queue'), 'queue.hedgerow.internal');
   await host.sh(
-    `docker stop shop-store-1; podman run -d --network hedgerow ${storeOf('blog')} ${serve}`,
+    `docker stop shop-queue-1; podman run -d --network hedgerow ${queueOf('blog')} ${serve}`,
   );
   await expectOutput(
     host,
-    `podman run --rm --network hedgerow ${fetchFrom('store.blog')}`,
+    `podman run --rm --network hedgerow ${fetchFrom('queue.blog')}`,
     'of-blog',
   );
   await host.sh('systemctl restart hedgerow');
   await expectOutput(
     host,
     'hedgerow names',
-    / store\.hedgerow\.internal .* blog +no: two projects/,
+    / queue\.hedgerow\.internal .* blog +no: two projects/,
   );
-  expect(await host.sh(resolve('store'))).toBe('none');
-  expect(await host.sh('hedgerow status')).toMatch(/"store".*project shop.*project blog/s);
-  await host.sh('podman rm -f -t 0 blog-store-1; docker start shop-store-1');
-  await expectOutput(host, `podman run --rm --network hedgerow ${fetchFrom('store')}`, 'of-shop');
-  await host.sh('docker rm -f shop-store-1');
+  expect(await host.sh(resolve('queue'))).toBe('none');
+  expect(await host.sh('hedgerow status')).toMatch(/"queue".*project shop.*project blog/s);
+  await host.sh('podman rm -f -t 0 blog-queue-1; docker start shop-queue-1');
+  await expectOutput(host, `podman run --rm --network hedgerow ${fetchFrom('queue')}`, 'of-shop');
+  await host.sh('docker rm -f shop-queue-1');
 }
 
 /** A name on a Podman container's own network wins over ours, and LAN names resolve without our dnsmasq. */
@@ -63,8 +63,12 @@ export async function checkSearchOrder(host: BareHost): Promise<void> {
   await expectOutput(host, `podman run --rm --network hedgerow ${fetchFrom('cache')}`, 'shared');
   // Podman orders the search domains of the two networks anew at each start.
   const both = 'podman run --rm --network inner --network hedgerow';
-  const answers = await host.sh(`for start in $(seq 8); do ${both} ${fetchFrom('cache')}; done`);
-  expect(answers.split('\n')).toEqual(Array(8).fill('own'));
+  // Compare addresses, because Docker's forwarding policy may drop the traffic of Podman's own network.
+  const own = await host.sh('podman exec own hostname -i');
+  const answers = await host.sh(
+    `for start in $(seq 8); do ${both} busybox ping -c 1 -W 1 cache | grep '^PING'; done`,
+  );
+  expect(answers.match(/[\d.]+(?=\))/g)).toEqual(Array(8).fill(own));
   await host.sh('systemctl stop hedgerow-dns');
   for (const run of [
     both,
@@ -92,10 +96,10 @@ export async function checkDoctor(host: BareHost): Promise<void> {
   await expectOutput(
     host,
     'hedgerow doctor',
-    /problem .*not in its own container.*fe80::1.*link-local/s,
+    /PROBLEM .*not in its own container.*fe80::1.*link-local/s,
   );
   await host.sh('podman rm -f -t 0 lost; rm /run/hedgerow/dns/docker.json');
-  await expectOutput(host, 'hedgerow doctor', /problem .*has no name.*restart hedgerow-docker/s);
+  await expectOutput(host, 'hedgerow doctor', /PROBLEM .*has no name.*restart hedgerow-docker/s);
   await host.sh('systemctl restart hedgerow-docker');
   await expectOutput(host, 'hedgerow doctor', healthy);
   await host.sh('docker rm -f both');
