@@ -200,7 +200,7 @@ function whyOwnIsClosed({ state, env }: Turn, { pool, block }: AddressRequest): 
   const use = containing(estate.holdings, pool, prefix)?.use;
   if (use === undefined) return 'it is being transferred to another node';
   if (use === 'resting')
-    return 'it is in hold-down, because its previous owner was forgotten. The hold-down lasts 24 h by default, and has no end for a pinned block. If that host will never boot again, end it as docs/runbooks/dead-node.md says';
+    return 'it is in hold-down, because its previous owner was forgotten: for 24 h by default, or without end if it is pinned. To shorten that, see docs/runbooks/dead-node.md';
   if (!containing(estateFor({ state, env }, 'own').holdings, pool, prefix))
     return `${disputed}, or containers of an earlier member on this machine use it`;
   const phase = state.blocks.get(blockKey(pool, block))?.phase;
