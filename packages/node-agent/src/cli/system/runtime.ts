@@ -12,7 +12,7 @@ export const networkName = 'hedgerow';
 export const ownLabel = 'hedgerow.up';
 
 /** How a network connects a container to the host. An `mtu` of 0 is the kernel's default. */
-export type NetworkLink =
+type NetworkLink =
   | { readonly type: 'bridge'; readonly bridge: string }
   | { readonly type: 'ptp'; readonly mtu: number };
 
