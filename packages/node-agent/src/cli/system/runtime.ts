@@ -47,7 +47,7 @@ export interface Runtime {
   readonly example: string;
   /** The network of `up`, or one that takes its place. */
   readonly stored?: StoredNetwork | undefined;
-  /** All networks that use Hedgerow's driver, whoever created them. */
+  /** All networks that use Hedgerow's driver, including those that the user created. */
   readonly networks?: readonly StoredNetwork[];
   /** True if the runtime reads its networks from files, and one of them uses Hedgerow. */
   readonly hasFile?: boolean;
