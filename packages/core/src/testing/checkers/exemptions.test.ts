@@ -11,6 +11,7 @@ import type { Cluster } from '../world/index.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
 import { handedOver } from './handedOver.ts';
+import { liveOnce } from './liveOnce.ts';
 import { notFenced } from './notFenced.ts';
 import { ownedOnce } from './ownerCounts.ts';
 import { served } from './served.ts';
@@ -89,6 +90,33 @@ it.each([
     expect(taken.changed(one, withBlock('resting'), withBlock('reserve')) !== undefined).toBe(
       isEarly,
     );
+  },
+);
+
+it.each([
+  { now: true, pinners: ['forgotten', 'heir'], isReported: false },
+  { now: false, pinners: ['heir'], isReported: false },
+  { now: false, pinners: ['forgotten'], isReported: true },
+  { now: false, pinners: ['forgotten', 'heir'], isReported: true },
+] as const)(
+  'S1 reports a duplicate after the hold-down only while the forgotten node pins the block: %o',
+  ({ now, pinners, isReported }) => {
+    const { cluster, one: heir, other: forgotten } = stage(2);
+    const { pool, prefix } = openBlock(forgotten);
+    const checker = liveOnce();
+    checker.stepped?.(heir, { type: 'start' } as never);
+    checker.stepped?.(heir, { type: 'forget', member: forgotten.member, now });
+    const before = estateOf(forgotten);
+    checker.register?.(forgotten, before, { ...before, sealed: true, holdings: [] });
+    cluster.runUntil(cluster.nowMs + (heir.state?.tuning.forgetRestMs ?? 0));
+    cluster.wronglyForgotten.add(forgotten.member);
+    store(forgotten, { sealed: true });
+    for (const role of pinners)
+      Object.assign({ heir, forgotten }[role].disk, { offline: { pinned: [{ pool, prefix }] } });
+
+    const address = (cluster.space.range(pool, prefix).from << 8) + 2;
+    expect(checker.claimed?.(heir, address)).toBe(undefined);
+    expect(checker.claimed?.(forgotten, address) !== undefined).toBe(isReported);
   },
 );
 

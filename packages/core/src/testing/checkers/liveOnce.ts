@@ -112,8 +112,11 @@ function limitOf(use: Use, other: Use, taken: TakenBlocks, pins: PinsInForce): s
   if ([node, other.node].some((each) => keepsWhatItGave(each, node, block)))
     return 'a Byzantine member uses addresses that it granted';
   if (isGrantedTwice(node, block)) return 'a Byzantine member granted addresses twice';
-  if ([node, other.node].some((each) => pins.of(each).includes(block))) return undefined;
-  return limitOfForgotten(other, taken) ?? limitOfForgotten(use, taken);
+  // A pin protects a node from its heirs. It cannot protect an heir from the block's forgotten former owner.
+  return [other, use]
+    .filter((each) => !pins.of(each.node).includes(block))
+    .map((each) => limitOfForgotten(each, taken))
+    .find(Boolean);
 }
 
 /**
