@@ -50,7 +50,7 @@ export const down: CommandSpec = {
 function planOptions(command: Command): void {
   command
     .option('--yes', 'do not ask for confirmation')
-    .option('--dry-run', 'print the plan, and change nothing')
+    .option('--dry-run', 'print the plan in full, and change nothing')
     .option(
       '--skip <runtime>',
       'do not call or set up docker, podman, containerd or nomad (repeatable)',

@@ -18,13 +18,13 @@ export function agentStep(
   if (hasService)
     return {
       title: 'Start the service hedgerow',
-      detail: ', and wait until the node is ready',
+      explanation: ', and wait until the node is ready',
       run: startService,
     };
   const needsDriver = runtimes.some(({ id }) => id === 'docker');
   return {
     title: 'Check that "hedgerow agent" runs',
-    detail: '; without systemd, you start it',
+    explanation: '; without systemd, you start it',
     run: (host) => checkStarted(host, needsDriver, hasDns),
   };
 }

@@ -148,7 +148,7 @@ async function hasEnded(host: Host, member: Member): Promise<boolean> {
 function checkStep(request: DownRequest, member: Member): Step {
   return {
     title: 'Check that this host can leave',
-    detail: ', which needs its agent to run',
+    explanation: ', which needs its agent to run',
     async run(host) {
       if (await hasEnded(host, member)) return ok(undefined);
       const started = await systemctl(host, 'start', 'hedgerow');
@@ -234,7 +234,8 @@ function retireStep(member: Member): Step {
 function filesStep(paths: readonly string[]): Step {
   return {
     title: 'Remove the files of "up"',
-    detail: [', unless you edited them:', ...paths].join('\n       '),
+    detail: ', unless you edited them',
+    explanation: [':', ...paths].join('\n       '),
     async run(host) {
       const stopped = await removeScriptRules(host);
       if (!stopped.ok) return stopped;

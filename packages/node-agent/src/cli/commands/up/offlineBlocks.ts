@@ -4,7 +4,7 @@ import { parseDuration } from '@hedgerow/core/pool';
 /** The options of a configuration file. */
 type Options = Readonly<Record<string, unknown>>;
 
-/** The sentence with which `up` announces that it turns on offline blocks. */
+/** The sentence with which `up --dry-run` announces that it turns on offline blocks. */
 export const offlineText =
   'With pinned offline blocks, this host starts its containers even if it boots alone, except those in small pools or with fixed addresses outside these blocks. "--offline-blocks 0" turns offline blocks off';
 

@@ -7,6 +7,7 @@ import { FakeHost, refusalOf, run } from './testHost.ts';
 const step: Step = {
   title: 'Write a, b (c)',
   detail: ' and d',
+  explanation: ', because e',
   run: async (target) => target.write('/a', ''),
 };
 const plan: Plan = { notices: ['note: n'], steps: [step] };
@@ -20,18 +21,32 @@ beforeEach(() => {
   host = new FakeHost();
 });
 
-it.each([false, true])('prints the plan and each whole title (json: %s)', async (json) => {
-  const lines = ['Plan:\n  1. Write a, b (c) and d', 'Step 1 of 1: Write a, b (c)'];
+it.each([false, true])('prints each step once if it does not ask (json: %s)', async (json) => {
+  const lines = ['Step 1 of 1: Write a, b (c) and d'];
   expect(must(await run(host, plan, { json }))).toBe('done');
   expect(host.out).toEqual(json ? [] : lines);
   expect(host.err).toEqual(['note: n', ...(json ? lines : [])]);
+});
+
+it('prints the consequences before it asks, and only titles afterwards', async () => {
+  const ask = async (question: string): Promise<string> => {
+    host.out.push(question);
+    return 'yes';
+  };
+  must(await run(host, plan, { io: { ...host.io, ask }, mustConfirm: true }));
+  expect(host.out).toEqual([
+    'Plan:\n  1. Write a, b (c) and d',
+    'Type yes to continue: ',
+    'Step 1 of 1: Write a, b (c)',
+  ]);
 });
 
 it('neither asks nor changes anything in a dry run', async () => {
   expect(must(await run(host, plan, { json: true, dryRun: true, mustConfirm: true }))).toBe(
     'dry-run',
   );
-  expect(JSON.parse(host.out.join())).toEqual({ plan: ['Write a, b (c) and d'] });
+  expect(JSON.parse(host.out.join())).toEqual({ plan: ['Write a, b (c) and d, because e'] });
+  expect(host.err).toContain('Plan:\n  1. Write a, b (c) and d, because e');
   expect(host.exists('/a')).toBe(false);
 });
 

@@ -8,8 +8,10 @@ import type { Host } from '../../system/host.ts';
 export interface Step {
   /** Announces the step when it starts. */
   readonly title: string;
-  /** Continues the title in the printed plan, so it begins with a space or punctuation. */
+  /** A consequence that the user reads once, before the step runs. It continues the title, so it begins with a space or punctuation. */
   readonly detail?: string;
+  /** Continues the title and the detail in a dry run only. */
+  readonly explanation?: string;
   run(host: Host): Promise<Result<unknown>>;
 }
 
@@ -28,7 +30,10 @@ export interface RunOptions {
   readonly mustConfirm: boolean;
 }
 
-/** Prints a plan, asks for confirmation, and runs its steps until one fails. With `json`, progress goes to stderr. */
+/**
+ * Runs the steps until one fails. It lists them beforehand only in a dry run, or to ask for confirmation. With `json`,
+ * progress goes to stderr.
+ */
 export async function runPlan(
   host: Host,
   { notices, steps }: Plan,
@@ -37,22 +42,36 @@ export async function runPlan(
   for (const notice of notices) io.err(notice);
   if (steps.length === 0) return ok('empty');
   const tell = json ? io.err : io.out;
-  const plan = steps.map(({ title, detail = '' }) => `${title}${detail}`);
-  tell(['Plan:', ...plan.map((text, at) => `  ${at + 1}. ${text}`)].join('\n'));
   if (dryRun) {
+    const plan = steps.map(fullText);
+    tell(planText(plan));
     io.out(json ? JSON.stringify({ plan }, undefined, 2) : 'Nothing was changed.');
     return ok('dry-run');
   }
   if (mustConfirm) {
+    tell(planText(steps.map(shortText)));
     const confirmed = await confirm(io, 'yes');
     if (!confirmed.ok) return confirmed;
   }
   for (const [at, step] of steps.entries()) {
-    tell(`Step ${at + 1} of ${steps.length}: ${step.title}`);
+    tell(`Step ${at + 1} of ${steps.length}: ${mustConfirm ? step.title : shortText(step)}`);
     const done = await runStep(host, step);
     if (!done.ok) return done;
   }
   return ok('done');
+}
+
+function planText(lines: readonly string[]): string {
+  return ['Plan:', ...lines.map((line, at) => `  ${at + 1}. ${line}`)].join('\n');
+}
+
+function shortText({ title, detail = '' }: Step): string {
+  return `${title}${detail}`;
+}
+
+/** Describes a step as a dry run prints it. */
+export function fullText(step: Step): string {
+  return `${shortText(step)}${step.explanation ?? ''}`;
 }
 
 /** Runs one step, and turns a failed system call into a refusal. Any other exception is a bug. */

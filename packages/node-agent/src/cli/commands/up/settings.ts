@@ -78,7 +78,7 @@ export function settingsSteps(settings: Settings, facts: SettingsFacts): readonl
   return [
     {
       title: `Write the agent's options to ${upConfigFile}`,
-      detail: ` (${values.join(', ') || 'none'})${turnsOn ? `. ${offlineText}` : ''}`,
+      explanation: ` (${values.join(', ') || 'none'})${turnsOn ? `. ${offlineText}` : ''}`,
       run: (host) => writeSettings(host, upConfigFile, text),
     },
   ];

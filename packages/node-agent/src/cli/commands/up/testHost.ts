@@ -14,7 +14,7 @@ import { parsePools } from '../init.ts';
 import { planDown } from './downPlan.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import type { DownRequest, UpRequest } from './request.ts';
-import { type Plan, type RunOptions, runPlan } from './runner.ts';
+import { fullText, type Plan, type RunOptions, runPlan } from './runner.ts';
 import { planUp } from './upPlan.ts';
 
 const member = { member: 'member-12345678', network: 'cluster-a' } as Member;
@@ -285,9 +285,9 @@ export async function hostWithScript(): Promise<FakeHost> {
   return host;
 }
 
-/** The steps as the plan prints them. */
+/** The steps as a dry run prints them. */
 export function linesOf(plan: Result<Plan>): readonly string[] {
-  return must(plan).steps.map(({ title, detail = '' }) => title + detail);
+  return must(plan).steps.map(fullText);
 }
 
 /** The code and message of a refusal. */

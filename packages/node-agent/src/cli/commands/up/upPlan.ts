@@ -71,7 +71,7 @@ function networkSteps(
 ): readonly Step[] {
   return runtimes.map((runtime, at) => ({
     title: `Create the ${runtime.name} network ${networkName}`,
-    detail: ', unless it exists',
+    explanation: ', unless it exists',
     async run(host) {
       const all = await host.node.pools();
       if (!all.ok) return all;
