@@ -53,6 +53,8 @@ export interface LocalNode {
   hasState(): boolean;
   hasRunSinceBoot(): boolean;
   isRunning(): Promise<boolean>;
+  /** The version of the running agent. Undefined if it does not answer. */
+  agentVersion(): Promise<string | undefined>;
   /** The pools that the cluster was created with. The agent must be stopped. If the database is damaged, the run directory supplies them. */
   genesisPools(): Result<readonly Pool[]>;
   pools(): Promise<Result<readonly PoolReport[]>>;

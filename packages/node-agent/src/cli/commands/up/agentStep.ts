@@ -1,7 +1,8 @@
 /** The step of `up` after which the agent runs and the node can allocate. */
-import { type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultSocket } from '../../../integrations/docker/places.ts';
-import type { Host } from '../../system/host.ts';
+import { version } from '../../../support/version.ts';
+import { type Host, hasService } from '../../system/host.ts';
 import type { Runtime } from '../../system/runtime.ts';
 import { removed } from './membership.ts';
 import type { Step } from './runner.ts';
@@ -10,12 +11,8 @@ import type { Step } from './runner.ts';
  * Returns the step of `up` that starts the agent and waits until it can allocate. Without the systemd service, the user
  * must start the agent, and Docker's driver if a runtime needs it.
  */
-export function agentStep(
-  hasService: boolean,
-  runtimes: readonly Runtime[],
-  hasDns: boolean,
-): Step {
-  if (hasService)
+export function agentStep(isService: boolean, runtimes: readonly Runtime[], hasDns: boolean): Step {
+  if (isService)
     return {
       title: 'Start the service hedgerow',
       explanation: ', and wait until the node is ready',
@@ -53,8 +50,24 @@ async function checkStarted(
 }
 
 async function untilReady(host: Host, advice = ''): Promise<Result<unknown>> {
+  const current = await checkVersion(host);
+  if (!current.ok) return current;
   const ready = await host.node.waitUntilReady({ unlessRemoved: true });
-  if (ready.ok) return ready;
+  // An agent that was still starting has not told its version yet.
+  if (ready.ok) return checkVersion(host);
   if (ready.error.code === 'forgotten') return removed;
   return refuse(ready.error.code, `${ready.error.message}${advice}`);
+}
+
+/** Refuses an agent of another version, because `up` could never read its report on the firewall rules. */
+async function checkVersion(host: Host): Promise<Result<void>> {
+  const running = await host.node.agentVersion();
+  if (running === undefined || running === version) return ok(undefined);
+  const restart = hasService(host)
+    ? 'Run "systemctl restart hedgerow"'
+    : 'Restart "hedgerow agent"';
+  return refuse(
+    'install',
+    `This host's agent has version ${running}, and this command has ${version}. ${restart}, and repeat "hedgerow up". If they still differ, use the hedgerow program that the agent runs.`,
+  );
 }

@@ -41,6 +41,10 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
     hasState: () => !checkUnused(state).ok,
     hasRunSinceBoot: () => earlierCluster(run) !== undefined,
     isRunning,
+    async agentVersion() {
+      const status = await callAgent(run, 'GET /v1/status');
+      return status.ok ? status.value.version : undefined;
+    },
     genesisPools: () => genesisPools(config),
     pools: () => acrossRestart(() => callAgent(run, 'GET /v1/pools'), timeoutMs),
     async clusterId() {

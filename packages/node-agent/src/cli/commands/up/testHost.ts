@@ -5,6 +5,7 @@ import { must, ok, type Result, refuse } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { scriptFile } from '../../../host/routes/index.ts';
+import { version } from '../../../support/version.ts';
 import { parseConfigFile } from '../../config/load.ts';
 import { upConfigFile, upDoneFile } from '../../config/places.ts';
 import type { Io } from '../../io.ts';
@@ -84,6 +85,7 @@ export class FakeHost implements Host {
     hasState: () => this.state.member !== undefined,
     hasRunSinceBoot: () => this.state.hasRouting,
     isRunning: async () => this.state.agent !== undefined,
+    agentVersion: async () => this.state.agent && version,
     genesisPools: () =>
       this.state.agent ? refuse('storage-busy', 'Locked.') : ok(this.state.pools),
     pools: async () => this.ask(this.state.pools as unknown as PoolReport[]),

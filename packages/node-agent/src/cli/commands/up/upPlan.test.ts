@@ -135,6 +135,24 @@ describe('the agent', () => {
     expect(refusalOf(await up(host, { flags: { zone: 'b' } }))).toMatch(/^agent-runs/);
   });
 
+  it.each([
+    [true, 'Run "systemctl restart hedgerow"'],
+    [false, 'Restart "hedgerow agent"'],
+  ])('of another version is refused before any wait (systemd: %s)', async (hasSystemd, advice) => {
+    must(await up(host));
+    if (!hasSystemd) host.remove('/run/systemd/system');
+    host.node.agentVersion = async () => '0.2.1';
+    host.node.waitUntilReady = async () => refuse('timeout', 'Not ready.');
+    expect(refusalOf(await up(host))).toMatch(new RegExp(`^install: .*version 0.2.1.*${advice}`));
+  });
+
+  it('that starts with another version gets no network', async () => {
+    const answers = [undefined, '0.2.1'];
+    host.node.agentVersion = async () => answers.shift();
+    expect(refusalOf(await up(host))).toContain('has version 0.2.1');
+    expect(host.state.networks.docker).toEqual([]);
+  });
+
   it('must be ready before a network is created', async () => {
     host.node.waitUntilReady = async () => refuse('timeout', 'Not ready.');
     expect(refusalOf(await up(host))).toMatch(/^timeout.*journalctl/);
