@@ -27,7 +27,7 @@ it('replaces the first of two nodes', { timeout: 300_000 }, async () => {
   );
   expect((await survivor.status()).state).not.toBe('leaving');
   expect((await birch.cli('forget', 'alder', '--yes')).stderr).toMatch(
-    /^hedgerow: The member was not forgotten. This host has no authority key.*hedgerow forget alder --unsafe --authority-key FILE/s,
+    /^hedgerow: alder was not forgotten. This host has no authority key.*hedgerow forget alder --unsafe --authority-key FILE/s,
   );
 
   await successor.join((await birch.cli('token', 'create')).stdout.trim());

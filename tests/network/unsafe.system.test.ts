@@ -123,8 +123,10 @@ describe.skipIf(blocked)('three of five machines are lost for good', () => {
     expect(said.stderr).toContain(
       `Force-forget ${who.join(', ')}: you confirm that each is permanently off.`,
     );
-    for (const each of who) expect(said.stdout).toContain(`${each} is forgotten: `);
-    expect(said.stdout).toContain(`Heir: ${shown(heir())}.`);
+    for (const each of who)
+      expect(said.stdout).toContain(
+        `${each} is forgotten: ${shown(heir())} now has its addresses.`,
+      );
     // Nobody knows any more which blocks were open: all that was theirs rests.
     const resting = await has(heir(), 'resting');
     const isResting = (block: string): boolean => resting.some((prefix) => isIn(block, prefix));

@@ -35,7 +35,7 @@ export function stillRunning(
   waitMs?: number,
 ): string {
   const wait = waitMs === undefined ? '3 minutes by default' : durationText(waitMs);
-  return `${member} is still running, or has only just stopped: it was in contact with ${names(guardians)} within the last three heartbeats (${wait}). If it is off, wait that long and run \`hedgerow forget ${member}\` again. If it runs, it may be partitioned from this node only: run \`hedgerow leave\` on it`;
+  return `${member} is still running, or has only just stopped: it recently answered ${names(guardians)}. If it is off, wait (${wait}) and run \`hedgerow forget ${member}\` again. If it runs, run \`hedgerow leave\` on it`;
 }
 
 /**

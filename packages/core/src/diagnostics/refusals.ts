@@ -130,9 +130,9 @@ export const refusals: Catalogue<RefusalArguments> = {
       'census-begun': ({ member }) =>
         `a force-forget has already excluded ${member}, so only \`unsafe\` can reclaim its space: \`hedgerow doctor\` prints the command if any is left`,
       'quorum-reachable': ({ member }) =>
-        `a quorum of the guardians of ${member} is reachable: forget it without \`unsafe\` first`,
+        `enough hosts answer to remove ${member} normally: forget it without \`unsafe\` first`,
       'census-incomplete': ({ members }) =>
-        `${names(members)} cannot be reached, and every remaining member must answer: bring them back, forget them first, or name them too if their guardians are also lost`,
+        `${names(members)} cannot be reached, and every remaining host must answer. Start them. If they are permanently off, run \`hedgerow doctor\``,
     },
   },
   connected: {

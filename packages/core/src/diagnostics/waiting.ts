@@ -524,8 +524,8 @@ export const waits: Catalogue<WaitingArguments> = {
         `${member} is forgotten, but this node cannot take over its space yet: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Run \`hedgerow doctor\` for the recovery steps`,
       'still-running': ({ member, seenBy, waitMs }) => stillRunning(member, seenBy, waitMs),
       'contact-unknown': ({ member }) =>
-        `forgetting ${member}: a guardian that has just connected is still checking whether it can reach that member, which takes about 30 s`,
-      voting: ({ member }) => `forgetting ${member}: its guardians have not answered yet`,
+        `forgetting ${member}: a host that has just connected is still checking whether it can reach ${member}, which takes about 30 s`,
+      voting: ({ member }) => `forgetting ${member}: the other hosts have not answered yet`,
       forwarded: ({ member, guardian = 'one of its guardians' }) =>
         `forgetting ${member}: the request was forwarded to ${guardian}, which has not answered yet`,
     },

@@ -98,10 +98,10 @@ describe('forget', () => {
   test('says what will happen, takes the typed name, and waits for the end', async () => {
     const asked = await serve({ forgets: [ok(plan), ok(running), ok(done)] });
     const ran = await hedgerow('forget birch', 'birch');
-    expect(ran.err).toMatch(/default {2}10\.0\.1\.0\/24.*hold-down of 24 h.*Type birch /s);
+    expect(ran.err).toMatch(/256 addresses of pool default.*unused for 24 h.*Risk: .*Type birch /s);
     expect(ran).toMatchObject({
       code: 0,
-      out: 'birch (12D3b) is forgotten: this node has its addresses now. Heir: alder (12D3a).',
+      out: 'birch (12D3b) is forgotten: alder (12D3a) now has its addresses.',
     });
     expect(asked.slice(0, 2)).toEqual(['about birch', 'forget 12D3b']);
   });
@@ -158,7 +158,9 @@ describe('forget', () => {
     await serve({ forgets: [ok(plan), ok(refused)] });
     expect(await hedgerow('forget birch --yes')).toMatchObject({
       code: 1,
-      err: expect.stringMatching(/birch is connected\. Nothing was changed\.$/),
+      err: expect.stringMatching(
+        /birch was not forgotten: birch is connected\. Nothing was changed\.$/,
+      ),
     });
     await server?.close();
     await serve({ forgets: [ok(plan), ok(running)] });
@@ -167,7 +169,7 @@ describe('forget', () => {
       err: expect.stringContaining(
         refusal('timeout', 'forget', {
           timeout: '0s',
-          detail: 'its guardians have not answered yet',
+          detail: 'the other hosts have not answered yet',
         }).error.message,
       ),
     });
@@ -181,7 +183,7 @@ describe('forget', () => {
     });
     const ran = await hedgerow(`forget birch oak --unsafe ${keyFlag()}`, 'birch oak');
     expect(ran.err).toMatch(
-      /birch \(12D3b\): 256 addresses in 1 prefix\n.*cannot be undone.*Type birch oak to/s,
+      /birch \(12D3b\), oak \(12D3c\): .*512 addresses of pool default.*cannot be undone.*Type birch oak to/s,
     );
     expect(ran.code).toBe(0);
     expect(ran.out.split('\n')).toHaveLength(2);
@@ -345,6 +347,6 @@ test('a force-forget names the remaining members before its confirmation', async
     more: { members: () => members as unknown as MemberReport[] },
   });
   expect((await hedgerow(`forget birch --unsafe ${keyFlag()}`, 'no')).err).toMatch(
-    /knows: alder \(12D3a\)\.\nSTOP if a host is missing.*Type birch/s,
+    /Remaining hosts: alder \(12D3a\)\.\nSTOP if one is missing.*Type birch/s,
   );
 });

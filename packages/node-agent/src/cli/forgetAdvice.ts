@@ -12,7 +12,7 @@ import type { Caller, CommandContext } from './commands/types.ts';
 
 /** Every message about a force-forget includes this on a host that lacks the authority key. */
 export const keyNeeded: string =
-  'This host has no authority key, and a force-forget needs it: pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
+  'This host has no authority key: pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
 
 /** This says what still works if no copy of the authority key exists. */
 export const keyLost: string =
@@ -78,10 +78,10 @@ export async function checkQuorum(
   const isKeyStored = (await storedKeyPath(context)) !== undefined;
   const command = forceCommand(preview.forceWith, isKeyStored);
   const why = notForgotten('needs-force', { member: nameOrId(report), command });
-  if (isKeyStored || authorityKey) return refusedBecause(why);
+  if (isKeyStored || authorityKey) return refusedBecause(report, why);
   return refuse(
     'refused',
-    `The member was not forgotten. ${keyNeeded}\n${why}. Nothing was changed.\n${keyLost}`,
+    `${nameOrId(report)} was not forgotten. ${keyNeeded}\n${why}. Nothing was changed.\n${keyLost}`,
   );
 }
 
@@ -92,10 +92,11 @@ export function checkPreview(
 ): Result<void> {
   if (report?.preview === undefined || others.length > 0) return ok(undefined);
   const obstacle = unsafe ? report.preview.forceObstacle : report.preview.obstacle;
-  if (obstacle !== undefined) return refusedBecause(obstacle);
+  if (obstacle !== undefined) return refusedBecause(report, obstacle);
   if (report.durable === undefined || releaseDurable !== undefined) return ok(undefined);
   if (report.keepsDurable && !unsafe) return ok(undefined);
   return refusedBecause(
+    report,
     notForgotten('durable', { members: [nameOrId(report)], count: report.durable }),
   );
 }
@@ -106,7 +107,7 @@ export function checkPreview(
  */
 export async function checkOperator(
   { config }: CommandContext,
-  lost: string,
+  lost: ForgetReport,
 ): Promise<Result<void>> {
   const status = await callAgent(config.run, 'GET /v1/status');
   const members = await callAgent(config.run, 'GET /v1/members');
@@ -119,8 +120,8 @@ export async function checkOperator(
     keys.value.authorities.some(({ key }) => key === self)
   )
     return ok(undefined);
-  const operators = able.filter(({ member }) => member !== lost).map(nameOrId);
-  return refusedBecause(notForgotten('not-operator', { operators }));
+  const operators = able.filter(({ member }) => member !== lost.member).map(nameOrId);
+  return refusedBecause(lost, notForgotten('not-operator', { operators }));
 }
 
 /**
@@ -139,6 +140,6 @@ export async function checkAuthority(
   );
 }
 
-function refusedBecause(why: string): Result<never> {
-  return refuse('refused', `The member was not forgotten: ${why}. Nothing was changed.`);
+function refusedBecause(report: ForgetReport, why: string): Result<never> {
+  return refuse('refused', `${nameOrId(report)} was not forgotten: ${why}. Nothing was changed.`);
 }

@@ -5,14 +5,7 @@ import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { type Call, callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
-import {
-  addressCount,
-  nameOrId,
-  plural,
-  printable,
-  shortId,
-  timeText,
-} from '../../support/text.ts';
+import { nameOrId, plural, printable, shortId } from '../../support/text.ts';
 import { confirm, say } from '../answer.ts';
 import { badTimeout, waitFor } from '../ask.ts';
 import { authorityOf, inText, orderOf, withAuthorityKey } from '../authority.ts';
@@ -34,91 +27,15 @@ import { checkLeaveOf, waitUntilAbleToLeave } from '../leaveCheck.ts';
 import { followLeave, hasNoContainers } from '../leaveProgress.ts';
 import { readRoster } from '../roster.ts';
 import { leaveWarning } from '../sponsors.ts';
+import {
+  confirmedText,
+  forgetPlanText,
+  forgottenText,
+  lateNowText,
+  unsafePlanText,
+  whoText,
+} from '../text/forgetText.ts';
 import type { Caller, CommandContext, CommandSpec } from './types.ts';
-
-/** The most prefixes that `forget` lists before it asks for confirmation. */
-const maxRows = 8;
-
-/** Says what happens if one of these members boots again while it is cut off. */
-function bootText(reports: readonly ForgetReport[], now: boolean): string {
-  if (now) return 'You also confirm that its disk will never boot again (--now).';
-  const pinned = reports.reduce((sum, each) => sum + (each.pinnedBlocks ?? 0), 0);
-  return pinned > 0
-    ? `Its pinned blocks (${pinned}) stay unused, in case it boots again. "hedgerow status" then says how to get them back.`
-    : 'A host with offline blocks that are not pinned can duplicate addresses if it boots alone: make sure that it cannot boot again.';
-}
-
-function durableLines({ durable, keepsDurable }: ForgetReport, released?: number): string[] {
-  if (!durable) return [];
-  const addresses = plural(durable, 'durable address');
-  return keepsDurable && !released
-    ? [`The new owner of its space keeps its ${addresses} allocated.`]
-    : [`This releases its ${addresses}.`];
-}
-
-/** What will happen when this member is forgotten. */
-export function forgetPlanText(
-  report: ForgetReport,
-  now: boolean,
-  releaseDurable?: number,
-): string {
-  const { owned } = report;
-  const heard = heardText(report);
-  const rows = owned.slice(0, maxRows).map((each) => {
-    return `  ${each.pool}  ${each.prefix}  ${addressCount(each.size)}`;
-  });
-  const more = owned.length - rows.length;
-  return [
-    `Forget ${whoText(report)}: you confirm that it is permanently off. ${heard}`,
-    owned.length === 0 ? 'This node knows of no address space that it owns.' : 'It owns:',
-    ...rows,
-    ...(more > 0 ? [`  and ${plural(more, 'more prefix')}`] : []),
-    ...durableLines(report, releaseDurable),
-    `Its addresses pass permanently to a remaining host. ${restText('Addresses that may have been in use', report, now)}`,
-    'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
-    bootText([report], now),
-    'It can return only as a new member, with an empty state directory.',
-  ].join('\n');
-}
-
-/** Describes the evidence on whether the member still runs. */
-function heardText({ lastHeardMs, triedMs, isRevoked, answers }: ForgetReport): string {
-  if (triedMs !== undefined)
-    return `IT IS STILL RUNNING: it tried to connect ${timeText(triedMs)} ago, and was rejected because it is revoked.`;
-  if (answers !== undefined) return `IT SEEMS TO BE RUNNING: ${answers}`;
-  if (isRevoked === true)
-    return 'It is revoked, so members ignore it: the lack of contact does not prove that it is off.';
-  if (lastHeardMs === null) return 'This node has no record of contact with it.';
-  return `Its last contact with this node was ${timeText(lastHeardMs)} ago.`;
-}
-
-/** Describes what a force-forget of these members will do. `remaining` names the members that stay. */
-export function unsafePlanText(
-  reports: readonly ForgetReport[],
-  now: boolean,
-  remaining: string,
-): string {
-  const [first] = reports;
-  const who = reports.map(whoText).join(', ');
-  const rows = reports.map((each) => {
-    const size = each.owned.reduce((sum, { size: more }) => sum + more, 0);
-    return `  ${whoText(each)}: ${addressCount(size)} in ${plural(each.owned.length, 'prefix')}`;
-  });
-  return [
-    `Force-forget ${who}: you confirm that each is permanently off.`,
-    ...reports.flatMap((each) =>
-      each.answers === undefined ? [] : `${whoText(each)} SEEMS TO BE RUNNING: ${each.answers}`,
-    ),
-    'They own:',
-    ...rows,
-    `This host takes over their addresses. This cannot be undone, even if the command fails partway.\n${first === undefined ? '' : restText('ALL of these addresses, used or not,', first, now)}`,
-    'Addresses can be duplicated if one of them still runs, or if a running host is missing below.',
-    `The remaining hosts that this one knows: ${remaining}.`,
-    'STOP if a host is missing, such as one that joined while this host was off. Wait until "hedgerow member ls" lists it here.',
-    'This host may be the one that is cut off: check on those machines that they are off.',
-    bootText(reports, now),
-  ].join('\n');
-}
 
 /** Names every member that stays, without shortening the list, so that the operator can notice a missing one. */
 async function remainingText({ config }: Caller, lost: readonly ForgetReport[]): Promise<string> {
@@ -128,36 +45,6 @@ async function remainingText({ config }: Caller, lost: readonly ForgetReport[]):
     .filter(({ member, isGone }) => !isGone && !lost.some((each) => each.member === member))
     .map(whoText)
     .join(', ');
-}
-
-function restText(addresses: string, { restMs }: ForgetReport, now: boolean): string {
-  if (now) return 'The addresses can be allocated again immediately (--now).';
-  return `${addresses} are allocated again only after a hold-down of ${timeText(restMs)}.`;
-}
-
-/** What `--now` will do for a member that was forgotten earlier. */
-export function lateNowText(report: ForgetReport): string {
-  return [
-    `${whoText(report)} was already removed. You confirm that none of its containers runs, and that its disk will never boot again.`,
-    ...(report.triedMs === undefined && report.answers === undefined ? [] : [heardText(report)]),
-    `Its hold-down ends, and other hosts use its ${plural(report.pinnedBlocks ?? 0, 'pinned block')} at once.`,
-    'If it does boot, or still runs, new containers will get the same addresses as its containers.',
-  ].join('\n');
-}
-
-/** The message for a completed `forget`. */
-export function forgottenText(report: ForgetReport): string {
-  const { heir, message } = report;
-  const who = heir === undefined ? '' : ` Heir: ${whoText(heir)}.`;
-  return `${whoText(report)} is forgotten: ${message ?? 'done'}.${who}`;
-}
-
-function confirmedText(report: ForgetReport): string {
-  return `${whoText(report)} is forgotten, and its pins and its hold-down end.`;
-}
-
-function whoText({ name, member }: { readonly name: string; readonly member: string }): string {
-  return name === '' ? shortId(member) : `${name} (${shortId(member)})`;
 }
 
 interface Flags {
@@ -187,7 +74,6 @@ export function durableOption({
 type Reports = readonly [ForgetReport, ...(readonly ForgetReport[])];
 
 /** `hedgerow forget`: prints the plan, asks for confirmation, and waits for the result. */
-/** `hedgerow forget` removes a dead member. */
 export const forget: CommandSpec = {
   usage: 'forget <member...>',
   help: 'remove a permanently stopped member (name, id or id prefix) and reclaim its address space',
@@ -200,7 +86,7 @@ export const forget: CommandSpec = {
       .option('--yes', 'do not ask for confirmation')
       .option(
         '--unsafe',
-        'force-forget members whose guardians have lost their quorum, by polling all remaining members',
+        'force-forget dead hosts when too few others are left, as in a cluster of two; duplicates addresses if one still runs',
       )
       .option(
         '--wait',
@@ -253,9 +139,7 @@ export const forget: CommandSpec = {
     // Print one JSON document, even for several members.
     if (config.json) return say(context, unsafe ? ended : ended[0], () => '');
     if (!first.isGone && existsSync(upDoneFile))
-      io.err(
-        'To add a host in its place, run "hedgerow up" here: it prints the line for the new host.',
-      );
+      io.err('To replace it, run "hedgerow up" here, which prints the line for the new host.');
     return ok(undefined);
   },
 };
@@ -281,7 +165,7 @@ async function prepare(
   if (!orders.ok) return orders;
   const signer = (orders.value.order ?? orders.value.unsafe?.orders[0])?.by;
   if (signer === undefined && !first.isGone) {
-    const allowed = await checkOperator(context, first.member);
+    const allowed = await checkOperator(context, first);
     if (!allowed.ok) return allowed;
   }
   // With `--yes`, skip the other checks: there is no prompt, and the agent's own refusal is more complete.
@@ -347,10 +231,10 @@ async function untilDone(
   const report = last.value;
   if (report.state === 'refused') {
     const after = unsafe ? '' : ' Nothing was changed.';
-    return refuse('refused', `The member was not forgotten: ${report.message}.${after}`);
+    return refuse('refused', `${nameOrId(report)} was not forgotten: ${report.message}.${after}`);
   }
   if (report.state === 'running') {
-    const detail = report.message ?? 'its guardians have not answered yet';
+    const detail = report.message ?? 'the other hosts have not answered yet';
     return refusal('timeout', 'forget', { timeout, detail });
   }
   return ok(report);
@@ -366,7 +250,6 @@ const withoutKey =
   'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
 
 /** `hedgerow leave`: starts the leave, prints what it waits for, and returns once the agent has exited. */
-/** `hedgerow leave` removes a running member. */
 export const leave: CommandSpec = {
   usage: 'leave [member]',
   help: 'hand over all address space of this node and stop its agent, or order another member to do so',

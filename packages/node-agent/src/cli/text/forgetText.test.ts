@@ -1,0 +1,97 @@
+import { expect, test } from 'vitest';
+import type { ForgetReport } from '../../contract/departures.ts';
+import { timeText } from '../../support/text.ts';
+import { forgetPlanText, forgottenText, lateNowText, unsafePlanText } from './forgetText.ts';
+
+const report: ForgetReport = {
+  member: '12D3b',
+  name: 'birch',
+  isGone: false,
+  isConnected: false,
+  lastHeardMs: 7_300_000,
+  owned: [
+    { pool: 'default', prefix: '10.0.1.0/24', size: 256 },
+    { pool: 'default', prefix: '10.0.4.0/26', size: 64 },
+  ],
+  restMs: 86_400_000,
+  state: 'none',
+};
+
+const pinned: ForgetReport = { ...report, member: '12D3c', name: 'oak', pinnedBlocks: 2 };
+
+test('the prompt names the host, what happens to its addresses, and the risk', () => {
+  expect(forgetPlanText(report, false).split('\n')).toEqual([
+    'Forget birch (12D3b): you confirm that it is permanently off. It last answered 2 h ago.',
+    'A remaining host takes over 320 addresses of pool default. Those that it may have used stay unused for 24 h.',
+    'Risk: This cannot be undone. If birch still runs or boots again, two containers can get the same address. Power it off first.',
+  ]);
+});
+
+test('a later boot is a risk unless every host has pinned blocks', () => {
+  for (const text of [forgetPlanText(pinned, false), unsafePlanText([pinned], false, 'alder')])
+    expect(text).toMatch(/some until you free them.*If oak still runs, two containers/s);
+  expect(unsafePlanText([pinned, report], false, 'alder')).toContain(
+    'If oak or birch still runs or boots again',
+  );
+});
+
+test('a force-forget says that all addresses stay unused, and does not advise --now', () => {
+  const text = unsafePlanText([report], false, 'alder');
+  expect(text).toContain('ALL of them stay unused for 24 h.');
+  expect(text).not.toContain('--now');
+});
+
+test.each<[string, (lost: ForgetReport) => string]>([
+  ['a forget', (lost) => forgetPlanText(lost, true)],
+  ['a force-forget', (lost) => unsafePlanText([lost], true, 'alder')],
+  ['a later confirmation', lateNowText],
+])('%s with --now warns of a later boot, and of a host that may run', (_, textOf) => {
+  expect(textOf(pinned)).toMatch(
+    /never boot again.*immediately \(--now\).*Risk: .*or boots again/s,
+  );
+  expect(textOf(pinned)).not.toContain('stay unused');
+  expect(textOf({ ...report, triedMs: 0 })).toContain('birch IS STILL RUNNING');
+  expect(textOf({ ...report, answers: 'wrong key' })).toContain(
+    'birch SEEMS TO BE RUNNING: wrong key',
+  );
+  expect(textOf({ ...report, isRevoked: true })).toContain('does not prove that it is off');
+});
+
+test('the prompt says whether durable addresses are kept or released', () => {
+  const lost: ForgetReport = { ...report, durable: 2, keepsDurable: true };
+  expect(forgetPlanText(lost, false)).toContain('keeps the 2 durable addresses of birch');
+  for (const text of [forgetPlanText(lost, false, 2), unsafePlanText([lost], false, 'alder')])
+    expect(text).toContain('releases the 2 durable addresses of birch');
+});
+
+test('addresses are counted by pool', () => {
+  const six = { pool: 'six', prefix: 'fd00::/64', size: Number.MAX_SAFE_INTEGER } as const;
+  expect(forgetPlanText({ ...report, owned: [six, ...report.owned, six] }, false)).toContain(
+    '2^53 or more addresses of pool six, 320 addresses of pool default.',
+  );
+});
+
+test('the prompt says what this host does not know', () => {
+  expect(forgetPlanText({ ...report, owned: [], name: '', lastHeardMs: null }, false)).toMatch(
+    /^Forget 12D3b: .*no record of contact.*none are known here/s,
+  );
+});
+
+test('the result names the host that has the addresses, if it is known', () => {
+  const heir = { member: '12D3a', name: 'alder' };
+  expect(forgottenText({ ...report, heir })).toBe(
+    'birch (12D3b) is forgotten: alder (12D3a) now has its addresses.',
+  );
+  expect(forgottenText(report)).toBe('birch (12D3b) is forgotten.');
+});
+
+test('times are rounded to what people say', () => {
+  expect([300, 90_000, 120_000, 7_100_000, 7_200_000, 86_400_000].map(timeText)).toEqual([
+    '0 s',
+    '90 s',
+    '2 min',
+    '118 min',
+    '2 h',
+    '24 h',
+  ]);
+});

@@ -1,0 +1,123 @@
+/** What `hedgerow forget` prints. Each prompt says what the operator confirms, what happens, and the risk. */
+import type { ForgetReport } from '../../contract/departures.ts';
+import type { NamedMember } from '../../contract/members.ts';
+import { addressCount, listed, nameOrId, plural, shortId, timeText } from '../../support/text.ts';
+
+/** The prompt of a plain `forget`. */
+export function forgetPlanText(
+  report: ForgetReport,
+  now: boolean,
+  releaseDurable?: number,
+): string {
+  const keepsDurable = report.keepsDurable === true && !releaseDurable;
+  return [
+    `Forget ${whoText(report)}: ${confirmationText('it', now)} ${warningOf(report) ?? contactText(report)}`,
+    `A remaining host takes over ${ownedText([report])}. ${reuseText('Those that it may have used', [report], now)}`,
+    ...durableLines(report, keepsDurable),
+    `${riskText([report], now)} Power it off first.`,
+  ].join('\n');
+}
+
+/** The prompt of a force-forget. `remaining` names the members that stay. */
+export function unsafePlanText(
+  reports: readonly ForgetReport[],
+  now: boolean,
+  remaining: string,
+): string {
+  const isOne = reports.length === 1;
+  return [
+    `Force-forget ${reports.map(whoText).join(', ')}: ${confirmationText(isOne ? 'it' : 'each', now)}`,
+    ...reports.flatMap((each) => warningOf(each) ?? []),
+    `This host takes over ${ownedText(reports)}. ${reuseText('ALL of them', reports, now)}`,
+    ...reports.flatMap((each) => durableLines(each, false)),
+    `${riskText(reports, now)} Check on ${isOne ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
+    `Remaining hosts: ${remaining}.`,
+    'STOP if one is missing: its addresses could be duplicated too. Wait until "hedgerow member ls" lists it.',
+  ].join('\n');
+}
+
+/** The prompt of `--now` for a member that was forgotten earlier. */
+export function lateNowText(report: ForgetReport): string {
+  const warning = warningOf(report);
+  return [
+    `${whoText(report)} was already removed: ${confirmationText('it', true)}`,
+    ...(warning === undefined ? [] : [warning]),
+    'Its addresses can be reused immediately (--now).',
+    riskText([report], true),
+  ].join('\n');
+}
+
+/** The result of a completed `forget`. */
+export function forgottenText(report: ForgetReport): string {
+  const { heir } = report;
+  if (heir === undefined) return `${whoText(report)} is forgotten.`;
+  return `${whoText(report)} is forgotten: ${whoText(heir)} now has its addresses.`;
+}
+
+/** The result of `--now` for a member that was forgotten earlier. */
+export function confirmedText(report: ForgetReport): string {
+  return `${whoText(report)} is forgotten, and its addresses can be reused.`;
+}
+
+/** A member's name with the start of its id, because a replacement can have the same name. */
+export function whoText({ name, member }: NamedMember): string {
+  return name === '' ? shortId(member) : `${name} (${shortId(member)})`;
+}
+
+function confirmationText(subject: string, now: boolean): string {
+  const disk = now ? ', and that its disk will never boot again' : '';
+  return `you confirm that ${subject} is permanently off${disk}.`;
+}
+
+/** A reason to doubt that the member is off, if there is one. */
+function warningOf(report: ForgetReport): string | undefined {
+  const { triedMs, answers, isRevoked } = report;
+  const name = nameOrId(report);
+  if (triedMs !== undefined)
+    return `${name} IS STILL RUNNING: it is revoked, but tried to connect ${timeText(triedMs)} ago.`;
+  if (answers !== undefined) return `${name} SEEMS TO BE RUNNING: ${answers}`;
+  return isRevoked
+    ? `${name} is revoked, so its silence does not prove that it is off.`
+    : undefined;
+}
+
+function contactText({ lastHeardMs }: ForgetReport): string {
+  if (lastHeardMs === null) return 'This host has no record of contact with it.';
+  return `It last answered ${timeText(lastHeardMs)} ago.`;
+}
+
+function ownedText(reports: readonly ForgetReport[]): string {
+  const sizes = new Map<string, number>();
+  for (const { pool, size } of reports.flatMap(({ owned }) => owned))
+    sizes.set(pool, (sizes.get(pool) ?? 0) + size);
+  if (sizes.size === 0) return 'any addresses (none are known here)';
+  return listed([...sizes].map(([pool, size]) => `${addressCount(size)} of pool ${pool}`));
+}
+
+/** Says when the addresses are allocated again. `held` names those that get a hold-down. */
+function reuseText(held: string, reports: readonly ForgetReport[], now: boolean): string {
+  if (now) return 'They can be reused immediately (--now).';
+  const time = timeText(Math.max(...reports.map(({ restMs }) => restMs)));
+  const pinned = reports.some(hasPins)
+    ? ', and some until you free them: see "hedgerow status"'
+    : '';
+  return `${held} stay unused for ${time}${pinned}.`;
+}
+
+function durableLines(report: ForgetReport, areKept: boolean): readonly string[] {
+  if (!report.durable) return [];
+  const addresses = `${plural(report.durable, 'durable address')} of ${nameOrId(report)}`;
+  return [
+    areKept ? `That host keeps the ${addresses} allocated.` : `This releases the ${addresses}.`,
+  ];
+}
+
+/** A later boot is harmless only while pins last: a member without any may have offline blocks that are not pinned. */
+function riskText(reports: readonly ForgetReport[], now: boolean): string {
+  const boots = now || !reports.every(hasPins) ? ' or boots again' : '';
+  return `Risk: This cannot be undone. If ${reports.map(nameOrId).join(' or ')} still runs${boots}, two containers can get the same address.`;
+}
+
+function hasPins({ pinnedBlocks = 0 }: ForgetReport): boolean {
+  return pinnedBlocks > 0;
+}
