@@ -51,6 +51,7 @@ export const findingExamples: Examples<FindingArguments> = {
       { ...dropped, chain: 'DOCKER-USER of iptables', rule: '-d 10.244.0.0/16 -j DROP' },
     ],
   },
+  'saved-ruleset': { unloadable: [{ path: '/etc/nftables.conf', command: 'sed -Ei ...' }] },
   'kernel-state': {
     differs: [
       { ...difference, detail: undefined },

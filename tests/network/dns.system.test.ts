@@ -50,6 +50,23 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('names', { time
     await expect.poll(status, patience).not.toContain('is not valid in DNS');
   });
 
+  it('resolve in any case and at any length', async () => {
+    await expectDb(a.host, 'STORE');
+    const long = `${'x'.repeat(57)}.`.repeat(4);
+    const ask = (name: string) =>
+      shellIn(a.host, `busybox nslookup -type=a ${name} 127.0.0.1 2>&1 || :`);
+    expect(await ask(`${long}HedgeRow.INTERNAL`)).toContain('NXDOMAIN');
+  });
+
+  it('resolve from a ruleset that nft has saved and loaded, which the agent takes over', async () => {
+    const file = `${cluster.home}/saved.nft`;
+    await a.agent.stop();
+    await shellIn(a.host, `nft list ruleset >${file}; nft flush ruleset; nft -f ${file}`);
+    await expectDb(a.host, 'store');
+    await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
+    await expect.poll(() => shellIn(a.host, 'iptables-save'), patience).toContain('MASQUERADE');
+  });
+
   it('return after a flush of the firewall', async () => {
     await shellIn(a.host, 'nft flush ruleset');
     await expectDb(a.host, 'store');
@@ -63,7 +80,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('names', { time
       setTimeout(() => socket.close(), 1000);`;
     const ask = (): Promise<string> => shellIn(a.host, `${process.execPath} -e '${program}'`);
     await a.agent.stop();
-    await shellIn(a.host, 'iptables -w -t nat -F OUTPUT');
+    await shellIn(a.host, 'nft flush ruleset; iptables -w -t nat -A OUTPUT -p sctp -j REDIRECT');
     expect(await ask()).not.toContain('answered');
     await restart(a, 'vxlan', '--forwarding', 'on', '--dns', 'on');
     await expect.poll(ask, patience).toContain('answered');
@@ -79,8 +96,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('names', { time
     await restart(b, 'vxlan', '--forwarding', 'on', '--dns', 'off');
     await expect.poll(() => resolveIn(a.host, 'store'), patience).toEqual([]);
     await expect
-      .poll(() => shellIn(b.host, 'iptables-save; ip6tables-save'), patience)
-      .not.toMatch(/--dport (47)?53/);
+      .poll(() => shellIn(b.host, 'nft list ruleset'), patience)
+      .not.toMatch(/dport (47)?53/);
   });
 
   it('fail in doctor while dnsmasq does not run', async () => {

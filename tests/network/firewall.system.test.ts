@@ -34,6 +34,15 @@ const firewalls = [
   ['Docker', docker, 'problem', 'ok'],
   ['Docker, opened', `${docker}\niptables-nft -I DOCKER-USER -s 10.0.0.0/8 -j ACCEPT`, 'ok', 'ok'],
   ['one port', `${docker}\niptables-nft -A FORWARD -p tcp --dport 80 -j ACCEPT`, 'warning', 'ok'],
+  ...['ip saddr { 192.0.2.7, 192.0.2.9 } drop', 'meta mark set 7', 'ct mark 7 drop'].map(
+    (rule) =>
+      [
+        `"${rule}" among the rules of iptables`,
+        `${docker}\niptables-nft -A FORWARD -m comment --comment open -j ACCEPT\nnft 'insert rule ip filter FORWARD ${rule}'`,
+        'ok',
+        'ok',
+      ] as const,
+  ),
   [
     'nftables policy',
     nft('policy drop; ct state vmap { established : accept, invalid : drop }'),

@@ -67,7 +67,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
 
     test('a container gets out through a firewall that drops by default', async () => {
       const pod = await startPod(subnets, a);
-      await untilReached(pod, { addresses: ['198.18.1.2'] });
+      // The router has no route to the pools, so it answers only masqueraded packets.
+      await shellIn(subnets.router, 'ip address add 2001:db8::1/64 dev port2 nodad');
+      await sh('ip address add 2001:db8::2/64 dev eth0 nodad');
+      await untilReached(pod, { addresses: ['198.18.1.2', '2001:db8::1'] });
+      await sh('ip address delete 2001:db8::2/64 dev eth0');
       await pod.remove();
     });
 

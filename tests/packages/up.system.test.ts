@@ -32,7 +32,7 @@ const writeOld = (subnet: string): string => `mkdir -p /etc/cni/net.d
   echo '{"name":"old","plugins":[{"type":"bridge","ipam":{"type":"host-local","subnet":"${subnet}"}}]}' >${oldFile}`;
 /** Everything that `up` may change, apart from its state directory and the forwarding switch. */
 const snapshot = `find /etc /opt /usr/local -type l -print -o -type f -size +0 -exec md5sum {} + | sort
-  iptables-save | grep '^-A' | sed 's/--zone-orig .*//' | sort; nft list tables | grep hedgerow || :; ip rule; ip -4 route show table all`;
+  iptables-save | grep '^-A' | sort; nft list tables | grep hedgerow || :; ip rule; ip -4 route show table all`;
 
 const lastLine = (text: string): string => text.split('\n').at(-1) ?? '';
 const tokenIn = (text: string): string => /^ {2}hedgerow up (\S+)$/m.exec(text)?.[1] ?? 'none';
@@ -382,7 +382,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     const agent = await cedar.sh('hedgerow agent &>agent.log & echo $!');
     expect(await cedar.sh('hedgerow status --wait ready; hedgerow up')).toContain('host is up');
     for (const program of ['iptables', 'ip6tables'])
-      expect(await cedar.sh(`${program} -t nat -S`)).toMatch(/hedgerow.*MASQUERADE/);
+      expect(await cedar.sh(`${program} -t nat -S`)).toMatch(
+        program === 'iptables' ? /hedgerow.*MASQUERADE/ : /hedgerow.*MARK/,
+      );
     expect(
       await cedar.sh('ctr run --rm --cni --env PATH=/bin --rootfs /srv/busybox both ip address'),
     ).toMatch(/inet 10\.9\..*inet6 fd00:9:/s);

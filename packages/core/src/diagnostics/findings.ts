@@ -54,6 +54,7 @@ export interface FindingArguments extends ContainerFindingArguments {
     'may-drop': Dropped;
     'rule-drops': Dropped & { readonly rule: string };
   };
+  'saved-ruleset': { unloadable: { readonly path: string; readonly command: string } };
   'kernel-state': {
     /**
      * The kernel differs from the desired state. `changes` lists what a repair would do, and `detail` says why the
@@ -368,6 +369,19 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         message: `the chain ${chain} drops packets of pool ${pool} unless a rule for certain interfaces, ports or addresses accepts them`,
         remedy: `if containers cannot reach other nodes, run this now and at each boot: ${command}`,
         severity: 'warning',
+      }),
+    },
+  },
+  'saved-ruleset': {
+    title: 'A saved nftables ruleset does not load',
+    severity: 'critical',
+    impact: 'The host boots without its firewall.',
+    steps,
+    runbook: 'docs/how-to/host-networking.md#saved-rulesets',
+    messages: {
+      unloadable: ({ path, command }) => ({
+        message: `${path} has rules of Hedgerow 0.3.0 that nft cannot load, so this host boots without its firewall`,
+        remedy: `repair the file: ${command}`,
       }),
     },
   },

@@ -14,6 +14,7 @@ import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import { checkNames } from './dns.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
+import { checkSavedRulesets } from './firewall/savedRuleset.ts';
 import { checkBridges, checkFirewall, checkForwarding, checkRoutes } from './hostChecks.ts';
 import { checkIsolation } from './isolation.ts';
 import { checkKernel } from './kernel.ts';
@@ -40,7 +41,7 @@ export const checks: Readonly<Record<string, Check>> = {
   pools: checkOverlaps,
   modules: checkKernelModules,
   forwarding: checkForwarding,
-  firewall: checkFirewall,
+  firewall: (facts) => [...checkFirewall(facts), ...checkSavedRulesets(facts)],
   tunnel: checkTunnel,
   routes: checkRoutes,
   kernel: checkKernel,

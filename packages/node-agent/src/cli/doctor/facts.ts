@@ -33,6 +33,8 @@ export interface Facts {
   readonly switches: Readonly<Record<string, string>>;
   /** The firewall chains that filter forwarded packets. Undefined if the firewall cannot be read. */
   readonly firewall: readonly ForwardChain[] | undefined;
+  /** The paths of saved rulesets that nft cannot load because of our rules. */
+  readonly unloadableRulesets?: readonly string[];
   /** The number of routes to other nodes, or why they cannot be listed. */
   readonly routes: { readonly count: number; readonly problem?: string };
   /** For a sample of members: the route mode and pool addresses that each reported, and the addresses that answered. */

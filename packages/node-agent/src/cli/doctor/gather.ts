@@ -19,6 +19,7 @@ import { missingModules, neededModules } from '../system/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
 import { gatherFirewall } from './firewall/gather.ts';
+import { unloadableRulesets } from './firewall/savedRuleset.ts';
 import { type CniPlaces, gatherCni } from './gatherCni.ts';
 import {
   aboutDirectory,
@@ -107,6 +108,7 @@ async function gatherNode(config: Config, places: CniPlaces, host: Host): Promis
     overlaps,
     switches: Object.fromEntries(names.map((name) => [name, readSwitch(name)])),
     firewall,
+    unloadableRulesets: unloadableRulesets(host),
     routes,
     ports,
     tries,

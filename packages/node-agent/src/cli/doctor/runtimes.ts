@@ -59,8 +59,17 @@ async function dockerRules(host: Host): Promise<RuntimeFacts['iptables']> {
   const saved = await Promise.all(programs.map((program) => host.exec(program)));
   if (!saved.some(({ ok }) => ok)) return undefined;
   const rules = saved.map((each) => (each.ok ? each.value : '')).join('\n');
-  const jumps = [/^-A PREROUTING .*-j DOCKER$/m, /^-A FORWARD .*-j DOCKER/m];
-  return { hasChains: jumps.every((jump) => jump.test(rules)), restart: dockerRestart(host) };
+  const jumps = await Promise.all([
+    /^-A PREROUTING .*-j DOCKER$/m.test(rules) || jumpsToDocker(host, 'nat', 'PREROUTING'),
+    /^-A FORWARD .*-j DOCKER/m.test(rules) || jumpsToDocker(host, 'filter', 'FORWARD'),
+  ]);
+  return { hasChains: jumps.every(Boolean), restart: dockerRestart(host) };
+}
+
+/** Asks nft, because iptables does not list a table that has a rule which only nft understands. */
+async function jumpsToDocker(host: Host, table: string, chain: string): Promise<boolean> {
+  const listed = await host.exec('nft', 'list', 'chain', 'ip', table, chain);
+  return listed.ok && listed.value.includes('jump DOCKER');
 }
 
 function dockerRestart(host: Host): string {

@@ -1,6 +1,6 @@
 /** Knows how dnsmasq is started, and what a host needs to serve the names of containers. */
 import { dnsDomain, dnsHostsPath } from '@hedgerow/core/internal/podNames';
-import { diversion, dnsPort } from '../../host/routes/index.ts';
+import { dnsPort, dnsTable, nftArguments } from '../../host/routes/index.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';
 
@@ -38,14 +38,7 @@ export async function dnsmasqObstacle(host: Host): Promise<string | undefined> {
 export async function dnsObstacle(host: Host): Promise<string | undefined> {
   const obstacle = await dnsmasqObstacle(host);
   if (obstacle !== undefined) return obstacle;
-  const programs = host.exists('/proc/net/if_inet6') ? ['iptables', 'ip6tables'] : ['iptables'];
-  for (const program of programs) {
-    for (const { table, text } of diversion) {
-      const rule = ['-w', '-t', table, '-A', 'OUTPUT', ...text.split(' ')];
-      const tried = await host.exec('unshare', '--net', program, ...rule);
-      if (!tried.ok)
-        return `${program} refuses a rule that needs the kernel modules xt_string, ts_kmp, xt_CT and xt_REDIRECT: ${installAdvice(host, ['kernel-modules'])}`;
-    }
-  }
-  return undefined;
+  const tried = await host.exec('unshare', '--net', 'nft', ...nftArguments(dnsTable('trial', [])));
+  if (tried.ok) return undefined;
+  return `nft refuses rules that need Linux 5.2 with the modules nft_ct, nft_chain_nat and nft_redir: ${installAdvice(host, ['kernel-modules'])}`;
 }

@@ -1,9 +1,11 @@
 /** Decides what the kernel should hold. Pure: it neither reads nor changes the host. */
 import type { Pool } from '@hedgerow/core/pool';
+import { familyOf } from '../../support/addresses.ts';
 import { noRulesBetweenPools, withRulesBetweenPools } from './betweenPools.ts';
-import { withDns } from './dnsRules.ts';
+import { dnsTable, withDns } from './dnsRules.ts';
 import { desiredForwarding } from './forwarding.ts';
 import { containerBridges, withIsolation } from './isolation.ts';
+import { masqueradeTable } from './masquerade.ts';
 import { routeModeOf } from './modes/all.ts';
 import { noRouting } from './modes/none.ts';
 import { poolFilter } from './poolFilter.ts';
@@ -20,6 +22,7 @@ export function desiredState(inputs: KernelInputs): KernelState {
   const { preserveSource } = options;
   const forwarding = desiredForwarding(options.forwarding, script, pools);
   const clamped = forwarding.forwarded.length > 0 ? pools : [];
+  const hasIpv6 = pools.some(({ prefix }) => familyOf(prefix) === 6);
   const state: KernelState = {
     network,
     pools: pools.map(({ prefix }) => prefix),
@@ -29,6 +32,9 @@ export function desiredState(inputs: KernelInputs): KernelState {
     tables: [
       ...(preserveSource === undefined ? [] : sourceTables(network, pools, preserveSource)),
       ...(forwarding.firewall ? [clampTable(network, clamped)] : []),
+      ...(forwarding.firewall && hasIpv6
+        ? [masqueradeTable(network, forwarding.firewall.sources)]
+        : []),
     ],
   };
   return withDns(withIsolation(withRulesBetweenPools(state, inputs), inputs), inputs);
@@ -52,8 +58,10 @@ export function emptyState(network: string, pools: Pools): KernelState {
     tables: [
       { name: tunnelDevice(network), chains: [] },
       clampTable(network, []),
+      masqueradeTable(network, []),
       ...sourceTables(network, pools, 'off'),
     ],
+    dns: dnsTable(network),
     poolFilter: poolFilter(network),
     betweenPools: noRulesBetweenPools(network),
     firewall: { rules: [], sources: [], scriptRules: 'keep', coversBothFamilies: true },

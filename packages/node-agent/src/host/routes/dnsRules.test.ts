@@ -14,45 +14,31 @@ function stateWith(dns: 'on' | 'off'): KernelState {
 function createKernel(): FakeKernel {
   const kernel = new FakeKernel();
   kernel.missing.add('ip6tables-save');
-  for (const chain of ['raw OUTPUT', 'nat OUTPUT', 'nat PREROUTING', 'filter INPUT'])
-    kernel.chains.set(chain, []);
+  kernel.chains.set('filter INPUT', []);
   return kernel;
 }
 
-it('puts its rules ahead of a final REJECT and of the accept between pools', async () => {
+it('puts its rules ahead of a final REJECT, and removes them with its table', async () => {
   const kernel = createKernel();
   kernel.chains.set('filter INPUT', ['-j REJECT']);
   const targets = (chain: string) =>
     kernel.chains.get(chain)?.map((rule) => /-j (\w+)/.exec(rule)?.[1]);
   expect((await applyState(stateWith('on'), kernel)).failures).toEqual({});
   expect(targets('filter INPUT')).toEqual(['ACCEPT', 'DROP', 'DROP', 'REJECT']);
-  expect(targets('raw PREROUTING')).toEqual(['CT', 'CT', 'CT', 'ACCEPT']);
+  expect(kernel.tables.has('hedgerowabcdef_dns')).toBe(true);
   await applyState(stateWith('off'), kernel);
   expect(targets('filter INPUT')).toEqual(['REJECT']);
+  expect(kernel.tables.has('hedgerowabcdef_dns')).toBe(false);
 });
 
-it('still masquerades if the kernel lacks the string match', async () => {
+it('still masquerades if the kernel cannot redirect', async () => {
   const kernel = createKernel();
   const run = kernel.run.bind(kernel);
   kernel.run = async (program, args, input) =>
-    input?.includes('-m string')
-      ? { status: 1, stdout: '', stderr: 'no string match' }
+    args.join().includes('redirect')
+      ? { status: 1, stdout: '', stderr: 'no redirect' }
       : run(program, args, input);
   const { failures } = await applyState(stateWith('on'), kernel);
-  expect(failures['IPv4 firewall rules']).toContain('no string match');
+  expect(failures['DNS rules']).toContain('no redirect');
   expect(kernel.chains.get('nat POSTROUTING')?.join()).toContain('MASQUERADE');
-});
-
-it('moves queries to a new conntrack zone after a repair, and only then', async () => {
-  const kernel = createKernel();
-  const zonesAfterRound = async (): Promise<readonly string[]> => {
-    await applyState(stateWith('on'), kernel);
-    return [...new Set([...kernel.chains.values()].join().match(/--zone-orig \d+/g))];
-  };
-  const first = await zonesAfterRound();
-  expect(await zonesAfterRound()).toEqual(first);
-  kernel.chains.set('nat PREROUTING', []);
-  const second = await zonesAfterRound();
-  expect(second).toHaveLength(1);
-  expect(second).not.toEqual(first);
 });

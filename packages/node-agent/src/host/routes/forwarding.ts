@@ -4,8 +4,8 @@
  */
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../support/addresses.ts';
-import type { FirewallRule } from './iptables.ts';
-import type { KernelOptions, KernelState } from './state.ts';
+import { masqueradeTarget } from './masquerade.ts';
+import type { FirewallRule, KernelOptions, KernelState } from './state.ts';
 import type { ScriptState } from './upScript.ts';
 
 /**
@@ -66,6 +66,9 @@ function rulesOf(pool: string, all: readonly string[]): readonly FirewallRule[] 
       ...forwardLast,
       text: `-d ${pool} -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT`,
     },
-    { ...sourceNat, text: `-s ${pool} ! -d ${pool} -m addrtype --dst-type UNICAST -j MASQUERADE` },
+    {
+      ...sourceNat,
+      text: `-s ${pool} ! -d ${pool} -m addrtype --dst-type UNICAST ${masqueradeTarget[family]}`,
+    },
   ].map((rule) => ({ ...rule, family }));
 }

@@ -2,98 +2,28 @@
  * Keeps this cluster's rules in the host's iptables chains. They cannot have an nftables table of their own, because an
  * accept in one table does not override a drop in another, such as Docker's.
  *
- * Each rule has an iptables comment with its cluster, its group (`first` or `last`) and a hash of its text. A new rule
- * takes the position of the rule that it replaces. So a rule that the user puts ahead of ours stays ahead, and no two
- * programs compete for the top of a chain.
+ * A new rule takes the position of the rule that it replaces. So a rule that the user puts ahead of ours stays ahead,
+ * and no two programs compete for the top of a chain.
  */
 /// <reference lib="es2024.collection" />
 
-import { hash } from 'node:crypto';
 import { familyOf } from '../../support/addresses.ts';
 import { type KernelAccess, notInstalled, outputOf } from './access.ts';
-import { dnsZoneChanges } from './dnsZone.ts';
+import { commentOf, type Place, placeByComment, withComment } from './listing/comments.ts';
+import { listMixed } from './listing/mixed.ts';
+import { nativeName } from './listing/native.ts';
+import { needsNft, parseSaved } from './listing/saved.ts';
+import { type Cluster, type ListedRule, ownChains, programOf } from './listing/tables.ts';
 import type { Repair } from './repair.ts';
 import { type Chains, type Positions, positionsIn } from './rulePositions.ts';
-import { tunnelDevice } from './tunnel.ts';
+import type { Firewall, FirewallRule } from './state.ts';
 import { placeOfScriptRule } from './upScript.ts';
-
-type Place = 'first' | 'last';
-
-/** One iptables rule. Rules with the same chain and `place` are written in the order of their list. */
-export interface FirewallRule {
-  readonly family: 4 | 6;
-  readonly table: 'filter' | 'nat' | 'raw';
-  readonly chain: string;
-  /** The group of the rule. `positionsIn` says where each group stands in the chain. */
-  readonly place: Place;
-  /** Matches and target, as `iptables-restore` reads them. */
-  readonly text: string;
-  /** If set, the rule is skipped on a host that lacks its chain. */
-  readonly isOptional?: true;
-  /** If set, and the kernel refuses the firewall rules, the agent writes them again without this rule. */
-  readonly isDispensable?: true;
-}
-
-/** The rules that iptables and firewalld should have. */
-export interface Firewall {
-  readonly rules: readonly FirewallRule[];
-  /** The prefixes whose packets firewalld should forward. */
-  readonly sources: readonly string[];
-  /**
-   * How to treat the rules of the firewall script that `up` of 0.2.0 installed. With `await`, the agent's rules stay as
-   * they are until the script has added its own.
-   */
-  readonly scriptRules: 'replace' | 'keep' | 'await';
-  /** If this is set, leftover rules are also removed in an address family that has no pool. */
-  readonly coversBothFamilies?: true;
-}
-
-interface Cluster {
-  readonly network: string;
-  readonly pools: readonly string[];
-}
 
 /**
  * Plans the repair of the iptables rules of one address family. Each table changes in one transaction, so that no
- * packet sees a partial change.
+ * packet sees a partial change. Where nft must delete the old rules, the new ones are added first.
  */
 export async function planFirewall(
-  kernel: KernelAccess,
-  cluster: Cluster,
-  firewall: Firewall,
-  family: 4 | 6,
-): Promise<readonly Repair[]> {
-  const repairs = await planTransactions(kernel, cluster, firewall, family);
-  const rules = firewall.rules.filter(({ isDispensable }) => !isDispensable);
-  if (repairs.length === 0 || rules.length === firewall.rules.length) return repairs;
-  const changes = repairs.flatMap((repair) => repair.changes);
-  const apply = async (): Promise<undefined> => {
-    try {
-      // Reverse the order to write the raw table before nat, so that no DNS query is redirected without its conntrack
-      // zone.
-      for (const repair of repairs.toReversed()) await repair.apply();
-      if (changes.some((line) => line.includes('--dport 53 ')))
-        await renewDnsZone(kernel, cluster, family);
-    } catch (error) {
-      const essential = await planTransactions(kernel, cluster, { ...firewall, rules }, family);
-      for (const repair of essential) await repair.apply();
-      throw error;
-    }
-  };
-  return [{ changes, apply }];
-}
-
-function programOf(family: 4 | 6): string {
-  return family === 4 ? 'iptables' : 'ip6tables';
-}
-
-async function renewDnsZone(kernel: KernelAccess, cluster: Cluster, family: 4 | 6): Promise<void> {
-  const program = programOf(family);
-  const lines = await dnsZoneChanges(kernel, program, tunnelDevice(cluster.network));
-  if (lines.length > 0) await transaction(kernel, program, 'raw', lines).apply();
-}
-
-async function planTransactions(
   kernel: KernelAccess,
   cluster: Cluster,
   { rules, scriptRules, coversBothFamilies }: Firewall,
@@ -104,26 +34,30 @@ async function planTransactions(
   const isUnused = wanted.length === 0 && !cluster.pools.some((pool) => familyOf(pool) === family);
   if (isUnused && !coversBothFamilies) return [];
   const saved = await kernel.run(`${program}-save`, []);
-  if (isUnused && saved.status !== 0) return [];
+  const isMixed = needsNft(saved);
+  if (isUnused && saved.status !== 0 && !isMixed) return [];
   if (saved.status === notInstalled && wanted.length === 0) return [];
-  const listing = outputOf(`${program}-save`, saved);
-  const isScripts = (line: string): boolean => placeOfScriptRule(line, cluster.pools) !== undefined;
-  if (scriptRules === 'await' && !listing.split('\n').some(isScripts)) return [];
-  const tables = parseTables(listing);
+  const tables = isMixed
+    ? await listMixed(kernel, cluster, family)
+    : parseSaved(outputOf(`${program}-save`, saved));
+  const isScripts = ({ text }: ListedRule): boolean =>
+    placeOfScriptRule(text, cluster.pools) !== undefined;
+  const everyRule = [...tables.values()].flatMap((chains) => [...chains.values()].flat());
+  if (scriptRules === 'await' && !everyRule.some(isScripts)) return [];
   const repairs: Repair[] = [];
-  for (const table of ['filter', 'nat', 'raw']) {
-    const chains: Chains = tables.get(table) ?? new Map();
+  for (const table of Object.keys(ownChains)) {
+    const listed = tables.get(table) ?? new Map<string, readonly ListedRule[]>();
+    const chains: Chains = new Map(
+      [...listed].map(([name, all]) => [name, all.map(({ text }) => text)]),
+    );
     const own = wanted.filter((rule) => rule.table === table);
-    // Fail for an incompatible table. iptables does not list its rules, so each round would add ours again.
-    if (own.length > 0 && listing.includes(`${table}' is incompatible`))
-      throw new Error(`${program} cannot read the table ${table}, which was changed with nft`);
     const byChain = Map.groupBy(own, ({ chain }) => chain);
     for (const [chain, all] of byChain) {
       if (chains.has(chain) || !all.every(({ isOptional }) => isOptional)) continue;
       if (!(await hasUnusedChain(kernel, program, table, chain))) byChain.delete(chain);
     }
-    const lines = [...new Set([...chains.keys(), ...byChain.keys()])].flatMap((chain) => {
-      const present = (chains.get(chain) ?? []).map((text) => classify(text, cluster, scriptRules));
+    const changes = [...new Set([...chains.keys(), ...byChain.keys()])].flatMap((chain) => {
+      const present = (listed.get(chain) ?? []).map((rule) => classify(rule, cluster, scriptRules));
       const ahead = positionsIn({
         name: chain,
         others: present.filter(({ owner }) => owner === 'other').map(({ text }) => text),
@@ -133,23 +67,9 @@ async function planTransactions(
       });
       return chainChanges(cluster.network, chain, present, byChain.get(chain) ?? [], ahead);
     });
-    if (lines.length > 0) repairs.push(transaction(kernel, program, table, lines));
+    if (changes.length > 0) repairs.push(transaction(kernel, family, table, changes));
   }
   return repairs;
-}
-
-function parseTables(listing: string): ReadonlyMap<string, Chains> {
-  const tables = new Map<string, Chains>();
-  let chains = new Map<string, string[]>();
-  for (const line of listing.split('\n')) {
-    const [head = '', chain = '', ...words] = line.split(' ');
-    if (head.startsWith('*')) {
-      chains = new Map();
-      tables.set(head.slice(1), chains);
-    } else if (head.startsWith(':')) chains.set(head.slice(1), []);
-    else if (head === '-A') chains.get(chain)?.push(words.join(' '));
-  }
-  return tables;
 }
 
 /**
@@ -166,25 +86,24 @@ async function hasUnusedChain(
   return (await kernel.run(program, ['-w', '-t', table, '-S', chain])).status === 0;
 }
 
-interface PresentRule {
-  readonly text: string;
-  readonly owner: 'agent' | 'script' | 'other';
+interface PresentRule extends ListedRule {
+  readonly owner: 'agent' | 'obsolete' | 'other';
   readonly place?: string | undefined;
 }
 
+/** A line for `iptables-restore`, or a rule that nft deletes. */
+type Change = string | { readonly chain: string; readonly handle: number };
+
 function classify(
-  text: string,
+  rule: ListedRule,
   { network, pools }: Cluster,
   scriptRules: Firewall['scriptRules'],
 ): PresentRule {
-  const [, cluster, place] = /--comment "?(\w+)-(first|last)-/.exec(text) ?? [];
-  if (cluster === tunnelDevice(network)) return { text, owner: 'agent', place };
-  const ofScript = scriptRules === 'replace' ? placeOfScriptRule(text, pools) : undefined;
-  return { text, owner: ofScript === undefined ? 'other' : 'script', place: ofScript };
-}
-
-function commentOf(network: string, { place, text }: FirewallRule): string {
-  return `${tunnelDevice(network)}-${place}-${hash('sha256', text).slice(0, 8)}`;
+  const own = placeByComment(network, rule.text);
+  if (own !== undefined) return { ...rule, owner: 'agent', place: own };
+  const ofScript = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
+  const place = rule.obsolete ?? ofScript;
+  return { ...rule, owner: place === undefined ? 'other' : 'obsolete', place };
 }
 
 /**
@@ -196,22 +115,27 @@ function chainChanges(
   present: readonly PresentRule[],
   rules: readonly FirewallRule[],
   ahead: Positions,
-): readonly string[] {
+): readonly Change[] {
   const wanted = ['first', 'last'].flatMap((place) => rules.filter((rule) => rule.place === place));
   const own = present.filter(({ owner }) => owner === 'agent');
-  const deletion = ({ text }: PresentRule): string => `-D ${chain} ${text}`;
-  const ofScript = present.filter(({ owner }) => owner === 'script').map(deletion);
+  const deletion = ({ text, handle }: PresentRule): Change =>
+    handle === undefined ? `-D ${chain} ${text}` : { chain, handle };
+  const obsolete = present.filter(({ owner }) => owner === 'obsolete').map(deletion);
   const isInPlace = (rule: FirewallRule, at: number): boolean =>
     own[at]?.text.includes(commentOf(network, rule)) === true &&
     othersAhead(present, rule.place) === ahead[rule.place];
-  if (own.length === wanted.length && wanted.every(isInPlace)) return ofScript;
-  const others = present.filter(({ owner }) => owner === 'other').length;
+  if (own.length === wanted.length && wanted.every(isInPlace)) return obsolete;
+  // The rules that nft deletes still count when iptables inserts the new ones.
+  const otherNumbers = present
+    .filter(({ owner, handle }) => owner === 'other' || handle !== undefined)
+    .flatMap(({ owner }, at) => (owner === 'other' ? at + 1 : []));
   const additions = wanted.map((rule, at) => {
-    const isAtEnd = rule.place === 'last' && ahead.last === others;
-    const command = isAtEnd ? `-A ${chain}` : `-I ${chain} ${ahead[rule.place] + at + 1}`;
-    return `${command} -m comment --comment ${commentOf(network, rule)} ${rule.text}`;
+    const isAtEnd = rule.place === 'last' && ahead.last === otherNumbers.length;
+    const behind = otherNumbers[ahead[rule.place] - 1] ?? 0;
+    const command = isAtEnd ? `-A ${chain}` : `-I ${chain} ${behind + at + 1}`;
+    return `${command} ${withComment(network, rule)}`;
   });
-  return [...ofScript, ...own.map(deletion), ...additions];
+  return [...obsolete, ...own.map(deletion), ...additions];
 }
 
 /**
@@ -224,16 +148,28 @@ function othersAhead(present: readonly PresentRule[], place: Place): number | un
 
 function transaction(
   kernel: KernelAccess,
-  program: string,
+  family: 4 | 6,
   table: string,
-  lines: readonly string[],
+  changes: readonly Change[],
 ): Repair {
+  const program = programOf(family);
   const restore = `${program}-restore`;
+  const lines = changes.filter((change) => typeof change === 'string');
+  const deletions = changes
+    .filter((change) => typeof change !== 'string')
+    .map(
+      ({ chain, handle }) => `delete rule ${nativeName(family, table)} ${chain} handle ${handle}`,
+    );
   const input = [`*${table}`, ...lines, 'COMMIT', ''].join('\n');
   return {
-    changes: lines.map((line) => `${program} -t ${table} ${line}`),
+    changes: [
+      ...lines.map((line) => `${program} -t ${table} ${line}`),
+      ...deletions.map((deletion) => `nft ${deletion}`),
+    ],
     async apply() {
-      outputOf(restore, await kernel.run(restore, ['--noflush', '--wait'], input));
+      if (lines.length > 0)
+        outputOf(restore, await kernel.run(restore, ['--noflush', '--wait'], input));
+      if (deletions.length > 0) outputOf('nft', await kernel.run('nft', [deletions.join('; ')]));
     },
   };
 }

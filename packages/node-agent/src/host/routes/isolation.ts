@@ -18,9 +18,8 @@ import { familyOf, validAddresses } from '../../support/addresses.ts';
 import { blackholeTable } from './blackholes.ts';
 import { bridgeName, userBridges } from './bridges.ts';
 import { isPodBridge } from './desired.ts';
-import type { FirewallRule } from './iptables.ts';
 import { poolFilter } from './poolFilter.ts';
-import type { KernelInputs, KernelState } from './state.ts';
+import type { FirewallRule, KernelInputs, KernelState } from './state.ts';
 
 /**
  * Adds the rules that keep other networks out of the pools, if the agent manages the firewall in this desired state.

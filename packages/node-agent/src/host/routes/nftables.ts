@@ -19,8 +19,8 @@ export interface NftTable {
 
 interface NftChain {
   readonly name: string;
-  /** The chain's nftables hook, such as `type filter hook input priority 0`. */
-  readonly hook: string;
+  /** The chain's nftables hook, such as `type filter hook input priority 0`. A chain without one must precede those that jump to it. */
+  readonly hook?: string;
   readonly rules: readonly string[];
 }
 
@@ -44,13 +44,19 @@ export async function planTables(
     repairs.push({
       changes: [`${isWanted ? 'write' : 'delete'} the nftables table inet ${table.name}`],
       async apply() {
-        // Pass the script as many arguments: nft cannot open Node's input socket as a file, and one argument is limited
-        // to 128 KiB.
-        outputOf('nft', await kernel.run('nft', transactionOf(table).split(/(?<=[,;]) /)));
+        outputOf('nft', await kernel.run('nft', nftArguments(table)));
       },
     });
   }
   return repairs;
+}
+
+/**
+ * Returns the arguments with which nft replaces the table. There are many, because nft cannot open Node's input socket
+ * as a file, and one argument is limited to 128 KiB.
+ */
+export function nftArguments(table: NftTable): readonly string[] {
+  return transactionOf(table).split(/(?<=[,;]) /);
 }
 
 function matches({ chains }: NftTable, listing: string): boolean {
@@ -62,14 +68,14 @@ function matches({ chains }: NftTable, listing: string): boolean {
   );
 }
 
-function commentOf({ hook }: NftChain, rule: string): string {
+function commentOf({ hook = '' }: NftChain, rule: string): string {
   return `comment "${hash('sha256', `${hook} ${rule}`).slice(0, 12)}"`;
 }
 
 function transactionOf({ name, chains }: NftTable): string {
   const table = `inet ${name}`;
   const content = chains.flatMap((chain) => [
-    `add chain ${table} ${chain.name} { ${chain.hook}; }`,
+    `add chain ${table} ${chain.name}${chain.hook ? ` { ${chain.hook}; }` : ''}`,
     ...chain.rules.map(
       (rule) => `add rule ${table} ${chain.name} ${rule} ${commentOf(chain, rule)}`,
     ),

@@ -189,9 +189,9 @@ describe('the firewall', () => {
     ]);
   });
 
-  test('adds nothing to a table that iptables cannot list', async () => {
+  test('adds nothing to a table that neither iptables nor nft can list', async () => {
     kernel.outputs.set('iptables-save', "# Table `filter' is incompatible, use 'nft' tool.");
-    expect((await apply()).failures['IPv4 firewall rules']).toContain('cannot read the table');
+    expect((await apply()).failures['IPv4 firewall rules']).toContain('nft: ');
     expect(chain('filter FORWARD')).toEqual([]);
   });
 });

@@ -25,6 +25,7 @@ export type PartName =
   | 'blackholes'
   | 'routes'
   | 'nftables rules'
+  | 'DNS rules'
   | 'IPv4 firewall rules'
   | 'IPv6 firewall rules'
   | 'firewalld policy'
@@ -105,6 +106,13 @@ const parts: readonly Part[] = [
     inputs: ({ tables }) => tables,
     plan: (kernel, { tables }) => planTables(kernel, tables),
   },
+  {
+    name: 'DNS rules',
+    scope: 'firewall',
+    idleRounds: 20,
+    inputs: ({ dns }) => dns,
+    plan: (kernel, { dns }) => planTables(kernel, dns ? [dns] : []),
+  },
   ...([4, 6] as const).map(
     (family): Part => ({
       name: `IPv${family} firewall rules`,
@@ -127,8 +135,8 @@ const parts: readonly Part[] = [
     scope: 'firewall',
     idleRounds: 4,
     inputs: ({ firewall }) => firewall?.sources,
-    plan: async (kernel, { network, firewall }) =>
-      firewall ? planFirewalld(kernel, network, firewall.sources) : [],
+    plan: async (kernel, state) =>
+      state.firewall ? planFirewalld(kernel, state, state.firewall.sources) : [],
   },
 ];
 

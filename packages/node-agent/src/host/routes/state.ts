@@ -8,13 +8,39 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { Blackholes } from './blackholes.ts';
 import type { DesiredRoutes, HopTo } from './desired.ts';
-import type { Firewall } from './iptables.ts';
 import type { Route } from './kernel.ts';
+import type { Place } from './listing/comments.ts';
 import type { DefaultHop, HostNetwork, HostRoute } from './networks.ts';
 import type { NftTable } from './nftables.ts';
 import type { TunnelSettings } from './tunnel.ts';
 import type { ScriptState } from './upScript.ts';
 import type { InterfaceAddress } from './vpn.ts';
+
+/** One iptables rule. Rules with the same chain and `place` are written in the order of their list. */
+export interface FirewallRule {
+  readonly family: 4 | 6;
+  readonly table: 'filter' | 'nat' | 'raw';
+  readonly chain: string;
+  readonly place: Place;
+  /** Matches and target, as `iptables-restore` reads them. */
+  readonly text: string;
+  /** If set, the rule is skipped on a host that lacks its chain. */
+  readonly isOptional?: true;
+}
+
+/** The rules that iptables and firewalld should have. */
+export interface Firewall {
+  readonly rules: readonly FirewallRule[];
+  /** The prefixes whose packets firewalld should forward. */
+  readonly sources: readonly string[];
+  /**
+   * How to treat the rules of the firewall script that `up` of 0.2.0 installed. With `await`, the agent's rules stay as
+   * they are until the script has added its own.
+   */
+  readonly scriptRules: 'replace' | 'keep' | 'await';
+  /** If this is set, leftover rules are also removed in an address family that has no pool. */
+  readonly coversBothFamilies?: true;
+}
 
 /** The part of the desired kernel state that the route mode decides. The tunnel's peers follow from `routes`. */
 export interface RoutingState extends DesiredRoutes {
@@ -39,6 +65,8 @@ export interface KernelState extends RoutingState {
   readonly poolFilter?: NftTable;
   /** The nftables table that separates isolated pools. If this is absent, the kernel's table stays as it is. */
   readonly betweenPools?: NftTable;
+  /** The nftables table that diverts DNS queries. If this is absent, the kernel's table stays as it is. */
+  readonly dns?: NftTable;
   /** The bridges that answer ARP for the containers of other hosts. */
   readonly bridges?: readonly string[];
   /** The rules for iptables and firewalld. If this is undefined, both stay as they are. */

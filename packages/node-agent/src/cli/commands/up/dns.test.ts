@@ -49,7 +49,7 @@ it('leaves them off where the user manages the firewall', async () => {
 it.each<[string, () => unknown]>([
   ['not installed', () => host.state.programs.delete('dnsmasq')],
   ['2.90 or later', () => Object.assign(host.state, { dnsmasqVersion: '2.89' })],
-  ['xt_string', () => host.state.unknownLinks.push('string')],
+  ['nft_redir', () => host.state.unknownLinks.push('nft')],
 ])('succeeds without names, and says why: %s', async (reason, arrange) => {
   arrange();
   must(await up(host, { flags: { dns: 'on' } }));

@@ -184,27 +184,11 @@ it('does not ask for CNI plugins', async () => {
   expect(must(await downPlan(host)).notices).toEqual([]);
 });
 
-it.each([false, true])('cleans up after firewalld (bridge remains: %s)', async (hasBridge) => {
+it("removes firewalld's backups of the cluster's zone, and no others", async () => {
   const backup = `/etc/firewalld/zones/${tunnelDevice('cluster-a')}.xml.old`;
   host.write(backup, '');
   host.write('/etc/firewalld/zones/public.xml.old', '');
-  host.write('/proc/self/net/dev', hasBridge ? 'hedgerow0: 0' : 'lo: 0');
   host.state.programs.add('firewall-cmd');
-  host.state.savedRules = '-A FORWARD -o hedgerow0 -j DOCKER\n-A FORWARD -i hedgerow0 -j DROP';
-  const exec = host.exec.bind(host);
-  const changes: string[] = [];
-  host.exec = async (program, ...args) => {
-    if (program !== 'iptables' && program !== 'firewall-cmd') return exec(program, ...args);
-    if (args[0]?.startsWith('--get-zone')) return ok('docker');
-    expect(host.state.hasRouting).toBe(false);
-    changes.push(args.join(' '));
-    return ok('');
-  };
   must(await down(host));
   expect(host.list('/etc/firewalld/zones')).toEqual(['public.xml.old']);
-  expect(changes).toEqual(
-    hasBridge
-      ? []
-      : ['--zone=docker --remove-interface=hedgerow0', '-w -D FORWARD -o hedgerow0 -j DOCKER'],
-  );
 });

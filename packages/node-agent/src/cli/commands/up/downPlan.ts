@@ -220,7 +220,7 @@ function retireStep(member: Member): Step {
       if (!silenced.ok) return silenced;
       if (member.network === '') host.tell(unknownCluster);
       else await host.node.removeRouting(member.network);
-      await removeFirewalldLeftovers(host, member.network);
+      removeFirewalldLeftovers(host, member.network);
       // Check for containers once more: the plugin allocates without an agent while the run directory has open blocks.
       const stillIdle = checkIdle(await host.node.containers());
       if (!stillIdle.ok) return stillIdle;

@@ -54,3 +54,11 @@ it('asks the agent for forwarding despite an up.yaml of the user, unless that tu
   host.write(upConfigFile, 'forwarding: off');
   expect(linesOf(await upPlan(host)).at(-1)).toMatch('Leave forwarding and the firewall to you');
 });
+
+it('creates no network until the agent has configured firewalld', async () => {
+  const host = new FakeHost();
+  host.state.programs.add('firewall-cmd');
+  host.node.waitForForwarding = async () => refuse('install', 'No rules.');
+  expect(refusalOf(await up(host))).toBe('install: No rules.');
+  expect(host.state.networks).toEqual({ docker: [], podman: [] });
+});

@@ -110,6 +110,11 @@ describe('doctor after up', () => {
     expect(await faults()).toEqual([]);
   });
 
+  it("finds Docker's chains in tables that only nft lists", async () => {
+    host.state.savedRules = 'counter jump DOCKER';
+    expect(await faults()).toEqual([]);
+  });
+
   it.each(['{"iptables": false}', '{"firewall-backend": "nftables"}'])(
     "misses Docker's chains and policy, except with %s",
     async (settings) => {

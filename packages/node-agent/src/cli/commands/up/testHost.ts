@@ -152,7 +152,8 @@ export class FakeHost implements Host {
       return this.state.unknownLinks.some((type) => args.includes(type))
         ? refuse('install', 'Error: Unknown device type.')
         : done;
-    if (program.endsWith('-save')) return ok(this.state.savedRules);
+    if (program.endsWith('-save') || line.startsWith('nft list chain ip '))
+      return ok(this.state.savedRules);
     if (program === 'dnsmasq') return ok(`Dnsmasq version ${this.state.dnsmasqVersion}`);
     if (program === 'ip') return ok(JSON.stringify(this.state.routes));
     if (program === 'docker' || program === 'podman') return this.engine(program, args);

@@ -84,6 +84,11 @@ function networkSteps(
       }
       const free = checkFree(pools.value, used, memberOutcome);
       if (!free.ok) return free;
+      if (at === 0 && host.isInstalled('firewall-cmd')) {
+        // Let the agent finish with firewalld, which the runtimes also change when they create a network.
+        const written = await host.node.waitForForwarding();
+        if (!written.ok) return written;
+      }
       return runtime.create(host, pools.value, hasDns);
     },
   }));

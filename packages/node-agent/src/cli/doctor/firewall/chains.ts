@@ -33,6 +33,8 @@ export interface ForwardChain {
   readonly policy: 'accept' | 'drop';
   /** True if the policy of INPUT in the same iptables table is DROP. */
   readonly dropsInput?: boolean;
+  /** True if a rule in the same nftables table looks up a set. */
+  readonly usesSets?: boolean;
   readonly rules: readonly Rule[];
   /** The rules of all chains in the same firewall table, by chain name. */
   readonly chains: ReadonlyMap<string, readonly Rule[]>;

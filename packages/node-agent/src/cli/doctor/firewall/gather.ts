@@ -13,15 +13,17 @@ export async function gatherFirewall(): Promise<readonly ForwardChain[] | undefi
     ofIptables('ip6tables', 'ip6_tables_names'),
     ofNftables(),
   ]);
-  const shown = [...four, ...six];
-  if (shown.length === 0) return native;
-  // Drop nft's copy of each chain that iptables-nft has listed, because nft cannot show iptables extensions.
-  const isShown = (label: string): boolean =>
-    shown.some(({ program, families }) => {
-      const same = `${families[0] === 4 ? 'ip' : 'ip6'} filter FORWARD`;
-      return program.endsWith('-nft') && label === same;
-    });
-  return [...shown, ...(native ?? []).filter(({ label }) => !isShown(label))];
+  const listed = [...four, ...six];
+  if (listed.length === 0) return native;
+  const twinOf = ({ program, families }: ForwardChain): ForwardChain | undefined => {
+    const same = `${families[0] === 4 ? 'ip' : 'ip6'} filter FORWARD`;
+    return native?.find(({ label }) => program.endsWith('-nft') && label === same);
+  };
+  // Prefer the listing of iptables-nft, because nft cannot show iptables extensions. But iptables silently omits a
+  // lookup in a set, so that a ban would seem to drop everything.
+  const shown = listed.filter((chain) => !twinOf(chain)?.usesSets);
+  const twins = shown.map(twinOf);
+  return [...shown, ...(native ?? []).filter((chain) => !twins.includes(chain))];
 }
 
 async function ofIptables(name: string, loadedTables: string): Promise<readonly ForwardChain[]> {

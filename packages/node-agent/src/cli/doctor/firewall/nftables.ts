@@ -37,6 +37,8 @@ interface Statement {
     readonly key: Key;
     readonly data: { readonly set?: readonly (readonly [unknown, Statement])[] };
   };
+  /** An extension of iptables. Older versions of nft do not name it. */
+  readonly xt?: { readonly name: string } | null;
   readonly jump?: { readonly target: string };
   readonly goto?: { readonly target: string };
 }
@@ -54,8 +56,10 @@ export function parseNftables(text: string): readonly ForwardChain[] {
     const families = chain?.hook === 'forward' ? familiesOf[chain.family] : undefined;
     if (chain === undefined || families === undefined) return [];
     const chains = new Map<string, Rule[]>();
+    let usesSets = false;
     for (const { rule } of items) {
       if (rule?.family !== chain.family || rule.table !== chain.table) continue;
+      usesSets ||= rule.expr.some(isLookup);
       const rules = chains.get(rule.chain) ?? [];
       rules.push(...rulesOf(rule.expr).map((each) => ({ ...each, text: `handle ${rule.handle}` })));
       chains.set(rule.chain, rules);
@@ -63,8 +67,12 @@ export function parseNftables(text: string): readonly ForwardChain[] {
     const label = `${chain.family} ${chain.table} ${chain.name}`;
     const policy = chain.policy === 'drop' ? 'drop' : 'accept';
     const rules = chains.get(chain.name) ?? [];
-    return [{ program: 'nft', label, families, policy, rules, chains }];
+    return [{ program: 'nft', label, families, policy, rules, chains, usesSets }];
   });
+}
+
+function isLookup({ match }: Statement): boolean {
+  return String(match?.right).startsWith('@') || 'set' in Object(match?.right);
 }
 
 /** Converts an nftables rule. It yields no `Rule` without a verdict, and one for each element of a verdict map. */
@@ -82,12 +90,13 @@ function rulesOf(statements: readonly Statement[]): readonly Rule[] {
 function withVerdict(conditions: readonly Condition[], last: Statement): readonly Rule[] {
   if (last.jump) return [{ conditions, action: 'jump', chain: last.jump.target }];
   if (last.goto) return [{ conditions, action: 'goto', chain: last.goto.target }];
-  if ('reject' in last) return [{ conditions, action: 'drop' }];
+  if ('reject' in last || last.xt?.name === 'REJECT') return [{ conditions, action: 'drop' }];
   const verdicts = ['accept', 'drop', 'return'] as const;
   return verdicts.filter((action) => action in last).map((action) => ({ conditions, action }));
 }
 
 function conditionOf(statement: Statement): Condition {
+  if (statement.xt?.name === 'comment') return 'yes';
   if (statement.match === undefined)
     return 'counter' in statement || 'log' in statement ? 'yes' : 'maybe';
   const { op, left, right } = statement.match;

@@ -5,6 +5,7 @@
 import { familyOf } from '../../../support/addresses.ts';
 import type { KernelAccess } from '../access.ts';
 import { firewallCmd, type Kind } from './read.ts';
+import { itemsOf } from './zones.ts';
 
 /**
  * Creates a permanent firewalld policy or zone, which takes effect at the next reload. Rejects if firewalld refuses.
@@ -14,7 +15,7 @@ export async function createObject(
   kind: Kind,
   name: string,
   sources: readonly string[],
-): Promise<void> {
+): Promise<undefined> {
   const path = `/run/${name}.xml`;
   const xml =
     kind === 'policy'
@@ -50,8 +51,7 @@ function policyXml(sources: readonly string[]): string {
  * default zone, so that containers keep their access to the host.
  */
 function zoneXml(sources: readonly string[], defaultZone: string): string {
-  const listed = (label: string): readonly string[] =>
-    new RegExp(`^ +${label}: (.*)`, 'm').exec(defaultZone)?.[1]?.match(/\S+/g) ?? [];
+  const listed = (label: string): readonly string[] => itemsOf(defaultZone, label);
   const items = [
     ...sources.map((prefix) => `<source address="${prefix}"/>`),
     ...listed('services').map((service) => `<service name="${service}"/>`),

@@ -1,28 +1,29 @@
 /**
  * Keeps one permanent firewalld policy, which forwards packets that come from the routed pools. firewalld itself accepts replies and
  * published ports. Version 2 applies no policy between two interfaces that are in no zone, so there the pools also get a zone.
+ *
+ * The agent never reloads firewalld. That would discard what other programs have set at runtime, such as bans.
  */
+import { parseCidr } from '@hedgerow/core/address';
 import { familyOf } from '../../../support/addresses.ts';
-import { shellWord } from '../../../support/text.ts';
-import { type KernelAccess, outputOf } from '../access.ts';
+import type { KernelAccess } from '../access.ts';
+import type { Cluster } from '../listing/tables.ts';
 import type { Repair } from '../repair.ts';
 import { tunnelDevice } from '../tunnel.ts';
+import { command, permanently } from './command.ts';
 import { createObject } from './create.ts';
+import { planInterim } from './interim.ts';
 import {
   acceptedSources,
+  dispatchedSources,
   isInstalled,
   type Kind,
-  listRules,
   nameOf,
+  type Running,
   runningFirewalld,
   storedSources,
 } from './read.ts';
-import { reloadFirewalld } from './reload.ts';
-
-interface Step {
-  readonly change: string;
-  run(kernel: KernelAccess): Promise<unknown>;
-}
+import { runningZones } from './zones.ts';
 
 /**
  * The source prefixes of a firewalld policy or zone. `stored` or `active` is undefined if the permanent or the running
@@ -30,81 +31,99 @@ interface Step {
  */
 interface Sources {
   readonly kind: Kind;
+  readonly name: string;
   readonly wanted: readonly string[];
   readonly stored: readonly string[] | undefined;
   readonly active: readonly string[] | undefined;
 }
 
-const reload: Step = { change: 'firewall-cmd --reload', run: reloadFirewalld };
-
 /**
  * Plans the changes that give the firewalld policy and zone the prefixes in `sources`, or remove both if it is empty.
+ * firewalld cannot unload them, so they stay in its runtime configuration without sources.
  */
 export async function planFirewalld(
   kernel: KernelAccess,
-  network: string,
+  { network, pools }: Cluster,
   sources: readonly string[],
 ): Promise<readonly Repair[]> {
   if (!isInstalled(kernel)) return [];
   const device = tunnelDevice(network);
-  const steps =
-    sources.length === 0
-      ? await removalSteps(kernel, device)
-      : updateSteps(device, await readSources(kernel, device, sources));
+  const running = await runningFirewalld(kernel);
+  // A stopped firewalld gets nothing new. Its start changes the kernel's rules, which makes the agent read them again.
+  const objects = running ? await readSources(kernel, running, device, sources) : [];
+  const isLoaded = objects.every(({ active, wanted }) => active || wanted.length === 0);
+  // The stored policy names the pools if `down` has lost them with the database, so it is deleted last.
+  const stored = objects.flatMap((object) => object.stored ?? []);
+  const known = [...pools, ...stored.filter((prefix) => parseCidr(prefix).ok)];
+  const isRemoving = sources.length === 0;
+  const steps = [
+    ...(isRemoving ? [] : objects.flatMap((object) => storing(kernel, object))),
+    ...objects.flatMap((object) => sourceChanges(kernel, object, 'active')),
+    ...(await planInterim(kernel, running, {
+      device,
+      pools: known,
+      waiting: isLoaded ? [] : sources,
+    })),
+    ...(isRemoving ? deletions(kernel, device, running !== undefined) : []),
+  ];
   const apply = async (): Promise<undefined> => {
-    for (const step of steps) await step.run(kernel);
+    for (const step of steps) await step.apply();
   };
-  return steps.length === 0 ? [] : [{ changes: steps.map(({ change }) => change), apply }];
+  return steps.length === 0 ? [] : [{ changes: steps.flatMap(({ changes }) => changes), apply }];
 }
 
-/**
- * Reads the source prefixes of the firewalld policy and zone. Returns nothing while firewalld is stopped: its start
- * changes the kernel's rules, which makes the agent read them again.
- */
 async function readSources(
   kernel: KernelAccess,
+  running: Running,
   device: string,
   wanted: readonly string[],
 ): Promise<readonly Sources[]> {
-  const running = await runningFirewalld(kernel);
-  if (running === undefined) return [];
-  const stored = storedSources(kernel, 'policy', device);
-  const active = stored && (await acceptedSources(kernel, nameOf('policy', device)));
-  const policy: Sources = { kind: 'policy', wanted, stored, active };
+  const name = nameOf('policy', device);
+  const stored = storedSources(kernel, 'policy', name);
+  const active = await acceptedSources(kernel, running, name);
+  const policy: Sources = { kind: 'policy', name, wanted, stored, active };
   if (!running.needsZone) return [policy];
-  const own = storedSources(kernel, 'zone', device);
-  const zone: Sources = {
-    kind: 'zone',
-    // Skip prefixes that another zone has. A source can be in only one zone, and the user's zone works as well.
-    wanted: wanted.filter((prefix) => own?.includes(prefix) || !running.zoned.includes(prefix)),
-    stored: own,
-    active: own?.filter((prefix) => running.zoned.includes(prefix)),
-  };
-  return [zone, policy];
+  return [await readZone(kernel, running, nameOf('zone', device), wanted), policy];
 }
 
-function updateSteps(device: string, objects: readonly Sources[]): readonly Step[] {
-  const permanent = objects.flatMap((object): readonly Step[] => {
-    const { kind, wanted, stored } = object;
-    if (stored !== undefined) return sourceSteps(device, object, 'stored');
-    const change = `create the firewalld ${kind} ${nameOf(kind, device)} for ${wanted.join(', ')}`;
-    return [{ change, run: (kernel) => createObject(kernel, kind, nameOf(kind, device), wanted) }];
-  });
-  // Reload firewalld if the policy or zone is new, because nothing else activates it.
-  if (objects.some(({ active }) => active === undefined)) return [...permanent, reload];
-  return [...permanent, ...objects.flatMap((object) => sourceSteps(device, object, 'active'))];
+async function readZone(
+  kernel: KernelAccess,
+  { rules }: Running,
+  name: string,
+  pools: readonly string[],
+): Promise<Sources> {
+  const stored = storedSources(kernel, 'zone', name);
+  const dispatched = dispatchedSources(rules, name);
+  // The kernel's rules suffice while the zone has all pools.
+  if (pools.every((pool) => dispatched.includes(pool)))
+    return { kind: 'zone', name, wanted: pools, stored, active: dispatched };
+  const zones = await runningZones(kernel, rules);
+  // Skip prefixes that another zone has. A source can be in only one zone, and the user's zone works as well.
+  const taken = zones.flatMap((zone) => (zone.name === name ? [] : zone.sources));
+  const wanted = pools.filter((pool) => !taken.includes(pool));
+  const active = zones.find((zone) => zone.name === name)?.sources;
+  return { kind: 'zone', name, wanted, stored, active };
+}
+
+function storing(kernel: KernelAccess, object: Sources): readonly Repair[] {
+  const { kind, name, wanted, stored } = object;
+  if (stored !== undefined) return sourceChanges(kernel, object, 'stored');
+  const changes = [`create the firewalld ${kind} ${name} for ${wanted.join(', ')}`];
+  return [{ changes, apply: () => createObject(kernel, kind, name, wanted) }];
 }
 
 /**
  * Returns the commands that update the sources of a firewalld policy or zone. Additions come first, so that the
  * containers of a grown pool always have a rule.
  */
-function sourceSteps(device: string, object: Sources, where: 'stored' | 'active'): readonly Step[] {
-  const { kind, wanted, [where]: present = [] } = object;
-  const target = [
-    ...(where === 'stored' ? ['--permanent'] : []),
-    `--${kind}=${nameOf(kind, device)}`,
-  ];
+function sourceChanges(
+  kernel: KernelAccess,
+  object: Sources,
+  where: 'stored' | 'active',
+): readonly Repair[] {
+  const { kind, name, wanted, [where]: present } = object;
+  if (present === undefined) return [];
+  const target = [...(where === 'stored' ? ['--permanent'] : []), `--${kind}=${name}`];
   const add = wanted.filter((prefix) => !present.includes(prefix));
   const remove = present.filter((prefix) => !wanted.includes(prefix));
   return Object.entries({ add, remove }).flatMap(([verb, prefixes]) => {
@@ -113,23 +132,14 @@ function sourceSteps(device: string, object: Sources, where: 'stored' | 'active'
         ? `--${verb}-source=${prefix}`
         : `--${verb}-rich-rule=rule family=ipv${familyOf(prefix)} source address=${prefix} accept`,
     );
-    return options.length === 0 ? [] : command('firewall-cmd', ...target, ...options);
+    return command(kernel, ['firewall-cmd', ...target], options);
   });
 }
 
-async function removalSteps(kernel: KernelAccess, device: string): Promise<readonly Step[]> {
-  const deletions = (['policy', 'zone'] as const)
-    .filter((kind) => storedSources(kernel, kind, device) !== undefined)
-    .map((kind) => `--delete-${kind}=${nameOf(kind, device)}`);
-  // Reload if an interrupted removal has left the policy or zone in the running firewall.
-  if (deletions.length === 0)
-    return (await listRules(kernel))?.includes(`_${device}`) ? [reload] : [];
-  if ((await runningFirewalld(kernel)) === undefined)
-    return deletions.map((deletion) => command('firewall-offline-cmd', deletion));
-  return [...deletions.map((deletion) => command('firewall-cmd', '--permanent', deletion)), reload];
-}
-
-function command(program: string, ...args: readonly string[]): Step {
-  const change = [program, ...args.map(shellWord)].join(' ');
-  return { change, run: async (kernel) => outputOf(change, await kernel.run(program, args)) };
+function deletions(kernel: KernelAccess, device: string, isRunning: boolean): readonly Repair[] {
+  return (['policy', 'zone'] as const).flatMap((kind) => {
+    const name = nameOf(kind, device);
+    if (storedSources(kernel, kind, name) === undefined) return [];
+    return command(kernel, permanently(isRunning), [`--delete-${kind}=${name}`]);
+  });
 }

@@ -22,21 +22,37 @@ export function isInstalled(kernel: KernelAccess): boolean {
   return kernel.readFile('/usr/lib/firewalld/zones/public.xml') !== '';
 }
 
+/** What the kernel shows of a running firewalld. */
+export interface Running {
+  /** Its rules, as its backend lists them. */
+  readonly rules: string;
+  readonly needsZone: boolean;
+  readonly hasTrustedSources: boolean;
+}
+
 /**
  * Describes the running firewalld, or returns undefined if none runs. It looks for firewalld's chains, because D-Bus
  * would also reach the firewalld of another network namespace.
  */
-export async function runningFirewalld(
-  kernel: KernelAccess,
-): Promise<{ readonly needsZone: boolean; readonly zoned: readonly string[] } | undefined> {
+export async function runningFirewalld(kernel: KernelAccess): Promise<Running | undefined> {
   const rules = await listRules(kernel);
   if (rules === undefined) return undefined;
   return {
     // firewalld 2 and later need a zone for the pools. Those versions are recognized by the lack of the chain
     // INPUT_ZONES, since the names of their own chains vary.
     needsZone: !rules.includes('INPUT_ZONES'),
-    zoned: captures(rules, /(?:saddr|-s) (\S+) (?:jump|goto|-j|-g) /g),
+    hasTrustedSources: dispatchedSources(rules, 'trusted').length > 0,
+    rules,
   };
+}
+
+/** Returns the source prefixes that firewalld's rules send to this zone. Version 2.5 adds a suffix to its chain. */
+export function dispatchedSources(rules: string, zone: string): readonly string[] {
+  const dispatch = new RegExp(
+    `(?:saddr|-s) (\\S+) (?:jump|goto|-j|-g) \\w*IN_${zone}(?:_|$)`,
+    'gm',
+  );
+  return [...new Set(captures(rules, dispatch))];
 }
 
 /**
@@ -46,21 +62,23 @@ export async function runningFirewalld(
 export function storedSources(
   kernel: KernelAccess,
   kind: Kind,
-  device: string,
+  name: string,
 ): readonly string[] | undefined {
   const [folder, pattern] =
     kind === 'zone'
       ? ['zones', /^ {2}<source address="([^"]+)"/gm]
       : ['policies', /<source address="([^"]+)"\/>\s*<accept\/>/g];
-  const text = kernel.readFile(`/etc/firewalld/${folder}/${nameOf(kind, device)}.xml`);
+  const text = kernel.readFile(`/etc/firewalld/${folder}/${name}.xml`);
   return text === '' ? undefined : captures(text, pattern);
 }
 
 /** Returns the prefixes that the running policy accepts, or undefined if firewalld has not loaded it. */
 export async function acceptedSources(
   kernel: KernelAccess,
+  { rules }: Running,
   name: string,
 ): Promise<readonly string[] | undefined> {
+  if (!rules.includes(name)) return undefined;
   const chain = `filter_FWD_policy_${name}_allow`;
   const { status, stdout } = await kernel.run('nft', ['list', 'chain', 'inet', 'firewalld', chain]);
   if (status === 0) return captures(stdout, /^\s*ip6? saddr (\S+) accept$/gm);
@@ -70,15 +88,17 @@ export async function acceptedSources(
 }
 
 /** Lists firewalld's rules with either backend, or returns undefined if the kernel has none. */
-export async function listRules(kernel: KernelAccess): Promise<string | undefined> {
-  const native = await kernel.run('nft', ['--terse', 'list', 'table', 'inet', 'firewalld']);
+async function listRules(kernel: KernelAccess): Promise<string | undefined> {
+  const table = ['table', 'inet', 'firewalld'];
+  const native = await kernel.run('nft', ['--terse', '--stateless', 'list', ...table]);
   if (native.stdout.includes('hook forward')) return native.stdout;
-  const four = await kernel.run('iptables-save', []);
+  const four = await kernel.run('iptables-save', ['-t', 'filter']);
   if (!four.stdout.includes(':FORWARD_direct')) return undefined;
-  const six = await kernel.run('ip6tables-save', []);
-  return captures(four.stdout + six.stdout, /^(?:-A |:)(INPUT_.*)/gm).join('\n');
+  const six = await kernel.run('ip6tables-save', ['-t', 'filter']);
+  return captures(four.stdout + six.stdout, /^(?:-A |:)((?:INPUT|IN|FWD)_.*)/gm).join('\n');
 }
 
-function captures(text: string, pattern: RegExp): readonly string[] {
+/** Returns the first group of each match of a global pattern. */
+export function captures(text: string, pattern: RegExp): readonly string[] {
   return [...text.matchAll(pattern)].map(([, captured = '']) => captured);
 }
