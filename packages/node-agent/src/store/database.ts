@@ -101,8 +101,17 @@ export function openDatabase(path: string): Stored<DatabaseSync> {
   });
 }
 
+const writeGuards = new WeakMap<DatabaseSync, () => Stored<void>>();
+
+/** Makes every later transaction call `guard` first, and fail if that does. */
+export function guardWrites(database: DatabaseSync, guard: () => Stored<void>): void {
+  writeGuards.set(database, guard);
+}
+
 /** Runs `work` as one transaction: durable when this succeeds, without effect when it does not. */
 export function durably<T>(database: DatabaseSync, path: string, work: () => T): Stored<T> {
+  const allowed = writeGuards.get(database)?.();
+  if (allowed?.ok === false) return allowed;
   return guarded(path, () => {
     database.exec('BEGIN IMMEDIATE');
     try {
