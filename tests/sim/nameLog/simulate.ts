@@ -4,6 +4,7 @@ import { Checker, Violation } from './checker.ts';
 import { faults, type Stage } from './faults.ts';
 import { none, type Operation } from './linearizable.ts';
 import type { Machine } from './machine.ts';
+import { checkRest } from './rest.ts';
 import { checkLostVolume } from './tolerance.ts';
 import { Updates, updatedPools } from './updates.ts';
 import { poolsOf, World } from './world.ts';
@@ -39,7 +40,7 @@ export function simulateNameLog(seed: number): Run {
       trace.push(`${world.nowMs} ms: ${kind} ${victim.member}`);
       counts.set(kind, (counts.get(kind) ?? 0) + 1);
     });
-    settle({ world, checker });
+    settle({ world, checker }, counts);
     checker.checkHistories();
     updates.checkHistory();
   } catch (error) {
@@ -109,7 +110,7 @@ function followUp(stage: Stage, type: Operation['type'], name: string): void {
 }
 
 /** Once the faults end, leaves finish, every member serves, and a dead leader is replaced within 10 s. */
-function settle(stage: Stage): void {
+function settle(stage: Stage, counts: Map<string, number>): void {
   const { world, checker } = stage;
   world.cuts.clear();
   world.rates = { lose: 0, duplicate: 0, delay: 0, slowDisk: 0 };
@@ -120,6 +121,8 @@ function settle(stage: Stage): void {
       throw new Violation(`${machine.member} is stuck: ${JSON.stringify(machine.status())}`);
   }
   checkLostVolume(world);
+  const faultAtRest = checkRest(world);
+  if (faultAtRest) counts.set(faultAtRest, 1);
   const leader = world.leader();
   if (leader && world.machines.length >= 3) world.destroy(leader);
   const survivor = world.pick(world.machines);

@@ -25,6 +25,8 @@ export class World {
   /** The shares of messages that are lost, repeated and late, and of writes that are slow. */
   rates = { lose: 0, duplicate: 0, delay: 0, slowDisk: 0 };
   nowMs = 0;
+  /** The number of messages so far. */
+  sent = 0;
   observe: (machine: Machine, output: NameLogOutput) => void = () => {};
   readonly #agenda = new Map<number, (() => void)[]>();
   #serial = 0;
@@ -106,6 +108,7 @@ export class World {
 
   transmit(from: Machine, to: string, bytes: Uint8Array): void {
     const { random, rates } = this;
+    this.sent++;
     if (this.cuts.has(`${from.member} ${to}`) || random.chance(rates.lose)) return;
     const { store } = from;
     const target = this.machines.find(({ member }) => member === to);

@@ -1,11 +1,11 @@
 /** The leader's work. It proposes an entry only after the previous one is decided, and batches what arrives meanwhile. */
-import type { MemberId } from '../crypto/types.ts';
 import { executeBatches } from './batches.ts';
 import { checkEntry } from './checkEntry.ts';
 import { retryMs } from './limits.ts';
-import { contact, type Leader, otherMembers, type Replica, send, stepDown } from './replica.ts';
+import { followers, type Leader, type Replica, send, stepDown } from './replica.ts';
+import { hasAnsweredSinceRest, wake } from './rest.ts';
 import type { Entry, Row } from './rows.ts';
-import { isQuorum, isReachable, nextVoters } from './voters.ts';
+import { isMajority, isQuorum, isReachable, nextVoters } from './voters.ts';
 
 /** How many recent authors (leaders' terms) the table stores, to detect a replica whose history has forked. */
 const maxAuthors = 64;
@@ -27,11 +27,6 @@ export function leadDue(replica: Replica, leader: Leader): void {
   }
 }
 
-/** The other members that are reachable. */
-export function followers(replica: Replica): readonly MemberId[] {
-  return otherMembers(replica).filter((member) => contact(replica, member));
-}
-
 /** Creates the next entry of the log from these rows. */
 export function newEntry({ storage, self }: Replica, rows: readonly Row[]): Entry {
   const { at, term } = storage.head;
@@ -50,5 +45,9 @@ export function propose(replica: Replica, leader: Leader, entry: Entry): void {
 function nextRows(replica: Replica, leader: Leader): readonly Row[] {
   const index = replica.storage.head.at.index + 1;
   const voters = nextVoters(replica, leader);
-  return voters ? [{ kind: 'voters', voters, index }] : executeBatches(replica, leader);
+  if (voters === undefined) return executeBatches(replica, leader);
+  // A voter may have failed during a rest, so the new list could lack a majority.
+  wake(replica);
+  const isSafe = isMajority(voters, ({ member }) => hasAnsweredSinceRest(replica, member));
+  return isSafe ? [{ kind: 'voters', voters, index }] : executeBatches(replica, leader);
 }

@@ -25,6 +25,10 @@ export const defaultSizes: Sizes = { names: maxNames, tailRows: 32_768, chunkRow
 
 /** The interval of the leader's heartbeats, and of the `probe` messages that a leaderless or leaving replica sends. */
 export const heartbeatMs: number = 250;
+/** After this long without work, the log rests. */
+export const idleMs: number = 2000;
+/** How much longer a resting leader waits between heartbeats. Higher values save traffic, and leave the status stale for longer. */
+export const restMs: number = 10_000;
 /** How long a replica waits for an answer before it repeats a request. */
 export const retryMs: number = 500;
 /** After this silence, a peer counts as unreachable. Lower values speed up takeovers, and cause needless elections. */

@@ -35,7 +35,7 @@ export interface Header {
 /** The content of a message. `docs/explanation/protocol/name-log.md` describes each type. */
 export type Body =
   | { readonly type: 'probe' }
-  | { readonly type: 'state' }
+  | { readonly type: 'state'; readonly isIdle?: boolean | undefined }
   | { readonly type: 'witness'; readonly accepted?: Accepted | undefined }
   | { readonly type: 'fork'; readonly of: Position }
   | {
@@ -44,7 +44,11 @@ export type Body =
       readonly census?: readonly MemberId[] | undefined;
     }
   | { readonly type: 'promise'; readonly start: string; readonly accepted?: Accepted | undefined }
-  | { readonly type: 'lead'; readonly entry?: Entry | undefined }
+  | {
+      readonly type: 'lead';
+      readonly entry?: Entry | undefined;
+      readonly isIdle?: boolean | undefined;
+    }
   | { readonly type: 'vote'; readonly entry: Position }
   | { readonly type: 'decided' }
   | { readonly type: 'forward'; readonly batch: Batch }

@@ -5,6 +5,7 @@ import { cancelCall } from './calls.ts';
 import { defaultSizes, heartbeatMs, type Sizes } from './limits.ts';
 import type { Message } from './messages.ts';
 import type { Envelope, Replica } from './replica.ts';
+import { advanceClock, wake } from './rest.ts';
 import { statusOf } from './status.ts';
 import { handle, runDue } from './step.ts';
 import { type NameLogLoader, Storage } from './storage.ts';
@@ -43,6 +44,13 @@ export class NameLog {
       sizes,
       view,
       nowMs,
+      rest: {
+        programMs: nowMs,
+        activeMs: nowMs,
+        stoodAtMs: -Infinity,
+        leftMs: 0,
+        idlePeers: new Set(),
+      },
       storage: new Storage(loaded),
       peers: new Map(),
       serial: 0,
@@ -71,7 +79,7 @@ export class NameLog {
   }
 
   status(nowMs: number): NameLogStatus {
-    this.#replica.nowMs = nowMs;
+    advanceClock(this.#replica, nowMs);
     return statusOf(this.#replica);
   }
 
@@ -99,10 +107,15 @@ export class NameLog {
   /** Handles a message from an authenticated peer. Drops it if it is invalid, or if the peer is not a current member. */
   receive(from: MemberId, bytes: Uint8Array, nowMs: number): void {
     const replica = this.#replica;
-    replica.nowMs = nowMs;
+    advanceClock(replica, nowMs);
     if (from === replica.self.member || !replica.view.members.includes(from)) return;
     const message = decodeMessage(bytes);
     if (message) handle(replica, from, message);
+  }
+
+  /** Makes a resting replica check that it still has a quorum. */
+  wake(): void {
+    wake(this.#replica);
   }
 
   /** Reports that the last write is durable. */
@@ -114,7 +127,7 @@ export class NameLog {
   /** Does the work that is due, and returns what the program must do. */
   flush(nowMs: number): NameLogOutput {
     const replica = this.#replica;
-    replica.nowMs = nowMs;
+    advanceClock(replica, nowMs);
     const outgoing: Envelope[] = [];
     let writes: NameLogOutput['writes'] | undefined;
     do {

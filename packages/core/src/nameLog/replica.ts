@@ -101,6 +101,20 @@ export interface Envelope {
   readonly message: Message;
 }
 
+/** The state of `rest.ts`. */
+interface Rest {
+  /** The last reading of the program's clock. */
+  programMs: number;
+  /** When the replica last had work. */
+  activeMs: number;
+  /** The time at which the replica's clock last stood. */
+  stoodAtMs: number;
+  /** For how long the replica's clock may still stand before the next heartbeat. */
+  leftMs: number;
+  /** The peers that have offered the current rest, or agreed to it. */
+  readonly idlePeers: Set<MemberId>;
+}
+
 /** Everything that a replica knows. Only `storage` survives a restart. */
 export interface Replica {
   self: NameLogIdentity;
@@ -108,7 +122,9 @@ export interface Replica {
   readonly storage: Storage;
   readonly peers: Map<MemberId, Peer>;
   view: NameLogView;
+  /** The replica's own clock, which stands while it rests. */
   nowMs: number;
+  readonly rest: Rest;
   /** Numbers the calls, batches and snapshots of this start. */
   serial: number;
   /** True if the replica has become a new store since its start. */
@@ -171,6 +187,11 @@ export function isUnconfirmed({ view, witnesses, self }: Replica): boolean {
 /** The members other than this one. */
 export function otherMembers({ view, self }: Replica): readonly MemberId[] {
   return view.members.filter((member) => member !== self.member);
+}
+
+/** The other members that are reachable. */
+export function followers(replica: Replica): readonly MemberId[] {
+  return otherMembers(replica).filter((member) => contact(replica, member));
 }
 
 /** Sends a message without waiting for a disk write. Promises and votes must use `sendWhenStored` instead. */

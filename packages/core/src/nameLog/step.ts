@@ -19,6 +19,7 @@ import {
   sendWhenStored,
   stepDown,
 } from './replica.ts';
+import { isIdle, missesRestingLeader, noteActivity, renewRest } from './rest.ts';
 import { noteMarks } from './rollback.ts';
 import { isSamePosition } from './rows.ts';
 import { onLead, onVote, voteDue } from './voting.ts';
@@ -27,6 +28,7 @@ import { onLead, onVote, voteDue } from './voting.ts';
 export function handle(replica: Replica, from: MemberId, message: Message): void {
   const { storage } = replica;
   if (from !== replica.self.member) notePeer(replica, from, message);
+  noteActivity(replica, from, message);
   noteMarks(replica, from, message);
   if (replica.peers.get(from)?.isRival && !settlesFork(replica, message))
     return rejectRival(replica, from, message);
@@ -125,9 +127,16 @@ function heartbeatDue(replica: Replica): void {
   const { role, nowMs } = replica;
   if (nowMs < replica.heartbeatAtMs) return;
   replica.heartbeatAtMs = nowMs + heartbeatMs;
-  if (role?.type === 'leader') return send(replica, otherMembers(replica), { type: 'lead' });
+  if (role?.type === 'leader') {
+    renewRest(replica);
+    return send(replica, otherMembers(replica), { type: 'lead', isIdle: isIdle(replica) });
+  }
   if (role?.type === 'candidate') requestPromises(replica, role);
-  const needsAll = replica.view.isLeaving || isUnconfirmed(replica) || rivalsOf(replica).length > 0;
+  const needsAll =
+    replica.view.isLeaving ||
+    isUnconfirmed(replica) ||
+    rivalsOf(replica).length > 0 ||
+    missesRestingLeader(replica);
   if (leaderOf(replica) !== undefined && !needsAll) return;
   for (const member of otherMembers(replica)) sendWhenStored(replica, member, { type: 'probe' });
 }

@@ -3,9 +3,9 @@ import type { MemberId } from '../crypto/types.ts';
 import { applyEntry } from './apply.ts';
 import { checkEntry } from './checkEntry.ts';
 import { campaignAgain } from './election.ts';
-import { followers } from './leading.ts';
 import type { Message } from './messages.ts';
-import { isUnconfirmed, type Replica, send, sendWhenStored } from './replica.ts';
+import { followers, isUnconfirmed, type Replica, send, sendWhenStored } from './replica.ts';
+import { isIdle } from './rest.ts';
 import { isSamePosition, votersIn } from './rows.ts';
 import { isQuorum, isVoter } from './voters.ts';
 
@@ -17,7 +17,7 @@ export function onLead(replica: Replica, from: MemberId, { at, entry }: Message<
     replica.following = { member: from, heardMs: replica.nowMs, proposal };
     if (voteDue(replica)) return;
   }
-  sendWhenStored(replica, from, { type: 'state' });
+  sendWhenStored(replica, from, { type: 'state', isIdle: isIdle(replica) });
 }
 
 /** Votes for the leader's proposal if this replica has all earlier entries, and returns whether it did. */

@@ -116,12 +116,13 @@ const header: z.ZodType<Header> = z.object({
 });
 
 const body: z.ZodType<Body> = z.discriminatedUnion('type', [
-  z.object({ type: z.enum(['probe', 'state', 'decided']) }),
+  z.object({ type: z.enum(['probe', 'decided']) }),
+  z.object({ type: z.literal('state'), isIdle: z.boolean().optional() }),
   z.object({ type: z.literal('prepare'), start: nonce, census: z.array(member).optional() }),
   z.object({ type: z.literal('promise'), start: nonce, accepted }),
   z.object({ type: z.literal('witness'), accepted }),
   z.object({ type: z.literal('fork'), of: position }),
-  z.object({ type: z.literal('lead'), entry: entry.optional() }),
+  z.object({ type: z.literal('lead'), entry: entry.optional(), isIdle: z.boolean().optional() }),
   z.object({ type: z.literal('vote'), entry: position }),
   z.object({ type: z.literal('forward'), batch }),
   z.object({ type: z.literal('renew'), batch: id, index: counter }),
