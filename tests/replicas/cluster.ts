@@ -6,6 +6,7 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { mountLossyDisk } from '../support/lossyDisk.ts';
 import { createLan, type Host } from '../support/namespaces.ts';
 import { type Remote, startRemote } from '../support/remote.ts';
+import { createSlowDisk, type SlowDisk } from '../support/slowDisk.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import type { Program } from './program.ts';
@@ -15,6 +16,7 @@ import { callAtRandom, pool, type Recording } from './workload.ts';
 export interface Replica {
   readonly name: string;
   readonly host: Host;
+  readonly slowDisk: SlowDisk;
   /** Returns the latest process. */
   remote(): Remote<Program>;
   /** Starts a process with the same options as at the first start. */
@@ -63,12 +65,19 @@ export async function createCluster(
       ...(sponsor ? { join: await sponsor.remote().call('invite') } : { create: true }),
     };
     const disk = await mountLossyDisk(cleanup, options.stateDir);
-    const command = [...host.enter, process.execPath, join(project, programFile)];
+    const slowDisk = await createSlowDisk(home);
+    const command = [
+      ...host.enter,
+      ...slowDisk.enter,
+      process.execPath,
+      join(project, programFile),
+    ];
     let remote: Remote<Program>;
     let calls: Promise<void>;
     const replica: Replica = {
       name,
       host,
+      slowDisk,
       remote: () => remote,
       async start() {
         remote = startRemote(command, join(home, `${name}.log`));

@@ -27,13 +27,22 @@ const localRead =
 
 /** Makes the installed library read without a quorum, until the cleanup runs. */
 export function removeQuorumRead(cleanup: Cleanup, project: string): void {
+  patch(cleanup, project, quorumRead, localRead);
+}
+
+/** Makes the installed library report a write of the name log before its sync has ended, until the cleanup runs. */
+export function skipSyncWait(cleanup: Cleanup, project: string): void {
+  patch(cleanup, project, /await\s+(this\s*\.\s*#files\s*\.\s*log\s*\.\s*sync\()/, 'void $1');
+}
+
+function patch(cleanup: Cleanup, project: string, search: RegExp, replacement: string): void {
   const folder = join(project, 'node_modules/@hedgerow/node-agent/dist/bundle/esm');
   const bundles = globSync(join(folder, '*.js'));
-  const files = bundles.filter((file) => quorumRead.test(readFileSync(file, 'utf8')));
-  if (files.length === 0) throw new Error(`The library lacks ${quorumRead}: update the patch.`);
+  const files = bundles.filter((file) => search.test(readFileSync(file, 'utf8')));
+  if (files.length === 0) throw new Error(`The library lacks ${search}: update the patch.`);
   for (const file of files) {
     const original = readFileSync(file, 'utf8');
     cleanup.add(file, () => writeFileSync(file, original));
-    writeFileSync(file, original.replace(quorumRead, localRead));
+    writeFileSync(file, original.replace(search, replacement));
   }
 }

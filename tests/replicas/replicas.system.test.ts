@@ -21,7 +21,7 @@ import {
 } from './schedule.ts';
 
 const seed = Number(process.env['CHAOS_SEED'] ?? 1);
-const needs = { root: true, netns: true, binaries: ['nft', 'npm', 'mkfs.ext4'] };
+const needs = { root: true, netns: true, binaries: ['cc', 'nft', 'npm', 'mkfs.ext4'] };
 
 function keepEvidence({ home, recording }: Cluster): void {
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-replicas-'));

@@ -138,7 +138,7 @@ async function remove(cluster: Cluster, old: Replica, remover: Replica): Promise
   cluster.note(`${old.name} is gone`);
 }
 
-async function findLeader({ replicas }: Cluster): Promise<Replica | undefined> {
+export async function findLeader({ replicas }: Cluster): Promise<Replica | undefined> {
   for (const replica of replicas) if (await replica.remote().call('isLeader')) return replica;
   return undefined;
 }

@@ -291,6 +291,14 @@ export const nameLog: readonly Mutant[] = [
     'storage.update({ accepted })',
     '',
   ),
+  bySituation(
+    'while two are off',
+    'logLeaveBlocked',
+    'two absent voters of five keep a third from leaving',
+    'nameLog/voters.ts',
+    'leaving.length > 0',
+    'false',
+  ),
   byRule(
     'follows entry 2',
     'logVotesBlindly',

@@ -8,4 +8,5 @@ export const nameLog: readonly Regression[] = [
   existing('logResendsCancelled'),
   existing('logLongerWins'),
   existing('logTakesAnySnapshot'),
+  existing('logLeaveBlocked'),
 ];

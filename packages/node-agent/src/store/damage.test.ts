@@ -24,7 +24,7 @@ import {
 } from './index.ts';
 import { notesOf } from './notes.ts';
 import { rowSums } from './rowSums.ts';
-import { codeOf, contents, key, stranger, TestStores } from './testStores.ts';
+import { codeOf, contents, key, stranger, TestStores, persistNames } from './testStores.ts';
 import { tokensOf } from './tokens.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
 
@@ -195,12 +195,12 @@ it('only a damaged state is set aside, and an interrupted move is finished', () 
   expect([checkUnused(directory).ok, existsSync(`${path}-wal`)]).toEqual([true, false]);
 });
 
-it('a database of schema 9 gains the name log, which is read in pages and checked', () => {
+it('a database of schema 9 gains the name log, which is read in pages and checked', async () => {
   alter('DROP TABLE name_log; PRAGMA user_version = 9');
   const store = stores.open();
   expect(everything(store)).toEqual(written);
-  must(store.persistNameLog(new Map(Object.entries({ c: '3', a: '1', b: '2', d: '4' }))));
-  must(store.persistNameLog(new Map([['b', undefined]])));
+  must(await persistNames(store, { c: '3', a: '1', b: '2', d: '4' }));
+  must(await persistNames(store, { b: undefined }));
   stores.close(store);
   alter("UPDATE name_log SET value = '5' WHERE key = 'd'");
   const reopened = stores.open();

@@ -1,6 +1,7 @@
 // The rows of the name log. A write costs only the rows that it changes, however many names there are.
 import type { DatabaseSync } from 'node:sqlite';
-import { durably, guarded } from './database.ts';
+import type { BackgroundWriter } from './backgroundWriter.ts';
+import { guarded } from './database.ts';
 import { intact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
@@ -8,6 +9,7 @@ import type { Store } from './types.ts';
 export function nameLogRows(
   database: DatabaseSync,
   path: string,
+  writer: BackgroundWriter,
 ): Pick<Store, 'loadNameLog' | 'persistNameLog'> {
   const page = database.prepare(
     `${selectChecked('key, value', 'name_log')} WHERE key > ? ORDER BY key LIMIT ?`,
@@ -24,12 +26,14 @@ export function nameLogRows(
           .map(intact)
           .map((row) => [String(row['key']), String(row['value'])] as const),
       ),
-    persistNameLog: (rows) =>
-      durably(database, path, () => {
+    persistNameLog(rows, done) {
+      const written = writer.write(() => {
         for (const [key, value] of rows) {
           if (value === undefined) drop.run(key);
           else put.run({ key, value });
         }
-      }),
+      });
+      void written.then(done);
+    },
   };
 }

@@ -11,23 +11,14 @@ import { ok } from '@hedgerow/core';
 import { keepDiskSpace } from '../support/disk.ts';
 import { guarded, type Stored } from './database.ts';
 import type { Store } from './types.ts';
+import { blankHeader, logPages, logPath, pageBytes } from './writeAheadLog.ts';
 
 /** The size of the log, and of the free pages. */
 const roomBytes = 1024 * 1024;
-const pageBytes = 4096;
-/** The log starts again after this many pages. The rest of its room is for the transaction that passes this mark. */
-const logPages = 200;
 /** No room is taken from a disk with less free space than this. */
 const leastFreeBytes = 8 * roomBytes;
-/** SQLite reads a log without a valid header as empty: sqlite.org/fileformat.html#wal_file_format. */
-const blankHeader = new Uint8Array(32);
 
 const fillerNote = 'filler';
-
-/** The write-ahead log of the database at `path`. */
-export function logPath(path: string): string {
-  return `${path}-wal`;
-}
 
 /** Creates the store's methods that take and keep the room. */
 export function roomOf(

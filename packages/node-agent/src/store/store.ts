@@ -5,6 +5,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
 import { acceptorRows } from './acceptorRows.ts';
+import { BackgroundWriter } from './backgroundWriter.ts';
 import { durably, guarded, openDatabase, type Stored, storageRefusal } from './database.ts';
 import { readMeta } from './meta.ts';
 import { nameLogRows } from './nameLogRows.ts';
@@ -16,6 +17,7 @@ import { checkSchema } from './schema.ts';
 import { tokensOf } from './tokens.ts';
 import type { Store, Write } from './types.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
+import { syncLog } from './writeAheadLog.ts';
 
 /** Tunables of a store. */
 export interface StoreOptions {
@@ -47,6 +49,8 @@ export function openStore(directory: string, options: StoreOptions = {}): Result
 
 /** Migrates the database and checks its rows. After the migration, a missing table or column means damage. */
 function checkDatabase(database: DatabaseSync, path: string): Stored<void> {
+  const synced = syncLog(path);
+  if (!synced.ok) return synced;
   const migrated = checkSchema(database, path);
   return migrated.ok ? guarded(path, () => checkRows(database), 'storage-corrupt') : migrated;
 }
@@ -63,6 +67,8 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
   if (!acceptors.ok) return acceptors;
   const { append, load, numberOf, read, compact } = updateLog(database, path);
   const notes = notesOf(database, path);
+  const room = roomOf(database, path, notes);
+  const background = new BackgroundWriter(database, path);
   let last = loaded.value;
 
   const persist = (write: Write): Stored<void> => {
@@ -92,11 +98,11 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
     appendUpdates: (updates) => persist({ updates }),
     compact,
     ...checkpointRow(database, path),
-    ...nameLogRows(database, path),
+    ...nameLogRows(database, path, background),
     ...notes,
     ...tokensOf(database, path),
-    ...roomOf(database, path, notes),
-    ...(options.releasesRoom ? { close: () => database.close() } : {}),
+    reserveRoom: room.reserveRoom,
+    close: () => background.close(options.releasesRoom ? () => database.close() : room.close),
   });
 }
 

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { must } from '@hedgerow/core';
+import { must, type Result } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
 import { type AgentKey, keyFromSeed } from '../identity/keys/index.ts';
 import { type NewStore, openStore, type Store } from './index.ts';
@@ -101,6 +101,14 @@ export class TestStores {
     for (const store of this.#open.splice(0)) store.close();
     rmSync(this.directory, { recursive: true, force: true });
   }
+}
+
+/** Writes rows of the name log, and waits for the result. */
+export function persistNames(
+  store: Store,
+  rows: Readonly<Record<string, string | undefined>>,
+): Promise<Result<void>> {
+  return new Promise((done) => store.persistNameLog(new Map(Object.entries(rows)), done));
 }
 
 /** The code of an error, or `ok`. */

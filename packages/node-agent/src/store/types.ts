@@ -99,8 +99,14 @@ export interface Store {
     after: string,
     most: number,
   ): Stored<readonly (readonly [key: string, value: string])[]>;
-  /** Sets rows of the name log, or removes those that are undefined, in one transaction. */
-  persistNameLog(rows: ReadonlyMap<string, string | undefined>): Stored<void>;
+  /**
+   * Sets rows of the name log, or removes those that are undefined, in one transaction. It syncs on another thread,
+   * and then calls `done`. That is a callback because the simulator cannot wait for a promise.
+   */
+  persistNameLog(
+    rows: ReadonlyMap<string, string | undefined>,
+    done: (stored: Stored<void>) => void,
+  ): void;
   /** Returns the note with this name, or undefined if there is none. */
   note(name: string): Stored<string | undefined>;
   /** Returns the notes whose names start with `prefix`, keyed by name. */

@@ -9,11 +9,14 @@ import {
   closeSync,
   existsSync,
   fchmodSync,
+  fdatasync,
+  fdatasyncSync,
   fsyncSync,
   linkSync,
   lstatSync,
   mkdirSync,
   openSync,
+  readSync,
   renameSync,
   rmdirSync,
   rmSync,
@@ -129,6 +132,44 @@ export function keepDiskSpace(path: string, head: Uint8Array, mayRemove: () => v
     discard(draft);
     attempt(() => syncDirectory(dirname(path)));
   }
+}
+
+/** Syncs a file that SQLite has written. */
+export function syncFile(path: string): void {
+  const file = openSync(path, 'r');
+  try {
+    fdatasyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** An open file that SQLite writes, and that the caller syncs. */
+export interface SyncedFile {
+  /** Syncs on another thread. */
+  sync(): Promise<void>;
+  /** Syncs on this thread. */
+  syncNow(): void;
+  read(position: number, length: number): Buffer;
+  close(): void;
+}
+
+/** Opens the file for each kind of sync. They can overlap, and Linux reports a failed write only once per descriptor. */
+export function openForSyncs(path: string): SyncedFile {
+  const [background, foreground] = [openSync(path, 'r'), openSync(path, 'r')];
+  return {
+    sync: () =>
+      new Promise((done, fail) => fdatasync(background, (error) => (error ? fail(error) : done()))),
+    syncNow: () => fdatasyncSync(foreground),
+    read(position, length) {
+      const bytes = Buffer.alloc(length);
+      return bytes.subarray(0, readSync(foreground, bytes, { position }));
+    },
+    close() {
+      closeSync(background);
+      closeSync(foreground);
+    },
+  };
 }
 
 const draftName = /^\.(.+)\.[0-9a-f]{12}$/s;

@@ -1,6 +1,6 @@
 /**
  * Runs this node's replica of the name log, which holds the names of all `durable=only` pools. The calls and messages
- * of one turn of the event loop share one write to the disk. The log learns of a write only after it is durable.
+ * that arrive during one write to the disk share the next. The log learns of a write only after it is durable.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -95,6 +95,7 @@ export class SharedNames {
   #viewedMs = 0;
   #lastStatus = '';
   #needed: readonly MemberId[] = [];
+  #connected = '';
   #isLeaving = false;
   #isStopped = false;
   #onMayLeave: (() => void) | undefined;
@@ -254,6 +255,7 @@ export class SharedNames {
     this.#flushSoon();
     const { index: _, ...status } = this.#log.status(nowMs);
     this.#needed = status.needed;
+    this.#noteConnections();
     if (status.mayLeave) {
       this.#onMayLeave?.();
       this.#onMayLeave = undefined;
@@ -261,6 +263,14 @@ export class SharedNames {
     const text = JSON.stringify([status, this.storageProblem]);
     if (text !== this.#lastStatus) this.#ports?.onStatus();
     this.#lastStatus = text;
+  }
+
+  /** Wakes a resting log when a connection opens or closes, so that it notices a stopped member at once. */
+  #noteConnections(): void {
+    const { peers } = this.#node.shell.state;
+    const connected = this.#needed.filter((member) => peers.get(member)?.connected).join();
+    if (connected !== this.#connected) this.#log.wake();
+    this.#connected = connected;
   }
 
   #flush(): void {
@@ -282,11 +292,16 @@ export class SharedNames {
   }
 
   #write(rows: NameLogOutput['writes']): void {
-    const stored = this.#node.state.store.persistNameLog(rows);
+    this.#node.state.store.persistNameLog(rows, (stored) =>
+      this.#guarded(() => this.#onWritten(rows, stored)),
+    );
+  }
+
+  #onWritten(rows: NameLogOutput['writes'], stored: Result<void>): void {
     this.storageProblem = stored.ok ? undefined : stored.error.message;
     if (stored.ok) {
       this.#log.stored();
-      this.#flushSoon();
+      this.#flush();
     } else this.#timers.after(retryMs, () => this.#guarded(() => this.#write(rows)));
   }
 

@@ -4,6 +4,7 @@ import type { Env, NodeState } from '@hedgerow/core/cluster';
 import { NameLogLoader, type NameLogOutput } from '@hedgerow/core/internal/nameLog';
 import { type Machine, Random } from '@hedgerow/core/testing';
 import { SharedNames } from '../../agent/runtime/sharedNames.ts';
+import type { Store } from '../../store/index.ts';
 import type { Timers } from '../../support/timers.ts';
 import { afterLogMs, logNowMs } from './clock.ts';
 
@@ -42,7 +43,11 @@ export class NameReplica {
         return logNowMs(cluster);
       },
     } as Env;
-    const store = { storeId: disk.storeId, persistNameLog: this.#write.bind(this) };
+    const timers = this.#timers();
+    // The replica runs on during a write, and a crash meanwhile loses it.
+    const persistNameLog: Store['persistNameLog'] = (writes, done) =>
+      timers.soon(() => done(this.#write(writes)));
+    const store = { storeId: disk.storeId, persistNameLog };
     const needs = {
       env,
       genesis: cluster.genesis,
@@ -50,7 +55,7 @@ export class NameReplica {
       shell: { state },
       state: { key: { member }, store },
     };
-    this.names = new SharedNames(needs, loader, this.#timers(), `${node.name}-${node.life}`);
+    this.names = new SharedNames(needs, loader, timers, `${node.name}-${node.life}`);
     this.names.start({
       send: ports.send,
       onChanges: ports.observe,

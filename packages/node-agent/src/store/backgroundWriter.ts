@@ -1,0 +1,123 @@
+/**
+ * Durable transactions whose syncs do not block the event loop. `node:sqlite` is synchronous, so SQLite writes without
+ * syncing, and this module syncs the files on another thread, in the order that SQLite itself keeps:
+ *
+ * 1. A transaction is appended to the write-ahead log. It is durable once the log is synced.
+ * 2. A long log is merged into the database, which is then synced.
+ * 3. The log starts again with a new header, which is synced before the old pages behind it are overwritten.
+ *
+ * Guarantee: no transaction of the store overtakes the sync of step 2 or 3, and none follows a failed sync. Linux
+ * does not write a page again after its sync has failed, so a later sync would succeed without it.
+ */
+import type { DatabaseSync } from 'node:sqlite';
+import { ok, refuse } from '@hedgerow/core';
+import { keepDiskSpace, openForSyncs, type SyncedFile } from '../support/disk.ts';
+import { guarded, guardWrites, type Stored, untilReboot } from './database.ts';
+import { isLogLong, logPages, logPath } from './writeAheadLog.ts';
+
+interface Files {
+  readonly main: SyncedFile;
+  readonly log: SyncedFile;
+}
+
+/** Runs transactions on one connection, beside the store's synchronous ones. */
+export class BackgroundWriter {
+  readonly #database: DatabaseSync;
+  readonly #path: string;
+  #files: Files | undefined;
+  /** The file that must be synced before the next transaction. */
+  #barrier: SyncedFile | undefined;
+  /** True if another transaction has followed this writer's last, so that the end of the log may be unsynced. */
+  #isOvertaken = false;
+  /** A refusal after a failed sync, or once the store is closed. */
+  #health: Stored<void> = ok(undefined);
+  #lastWork: Promise<unknown> = Promise.resolve();
+
+  constructor(database: DatabaseSync, path: string) {
+    this.#database = database;
+    this.#path = path;
+    guardWrites(database, () => {
+      this.#isOvertaken = true;
+      return this.#passBarrier();
+    });
+  }
+
+  /** Runs `work` as one transaction, and resolves once that is durable. After a refusal, it may still have taken effect. */
+  write(work: () => void): Promise<Stored<void>> {
+    const written = this.#lastWork.then(() => this.#commit(work)).catch(this.#fail);
+    this.#lastWork = written.then(() => this.#restartLongLog()).catch(this.#fail);
+    return written;
+  }
+
+  /** Calls `closeDatabase` as soon as SQLite may delete the log. */
+  close(closeDatabase: () => void): void {
+    const isMergeLost = !this.#passBarrier().ok && this.#barrier === this.#files?.main;
+    this.#health = refuse('storage-io', `The database ${this.#path} is closed.`);
+    // After a failed merge, keep the log unchanged, so that the next start merges it again.
+    if (isMergeLost)
+      keepDiskSpace(logPath(this.#path), new Uint8Array(), () => this.#database.close());
+    else closeDatabase();
+    // Close these last, because closing any descriptor of a file ends the process's lock on it.
+    this.#files?.main.close();
+    this.#files?.log.close();
+  }
+
+  async #commit(work: () => void): Promise<Stored<void>> {
+    if (!this.#health.ok) return this.#health;
+    this.#files ??= { log: openForSyncs(logPath(this.#path)), main: openForSyncs(this.#path) };
+    const committed = this.#withoutMerge(() => untilReboot(this.#database, this.#path, work));
+    this.#isOvertaken = false;
+    await this.#files.log.sync();
+    return committed.ok ? this.#health : committed;
+  }
+
+  async #restartLongLog(): Promise<void> {
+    const files = this.#files;
+    if (!files || !this.#health.ok || this.#isOvertaken || !isLogLong(files.log)) return;
+    await this.#executeAndSync('PRAGMA wal_checkpoint', files.main);
+    if (!this.#health.ok) return;
+    // Restart the log by rewriting a single page. A power cut then leaves the old log whole, or spoils its first
+    // page and thus all of it. A longer write could leave a valid beginning, which would undo a part of the merge.
+    const version = this.#database.prepare('PRAGMA user_version').get()?.['user_version'];
+    await this.#executeAndSync(`PRAGMA user_version = ${version}`, files.log);
+  }
+
+  /** A statement that fails, as on a full disk, only leaves the log long. The next write tries again. */
+  async #executeAndSync(statement: string, file: SyncedFile): Promise<void> {
+    this.#barrier = file;
+    this.#database.exec('PRAGMA synchronous = OFF');
+    this.#withoutMerge(() => guarded(this.#path, () => this.#database.exec(statement)));
+    this.#database.exec('PRAGMA synchronous = FULL');
+    await file.sync();
+    if (this.#health.ok) this.#barrier = undefined;
+  }
+
+  #withoutMerge<T>(work: () => T): T {
+    this.#database.exec('PRAGMA wal_autocheckpoint = 0');
+    try {
+      return work();
+    } finally {
+      this.#database.exec(`PRAGMA wal_autocheckpoint = ${logPages}`);
+    }
+  }
+
+  /** Waits on the event loop for the sync that a transaction must not overtake. */
+  #passBarrier(): Stored<void> {
+    if (!this.#health.ok) return this.#health;
+    try {
+      this.#barrier?.syncNow();
+    } catch (error) {
+      return this.#fail(error as Error);
+    }
+    this.#barrier = undefined;
+    return this.#health;
+  }
+
+  readonly #fail = ({ message }: Error): Stored<void> => {
+    this.#health = refuse(
+      'storage-io',
+      `Cannot use the database ${this.#path}: a write did not reach the disk (${message}). Repair the disk, then restart the agent.`,
+    );
+    return this.#health;
+  };
+}

@@ -1,0 +1,37 @@
+/** What the store knows of SQLite's write-ahead log as a file: sqlite.org/fileformat.html#wal_file_format. */
+import { ok } from '@hedgerow/core';
+import { type SyncedFile, syncFile } from '../support/disk.ts';
+import { type Stored, storageRefusal } from './database.ts';
+
+/** The size of a page of the database. */
+export const pageBytes: number = 4096;
+/** The log starts again after this many pages. The rest of its room is for the transaction that passes this mark. */
+export const logPages: number = 200;
+
+const header = { bytes: 32, saltAt: 16 };
+const frame = { bytes: 24 + pageBytes, saltAt: 8 };
+const saltBytes = 8;
+
+/** SQLite reads a log without a valid header as empty. */
+export const blankHeader: Uint8Array = new Uint8Array(header.bytes);
+
+/** The write-ahead log of the database at `path`. */
+export function logPath(path: string): string {
+  return `${path}-wal`;
+}
+
+/** True if the log has `logPages` pages. Each start of the log draws a salt, which its header and its frames carry. */
+export function isLogLong(log: SyncedFile): boolean {
+  const lastFrameAt = header.bytes + (logPages - 1) * frame.bytes;
+  return log.read(lastFrameAt + frame.saltAt, saltBytes).equals(log.read(header.saltAt, saltBytes));
+}
+
+/** Syncs what a killed process has left in the log. The next one reads that, and may repeat a vote without a write. */
+export function syncLog(path: string): Stored<void> {
+  try {
+    syncFile(logPath(path));
+    return ok(undefined);
+  } catch (error) {
+    return storageRefusal('storage-io', path, (error as Error).message);
+  }
+}

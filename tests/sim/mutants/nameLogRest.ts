@@ -1,0 +1,79 @@
+// Mutants of the name log's rest, and of the syncs that it runs on another thread.
+import { type Mutant, mutant } from './types.ts';
+
+type Parts = [test: string, name: string, says: string, search: string, replace: string];
+const writer = '../../node-agent/src/store/backgroundWriter';
+
+function ofRest(...[test, name, says, search, replace]: Parts): Mutant {
+  return {
+    ...mutant(name, says, 'nameLog/rest.ts', search, replace),
+    test: ['../../../tests/sim/nameLog/rest.test.ts', test],
+  };
+}
+
+function ofWriter(...[test, name, says, search, replace]: Parts): Mutant {
+  return {
+    ...mutant(name, says, `${writer}.ts`, search, replace),
+    test: [`${writer}.test.ts`, test],
+  };
+}
+
+export const nameLogRest: readonly Mutant[] = [
+  ofRest('is cut off', 'logRestsForever', 'a rest never ends', 'rest.leftMs -= restedMs;', ''),
+  ofRest(
+    'ignores the offer',
+    'logRestsUnagreed',
+    'the leader rests although a member has not agreed',
+    'followers(replica).every(',
+    'followers(replica).some(',
+  ),
+  ofRest(
+    'a dead leader',
+    'logRestsWithCall',
+    'a replica rests while a call waits',
+    ' || hasWork(replica)',
+    '',
+  ),
+  ofRest(
+    'only a follower wakes',
+    'logWakesAlone',
+    'a follower that wakes gives up its resting leader',
+    'nowMs - following.heardMs >= silenceMs / 2',
+    'false',
+  ),
+  ofRest(
+    'a spare member',
+    'logRestsWithSpare',
+    'a rest delays the replacement of a voter',
+    'spareSinceMs !== undefined',
+    'false',
+  ),
+  ofRest(
+    'a leaving voter',
+    'logTrustsRestedContact',
+    'the leader changes the voters by what it knew before its rest',
+    'rest.stoodAtMs = replica.nowMs',
+    '',
+  ),
+  ofWriter(
+    'a power cut',
+    'logVotesBeforeSync',
+    'a write is reported before its sync',
+    'await this.#files.log.sync();',
+    'void this.#files.log.sync();',
+  ),
+  ofWriter(
+    'a power cut',
+    'logRestartUnsynced',
+    'the write-ahead log is overwritten before its new header is synced',
+    'await file.sync();',
+    'if (file === this.#files?.main) await file.sync();',
+  ),
+  ofWriter(
+    'another transaction',
+    'logMergeOvertaken',
+    'a transaction overtakes the sync of a merge',
+    'this.#barrier?.syncNow();',
+    '',
+  ),
+];
