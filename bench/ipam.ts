@@ -6,10 +6,11 @@ import { etcdBin } from '../tests/kubernetes/lab/tools.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { mustRun } from '../tests/support/run.ts';
 import { createHome } from '../tests/support/testNode.ts';
+import { startBare } from './ipam/bare.ts';
 import { startEtcd } from './ipam/etcd.ts';
 import { createReplicas } from './ipam/hedgerow.ts';
-import { callers, measure, singles } from './ipam/measure.ts';
-import { growthTable, speedTable, stallTable } from './ipam/report.ts';
+import { callers, measure, measureSpeed, singles } from './ipam/measure.ts';
+import { floorText, growthTable, speedTable, stallTable } from './ipam/report.ts';
 import { valueBytes } from './ipam/subject.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
 
@@ -32,6 +33,10 @@ const cleanup = createCleanup();
 try {
   progress('starting etcd');
   const etcd = await measure(await startEtcd(cleanup, createHome(cleanup), program), names);
+  await cleanup.run();
+
+  progress('starting the floor');
+  const bare = await measureSpeed(await startBare(cleanup, createHome(cleanup)), names);
   await cleanup.run();
 
   progress('starting Hedgerow');
@@ -69,6 +74,8 @@ for the address if neither exists.
 Machine: ${machine(home)}; ${before}.
 
 ${speedTable(ours, etcd)}
+
+${floorText(bare, etcd)}
 
 A single caller shares its disk writes and messages with no other call. Its largest cost is one synced SQLite commit on each replica, which writes
 every changed page whole, while etcd appends one record to its log. The next largest is encrypting, sending and validating the messages.

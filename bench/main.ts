@@ -60,6 +60,10 @@ const parts: Readonly<Record<string, Part>> = {
   library: { file: 'library.ts', what: 'the import of the library beside 0.1.2: a minute' },
   durable: { file: 'durable.ts', what: '1,000 and 10,000 durable allocations: two minutes' },
   ipam: { file: 'ipam.ts', what: '50,000 names on three replicas, beside etcd: two minutes' },
+  log: {
+    file: 'nameLog.ts',
+    what: 'idle replicas and a slow leader, beside 0.3.0, as root: four minutes',
+  },
   names: {
     file: 'names.ts',
     what: 'a sticky name moves between three agents: a minute',
@@ -122,6 +126,7 @@ Options of churn: --nodes 100, --days 30, --own-replicas (nodes share no replica
 Options of replacements: --count 320, --entries 256
 Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of ipam: --names 50000
+Options of log: --idle 120
 Options of unattended: --days 7, --seed 1
 Options of simulator: --seeds 15
 Options of dns: --runs 10, --idle 600

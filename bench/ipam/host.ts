@@ -32,8 +32,8 @@ function tick(): void {
 }
 
 const functions = {
-  async load() {
-    library = await import('@hedgerow/node-agent');
+  async load(module = '@hedgerow/node-agent') {
+    library = await import(module);
   },
   async open(options: IpamOptions) {
     ipam = library.must(await library.openIpam(options));
@@ -43,12 +43,14 @@ const functions = {
     timeCalls(count, callers, async () =>
       library.must(await ipam.allocate(newName(), { value: newValue() })),
     ),
-  allocateEventually() {
-    const [name, value] = [newName(), newValue()];
+  /** Release 0.3.0 has no values. */
+  allocateEventually(kind?: 'without a value') {
+    const [name, options] = [newName(), kind ? {} : { value: newValue() }];
     return until('Hedgerow allocates', async () =>
-      library.must(await ipam.allocate(name, { value })),
+      library.must(await ipam.allocate(name, options)),
     );
   },
+  isLeader: () => ipam.agent.status().sharedNames?.leader === ipam.id,
   count: async () => library.must(await ipam.list()).allocations.length,
   export: async (file: string, format: 'json' | 'csv') =>
     writeFile(file, library.must(await ipam.export({ format }))),

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { usageOf } from '../../tests/support/processUsage.ts';
 import { median, progress } from '../page.ts';
-import type { Member } from './subject.ts';
+import type { Allocator, Member } from './subject.ts';
 
 export const callers = 64;
 /** How many allocations a single caller makes through each member. */
@@ -23,20 +23,21 @@ interface Costs {
   readonly alone: Cost;
 }
 
-export interface Figures {
+export interface Speed {
   readonly small: Costs;
   readonly large: Costs;
+  /** The number of names at the end. */
+  readonly allocated: number;
+}
+
+export interface Figures extends Speed {
   readonly takeoverMs: number;
 }
 
 const sum = (all: readonly number[]): number => all.reduce((a, b) => a + b, 0);
 
-/** Fills the allocator to a tenth of `names` and to all of them, then kills each member. Throws if a name is missing afterwards. */
-export async function measure(
-  members: readonly Member[],
-  names: number,
-  endPhase?: (phase: string) => Promise<void>,
-): Promise<Figures> {
+/** Fills the allocator to a tenth of `names`, and then to all of them. */
+export async function measureSpeed(members: readonly Allocator[], names: number): Promise<Speed> {
   let allocated = 0;
 
   async function fillTo(goal: number): Promise<readonly number[]> {
@@ -65,6 +66,17 @@ export async function measure(
 
   const small = await costsAt(Math.floor(names / 10));
   const large = await costsAt(names);
+  return { small, large, allocated };
+}
+
+/** Measures the speed, and then kills each member. Throws if a name is missing afterwards. */
+export async function measure(
+  members: readonly Member[],
+  names: number,
+  endPhase?: (phase: string) => Promise<void>,
+): Promise<Figures> {
+  const speed = await measureSpeed(members, names);
+  let { allocated } = speed;
   await endPhase?.('allocating');
   // A leader stays until it dies, so one of these kills strikes it.
   let takeoverMs = 0;
@@ -86,11 +98,11 @@ export async function measure(
       throw new Error(`A member has ${count} names instead of ${allocated}.`);
   }
   await endPhase?.('listing all names');
-  return { small, large, takeoverMs };
+  return { ...speed, allocated, takeoverMs };
 }
 
 async function costOf(
-  members: readonly Member[],
+  members: readonly Allocator[],
   work: () => Promise<readonly number[]>,
 ): Promise<Cost> {
   const pids = members.map((member) => member.pid());

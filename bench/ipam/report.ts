@@ -2,7 +2,7 @@
 
 import { table } from '../tables.ts';
 import type { Stall } from './host.ts';
-import { callers, type Figures } from './measure.ts';
+import { callers, type Figures, type Speed } from './measure.ts';
 
 const format = (value: number): string =>
   value.toLocaleString('en', { maximumSignificantDigits: 3 });
@@ -25,14 +25,14 @@ export function speedTable(ours: Figures, etcd: Figures): string {
       row(
         `allocations a second, ${callers} callers`,
         ({ large }) => large.concurrent.perSecond,
-        "at least etcd's",
-        (a, b) => a >= b,
+        "at least twice etcd's",
+        (a, b) => a >= 2 * b,
       ),
       row(
         'one allocation alone, median ms',
         ({ large }) => large.alone.medianMs,
-        "at most twice etcd's",
-        (a, b) => a <= 2 * b,
+        "at most etcd's",
+        (a, b) => a <= b,
       ),
       row(
         'takeover, ms',
@@ -42,6 +42,13 @@ export function speedTable(ours: Figures, etcd: Figures): string {
       ),
     ],
   );
+}
+
+export function floorText({ large: bare }: Speed, { large: etcd }: Speed): string {
+  const throughput = format(bare.concurrent.perSecond / etcd.concurrent.perSecond);
+  const alone = format(bare.alone.medianMs / etcd.alone.medianMs);
+  return `The floor is three Node processes that only pass the rows over plain TCP and store them as Hedgerow does. They reach ${throughput} times etcd's
+throughput, and one allocation alone takes ${alone} times as long as on etcd.`;
 }
 
 export function growthTable(ours: Figures, etcd: Figures, names: number): string {
