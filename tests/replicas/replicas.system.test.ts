@@ -10,7 +10,7 @@ import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
 import { findViolation } from './checker.ts';
 import { type Cluster, createCluster } from './cluster.ts';
-import { createProject, removeQuorumRead } from './project.ts';
+import { createProject, removeQuorumRead, skipSyncWait } from './project.ts';
 import {
   killAll,
   readFromIsolatedLeader,
@@ -19,8 +19,10 @@ import {
   restartAll,
   startThree,
 } from './schedule.ts';
+import { allocate, namesAfterPowerCut, perform, startQuiet } from './singleCalls.ts';
 
 const seed = Number(process.env['CHAOS_SEED'] ?? 1);
+const hangMs = 5000;
 const needs = { root: true, netns: true, binaries: ['cc', 'nft', 'npm', 'mkfs.ext4'] };
 
 function keepEvidence({ home, recording }: Cluster): void {
@@ -78,5 +80,45 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     // The changes alone still pass, so the reads cause the violation.
     const changes = completed.filter(({ method }) => method !== 'lookup' && method !== 'list');
     expect(findViolation({ completed: changes, unconfirmed })).toBeUndefined();
+  });
+
+  it('sync on another thread, also when they merge the write-ahead log', async () => {
+    cluster = await createCluster(cleanup, project, seed);
+    const leader = await startQuiet(cluster, 1);
+    // The agent's other writes still block, so wait for a series of calls without one.
+    const blockingSyncs = async () => {
+      const before = leader.slowDisk.syncs();
+      for (let call = 0; call < 250; call++) await perform(leader, 'list');
+      const after = leader.slowDisk.syncs();
+      expect(after.all - before.all).toBeGreaterThan(250);
+      return after.blocking - before.blocking;
+    };
+    await expect.poll(blockingSyncs, { timeout: 180_000 }).toBe(0);
+  });
+
+  it('answer once two of three have synced, and no earlier', async () => {
+    cluster = await createCluster(cleanup, project, seed);
+    const leader = await startQuiet(cluster, 3);
+    leader.slowDisk.setDelay(hangMs);
+    await allocate(leader, 'slow-leader');
+    for (const { slowDisk } of cluster.replicas) slowDisk.setDelay(hangMs);
+    const unsynced = await perform(leader, 'allocate', 'all-slow', 3000);
+    const confirmed = ['first', 'slow-leader', ...(unsynced.ok ? ['all-slow'] : [])];
+    expect(await namesAfterPowerCut(cluster)).toEqual(expect.arrayContaining(confirmed));
+  });
+
+  it('lose a confirmed name if they vote before their sync', async () => {
+    skipSyncWait(cleanup, project);
+    cluster = await createCluster(cleanup, project, seed);
+    const leader = await startQuiet(cluster, 1);
+    let isLost = false;
+    // Another write of the agent, or the kernel, may happen to store the name.
+    for (let attempt = 0; attempt < 8 && !isLost; attempt++) {
+      const name = `unsynced-${attempt}`;
+      leader.slowDisk.setDelay(hangMs);
+      await allocate(leader, name);
+      isLost = !(await namesAfterPowerCut(cluster)).includes(name);
+    }
+    expect(isLost).toBe(true);
   });
 });

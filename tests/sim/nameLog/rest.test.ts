@@ -15,10 +15,10 @@ const losesLeader = (world: World, machine: Machine, forMs: number) =>
   world.run(forMs, () => machine.status()?.leader === undefined);
 
 describe('a resting log', () => {
-  it('sends a heartbeat every 10 s, and keeps its leader', () => {
+  it('sends a heartbeat every minute, and keeps its leader', () => {
     const { world, b } = resting(3);
-    expect(idleMessages(world)).toBe(4);
-    expect(losesLeader(world, b, 120_000)).toBe(false);
+    expect(idleMessages(world)).toBe(2);
+    expect(losesLeader(world, b, 300_000)).toBe(false);
   });
 
   it('answers a call without waiting for a heartbeat, and rests again', () => {
@@ -27,7 +27,7 @@ describe('a resting log', () => {
     expect(allocate(b, 'x')).toBe('10.0.0.2');
     expect(world.nowMs - startMs).toBeLessThan(100);
     world.run(3000);
-    expect(idleMessages(world)).toBe(4);
+    expect(idleMessages(world)).toBe(2);
   });
 
   it('replaces a dead leader within 5 s of a call, and rests without it', () => {
@@ -37,13 +37,20 @@ describe('a resting log', () => {
     expect(allocate(b, 'x')).toBe('10.0.0.2');
     expect(world.nowMs - startMs).toBeLessThan(5000);
     world.run(3000);
-    expect(idleMessages(world)).toBe(6);
+    expect(idleMessages(world)).toBe(3);
   });
 
-  it.each(['a', 'b'] as const)('notices within 13 s that %s is cut off', (name) => {
+  it.each(['a', 'b'] as const)('notices within 63 s that %s is cut off', (name) => {
     const { world, [name]: machine } = resting(3);
     world.isolate(machine);
-    expect(losesLeader(world, machine, 13_000)).toBe(true);
+    expect(losesLeader(world, machine, 63_000)).toBe(true);
+  });
+
+  it.each(['a', 'b'] as const)('notices at once that %s has lost its connections', (name) => {
+    const { world, [name]: machine } = resting(3);
+    world.isolate(machine);
+    machine.log?.wake();
+    expect(losesLeader(world, machine, 2200)).toBe(true);
   });
 
   it('keeps its leader when only a follower wakes', () => {
@@ -73,6 +80,6 @@ describe('a resting log', () => {
     const { world, a, c } = resting(6);
     expect(a.status()?.voters).toContain(c.member);
     world.destroy(c);
-    expect(world.run(45_000, () => !a.status()?.voters.includes(c.member))).toBe(true);
+    expect(world.run(95_000, () => !a.status()?.voters.includes(c.member))).toBe(true);
   });
 });

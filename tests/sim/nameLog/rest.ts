@@ -12,10 +12,10 @@ const faultsAtRest: Readonly<Record<string, (world: World, victim: Machine) => v
   },
 };
 
-/** The messages of 21 s, per running follower. A log that is awake sends about 160. */
+/** The messages of 61 s, per running follower. A log that is awake sends about 400. */
 export function idleMessages(world: World): number {
   const before = world.sent;
-  world.run(21_000);
+  world.run(61_000);
   return (world.sent - before) / Math.max(1, world.machines.length - 1);
 }
 
@@ -23,10 +23,10 @@ export function idleMessages(world: World): number {
 export function checkRest(world: World): string | undefined {
   world.run(6000);
   const sent = idleMessages(world);
-  if (sent > 8) throw new Violation(`an idle log sent ${sent} messages per member in 21 s`);
+  if (sent > 8) throw new Violation(`an idle log sent ${sent} messages per member in 61 s`);
   if (world.machines.length < 3) return undefined;
 
-  world.run(world.random.below(10_000));
+  world.run(world.random.below(60_000));
   const victim = (world.random.chance(0.6) && world.leader()) || world.pick(world.machines);
   const [kind, strike] = world.pick(Object.entries(faultsAtRest));
   strike(world, victim);
@@ -34,7 +34,7 @@ export function checkRest(world: World): string | undefined {
   const caller = world.pick(world.machines.filter((each) => each !== victim));
   if (!world.ask(caller, { type: 'read' })?.ok)
     throw new Violation(`${caller.member} got no answer within 10 s after ${kind}`);
-  if (world.cuts.size > 0 && !world.run(13_000, () => victim.status()?.state !== 'serving'))
+  if (world.cuts.size > 0 && !world.run(63_000, () => victim.status()?.state !== 'serving'))
     throw new Violation(`${victim.member} reports that it serves, although it is cut off`);
   heal(world, victim);
   return kind;

@@ -27,8 +27,11 @@ export const defaultSizes: Sizes = { names: maxNames, tailRows: 32_768, chunkRow
 export const heartbeatMs: number = 250;
 /** After this long without work, the log rests. */
 export const idleMs: number = 2000;
-/** How much longer a resting leader waits between heartbeats. Higher values save traffic, and leave the status stale for longer. */
-export const restMs: number = 10_000;
+/**
+ * How much longer a resting leader waits between heartbeats. Higher values save traffic, but the status takes longer to
+ * show a member that has stopped voting and is still connected.
+ */
+export const restMs: number = 60_000;
 /** How long a replica waits for an answer before it repeats a request. */
 export const retryMs: number = 500;
 /** After this silence, a peer counts as unreachable. Lower values speed up takeovers, and cause needless elections. */

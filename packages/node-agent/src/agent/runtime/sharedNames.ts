@@ -265,11 +265,11 @@ export class SharedNames {
     this.#lastStatus = text;
   }
 
-  /** Wakes a resting log when a connection opens or closes, so that it notices a stopped member at once. */
+  /** Wakes a resting log when a connection opens or closes, or this node is quarantined, so that its status is current. */
   #noteConnections(): void {
     const { peers } = this.#node.shell.state;
     const connected = this.#needed.filter((member) => peers.get(member)?.connected).join();
-    if (connected !== this.#connected) this.#log.wake();
+    if (connected !== this.#connected || !this.#isRunning) this.#log.wake();
     this.#connected = connected;
   }
 
