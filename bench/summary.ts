@@ -21,7 +21,7 @@ export function summaryOf(report: string): string {
 These figures come from [the full report](${reportLink}), which has the command and set-up of every run. The runs used different
 machines and builds, so compare figures only within one run.
 
-${[peers, agent, library, repair, churn, idle, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
+${[peers, agent, library, meteredLink, repair, churn, idle, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
 `;
 }
 
@@ -120,6 +120,17 @@ ${table([`<${phase}`, 'ms'], stalls)}
 
 [Method](${link}): three replicas of \`openIpam\`, or three etcd members with one transaction per name, hold ${quote(text, /with (\S+) random names/)} names on one disk.
 Machine: ${machine}.`;
+}
+
+function meteredLink(report: string): string {
+  const title = 'Replicas on a metered link and a slow disk';
+  const { rows, link, machine } = sourceOf(report, title);
+  const lines = valuesOf(rows, 'work').map((work) => [work, cellOf(rows, 'this build', { work })]);
+  return `## ${title}
+
+${table(['<work', 'three replicas'], lines)}
+
+[Method](${link}): traffic is counted in both directions, with IP headers. Machine: ${machine}.`;
 }
 
 function repair(report: string): string {

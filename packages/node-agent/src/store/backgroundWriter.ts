@@ -12,6 +12,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { keepDiskSpace, openForSyncs, type SyncedFile } from '../support/disk.ts';
+import { syncTimes } from '../support/timings.ts';
 import { guarded, guardWrites, type Stored, untilReboot } from './database.ts';
 import { isLogLong, logPages, logPath } from './writeAheadLog.ts';
 
@@ -67,7 +68,9 @@ export class BackgroundWriter {
     this.#files ??= { log: openForSyncs(logPath(this.#path)), main: openForSyncs(this.#path) };
     const committed = this.#withoutMerge(() => untilReboot(this.#database, this.#path, work));
     this.#isOvertaken = false;
+    const begunMs = performance.now();
     await this.#files.log.sync();
+    syncTimes.record(performance.now() - begunMs);
     return committed.ok ? this.#health : committed;
   }
 
