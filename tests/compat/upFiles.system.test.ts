@@ -73,7 +73,9 @@ describe.skipIf(isSkipped)('the files of a release with forwarding.sh', () => {
     expect(before).toContain('MASQUERADE');
     const isolation = /^-A FORWARD -d \S+ -o hedgerow\+ .* -j DROP\n/gm;
     expect(after.map((rules) => rules.match(isolation)?.length)).toEqual([2, 2]);
-    expect(after.map((rules) => rules.replace(isolation, ''))).toEqual([before, before]);
+    // For IPv6, the agent's rule marks the packets that its nftables table masquerades.
+    const expected = before?.replace(/(::.* -j) MASQUERADE/g, '$1 MARK --set-xmark 0x2000/0x2000');
+    expect(after.map((rules) => rules.replace(isolation, ''))).toEqual([expected, expected]);
   });
 
   it('stay in charge if the script is edited', async () => {

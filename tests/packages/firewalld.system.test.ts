@@ -17,7 +17,7 @@ const patience = { timeout: 180_000, interval: 2_000 };
 const pingRouter =
   'ctr run --rm --cni --env PATH=/bin --rootfs /srv/busybox out ping -c 1 198.18.1.1';
 /** A reload would undo each of these. */
-const runtimeSettings = `firewall-cmd --add-port=2222/tcp --timeout=1h; firewall-cmd --remove-service=dhcpv6-client
+const runtimeSettings = `firewall-cmd --add-port=2222/tcp; firewall-cmd --remove-service=dhcpv6-client
   firewall-cmd --direct --add-rule ipv4 filter INPUT 0 -s 198.18.9.9 -j REJECT`;
 const listSettings = 'firewall-cmd --list-all; firewall-cmd --direct --get-all-rules';
 
