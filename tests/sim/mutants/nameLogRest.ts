@@ -19,7 +19,7 @@ function ofWriter(...[test, name, says, search, replace]: Parts): Mutant {
 }
 
 export const nameLogRest: readonly Mutant[] = [
-  ofRest('is cut off', 'logRestsForever', 'a rest never ends', 'rest.leftMs -= restedMs;', ''),
+  ofRest('a is cut off', 'logRestsForever', 'a rest never ends', 'rest.leftMs -= restedMs;', ''),
   ofRest(
     'ignores the offer',
     'logRestsUnagreed',
