@@ -91,6 +91,7 @@ export function createTasks(parts: Parts): Tasks {
   const kernel = watchKernel(parts);
   const telling = createTelling(parts);
   const lan = watchLan(parts, { kernel, telling });
+  const announcing = announceAddresses(parts);
   const callees = {
     kernel,
     telling,
@@ -101,7 +102,10 @@ export function createTasks(parts: Parts): Tasks {
     dns: serveNames(parts),
     durable: settleDurable(parts),
     host: watchHost(parts, {
-      onLook: () => lan.refresh(),
+      onLook() {
+        lan.refresh();
+        announcing.look();
+      },
       onDuplicates: () => telling.soon(),
       endRouting: () => endRouting(parts),
     }),
@@ -109,6 +113,7 @@ export function createTasks(parts: Parts): Tasks {
   };
   return {
     ...callees,
+    announcing,
     requests: answerRequests(parts, callees),
     effects: runEffects(parts, callees),
     migrationHolds: watchHeld(parts),
@@ -142,7 +147,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.copies,
     tasks.dns,
     tasks.host,
-    announceAddresses(parts),
+    tasks.announcing,
     tasks.migrationHolds,
     tasks.strays,
     tasks.unreachable,

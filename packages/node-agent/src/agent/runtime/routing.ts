@@ -156,7 +156,8 @@ class Routing implements Routes {
     const pools = needs.pools();
     const allocated = this.tunnel && (await tunnelAddresses({ ...needs, pools }));
     this.#lacksTunnelAddress = allocated?.isComplete === false && shell.state.booted;
-    const paths = await this.#underlay.inputs(networks);
+    const own = this.tunnel || this.#managesForwarding() ? hostAddresses(pools) : [];
+    const paths = await this.#underlay.inputs(networks, own);
     return desiredState({
       ...clusterInputs(needs),
       options,
@@ -166,7 +167,7 @@ class Routing implements Routes {
       ...paths,
       otherRoutes,
       defaultHops: routers,
-      hostAddresses: this.tunnel || this.#managesForwarding() ? hostAddresses(pools) : [],
+      hostAddresses: own,
       tunnelAddresses: allocated?.addresses ?? [],
       probeRoutes: this.#probeRoutes,
       // The level that the cluster needs stays when the property is unset.

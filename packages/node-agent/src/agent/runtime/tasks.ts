@@ -72,6 +72,13 @@ export interface Tasks {
     /** Inspects this host's networks now, if the task is running. */
     look(): void;
   };
+  readonly announcing: Task & {
+    /**
+     * Announces a new address of this host now. The kernel may already send the tunnel's packets from it, and other
+     * members accept only announced senders.
+     */
+    look(): void;
+  };
   readonly migrationHolds: Task;
   /** Watches for stray addresses. Call `changed` when a fence has changed. */
   readonly strays: Task & { changed(): void };

@@ -16,6 +16,7 @@ const device = 'hedgerowabcdef';
 const dialOf = (...hosts: readonly string[]) => hosts.map((host) => `/ip4/${host}/tcp/4710`);
 const members = new Map<string, { nodeAddresses: string[]; dial: string[] }>();
 let kernel: FakeKernel;
+let hostAddresses: readonly string[];
 let notes: Record<string, string>;
 
 function announce(nodeAddresses: string[], advertised = nodeAddresses): void {
@@ -40,16 +41,19 @@ function startAgent(more: KernelInputs['options'] = {}) {
     options,
     log: silent,
     network: testInputs().network,
-    env: { replica: { members } },
-    state: { store },
+    env: { replica: { members, registers: { isGone: () => false } } },
+    state: { store, key: { member: 'alder' } },
     transport: { remoteAddresses: () => connected },
   };
   const underlay = new Underlay(needs as never, kernel);
   return async (...connectedAt: readonly string[]) => {
     connected.set('birch', connectedAt);
     do {
-      const paths = await underlay.inputs(await hostNetworks(kernel.readIp));
-      await applyState(desiredState(testInputs({ options, members, ...paths })), kernel);
+      const paths = await underlay.inputs(await hostNetworks(kernel.readIp), hostAddresses);
+      await applyState(
+        desiredState(testInputs({ options, members, hostAddresses, ...paths })),
+        kernel,
+      );
     } while (underlay.store());
     return underlay.status().endpoints?.[0]?.address;
   };
@@ -60,6 +64,7 @@ const guard = () => kernel.tables.get(device)?.find((rule) => rule.includes(' vp
 beforeEach(() => {
   kernel = new FakeKernel();
   notes = {};
+  hostAddresses = ['192.0.2.1'];
   announce([far, near, inVpn]);
 });
 
@@ -124,5 +129,85 @@ describe.each([
   test('leaves it when the node advertises another address', async () => {
     expect(await startAgent({ advertise: dialOf('192.0.2.1') })(far)).toBe(far);
     expect(guard()).toBeUndefined();
+  });
+});
+
+describe.each([
+  ['a network', {}, 24],
+  ['a route to each peer', {}, 32],
+  ['a network, beside an advertised address', { advertise: dialOf('192.0.2.1') }, 24],
+  ['a network, beside host-gw', { routes: 'host-gw' } as const, 24],
+])('an unrelated VPN with %s', (_name, options, length) => {
+  beforeEach(async () => {
+    startVpn('wg0', length);
+    const routes = [{ dst: length === 32 ? inVpn : '128.0.0.0/1' }];
+    kernel.outputs.set('ip -json route show table all dev wg0', JSON.stringify(routes));
+    await startAgent(options)(near);
+  });
+
+  test('gets no traffic when the agents reconnect through it', async () => {
+    expect(await startAgent(options)(inVpn)).toBe(near);
+    expect(guard()).toBeUndefined();
+  });
+
+  test('carries traffic only while the member has lost its direct address', async () => {
+    announce([inVpn]);
+    expect(await startAgent(options)(inVpn)).toBe(inVpn);
+    announce([near, inVpn]);
+    expect(await startAgent(options)(inVpn)).toBe(near);
+    expect(guard()).toBeUndefined();
+  });
+
+  test('is left for a new direct address', async () => {
+    announce(['192.0.2.78', inVpn]);
+    await startAgent(options)(inVpn);
+    expect(await startAgent(options)('192.0.2.78')).toBe('192.0.2.78');
+  });
+});
+
+test('the tunnel follows the agents from one plain network to another', async () => {
+  startVpn();
+  await startAgent()(near);
+  expect(await startAgent()(far)).toBe(far);
+});
+
+test.each([
+  ['this node', { advertise: dialOf('100.64.0.1') }, [near, inVpn]],
+  ['the member', {}, [inVpn]],
+])('the tunnel stays in a VPN that %s advertises later', async (_name, options, announced) => {
+  startVpn();
+  await startAgent()(near);
+  announce(announced);
+  await startAgent(options)(inVpn);
+  kernel = new FakeKernel();
+  expect(await startAgent(options)(near)).toBe(inVpn);
+  expect(guard()).toContain('oifname != { "wg0" } drop');
+});
+
+describe('when both hosts have addresses of both families', () => {
+  const [ownSix, six] = ['2001:db8::1', '2001:db8::2'];
+
+  function settleWith(own: 'six' | 'both', peer: 'six' | 'both', options = {}) {
+    hostAddresses = own === 'six' ? [ownSix] : ['192.0.2.1', ownSix];
+    announce(peer === 'six' ? [six] : [near, six], []);
+    return startAgent(options)(six);
+  }
+
+  test('a tunnel that worked over IPv6 stays there, until an address is configured', async () => {
+    await settleWith('six', 'six');
+    expect(await settleWith('both', 'six')).toBe(six);
+    expect(await settleWith('both', 'both')).toBe(six);
+    expect(await settleWith('both', 'both', { advertise: dialOf('192.0.2.1') })).toBe(near);
+  });
+
+  test('a tunnel that never worked over IPv6 moves to IPv4', async () => {
+    await settleWith('six', 'both');
+    expect(await settleWith('both', 'both')).toBe(near);
+  });
+
+  test('a tunnel returns to IPv4 after a boot at which DHCP was late', async () => {
+    await settleWith('both', 'both');
+    await settleWith('six', 'six');
+    expect(await settleWith('both', 'both')).toBe(near);
   });
 });

@@ -7,7 +7,12 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
 import type { TunnelStatus } from '../../contract/status.ts';
 import type { KernelAccess } from '../../host/routes/access.ts';
-import { configuredSource, preferAdvertised } from '../../host/routes/endpoint.ts';
+import {
+  agreedFamily,
+  configuredEndpoints,
+  configuredSource,
+  preferAdvertised,
+} from '../../host/routes/endpoint.ts';
 import {
   createNextHops,
   type HostNetwork,
@@ -23,10 +28,12 @@ import {
   type InterfaceAddress,
   isInside,
   preferVpn,
+  vpnDestinations,
   vpnInUse,
 } from '../../host/routes/vpn.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { ownAddresses, type Transport } from '../../transport/index.ts';
+import { DirectPaths } from './directPaths.ts';
 import type { StoredNode } from './parts.ts';
 
 interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'state'> {
@@ -36,8 +43,11 @@ interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'state'> {
 }
 
 const note = 'paths to other hosts';
+const hopsShape = z.array(z.object({ member: z.string(), address: z.string() })).default([]);
 const noteShape = z.object({
-  hops: z.array(z.object({ member: z.string(), address: z.string() })).default([]),
+  hops: hopsShape,
+  direct: hopsShape,
+  family: z.literal([4, 6]).optional(),
   vpn: z
     .array(z.object({ device: z.string(), address: z.string(), prefix: z.string() }))
     .default([]),
@@ -53,9 +63,11 @@ export class Underlay {
   readonly #hasTunnel: boolean;
   readonly #source: string | undefined;
   readonly #hops: NextHops;
+  readonly #direct: DirectPaths;
   readonly #endpoints = new Map<MemberId, string>();
   #interfaces: HostInterfaces = { vpn: [], plain: [] };
   #vpn: readonly InterfaceAddress[];
+  #family: 4 | 6 | undefined;
   #stored: string;
   #mustAdopt: boolean;
 
@@ -66,8 +78,10 @@ export class Underlay {
     this.#source = configuredSource(needs.options);
     const found = needs.state.store.note(note);
     const text = found.ok ? found.value : undefined;
-    const { hops, vpn } = noteShape.parse(JSON.parse(text ?? '{}'));
-    this.#stored = JSON.stringify({ hops, vpn });
+    const { hops, direct, family, vpn } = noteShape.parse(JSON.parse(text ?? '{}'));
+    this.#stored = JSON.stringify({ hops, direct, family, vpn });
+    this.#direct = new DirectPaths(direct);
+    this.#family = family;
     this.#mustAdopt = this.#hasTunnel && text === undefined;
     this.#hops = createNextHops(this.#hasTunnel ? 'routed' : 'on-link');
     for (const { member, address } of hops) this.#hops.remember(member, address);
@@ -75,30 +89,44 @@ export class Underlay {
   }
 
   /**
-   * Determines the VPN in use and the next hop to each member, from the host's interfaces and the agent's connections.
+   * Determines the VPN in use, the tunnel's family and the next hop to each member, from the host's interfaces and the
+   * agent's connections.
    */
-  async inputs(networks: readonly HostNetwork[]): Promise<Pick<KernelInputs, 'hopTo' | 'vpn'>> {
+  async inputs(
+    networks: readonly HostNetwork[],
+    hostAddresses: readonly string[],
+  ): Promise<Pick<KernelInputs, 'hopTo' | 'vpn' | 'tunnelFamily'>> {
     const { env, transport } = this.#needs;
     if (this.#mustAdopt) await this.#adoptFromKernel();
-    if (this.#hasTunnel) this.#interfaces = await hostInterfaces(this.#kernel.readIp);
+    this.#interfaces = await hostInterfaces(this.#kernel.readIp);
+    const isInVpn = await vpnDestinations(this.#kernel.readIp, this.#interfaces, this.#vpn);
     this.#hops.keep(env.replica.members);
     this.#endpoints.clear();
     const working = this.#hops.remembered().map(({ address }) => address);
-    this.#vpn = vpnInUse(this.#interfaces, this.#vpn, this.#source, working);
+    if (this.#hasTunnel) this.#vpn = vpnInUse(this.#interfaces, this.#vpn, this.#source, working);
+    this.#direct.update(this.#hasConfiguredVpn() ? [] : this.#hops.remembered(), isInVpn);
+    this.#family = this.#keptFamily(hostAddresses);
     const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
     return {
       vpn: this.#vpn,
+      tunnelFamily: this.#family,
       hopTo: (member, announced) => {
-        const hop = this.#hops.choose(member, this.#candidates(member, announced), here);
+        const candidates = this.#avoidVpn(member, this.#candidates(member, announced), isInVpn);
+        const hop = this.#hops.choose(member, candidates, here);
         if (hop !== undefined) this.#endpoints.set(member, hop);
         return hop;
       },
     };
   }
 
-  /** Stores the chosen next hops and VPN interfaces if they have changed, and returns whether they have. */
+  /** Stores the chosen next hops, family and VPN interfaces if they have changed, and returns whether they have. */
   store(): boolean {
-    const text = JSON.stringify({ hops: this.#hops.remembered(), vpn: this.#vpn });
+    const text = JSON.stringify({
+      hops: this.#hops.remembered(),
+      direct: this.#direct.all(),
+      family: this.#family,
+      vpn: this.#vpn,
+    });
     if (text === this.#stored) return false;
     this.#stored = text;
     const written = this.#needs.state.store.putNotes({ [note]: text });
@@ -130,8 +158,8 @@ export class Underlay {
   }
 
   /**
-   * Returns the member's addresses that may be its tunnel endpoint. While the VPN is down, agents may connect outside
-   * it, but the tunnel must not follow them there.
+   * Returns the member's addresses that may be its tunnel endpoint. While a VPN is down, agents may connect outside
+   * it. The tunnel must not follow them if that VPN was configured, or used from the start.
    */
   #candidates(member: MemberId, announced: readonly string[]): readonly string[] {
     const body = this.#needs.env.replica.members.get(member);
@@ -141,9 +169,38 @@ export class Underlay {
     const inUse = advertised.filter(
       (address) =>
         address === this.#hops.last(member, familyOf(address)) &&
+        this.#direct.of(member, address) === undefined &&
         this.#vpn.some((each) => isInside(each, address)),
     );
     return inUse.length > 0 ? inUse : advertised;
+  }
+
+  /** Omits the candidates inside a VPN while the member offers its direct address, and ends a detour through one. */
+  #avoidVpn(
+    member: MemberId,
+    candidates: readonly string[],
+    isInVpn: (address: string) => boolean,
+  ): readonly string[] {
+    const direct = candidates.find((address) => address === this.#direct.of(member, address));
+    if (direct === undefined) return candidates;
+    const last = this.#hops.last(member, familyOf(direct));
+    if (last !== undefined && isInVpn(last)) this.#hops.remember(member, direct);
+    return candidates.filter((address) => address === direct || !isInVpn(address));
+  }
+
+  #hasConfiguredVpn(): boolean {
+    return this.#source !== undefined && this.#vpn.length > 0;
+  }
+
+  /** Returns the family in which the tunnel first worked. A configured address discards it. */
+  #keptFamily(hostAddresses: readonly string[]): 4 | 6 | undefined {
+    const { options, env, state } = this.#needs;
+    if (!this.#hasTunnel || configuredEndpoints(options).length > 0) return undefined;
+    if (this.#family !== undefined) return this.#family;
+    const peers = [...env.replica.members]
+      .filter(([member]) => member !== state.key.member && !env.replica.registers.isGone(member))
+      .map(([, { nodeAddresses }]) => nodeAddresses);
+    return agreedFamily(hostAddresses, peers);
   }
 
   /** Reads the members' endpoints from the existing tunnel device, because releases up to 0.2.1 did not store them. */

@@ -49,7 +49,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     () => world.inPools,
   );
   task.start?.();
-  return { told, world, stop: () => task.stop?.(), events: parts.events };
+  return { told, world, look: task.look, stop: () => task.stop?.(), events: parts.events };
 }
 
 const at = (...hosts: readonly string[]) => ({
@@ -114,4 +114,14 @@ it('an address that comes and goes for a day is told some dozens of times, the l
   world.hosts = ['192.0.2.5'];
   vi.advanceTimersByTime(3_600_000);
   expect(told.at(-1)).toEqual(at('192.0.2.5'));
+});
+
+it('announces a new address at once, but not the brief loss of one', () => {
+  const { told, world, look, stop } = node();
+  world.hosts = ['192.0.2.1', '192.0.2.9'];
+  look();
+  world.hosts = ['192.0.2.9'];
+  look();
+  stop();
+  expect(told).toEqual([at('192.0.2.1'), at('192.0.2.1', '192.0.2.9')]);
 });

@@ -13,7 +13,7 @@ import { announcedEndpoints } from '../../host/routes/endpoint.ts';
 import { withNewest } from '../../host/routes/index.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import type { Task } from '../runtime/tasks.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { every } from './schedule.ts';
 
 type Needs = Pick<
@@ -44,7 +44,9 @@ export function announceAddresses(
   look: () => readonly string[] = () => hostAddresses(parts.pools),
   lookInPools: () => readonly Cidr[] = () =>
     ownInPools(parts.pools, withNewest(parts.findings.near)),
-): Task {
+): Tasks['announcing'] {
+  let isRunning = false;
+  let hosts: readonly string[] = [];
   let told = '';
   let hadInPools: readonly Cidr[] = [];
   const mayTell = createAllowance();
@@ -55,7 +57,8 @@ export function announceAddresses(
   const isUrgent = ({ inPools = [] }: Body): boolean =>
     inPools.some((prefix) => !hadInPools.includes(prefix));
   const tell = (): void => {
-    const body = bodyOf(parts, withVpn(parts, look()), lookInPools());
+    hosts = look();
+    const body = bodyOf(parts, withVpn(parts, hosts), lookInPools());
     const text = JSON.stringify(body);
     if (text === told || !(isUrgent(body) || mayTell())) return;
     if (told !== '') {
@@ -70,13 +73,18 @@ export function announceAddresses(
   };
   const timer = every(lookMs, tell);
   return {
+    look() {
+      if (isRunning && look().some((address) => !hosts.includes(address))) tell();
+    },
     start() {
+      isRunning = true;
       tell();
       // The pools decide which of the host's addresses are announced.
       parts.events.on('pools', tell);
       timer.start();
     },
     stop() {
+      isRunning = false;
       parts.events.off('pools', tell);
       timer.stop();
     },

@@ -57,10 +57,27 @@ export function preferAdvertised(
   return both.length > 0 ? both : announced;
 }
 
-/** The address family of the tunnel's outer packets: IPv4, unless all of this node's endpoints are IPv6. */
-export function outerFamily(endpoints: readonly string[]): 4 | 6 {
+/**
+ * The address family of the tunnel's outer packets: `preferred`, unless all of this node's endpoints are in the other
+ * family.
+ */
+export function outerFamily(endpoints: readonly string[], preferred: 4 | 6 = 4): 4 | 6 {
   const families = endpoints.map(isIP);
-  return families.includes(6) && !families.includes(4) ? 6 : 4;
+  const other = preferred === 4 ? 6 : 4;
+  return families.includes(other) && !families.includes(preferred) ? other : preferred;
+}
+
+/**
+ * Returns the outer family that follows from this node's endpoints, if the same follows from those of a peer.
+ * Otherwise the tunnel does not work yet, and a new address may be the user's repair.
+ */
+export function agreedFamily(
+  own: readonly string[],
+  peers: readonly (readonly string[])[],
+): 4 | 6 | undefined {
+  if (own.length === 0) return undefined;
+  const family = outerFamily(own);
+  return peers.some((peer) => peer.length > 0 && outerFamily(peer) === family) ? family : undefined;
 }
 
 /** The source address of the tunnel's outer packets, if the options allow only one. */

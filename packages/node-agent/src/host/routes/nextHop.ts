@@ -17,7 +17,8 @@ interface Surroundings {
   readonly connected: ReadonlyMap<MemberId, readonly string[]>;
 }
 
-interface WorkingHop {
+/** An address that is known to lead to a member. */
+export interface WorkingHop {
   readonly member: MemberId;
   readonly address: string;
 }

@@ -115,6 +115,8 @@ export interface KernelInputs {
   readonly hostAddresses: readonly string[];
   /** The VPN interfaces that carry the tunnel, including those that are down. */
   readonly vpn?: readonly InterfaceAddress[];
+  /** The outer family in which the tunnel first worked, if no address is configured. */
+  readonly tunnelFamily?: 4 | 6 | undefined;
   /** The pool addresses that are allocated to the tunnel device. */
   readonly tunnelAddresses: readonly string[];
   /** Temporary routes to a forgotten member's blocks, to check before the hold-down ends whether its containers run. */

@@ -2,7 +2,13 @@
  * Keeps a tunnel that runs over a VPN inside it. A VPN that is down has no routes, so the kernel would send the tunnel's packets
  * unencrypted along the default route. The agent therefore remembers the VPN, and drops packets that would bypass it.
  */
-import { contains, formatAddress, formatPrefix, prefixOf } from '@hedgerow/core/address';
+import {
+  contains,
+  formatAddress,
+  formatPrefix,
+  parsePrefix,
+  prefixOf,
+} from '@hedgerow/core/address';
 import { familyOf, validAddresses } from '../../support/addresses.ts';
 import { hostPlaces } from './networks.ts';
 import type { NftTable } from './nftables.ts';
@@ -50,6 +56,31 @@ export async function hostInterfaces(run: RunIp): Promise<HostInterfaces> {
 /** True if the address is in the interface's network. */
 export function isInside({ prefix }: InterfaceAddress, address: string): boolean {
   return validAddresses([address]).some((each) => contains(prefixOf(prefix), each));
+}
+
+/**
+ * Returns a test for the addresses that this host reaches through a VPN, including one in `remembered` that is down. A
+ * mesh VPN has no network on its interface, so its routes count too, except those that stand for a default route.
+ */
+export async function vpnDestinations(
+  run: RunIp,
+  { vpn, plain }: HostInterfaces,
+  remembered: readonly InterfaceAddress[],
+): Promise<(address: string) => boolean> {
+  const networks = [...vpn, ...remembered].map(({ prefix }) => prefixOf(prefix));
+  const hosts = new Set<string>();
+  for (const device of new Set(vpn.map((each) => each.device))) {
+    const { stdout } = await run(['-json', 'route', 'show', 'table', 'all', 'dev', device], '');
+    for (const { dst = '' } of rowsOf<{ dst?: string }>(stdout)) {
+      const prefix = parsePrefix(dst);
+      if (!prefix.ok) hosts.add(dst);
+      else if (prefix.value.length > 1) networks.push(prefix.value);
+    }
+  }
+  const isRouted = (address: string): boolean =>
+    hosts.has(address) ||
+    networks.some((network) => validAddresses([address]).some((each) => contains(network, each)));
+  return (address) => isRouted(address) && !plain.some((each) => isInside(each, address));
 }
 
 /**

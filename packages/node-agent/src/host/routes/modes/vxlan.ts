@@ -36,10 +36,11 @@ function deviceOf({
   self,
   hostAddresses,
   tunnelAddresses,
+  tunnelFamily,
   vpn = [],
 }: KernelInputs): TunnelSettings {
   const given = configuredEndpoints(options);
-  const family = outerFamily(given.length > 0 ? given : hostAddresses);
+  const family = outerFamily(given.length > 0 ? given : hostAddresses, tunnelFamily);
   const sources = given.filter((address) => isIP(address) === family);
   const source = configuredSource(options);
   const inVpn = vpn.map(({ address }) => address);
@@ -48,7 +49,7 @@ function deviceOf({
     port: options.tunnelPort ?? defaultTunnelPort,
     mtu: options.tunnelMtu,
     family,
-    hosts: [...inVpn, ...sources, ...hostAddresses],
+    hosts: [...inVpn, ...sources, ...hostAddresses.filter((address) => isIP(address) === family)],
     source,
     keepsSource: source !== undefined && inVpn.includes(source),
     addresses: tunnelAddresses,
