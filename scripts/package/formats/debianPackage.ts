@@ -16,7 +16,7 @@ import { documents, fileOf } from '../contents/payload.ts';
 import type { Build } from './build.ts';
 
 /** Scripts that dpkg runs: files/NAME. */
-const scripts = ['postinst', 'prerm', 'postrm'];
+const scripts = ['preinst', 'postinst', 'prerm', 'postrm'];
 
 /** Writes the package. */
 export async function writeDebianPackage(file: string, build: Build): Promise<void> {

@@ -60,7 +60,7 @@ export async function findDocker(host: Host): Promise<readonly Runtime[]> {
       id: 'docker',
       name: 'Docker',
       ranges: others.flatMap(rangesOf),
-      obstacle: listed.ok ? clash : '"docker network ls" fails. Start Docker',
+      obstacle: listed.ok ? clash : listed.error.message,
       isUnreachable: !listed.ok,
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
       stored: stored.find(({ name }) => name === existing?.Name),
@@ -122,10 +122,15 @@ async function describe(host: Host, network: Network): Promise<StoredNetwork> {
   };
 }
 
+/** Returns Docker's networks as JSON. The message of a refusal is the runtime's `obstacle`. */
 async function inspectNetworks(host: Host): Promise<Result<string>> {
+  if (await host.wouldStartDocker())
+    return refuse('install', 'it is stopped. Run "systemctl start docker"');
+  const failure = refuse('install', '"docker network ls" fails. Start Docker');
   const ids = await host.exec('docker', 'network', 'ls', '--quiet');
-  if (!ids.ok) return ids;
-  return host.exec('docker', 'network', 'inspect', ...ids.value.split('\n'));
+  if (!ids.ok) return failure;
+  const inspected = await host.exec('docker', 'network', 'inspect', ...ids.value.split('\n'));
+  return inspected.ok ? inspected : failure;
 }
 
 function bridgeOf({ Id = '', Options }: Network): string {

@@ -20,6 +20,8 @@ export interface Host {
   exec(program: string, ...args: string[]): Promise<Result<string>>;
   /** Sends a GET request to Docker's API, or a POST request with `body`. Code: `engine`. */
   callDocker<Reply>(path: string, body?: object): Promise<Result<Reply>>;
+  /** True if Docker is stopped, and any call of `docker` would make systemd start it. */
+  wouldStartDocker(): Promise<boolean>;
   isInstalled(program: string): boolean;
   /** The path of one of Hedgerow's own programs. */
   programPath(name: 'hedgerow' | 'hedgerow-ipam'): string | undefined;

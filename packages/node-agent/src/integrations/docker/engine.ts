@@ -3,6 +3,7 @@ import { request } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, formatPrefix, type Prefix, parseAddress } from '@hedgerow/core/address';
+import { engineAgent } from './connection.ts';
 import { parseMasked } from './said.ts';
 
 /** The addresses in all Docker networks, whatever their IPAM driver, as canonical strings. */
@@ -305,7 +306,7 @@ function send(
 ): Promise<{ readonly status: number | undefined; readonly text: string }> {
   const timeout = method === 'GET' ? patienceMs : startMs;
   const headers = body ? { 'content-type': 'application/json' } : {};
-  const options = { socketPath, method, path, headers, timeout, signal, agent: false };
+  const options = { socketPath, method, path, headers, timeout, signal, agent: engineAgent };
   return new Promise((resolve, reject) => {
     const call = request(options, (response) => {
       readText(response).then((text) => resolve({ status: response.statusCode, text }), reject);

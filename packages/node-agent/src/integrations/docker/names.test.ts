@@ -28,7 +28,7 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
   await once(docker, 'listening');
   writeHosts(runDir, new Map());
   const end = new AbortController();
-  const options = { runDir, engine, lookMs: 3_600_000, log: { warn: () => undefined } };
+  const options = { runDir, engine, log: { warn: () => undefined } };
   const follower = new NameFollower(options);
   const following = follower.run(end.signal);
   onTestFinished(async () => {
@@ -48,15 +48,7 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
   await expectNames(['renamed', 'db']);
   streams[0]?.destroy();
   container.Name = '/restarted';
-  await expect
-    .poll(
-      () => {
-        follower.changed();
-        return streams.length;
-      },
-      { timeout: 30_000 },
-    )
-    .toBe(2);
+  await expect.poll(() => streams.length, { timeout: 30_000 }).toBe(2);
   await expectNames(['restarted', 'db']);
   clearHosts(runDir);
   await expectNames(undefined);

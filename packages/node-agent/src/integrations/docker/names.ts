@@ -12,12 +12,12 @@ import type { Log } from '../../contract/log.ts';
 import { dockerFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
+import { engineAgent } from './connection.ts';
 import { ContainerNames } from './containerNames.ts';
 
 interface Options {
   readonly runDir: string;
   readonly engine: string;
-  readonly lookMs: number;
   readonly log: Pick<Log, 'warn'>;
 }
 
@@ -99,8 +99,7 @@ export class NameFollower {
     this.#events ??= this.#subscribe();
     const { file, isComplete } = await this.#containers.list(signal);
     replaceFile(path, dockerFileText(file));
-    // Without the stream of events, Docker may have been stopped, and a call would start it again.
-    if (!isComplete && this.#events !== undefined) this.#listAfter(incompleteMs);
+    if (!isComplete) this.#listAfter(incompleteMs);
   }
 
   #subscribe(): ClientRequest {
@@ -108,9 +107,8 @@ export class NameFollower {
     return events.on('close', () => {
       if (this.#events !== events) return;
       this.#events = undefined;
-      // Delay the next listing. An immediate call would make systemd start a Docker that the user has just stopped.
       this.#isDue = false;
-      this.#listAfter(events.socket?.bytesRead ? this.#options.lookMs : retryMs);
+      this.#listAfter(retryMs);
     });
   }
 
@@ -141,7 +139,7 @@ export class NameFollower {
  * destroyed when the stream ends.
  */
 function subscribe(socketPath: string, onChange: () => void): ClientRequest {
-  const call = request({ socketPath, path: eventsPath, agent: false }, (response) => {
+  const call = request({ socketPath, path: eventsPath, agent: engineAgent }, (response) => {
     response.on('data', onChange).on('close', () => call.destroy());
     onChange();
   });

@@ -3,6 +3,7 @@ import { existsSync, lstatSync, readlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { addressesSeen } from '../../../host/leaks/index.ts';
+import { wouldStartDocker } from '../../../integrations/docker/connection.ts';
 import { callEngine } from '../../../integrations/docker/engine.ts';
 import { defaultEngine } from '../../../integrations/docker/places.ts';
 import { mkdirDurably, removeDurably, symlinkDurably } from '../../../support/disk.ts';
@@ -27,6 +28,7 @@ export function realHost(caller: Caller, timeout: string, programMs = 120_000): 
     tell: caller.io.err,
     exec: (program, ...args) => exec(program, args, programMs),
     callDocker: (path, body) => callEngine(defaultEngine, path, body),
+    wouldStartDocker,
     isInstalled: (program) =>
       searchPath.split(':').some((directory) => existsSync(join(directory, program))),
     programPath: builtAt,

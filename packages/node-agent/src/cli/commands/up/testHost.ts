@@ -33,6 +33,7 @@ class State {
     ...['loopback', 'ptp', 'portmap'].map((name) => [`/usr/lib/cni/${name}`, ''] as const),
   ]);
   programs = new Set(['ip', 'nft', 'iptables', 'dockerd', 'podman', 'containerd', 'nomad']);
+  isDockerStopped = false;
   networks: Record<'docker' | 'podman', object[]> = { docker: [], podman: [] };
   dnsmasqVersion = '2.90';
   podmanInfo = 'netavark 5.4.2';
@@ -163,6 +164,10 @@ export class FakeHost implements Host {
     this.change();
     this.state.rules[action === 'stop' ? 'delete' : 'add'](this.read(script));
     return done;
+  }
+
+  async wouldStartDocker(): Promise<boolean> {
+    return this.isDockerStopped;
   }
 
   startAgent(): Result<string> {

@@ -173,6 +173,7 @@ describe('networks', () => {
   });
 
   it.each<[string, string, () => unknown]>([
+    ['Docker', 'systemctl start docker', () => Object.assign(host, { isDockerStopped: true })],
     ['Docker', 'Start Docker', () => Object.assign(host, { failing: 'docker' })],
     [
       'Docker',

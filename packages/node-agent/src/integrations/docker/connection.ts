@@ -1,0 +1,65 @@
+/**
+ * Connects to Docker without starting it. After `systemctl stop docker`, systemd still listens on Docker's socket, and
+ * any new connection starts the daemon again. That includes a connection made while the daemon shuts down.
+ */
+import { existsSync, realpathSync } from 'node:fs';
+import { Agent, type ClientRequestArgs } from 'node:http';
+import { connect } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { textOrEmpty } from '../../support/files.ts';
+import { runProgram } from '../../support/programs.ts';
+import { defaultEngine } from './places.ts';
+
+/** Concurrent connections share one call of `systemctl`. */
+let pendingStates: Promise<string> | undefined;
+
+/** Resolves to true if a connection to this socket would make systemd start Docker. */
+export async function wouldStartDocker(socket: string = defaultEngine): Promise<boolean> {
+  if (!existsSync('/run/systemd/system') || !isDefaultEngine(socket)) return false;
+  pendingStates ??= unitStates().finally(() => {
+    pendingStates = undefined;
+  });
+  const [listener = '', daemon = ''] = (await pendingStates).split('\n');
+  if (['inactive', 'failed'].includes(listener)) return false;
+  if (['active', 'activating', 'reloading'].includes(daemon)) return false;
+  // The process decides if systemd gave no answer, or if the user runs the daemon by hand.
+  return daemon === 'deactivating' || !hasDaemonProcess();
+}
+
+async function unitStates(): Promise<string> {
+  const args = ['is-active', 'docker.socket', 'docker.service'];
+  return (await runProgram('systemctl', args, { timeout: 10_000 })).stdout;
+}
+
+function isDefaultEngine(socket: string): boolean {
+  try {
+    return realpathSync(socket) === defaultEngine;
+  } catch {
+    // A missing socket starts nothing.
+    return false;
+  }
+}
+
+function hasDaemonProcess(): boolean {
+  return textOrEmpty(`/proc/${Number(textOrEmpty('/run/docker.pid'))}/comm`).startsWith('dockerd');
+}
+
+class EngineAgent extends Agent {
+  override createConnection(
+    { socketPath = '' }: ClientRequestArgs,
+    done: (error: Error | null, socket: Duplex) => void,
+  ): undefined {
+    connectUnlessStopped(socketPath).then(
+      (socket) => done(null, socket),
+      (error: Error) => done(error, undefined as never),
+    );
+  }
+}
+
+async function connectUnlessStopped(socket: string): Promise<Duplex> {
+  if (await wouldStartDocker(socket)) throw new Error('Docker is stopped');
+  return connect(socket);
+}
+
+/** Every request to Docker uses this agent. It keeps connections open, so that a poll need not ask systemd again. */
+export const engineAgent: Agent = new EngineAgent({ keepAlive: true, maxFreeSockets: 2 });
