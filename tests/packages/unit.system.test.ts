@@ -28,6 +28,7 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages'
     const ours = [
       ...services,
       'hedgerow-docker.socket',
+      'hedgerow-resolved.service',
       'hedgerow-podman.service',
       'hedgerow-podman-shutdown.service',
     ];
@@ -38,7 +39,7 @@ describe.skipIf(requires({ binaries: ['systemd-analyze'] }))('units of packages'
     // In a package this is the launcher.
     const program = join(root, 'usr/bin/hedgerow');
     mkdirSync(join(root, 'usr/bin'), { recursive: true });
-    for (const tool of ['cp', 'sh'])
+    for (const tool of ['cp', 'sh', 'ip', 'resolvectl', 'systemctl'])
       writeFileSync(join(root, 'usr/bin', tool), '#!/bin/sh\n', { mode: 0o755 });
     writeFileSync(program, '#!/bin/sh\n');
     chmodSync(program, 0o755);

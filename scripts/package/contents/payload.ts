@@ -65,6 +65,10 @@ export async function layPayload(
   for (const unit of units) copy(fileOf(unit), `lib/systemd/system/${unit}`);
   copy(fileOf('libpod-scope.conf'), 'lib/systemd/system/libpod-.scope.d/hedgerow.conf');
   copy(fileOf('podman-restart.conf'), 'lib/systemd/system/podman-restart.service.d/hedgerow.conf');
+  copy(
+    fileOf('systemd-resolved.conf'),
+    'lib/systemd/system/systemd-resolved.service.d/hedgerow.conf',
+  );
   // Where Docker looks for drivers.
   copy(fileOf('hedgerow.spec'), 'lib/docker/plugins/hedgerow.spec');
   writeTexts(write, edition);
@@ -81,6 +85,7 @@ const units = [
   'hedgerow-docker.service',
   'hedgerow-docker.socket',
   'hedgerow-dns.service',
+  'hedgerow-resolved.service',
   'hedgerow-podman.service',
   'hedgerow-podman-shutdown.service',
 ];

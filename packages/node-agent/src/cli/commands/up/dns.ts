@@ -63,8 +63,12 @@ export function isDnsEnabled(host: Host): boolean {
   return host.exists(`/etc/systemd/system/multi-user.target.wants/${unit}`);
 }
 
-/** Stops and disables the service that runs dnsmasq, if it is enabled. */
+/** Stops and disables the service that runs dnsmasq, if it is enabled, and removes systemd-resolved's route to it. */
 export async function stopDns(host: Host): Promise<Result<unknown>> {
   if (!isDnsEnabled(host)) return ok(undefined);
+  if (host.exists('/sys/class/net/hedgerow-dns')) {
+    const stopped = await systemctl(host, 'stop', 'hedgerow-resolved.service');
+    if (!stopped.ok) return stopped;
+  }
   return systemctl(host, 'disable', '--now', unit);
 }
