@@ -4,11 +4,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Diagnosis } from '../../packages/node-agent/src/cli/doctor/diagnose.ts';
 import { builtPackage } from '../packages/builtPackage.ts';
+import { firewalls } from '../packages/firewalls.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { breakages } from './breakages.ts';
-import { firewalls } from './firewalls.ts';
 import { drawRows, type Row, sampleStep } from './rows.ts';
 import { runtimes } from './runtimes.ts';
 import { createSite, type Member, type Site, type Source } from './site.ts';

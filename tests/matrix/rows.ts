@@ -1,9 +1,9 @@
 // Draws the rows of the matrix, so that every pair of firewall, underlay and runtime occurs.
 
 import { Random } from '@hedgerow/core/testing';
+import { type FirewallName, firewalls } from '../packages/firewalls.ts';
 import { shuffled } from '../support/shuffled.ts';
 import { type BreakageName, breakages } from './breakages.ts';
-import { type FirewallName, firewalls } from './firewalls.ts';
 import { type RuntimeName, runtimes } from './runtimes.ts';
 import { type UnderlayName, underlays } from './underlays.ts';
 

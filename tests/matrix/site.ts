@@ -5,12 +5,12 @@ import { createHash, randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
-import { type BareHost, createBareHost } from '../packages/bareHost.ts';
+import { type BareHost, createBareHost, networkPackages } from '../packages/bareHost.ts';
+import { firewalls } from '../packages/firewalls.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import type { Host } from '../support/namespaces.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { firewalls } from './firewalls.ts';
 import { createNetwork } from './network.ts';
 import type { Row } from './rows.ts';
 import { connectDockerIpv6, runtimes } from './runtimes.ts';
@@ -37,14 +37,6 @@ export interface Site {
 }
 
 const fileBytes = 5_000_000;
-const extraPackages = [
-  'ufw',
-  'firewalld',
-  'dbus',
-  'wireguard-go',
-  'wireguard-tools',
-  'dnsmasq-base',
-];
 
 const dnsNameOf = (member: string): string => `web-${member}.hedgerow.internal`;
 const urlOf = (host: string): string => `http://${isIPv6(host) ? `[${host}]` : host}/file`;
@@ -88,7 +80,7 @@ export async function createSite(cleanup: Cleanup, row: Row, debian: string): Pr
   const server = startServer(cleanup, outside);
 
   async function boot(name: string, on: Host): Promise<BareHost> {
-    const options = { name, on, home, debian, extraPackages };
+    const options = { name, on, home, debian, extraPackages: networkPackages };
     return createBareHost(cleanup, { ...options, runtimes: runtimes[row.runtime].installed });
   }
 

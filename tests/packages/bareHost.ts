@@ -62,6 +62,12 @@ interface Options {
   readonly hasLossyDisks?: boolean;
 }
 
+/** Firewalls, a VPN and resolvers. Tests that pass this list as `extraPackages` share one cached root. */
+export const networkPackages: readonly string[] = [
+  ...['ufw', 'firewalld', 'dbus', 'wireguard-go', 'wireguard-tools'],
+  ...['dnsmasq-base', 'systemd-resolved', 'libnss-resolve'],
+];
+
 /** The runtimes get no cgroup controllers and no overlay file system. Their network settings are the defaults. */
 const files = {
   'usr/local/bin/runc': runtimeText,

@@ -1,12 +1,14 @@
 // The Debian package that tests install on bare hosts. Test files share it, and it is packed again only after a change.
 
-import { globSync, rmSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { makePackages } from '../../scripts/package/makePackages.ts';
 import { targets } from '../../scripts/package/targets.ts';
 import { filesBelow, fingerprint, whenChanged } from '../../scripts/setup/fingerprint.mjs';
-import { dist } from '../../scripts/setup/paths.mjs';
+import { cache, dist } from '../../scripts/setup/paths.mjs';
 import { takeTurn } from '../support/madeOnce.ts';
+import { releaseBuild } from '../support/releases.ts';
+import { mustRun } from '../support/run.ts';
 
 /** The plugin's version contains a hash of the sources of all programs. */
 const inputs = ['dist/bin/hedgerow-ipam', 'scripts/package', 'docs'];
@@ -32,4 +34,28 @@ export async function builtPackage(): Promise<string> {
   } finally {
     turn.close();
   }
+}
+
+/** Resolves to the package of an earlier release, which that release's own scripts pack once. */
+export async function releasePackage(commit: string): Promise<string> {
+  const { tree } = await releaseBuild(commit);
+  const out = join(tree, 'dist/packages');
+  const packed = (): string | undefined => globSync(join(out, '*.deb'))[0];
+  const turn = await takeTurn(out);
+  try {
+    if (packed() === undefined) await packRelease(tree);
+    return packed() as string;
+  } finally {
+    turn.close();
+  }
+}
+
+async function packRelease(tree: string): Promise<void> {
+  // Share the downloads from Debian with this tree.
+  const [downloads, link] = [join(cache, 'package'), join(tree, '.cache/package')];
+  mkdirSync(downloads, { recursive: true });
+  if (!existsSync(link)) symlinkSync(downloads, link);
+  const script = ['--conditions=hedgerow-source', join(tree, 'scripts/package/main.ts')];
+  const options = ['--only=deb', `--arch=${process.arch}`, '--compression=0'];
+  await mustRun(process.execPath, [...script, ...options], { timeoutMs: 600_000 });
 }

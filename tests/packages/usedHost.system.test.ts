@@ -1,0 +1,123 @@
+// Hedgerow changes nothing that is reachable, blocked, resolved or stopped on a host in use. The tests share the host, in order.
+
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { requires } from '../support/requires.ts';
+import { mustRun } from '../support/run.ts';
+import { until } from '../support/until.ts';
+import { builtPackage, releasePackage } from './builtPackage.ts';
+import {
+  createUsedHost,
+  nativeRule,
+  runtimeRules,
+  type UsedHost,
+  undisturbed,
+} from './usedHost.ts';
+
+const release = '0e8b7175';
+const binaries = ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc'];
+const needs = { root: true, netns: true, binaries, release };
+const timeout = 600_000;
+
+const install = 'dpkg --install hedgerow_*.deb';
+const up = 'hedgerow up --skip containerd --pool default=10.244.0.0/16,rest=0s';
+/** It ignores SIGTERM, so the driver retries its calls while Docker is still shutting down. */
+const startWeb =
+  'docker run -d --name web --network hedgerow --restart always --stop-timeout 4 busybox httpd -f';
+const lookUp = 'getent ahostsv4 web.hedgerow.internal';
+const restartUnits = `for unit in $(ls /usr/lib/systemd/system | grep ^hedgerow); do
+    systemctl reset-failed; systemctl restart $unit
+  done
+  hedgerow status --wait ready`;
+
+describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, () => {
+  const cleanup = createCleanup();
+  let host: UsedHost;
+  let oldPackage = '';
+
+  const untilResolved = () => until('the container resolves', () => host.sh(lookUp), 60_000);
+
+  /** Stops the units, expects them to be stopped after the action, and starts them again. */
+  async function whileStopped(units: string[], action: () => Promise<unknown>): Promise<void> {
+    await host.sh(`systemctl stop ${units.join(' ')}`);
+    try {
+      await action();
+      const { stdout } = await host.try(`systemctl is-active ${units.join(' ')}`);
+      expect(stdout.trim().split('\n'), units.join()).toEqual(units.map(() => 'inactive'));
+    } finally {
+      await host.sh(`systemctl reset-failed; systemctl start ${units.join(' ')}`);
+    }
+  }
+
+  async function lookUpWithoutDnsmasq(): Promise<void> {
+    await untilResolved();
+    await whileStopped(['hedgerow-dns'], async () => {
+      const server = "resolvectl status | grep -m1 'Current DNS Server'";
+      const before = await host.sh(server);
+      // Several failures also make systemd-resolved try other protocols, from which it must recover.
+      for (let lookups = 0; lookups < 10; lookups++) {
+        expect((await host.try(lookUp)).stdout).toBe('');
+        expect(await host.sh(server)).toBe(before);
+      }
+    });
+    await untilResolved();
+  }
+
+  beforeAll(async () => {
+    const debian = await builtPackage();
+    oldPackage = await releasePackage(release);
+    host = await createUsedHost(cleanup, debian);
+    expect(await host.record()).toEqual(undisturbed);
+  }, 1_800_000);
+  afterEach(async () => expect(await host.record()).toEqual(undisturbed), timeout);
+  afterAll(() => cleanup.run(), timeout);
+
+  it('after up', async () => {
+    await host.sh(`${install}; ${up}; ${startWeb}`);
+    expect(await untilResolved()).toContain('10.244.');
+  });
+
+  it('after a lookup while dnsmasq is down', lookUpWithoutDnsmasq);
+
+  it('after a restart of each unit', async () => {
+    await host.sh(restartUnits);
+    await untilResolved();
+  });
+
+  it('while Docker and systemd-resolved are stopped', async () => {
+    await whileStopped(['docker', 'systemd-resolved'], async () => {
+      // The driver polls Docker as soon as it starts.
+      await host.sh(`${restartUnits}; hedgerow addr ls`);
+      expect.soft((await host.try('hedgerow doctor')).stdout).toContain('systemctl start docker');
+      const { stderr } = await host.try('hedgerow up --skip containerd');
+      expect.soft(stderr).toContain('Docker gets no network: it is stopped');
+    });
+    await lookUpWithoutDnsmasq();
+  });
+
+  it('after an upgrade while its units are stopped', () =>
+    whileStopped(['hedgerow', 'hedgerow-dns', 'hedgerow-docker.socket'], () => host.sh(install)));
+
+  it('after down', async () => {
+    await host.sh('hedgerow status --wait ready; docker rm -f web; hedgerow down --yes');
+    expect(await host.sh('ip link; resolvectl domain; nft list ruleset')).not.toContain('hedgerow');
+  });
+
+  it('after a purge while Docker is stopped', () =>
+    whileStopped(['docker'], () => host.sh('dpkg --purge hedgerow')));
+
+  it(`after an upgrade from ${release}`, async () => {
+    await mustRun('sh', [
+      '-c',
+      '"$@" dd of=/root/old.deb bs=1M <"$0"',
+      oldPackage,
+      ...host.enter(),
+    ]);
+    // That release fails beside the native rule, and reloads firewalld. Its user has repaired both.
+    await host.sh(`nft flush chain ip nat mesh; dpkg --install old.deb; ${up} --skip containerd,docker
+      ${runtimeRules}; ${up}; ${startWeb}; ${nativeRule}`);
+    await host.sh(`${install}; hedgerow status --wait ready`);
+    await until('the agent has replaced its rules', () => host.sh('hedgerow doctor'));
+    await lookUpWithoutDnsmasq();
+  });
+});
