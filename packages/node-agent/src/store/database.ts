@@ -2,6 +2,7 @@
 // `untilReboot`. This module translates SQLite's error codes into refusals.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { syncTimes } from '../support/timings.ts';
 import { Damage, defineRowSum } from './rowSums.ts';
 
 /** The codes of a failed database operation. */
@@ -110,13 +111,24 @@ export function guardWrites(database: DatabaseSync, guard: () => Stored<void>): 
 
 /** Runs `work` as one transaction: durable when this succeeds, without effect when it does not. */
 export function durably<T>(database: DatabaseSync, path: string, work: () => T): Stored<T> {
+  return transact(database, path, work, (ms) => syncTimes.record(ms));
+}
+
+function transact<T>(
+  database: DatabaseSync,
+  path: string,
+  work: () => T,
+  onCommit?: (ms: number) => void,
+): Stored<T> {
   const allowed = writeGuards.get(database)?.();
   if (allowed?.ok === false) return allowed;
   return guarded(path, () => {
     database.exec('BEGIN IMMEDIATE');
     try {
       const value = work();
+      const begunMs = performance.now();
       database.exec('COMMIT');
+      onCommit?.(performance.now() - begunMs);
       return value;
     } catch (error) {
       rollBack(database);
@@ -133,7 +145,7 @@ export function untilReboot<T>(database: DatabaseSync, path: string, work: () =>
   const relaxed = guarded(path, () => database.exec('PRAGMA synchronous = NORMAL'));
   if (!relaxed.ok) return relaxed;
   try {
-    return durably(database, path, work);
+    return transact(database, path, work);
   } finally {
     // Turn syncing back on. An error here must stop the agent, because later writes would not be durable.
     database.exec('PRAGMA synchronous = FULL');

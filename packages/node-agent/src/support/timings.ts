@@ -34,6 +34,11 @@ export class Timings {
     return this.#latest.filter(({ endMs }) => endMs >= sinceMs).map(({ ms }) => ms);
   }
 
+  /** Drops the latest durations. */
+  clear(): void {
+    this.#latest.length = 0;
+  }
+
   /** Passes each new duration to `listener`, until the returned function is called. */
   watch(listener: (ms: number) => void): () => void {
     this.#listeners.add(listener);

@@ -4,6 +4,7 @@ import type { Message } from '@hedgerow/core/cluster';
 import { encodeMessage, maxFrameBytes } from '@hedgerow/core/codec';
 import { lpStream, multiaddrConnectionPair, streamPair } from '@libp2p/utils';
 import { expect, test, vi } from 'vitest';
+import { syncTimes } from '../support/timings.ts';
 import { readMessages } from './inbox.ts';
 import { createOutbox } from './outbox.ts';
 import { Squeezer } from './squeeze.ts';
@@ -12,13 +13,17 @@ import { watchedMuxer } from './watchedMuxer.ts';
 const squeezer = new Squeezer('0'.repeat(64));
 
 /** A reader, and a function that makes `count` short messages arrive at once and returns their size in bytes. */
-async function reading() {
+async function reading(onMessage?: () => void) {
   const [, stream] = await streamPair();
   const frame = squeezer.squeeze(
     encodeMessage({ type: 'stillUsed', pool: 'p'.repeat(30), prefix: '10.0.0.0/24' }),
   );
   const got: Message[] = [];
-  void readMessages(stream, Promise.resolve(true), squeezer, (message) => void got.push(message));
+  void readMessages(stream, Promise.resolve(true), squeezer, (message) => {
+    got.push(message);
+    onMessage?.();
+    return undefined;
+  });
   await immediate();
   const arrive = (count: number): number => {
     const data = Buffer.concat(Array(count).fill(Buffer.from([frame.length, ...frame])));
@@ -34,6 +39,14 @@ test('other work runs during a burst of messages', async () => {
   await immediate();
   expect(got.length).toBe(16);
   await vi.waitFor(() => expect(got.length).toBe(200), 10_000);
+});
+
+test('other work runs after each message that caused a sync', async () => {
+  const { got, arrive } = await reading(() => syncTimes.record(1));
+  arrive(20);
+  await immediate();
+  expect(got.length).toBe(1);
+  await expect.poll(() => got.length).toBe(20);
 });
 
 test('a burst that is larger than the buffer arrives whole', async () => {

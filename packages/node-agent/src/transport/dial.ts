@@ -8,6 +8,8 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
 import { writtenMember } from './agentAddress.ts';
 import { explainDial, SameAddressError } from './failures.ts';
+import { dialMs } from './protocols.ts';
+import { withinStretched } from './stretch.ts';
 import type { DialFault } from './types.ts';
 
 /** The node that dials. */
@@ -31,7 +33,9 @@ export async function dialPlaces(
       const isMember = places.some((place) => writtenMember(place) !== undefined);
       throw isMember ? new SameAddressError() : new Error('dial self');
     }
-    const { remotePeer } = await node.dial([...others]);
+    const { remotePeer } = await withinStretched(dialMs, (signal) =>
+      node.dial([...others], { signal }),
+    );
     return ok(remotePeer);
   } catch (error) {
     return { ok: false, error: explainDial(error, tried.map(String), self) };

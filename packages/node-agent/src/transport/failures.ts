@@ -62,8 +62,8 @@ const dialFaults: readonly Known<DialFault>[] = [
     fault: 'no-answer',
     shows: /SlowHandshakeError/,
     message: (where) =>
-      `${where} accepted the connection, but the handshake timed out. The round trip may exceed the supported ` +
-      `${maxRoundTripMs / 1000} s (measure it with ping), the agent there may hang, or another program may have that port.`,
+      `${where} accepted the connection, but the handshake timed out. The agent there may be stalled by its disk or CPU, ` +
+      `or the round trip may exceed the supported ${maxRoundTripMs / 1000} s. Run "hedgerow doctor" on that host.`,
   },
   {
     fault: 'not-hedgerow',
@@ -76,7 +76,7 @@ const dialFaults: readonly Known<DialFault>[] = [
     fault: 'no-answer',
     shows: /TimeoutError|AbortError|ETIMEDOUT|timed? ?out/i,
     message: (where) =>
-      `no answer from ${where}: the host may be off, a firewall may drop the port, or the round trip may exceed the supported ${maxRoundTripMs / 1000} s.`,
+      `no answer from ${where}: the host may be off or overloaded, a firewall may drop the port, or the round trip may exceed the supported ${maxRoundTripMs / 1000} s.`,
   },
 ];
 

@@ -6,6 +6,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { GossipSubComponents } from '@libp2p/gossipsub';
 import type { Libp2pEvents, Topology, TypedEventTarget } from '@libp2p/interface';
 import { allowedMs } from './protocols.ts';
+import { stretch } from './stretch.ts';
 
 /** How long a peer may take to prove that it is a member. */
 const patienceMs = allowedMs(2);
@@ -33,11 +34,11 @@ export class Gate {
     this.isGuest = isGuest;
   }
 
-  /** Resolves to true as soon as the peer is known as a member, or to false after `mostMs`. */
+  /** Resolves to true as soon as the peer is known as a member, or to false after `mostMs`, stretched. */
   async awaits(peer: MemberId, mostMs: number = patienceMs): Promise<boolean> {
-    const deadlineMs = performance.now() + mostMs;
+    const begunMs = performance.now();
     while (!this.admits(peer)) {
-      if (performance.now() > deadlineMs) return false;
+      if (performance.now() - begunMs > mostMs * stretch()) return false;
       await sleep(lookMs, undefined, { ref: false });
     }
     return true;

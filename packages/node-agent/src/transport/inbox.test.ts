@@ -2,23 +2,8 @@ import type { Message } from '@hedgerow/core/cluster';
 import { encodeMessage } from '@hedgerow/core/codec';
 import { lpStream, streamPair } from '@libp2p/utils';
 import { expect, it } from 'vitest';
-import { FairPace, readMessages } from './inbox.ts';
+import { readMessages } from './inbox.ts';
 import { Squeezer } from './squeeze.ts';
-
-it('a peer that keeps the node busy for long gets a fifth of its time', () => {
-  let nowMs = 0;
-  const pace = new FairPace(() => nowMs);
-  const work = (): number =>
-    pace.work(() => {
-      nowMs += 100;
-    });
-  let busyMs = 0;
-  while (work() === 0) busyMs += 100;
-  expect(busyMs).toBeGreaterThan(10_000);
-  const begunMs = nowMs;
-  for (busyMs = 0; busyMs < 10_000; busyMs += 100) nowMs += work();
-  expect(busyMs / (nowMs - begunMs)).toBeCloseTo(0.2, 1);
-});
 
 it('reads nothing from a peer while its admission is undecided, and loses nothing that it sent', async () => {
   const [outgoing, incoming] = await streamPair();

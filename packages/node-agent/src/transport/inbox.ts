@@ -8,7 +8,9 @@ import { maxFrameBytes } from '@hedgerow/core/codec';
 import { utf8 } from '@hedgerow/core/crypto';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
+import { syncTimes } from '../support/timings.ts';
 import { type DirectVersion, directVersions } from './directVersions.ts';
+import { FairPace, type Pace } from './fairPace.ts';
 import type { Squeezer } from './squeeze.ts';
 
 const noMessage = refuse(
@@ -29,8 +31,8 @@ export async function readMessages(
   squeezer: Squeezer,
   deliver: (message: Message, bytes: number) => string | undefined | Promise<string | undefined>,
   spoken: DirectVersion = directVersions[0],
+  pace: Pace = new FairPace().of(''),
 ): Promise<string | undefined> {
-  const pace = new FairPace();
   const frames = lpStream(stream, {
     maxDataLength: 1 + maxFrameBytes,
     maxBufferSize: 2 * maxFrameBytes,
@@ -40,22 +42,24 @@ export async function readMessages(
     if (!(await ready)) throw new Error('no outgoing stream to this peer');
     for (;;) {
       const frame = (await frames.read()).subarray();
+      await throttle(stream, pace);
+      const syncs = syncTimes.count;
       let told: ReturnType<typeof deliver>;
       let fault: string | undefined;
-      const waitMs = pace.work(() => {
+      pace.charge(() => {
         const bytes = squeezer.unsqueeze(frame, maxFrameBytes);
         const decoded = bytes === undefined ? noMessage : spoken.decode(bytes);
         if (decoded.ok) told = deliver(decoded.value, frame.length);
         else fault = decoded.error.message;
       });
+      const hasSynced = syncTimes.count > syncs;
       if (fault !== undefined) {
         stream.abort(new Error(fault));
         return fault;
       }
       const whyNot = typeof told === 'object' ? await whilePaused(stream, told) : told;
       if (whyNot === undefined) {
-        if (waitMs > 0) await whilePaused(stream, sleep(waitMs, undefined, { ref: false }));
-        await shareTurn(frame.length);
+        await shareTurn(frame.length, hasSynced);
         continue;
       }
       const signal = AbortSignal.timeout(partingMs);
@@ -80,20 +84,23 @@ const maxBacklogBytes = maxFrameBytes / 4;
 
 /**
  * Returns a function to await after each frame, which regularly yields to the event loop. It does not pause the stream,
- * because resuming a stream adds a whole flow-control window to its buffer.
+ * because resuming a stream adds a whole flow-control window to its buffer. It always yields after a frame that caused a
+ * sync, so that peers take turns at a slow disk, and each vote leaves before the next sync.
  */
-export function turnSharer(stream: Stream): (frameBytes: number) => Promise<void> {
+export function turnSharer(
+  stream: Stream,
+): (frameBytes: number, hasSynced?: boolean) => Promise<void> {
   let [unread, frames] = [0, 0];
   let resume: (() => void) | undefined;
   stream.addEventListener('message', ({ data }) => {
     unread += data.byteLength;
     if (unread > maxBacklogBytes) resume?.();
   });
-  return async (frameBytes) => {
+  return async (frameBytes, hasSynced = false) => {
     const prefixBytes = Math.ceil(Math.log2(frameBytes + 1) / 7);
     unread -= prefixBytes + frameBytes;
     frames = unread > 0 ? frames + 1 : 0;
-    if (frames < framesPerTurn || unread > maxBacklogBytes) return;
+    if (!hasSynced && (frames < framesPerTurn || unread > maxBacklogBytes)) return;
     frames = 0;
     await new Promise<void>((resolve) => {
       resume = resolve;
@@ -102,36 +109,11 @@ export function turnSharer(stream: Stream): (frameBytes: number) => Promise<void
   };
 }
 
-/** The processing time that a peer may use in a burst: about what a full sync of a large cluster takes. */
-const burstMs = 10_000;
-/** The fraction of this node's processing time that one peer's messages may take once they have used `burstMs`. */
-const share = 0.2;
-/** The shortest pause that throttles a peer. Shorter pauses are postponed until they add up to this time. */
-const leastWaitMs = 20;
-
-/**
- * Throttles one peer by the processing time that its messages take, so that a busy peer leaves time for the others.
- * Nothing is lost: what it sends meanwhile queues at its own end.
- */
-export class FairPace {
-  readonly #nowMs: () => number;
-  #spentMs = 0;
-  #lastMs: number;
-
-  constructor(nowMs: () => number = () => performance.now()) {
-    this.#nowMs = nowMs;
-    this.#lastMs = nowMs();
-  }
-
-  /** Runs work for the peer, and returns how many milliseconds the peer's next message must wait. */
-  work(work: () => void): number {
-    const begunMs = this.#nowMs();
-    this.#spentMs = Math.max(0, this.#spentMs - (begunMs - this.#lastMs) * share);
-    this.#lastMs = begunMs;
-    work();
-    this.#spentMs += this.#nowMs() - begunMs;
-    const waitMs = (this.#spentMs - burstMs) / share;
-    return waitMs < leastWaitMs ? 0 : waitMs;
+/** Waits until the peer is within its budget. Throws if the stream ends meanwhile, so that ended streams do not pile up. */
+async function throttle(stream: Stream, pace: Pace): Promise<void> {
+  for (let waitMs = pace.waitMs(); waitMs > 0; waitMs = pace.waitMs()) {
+    await whilePaused(stream, sleep(waitMs, undefined, { ref: false }));
+    if (stream.status !== 'open') throw new Error('the stream of a throttled peer has ended');
   }
 }
 

@@ -9,8 +9,9 @@ import type { GossipService } from './gossip.ts';
 import { maxPlaces } from './multiaddrs.ts';
 import { noiseCrypto } from './noiseCrypto.ts';
 import { provenKey } from './preSharedKey.ts';
-import { allowedMs } from './protocols.ts';
+import { allowedMs, dialMs, handshakeMs } from './protocols.ts';
 import { stagedTcp } from './stagedTcp.ts';
+import { maxStretch } from './stretch.ts';
 import type { Limits } from './types.ts';
 import { watchedMuxer } from './watchedMuxer.ts';
 
@@ -42,11 +43,6 @@ export const defaultLimits: Limits = {
   idleMs: 60_000,
 };
 
-/**
- * The time limit of a handshake. It covers TCP, the pre-shared key, the negotiation of the encryption, Noise, and the
- * negotiation of the multiplexer.
- */
-const handshakeMs = allowedMs(7);
 /** The time limit for negotiating a protocol, which takes one round trip for each version that is offered. */
 const negotiationTimeoutMs = allowedMs(4);
 
@@ -115,10 +111,10 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
       maxPeerAddrsToDial: maxPlaces,
       // Keep the advertised order: the member knows best which of its addresses others can reach.
       addressSorter: () => 0,
-      // The timeout covers one address that drops packets, followed by a slow handshake at the next.
-      dialTimeout: allowedMs(1) + handshakeMs,
-      addressDialTimeout: handshakeMs,
-      inboundUpgradeTimeout: handshakeMs,
+      dialTimeout: dialMs,
+      // These two cannot stretch, so set them so high that the timeouts of `stagedTcp` apply first.
+      addressDialTimeout: maxStretch * handshakeMs,
+      inboundUpgradeTimeout: maxStretch * handshakeMs,
       outboundStreamProtocolNegotiationTimeout: negotiationTimeoutMs,
       inboundStreamProtocolNegotiationTimeout: negotiationTimeoutMs,
     },

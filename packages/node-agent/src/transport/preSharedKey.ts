@@ -7,6 +7,7 @@ import type { ConnectionProtector, MessageStream, MultiaddrConnection } from '@l
 import { AbstractMultiaddrConnection, byteStream } from '@libp2p/utils';
 import { allowedMs } from './protocols.ts';
 import { SlowHandshakeError } from './stagedTcp.ts';
+import { withinStretched } from './stretch.ts';
 
 /** How long a peer may take to show that it has the pre-shared key. */
 const handshakeTimeoutMs = allowedMs(2);
@@ -43,31 +44,31 @@ export function provenKey(
 ): () => ConnectionProtector {
   const refusals = new Map<string, number>();
   return () => ({
-    protect: async (connection, options) => {
-      // Abort as soon as the connection closes. Otherwise libp2p would count it as pending until the timeout.
-      const gone = new AbortController();
-      connection.addEventListener('close', () => gone.abort(), { once: true });
-      const late = AbortSignal.timeout(handshakeTimeoutMs);
-      const signals = [late, gone.signal];
-      if (options?.signal !== undefined) signals.push(options.signal);
-      const signal = AbortSignal.any(signals);
-      const where = addressOf(connection);
-      const known = keys();
-      if (known.length === 1) refusals.clear();
-      const refused = refusals.get(where) ?? 0;
-      const agreed =
-        connection.direction === 'outbound'
-          ? await announce(connection, known[refused % known.length], signal)
-          : await recognise(connection, known, pollKey, signal);
-      const stream = await exchangeProofs(agreed, signal).catch((cause: Error) => {
-        throw late.aborted ? new SlowHandshakeError('', { cause }) : cause;
-      });
-      if (stream !== undefined) return stream;
-      // An outbound failure is logged like any other failed dial, so only an inbound one calls `onWrongKey`.
-      if (connection.direction === 'outbound') refusals.set(where, refused + 1);
-      else onWrongKey(where);
-      throw new WrongKeyError('the other side has another pre-shared key');
-    },
+    protect: (connection, options) =>
+      withinStretched(handshakeTimeoutMs, async (late) => {
+        // Abort as soon as the connection closes. Otherwise libp2p would count it as pending until the timeout.
+        const gone = new AbortController();
+        connection.addEventListener('close', () => gone.abort(), { once: true });
+        const signals = [late, gone.signal];
+        if (options?.signal !== undefined) signals.push(options.signal);
+        const signal = AbortSignal.any(signals);
+        const where = addressOf(connection);
+        const known = keys();
+        if (known.length === 1) refusals.clear();
+        const refused = refusals.get(where) ?? 0;
+        const agreed =
+          connection.direction === 'outbound'
+            ? await announce(connection, known[refused % known.length], signal)
+            : await recognise(connection, known, pollKey, signal);
+        const stream = await exchangeProofs(agreed, signal).catch((cause: Error) => {
+          throw late.aborted ? new SlowHandshakeError('', { cause }) : cause;
+        });
+        if (stream !== undefined) return stream;
+        // An outbound failure is logged like any other failed dial, so only an inbound one calls `onWrongKey`.
+        if (connection.direction === 'outbound') refusals.set(where, refused + 1);
+        else onWrongKey(where);
+        throw new WrongKeyError('the other side has another pre-shared key');
+      }),
   });
 }
 

@@ -59,3 +59,12 @@ export const maxRoundTripMs = 2_000;
 export function allowedMs(roundTrips: number): number {
   return roundTrips * maxRoundTripMs + 1_000;
 }
+
+/**
+ * The time limit of a handshake. It covers TCP, the pre-shared key, the negotiation of the encryption, Noise, and the
+ * negotiation of the multiplexer.
+ */
+export const handshakeMs: number = allowedMs(7);
+
+/** The time limit of a dial. It covers one address that drops packets, followed by a slow handshake at the next. */
+export const dialMs: number = allowedMs(1) + handshakeMs;

@@ -1,5 +1,6 @@
 import { ok, refuse } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { loopDelays } from '../support/loopDelay.ts';
 import { Redialer, type RedialOptions } from './redial.ts';
 import type { DialFault } from './types.ts';
 
@@ -43,9 +44,11 @@ function world(
 describe('the redialer', () => {
   beforeEach(() => {
     vi.useFakeTimers();
+    vi.spyOn(loopDelays, 'within').mockReturnValue([]);
   });
   afterEach(() => {
     vi.useRealTimers();
+    vi.restoreAllMocks();
   });
 
   it('pauses twice as long after each failure, up to half a minute, and says why once', async () => {
@@ -66,6 +69,19 @@ describe('the redialer', () => {
     redialer.start();
     await vi.advanceTimersByTimeAsync(10 * minute);
     expect(attempts.length).toBeLessThan(30);
+    redialer.stop();
+  });
+
+  it.each([
+    [500, 4],
+    [minute, 2],
+  ])('after a stall of %i ms, runs only %i dials at once', async (delayMs, most) => {
+    vi.spyOn(loopDelays, 'within').mockReturnValue([delayMs]);
+    const { connected, redialer, mostAtOnce } = world((address) => `member-${address}`);
+    for (let n = 0; n < 20; n += 1) redialer.addBootstrap(`${n}`, undefined);
+    redialer.start();
+    await vi.advanceTimersByTimeAsync(minute);
+    expect([connected.size, mostAtOnce()]).toEqual([20, most]);
     redialer.stop();
   });
 

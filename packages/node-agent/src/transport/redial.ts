@@ -6,6 +6,7 @@ import type { Refusal } from '@hedgerow/core';
 import { redialMs } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { RateLimiter } from '@libp2p/utils';
+import { stretch } from './stretch.ts';
 import {
   type Dialled,
   isSelf,
@@ -120,8 +121,10 @@ function pauseAfterMs(fault: DialFault, failures: number, cutOffFrom: number): n
 const againPauseMs = 200;
 /** Of two members, the one with the higher id waits this much longer, so that they rarely both dial. */
 const secondPauseMs = 1500;
-/** The limit on concurrent dials. */
+/** The limit on concurrent dials. A slow node divides it by its `stretch`, so that each handshake ends sooner. */
 const maxDials = 8;
+/** The limit never falls below this, so that one peer that hangs cannot hold up all dials. */
+const leastDials = 2;
 /** How soon an on-demand dial is retried while the limit of on-demand connections is reached. */
 const roomPauseMs = 250;
 
@@ -284,7 +287,7 @@ export class Redialer {
    * Returns this node's delay before it dials. The member with the lower id dials first, so the other rarely has to.
    */
   #turnMs(member: MemberId): number {
-    return this.#options.self < member ? 0 : secondPauseMs;
+    return this.#options.self < member ? 0 : secondPauseMs * stretch();
   }
 
   /** Starts the dials that are due, and sets the timer for the next one. */
@@ -292,7 +295,8 @@ export class Redialer {
     clearTimeout(this.#timer);
     if (!this.#running) return;
     const targets = this.#targets();
-    let room = maxDials - targets.filter(isUnderway).length;
+    const limit = Math.max(leastDials, Math.floor(maxDials / stretch()));
+    let room = limit - targets.filter(isUnderway).length;
     const open = targets.filter((target) => !isUnderway(target) && !this.#isConnected(target));
     const nowMs = performance.now();
     const later: number[] = [];

@@ -10,6 +10,7 @@ import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
 import type { DirectVersion, DirectVersions } from './directVersions.ts';
 import { explainDial, otherVersion } from './failures.ts';
+import { FairPace } from './fairPace.ts';
 import { createFramer, type Framer } from './framer.ts';
 import { type Gate, strangerMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
@@ -17,6 +18,7 @@ import { askJoin } from './joinExchange.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
 import { allowedMs, directProtocol, joinProtocol, maxRoundTripMs } from './protocols.ts';
 import type { Squeezer } from './squeeze.ts';
+import { afterStretched, withinStretched } from './stretch.ts';
 import type { Traffic } from './traffic.ts';
 import type { DialFault, Log } from './types.ts';
 import { wentUnanswered } from './watchedMuxer.ts';
@@ -115,6 +117,7 @@ export class Sessions {
   readonly #versions: ReadonlyMap<string, DirectVersion>;
   readonly #frameOf: Framer;
   readonly #sideStreams = new WeakMap<Connection, Promise<SideStream | undefined>>();
+  readonly #pace = new FairPace();
   #stopped = false;
 
   constructor(options: SessionOptions, handlers: SessionHandlers) {
@@ -184,8 +187,9 @@ export class Sessions {
   }
 
   #newStream(connection: Connection): Promise<Stream> {
-    const options = { signal: AbortSignal.timeout(openTimeoutMs), maxOutboundStreams: maxStreams };
-    return connection.newStream([...this.#versions.keys()], options);
+    return withinStretched(openTimeoutMs, (signal) =>
+      connection.newStream([...this.#versions.keys()], { signal, maxOutboundStreams: maxStreams }),
+    );
   }
 
   #hear(from: MemberId, message: Message, bytes: number): void {
@@ -323,9 +327,12 @@ export class Sessions {
       return gate.awaits(from).then((is) => (is ? undefined : this.#turnAway(connection)));
     };
     const spoken = this.#spokenOn(stream);
-    void readMessages(stream, ready, this.#options.squeezer, deliver, spoken).then((fault) => {
-      if (fault !== undefined) this.#handlers.offended(from, fault);
-    });
+    const { squeezer } = this.#options;
+    void readMessages(stream, ready, squeezer, deliver, spoken, this.#pace.of(from)).then(
+      (fault) => {
+        if (fault !== undefined) this.#handlers.offended(from, fault);
+      },
+    );
   }
 
   /** Rejects a non-member: returns the reason to send it, and closes the connection once it has had time to read that. */
@@ -342,11 +349,11 @@ export class Sessions {
    * open.
    */
   #part(connection: Connection, afterMs: number): void {
-    setTimeout(() => {
+    afterStretched(afterMs, () => {
       const [{ gate }, peer] = [this.#options, connection.remotePeer.toString()];
       if (gate.admits(peer) || connection.status !== 'open') return;
       if (gate.isGuest(peer)) return this.#part(connection, afterMs);
       connection.close().catch((error: Error) => connection.abort(error));
-    }, afterMs).unref();
+    });
   }
 }

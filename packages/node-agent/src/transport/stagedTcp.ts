@@ -3,9 +3,10 @@
  * otherwise be spent on every address that drops packets. Knowing which of the two timed out also shows whether a
  * firewall can be the cause.
  */
-import type { DialTransportOptions, Upgrader } from '@libp2p/interface';
+import type { Connection, DialTransportOptions, Upgrader } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
-import { allowedMs } from './protocols.ts';
+import { allowedMs, handshakeMs } from './protocols.ts';
+import { afterStretched, withinStretched } from './stretch.ts';
 
 /** The peer accepted the TCP connection, and the handshake timed out. */
 export class SlowHandshakeError extends Error {
@@ -17,19 +18,45 @@ export function stagedTcp(maxConnections: number): ReturnType<typeof tcp> {
   return (components) => {
     const transport = tcp({ maxConnections })(components);
     const dial = transport.dial.bind(transport);
-    transport.dial = async (address, options: DialTransportOptions) => {
-      const connecting = new AbortController();
-      const timer = setTimeout(() => connecting.abort(), allowedMs(1));
-      const upgradeOutbound: Upgrader['upgradeOutbound'] = (connection) => {
-        clearTimeout(timer);
-        return options.upgrader.upgradeOutbound(connection, options).catch((cause: Error) => {
-          throw options.signal.aborted ? new SlowHandshakeError('', { cause }) : cause;
-        });
-      };
-      const upgrader = { upgradeOutbound } as Upgrader;
-      const signal = AbortSignal.any([options.signal, connecting.signal]);
-      return dial(address, { ...options, signal, upgrader }).finally(() => clearTimeout(timer));
-    };
+    const createListener = transport.createListener.bind(transport);
+    transport.dial = (address, options: DialTransportOptions) =>
+      withinStretched(handshakeMs, (late) => {
+        const signal = AbortSignal.any([options.signal, late]);
+        return dialInStages((staged) => dial(address, staged), { ...options, signal });
+      });
+    transport.createListener = (options) =>
+      createListener({ ...options, upgrader: timedInbound(options.upgrader) });
     return transport;
   };
+}
+
+function dialInStages(
+  dial: (options: DialTransportOptions) => Promise<Connection>,
+  options: DialTransportOptions,
+): Promise<Connection> {
+  const connecting = new AbortController();
+  // The kernels open the TCP connection however slow the agents are, so this timeout has the multiplier 1.
+  const cancel = afterStretched(
+    allowedMs(1),
+    () => connecting.abort(),
+    () => 1,
+  );
+  const upgradeOutbound: Upgrader['upgradeOutbound'] = (connection) => {
+    cancel();
+    return options.upgrader.upgradeOutbound(connection, options).catch((cause: Error) => {
+      throw options.signal.aborted ? new SlowHandshakeError('', { cause }) : cause;
+    });
+  };
+  const upgrader = { upgradeOutbound } as Upgrader;
+  const signal = AbortSignal.any([options.signal, connecting.signal]);
+  return dial({ ...options, signal, upgrader }).finally(cancel);
+}
+
+/** Wraps an upgrader so that it aborts an inbound connection whose handshake takes too long. */
+function timedInbound(upgrader: Upgrader): Upgrader {
+  const upgradeInbound: Upgrader['upgradeInbound'] = (connection, options) => {
+    const cancel = afterStretched(handshakeMs, () => connection.abort(new SlowHandshakeError()));
+    return upgrader.upgradeInbound(connection, options).finally(cancel);
+  };
+  return { upgradeInbound } as Upgrader;
 }

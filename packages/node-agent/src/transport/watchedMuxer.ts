@@ -3,14 +3,14 @@
  * uses yamux pings, which take 12 bytes and no stream. That matters because pings are most of an idle cluster's
  * traffic.
  */
-import { setImmediate as immediate, setTimeout as sleep } from 'node:timers/promises';
 import type { StreamMuxer, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
 import { batchWrites } from './batchedWrites.ts';
+import { afterStretched } from './stretch.ts';
 
 /**
- * The ping interval. The peer has half of it to answer. A side that received data in the last half skips its ping, so
- * one ping serves both sides.
+ * The ping interval. The peer has half of it, stretched, to answer. A side that received data in the last half skips
+ * its ping, so one ping serves both sides.
  */
 const askEveryMs = 10_000;
 
@@ -80,10 +80,8 @@ export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFac
           const askedMs = performance.now();
           if (askedMs - heardMs < everyMs / 2) return;
           muxer.ping().catch((error: Error) => connection.abort(error));
-          await sleep(everyMs / 2, undefined, { ref: false });
-          // Let the event loop read sockets first: on a busy agent, the answer may be unread. Any data counts as an
-          // answer.
-          await immediate();
+          await new Promise<void>((resolve) => afterStretched(everyMs / 2, resolve));
+          // Any data counts as an answer.
           if (heardMs >= askedMs) return;
           clearInterval(timer);
           for (const stream of muxer.streams) unanswered.add(stream);

@@ -1,0 +1,35 @@
+/**
+ * Measures how late the event loop runs a timer. Node's `monitorEventLoopDelay` keeps only a histogram, which cannot
+ * tell a recent delay from an old one.
+ */
+import { Timings } from './timings.ts';
+
+/** A shorter interval would see shorter stalls, and cost an idle agent more CPU. */
+const sampleMs = 1000;
+
+/** How late each sample of the last minute was. */
+export const loopDelays: Timings = new Timings(60);
+
+const users = new Set<object>();
+let timer: NodeJS.Timeout | undefined;
+
+/** Samples the delay until every caller has called the function that it got. */
+export function sampleLoopDelay(): () => void {
+  const user = {};
+  if (users.size === 0) planSample();
+  users.add(user);
+  return () => {
+    users.delete(user);
+    if (users.size > 0) return;
+    clearTimeout(timer);
+    loopDelays.clear();
+  };
+}
+
+function planSample(): void {
+  const dueMs = performance.now() + sampleMs;
+  timer = setTimeout(() => {
+    planSample();
+    loopDelays.record(Math.max(0, performance.now() - dueMs));
+  }, sampleMs).unref();
+}
