@@ -36,6 +36,10 @@ export const warningExamples: Examples<WarningArguments> = {
   },
   'no-pool': { zone: [{ zone: 'rack-3', detail }] },
   'disk-full': { state: [{ path: '/var/lib/hedgerow' }] },
+  slow: {
+    disk: [{ path: '/var/lib/hedgerow', longestMs: 2000 }],
+    'event-loop': [{ longestMs: 4200 }],
+  },
   'state-removed': { database: [{ path: '/var/lib/hedgerow/hedgerow.db' }] },
   'forget-paused': { 'cut-off': [{}], storage: [{ detail }] },
   'no-operator': { 'none-left': [promotion, { ...promotion, sponsors: [] }] },

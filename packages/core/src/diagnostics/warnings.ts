@@ -63,6 +63,10 @@ export interface WarningArguments {
   };
   'no-pool': { zone: { readonly zone: string; readonly detail: string } };
   'disk-full': { state: { readonly path: string } };
+  slow: {
+    disk: { readonly path: string; readonly longestMs: number };
+    'event-loop': { readonly longestMs: number };
+  };
   'state-removed': { database: { readonly path: string } };
   'state-copied': { unconfirmed: { readonly members: readonly string[] }; 'no-peers': None };
   'forget-paused': { 'cut-off': None; storage: { readonly detail: string } };
@@ -270,6 +274,23 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       state: ({ path }) => ({
         message: `the disk of ${path} is full, so the agent can write only into space that it reserved earlier`,
         remedy: 'Free space on that disk',
+      }),
+    },
+  },
+  slow: {
+    title: 'The disk or the event loop of this node is slow',
+    severity: 'warning',
+    impact: 'Writes that need this node are slow, and other members may report it as unreachable.',
+    steps,
+    runbook: 'docs/runbooks/storage-failure.md#the-node-is-slow',
+    messages: {
+      disk: ({ path, longestMs }) => ({
+        message: `the disk of ${path} is slow: recent syncs took up to ${(longestMs / 1000).toFixed(1)} s`,
+        remedy: 'Run "iostat -x 1" to see whether that disk is overloaded',
+      }),
+      'event-loop': ({ longestMs }) => ({
+        message: `the agent is slow: in the last minute its event loop stalled repeatedly, for up to ${(longestMs / 1000).toFixed(1)} s`,
+        remedy: 'Run "top" to see whether the agent lacks CPU or memory',
       }),
     },
   },

@@ -40,6 +40,7 @@ import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
 import { watchHeld, watchStrays } from './tasks/watchMigrations.ts';
+import { watchSlowness } from './tasks/watchSlowness.ts';
 
 /**
  * Opens the state directory, starts the agent and connects to the cluster. A refusal leaves nothing running. Codes: `bad-option`,
@@ -157,6 +158,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     repeatKeys(parts),
     sweepProbes(parts),
     reserveRoom(parts),
+    watchSlowness(parts),
   ];
   for (const task of order) task.start?.();
   // These tasks stop last, because the reducer's effects call them.

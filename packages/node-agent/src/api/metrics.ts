@@ -4,6 +4,8 @@ import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-
 import type { Agent } from '../agent/index.ts';
 import type { PodUse, PoolCounts } from '../contract/addresses.ts';
 import type { Counts, Status } from '../contract/status.ts';
+import { loopDelays } from '../support/loopDelay.ts';
+import { syncTimes } from '../support/timings.ts';
 import { eachInTurns } from '../support/turns.ts';
 
 /** The part of an agent that is measured. */
@@ -43,6 +45,7 @@ export function createMetrics(agent: Measured, version: string): Metrics {
     'pool',
   ]);
   const stopCounting = countGrants(registry, agent, status.member);
+  const stopTiming = timeWaits(registry);
   const takeAdds = countAdds(registry, agent);
   const timer = setInterval(takeAdds, takeMs).unref();
   return {
@@ -61,6 +64,7 @@ export function createMetrics(agent: Measured, version: string): Metrics {
     stop() {
       clearInterval(timer);
       stopCounting();
+      stopTiming();
     },
   };
 }
@@ -234,6 +238,22 @@ function ofProcess(registry: Registry): void {
     name: 'process_start_time_seconds',
     help: 'Start time of the process since unix epoch in seconds.',
   }).set(performance.timeOrigin / 1000);
+}
+
+/** Registers the histograms of sync time and event-loop delay. Returns the function that stops filling them. */
+function timeWaits(registry: Registry): () => void {
+  const buckets = [0.001, 0.005, 0.01, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+  const kinds = [
+    ['disk_sync_duration_seconds', 'Duration of syncs of the state database', syncTimes],
+    ['event_loop_delay_seconds', 'Delay of the event loop, sampled once a second', loopDelays],
+  ] as const;
+  const stops = kinds.map(([name, help, timings]) => {
+    const histogram = new Histogram({ name: prefix + name, help, buckets, registers: [registry] });
+    return timings.watch((ms) => histogram.observe(ms / 1000));
+  });
+  return () => {
+    for (const stop of stops) stop();
+  };
 }
 
 /** Counts grants to and from this node. Returns the function that stops counting. */

@@ -8,6 +8,7 @@ import {
 import type { Status } from '../../contract/status.ts';
 import { isDiskFull } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { slowWarnings } from './slowness.ts';
 import { membershipWarnings } from './warnings.ts';
 import { unservedWarnings } from './zones.ts';
 
@@ -27,6 +28,7 @@ export function noticeFields(
     ...reworded(parts, parts.reports.copyWarnings ?? []),
     ...parts.findings.foreign.warnings,
     ...unservedWarnings(parts),
+    ...(isWhole ? slowWarnings(parts.options.stateDir) : []),
     ...(isWhole ? [...diskFull(parts), ...forgetPaused(parts), ...membershipWarnings(parts)] : []),
   ];
   const warnings = notices.filter(({ severity }) => severity !== 'info');

@@ -37,12 +37,14 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     return [fault('agent-down', 'no-answer', { detail, ...down })];
   }
   const hasOnlyNames = status.sharedNames !== undefined && status.pools.length === 0;
+  const slow = noticesOf(status).host.filter(({ code }) => code === 'slow');
   const troubles = [
     ...outages(status, agent),
     ...(status.state === 'isolated' && !hasOnlyNames ? [fault('peer', 'isolated', {})] : []),
     ...heldSpace(status, agent),
     ...status.alarms.map((alarm) => reported('problem', alarm)),
     ...status.waiting.filter(({ code }) => !elsewhere.has(code)).map(waitingFinding),
+    ...slow.map((each) => reported('warning', each)),
   ];
   if (status.version !== version) {
     troubles.push(fault('version', 'agent', { version: status.version, ownVersion: version }));
@@ -201,8 +203,10 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */
 export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
-  // `checkNames` reports the warnings about names, and `checkDirectories` a full disk.
-  const warnings = overlaps.filter(({ code }) => !code?.startsWith('dns-') && code !== 'disk-full');
+  // `checkNames` reports the warnings about names, `checkDirectories` a full disk, and `checkAgent` a slow node.
+  const warnings = overlaps.filter(
+    ({ code }) => !code?.startsWith('dns-') && code !== 'disk-full' && code !== 'slow',
+  );
   if (warnings.length > 0) return warnings.map((each) => reported('warning', each));
   if (pools.length === 0) return [skipped('the pools are unknown until an agent runs')];
   return [fine('no pool overlaps another network of this host')];

@@ -1,0 +1,30 @@
+/** The warning about a slow disk or event loop. A single stall, such as a paused VM, never raises it. */
+import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
+import { loopDelays } from '../../support/loopDelay.ts';
+import { syncTimes, type Timings } from '../../support/timings.ts';
+
+/** A sync or a delay of the event loop counts as slow from this duration on. */
+const slowMs = 1000;
+/** The disk is slow if this many of the latest syncs were. The window is long, because an idle node rarely syncs. */
+const disk = { count: 3, windowMs: 300_000 };
+/** The event loop is slow after this many stalls that add up to `totalMs`. */
+const loop = { count: 5, totalMs: 20_000, windowMs: 60_000 };
+
+/** Returns at most one warning. The disk comes first, because its syncs also stall the event loop. */
+export function slowWarnings(
+  stateDir: string,
+  syncs: Timings = syncTimes,
+  delays: Timings = loopDelays,
+): readonly Condition[] {
+  const slowSyncs = syncs.within(disk.windowMs).filter((ms) => ms >= slowMs);
+  if (slowSyncs.length >= disk.count)
+    return [warning('slow', 'disk', { path: stateDir, longestMs: longest(slowSyncs) })];
+  const stalls = delays.within(loop.windowMs).filter((ms) => ms >= slowMs);
+  const totalMs = stalls.reduce((sum, ms) => sum + ms, 0);
+  if (stalls.length < loop.count || totalMs < loop.totalMs) return [];
+  return [warning('slow', 'event-loop', { longestMs: longest(stalls) })];
+}
+
+function longest(durations: readonly number[]): number {
+  return Math.round(Math.max(...durations));
+}
