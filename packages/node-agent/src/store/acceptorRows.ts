@@ -19,7 +19,11 @@ const unreadable = /[:,[]\d{16}/;
 type Rows = Pick<Store, 'loadAcceptors' | 'persistAcceptor' | 'dropAcceptor'>;
 
 /** Creates the store's methods for the registers that this node guards, after verifying all their rows. */
-export function acceptorRows(database: DatabaseSync, path: string): Stored<Rows> {
+export function acceptorRows(
+  database: DatabaseSync,
+  path: string,
+  appendUpdate: (update: Uint8Array) => void,
+): Stored<Rows> {
   const loadAcceptors = (): Stored<readonly AcceptorRecord<Estate>[]> => load(database, path);
   const loaded = loadAcceptors();
   if (!loaded.ok) return loaded;
@@ -29,7 +33,7 @@ export function acceptorRows(database: DatabaseSync, path: string): Stored<Rows>
   let put: StatementSync | undefined;
   return ok({
     loadAcceptors,
-    persistAcceptor: (record) => {
+    persistAcceptor: (record, updates = []) => {
       const before = promises.get(keyOf(record));
       if (before !== undefined && compareBallots(record.promised, before) < 0) {
         throw new Error(`the promise for ${keyOf(record)} went back below ${before.counter}`);
@@ -47,6 +51,7 @@ export function acceptorRows(database: DatabaseSync, path: string): Stored<Rows>
           'INSERT OR REPLACE INTO acceptors (owner, epoch, value, sum) VALUES (?, ?, ?, ?)',
         );
         put.run(record.owner, record.set.epoch, text, sum);
+        for (const update of updates) appendUpdate(update);
       });
       if (stored.ok) promises.set(keyOf(record), record.promised);
       return stored;

@@ -9,6 +9,7 @@ import { type Estate, firstEstate } from '@hedgerow/core/estate';
 import { type AcceptorRecord, seedBallot } from '@hedgerow/core/register';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { keyFromSeed } from '../identity/keys/index.ts';
+import { syncTimes } from '../support/timings.ts';
 import { createStore, databasePath, openStore, type Store } from './index.ts';
 
 const owner = keyFromSeed(new Uint8Array(32).fill(1)).member;
@@ -129,6 +130,16 @@ describe('registers kept for others', () => {
         { ...unseeded, owner: self, ready: false },
       ]),
     );
+  });
+
+  it('share one sync with queued updates', () => {
+    const store = opened();
+    const syncs = syncTimes.count;
+    must(store.persistAcceptor(recordAt(1), [Uint8Array.of(7)]));
+    expect(syncTimes.count).toBe(syncs + 1);
+    const again = reopened(store);
+    expect(must(again.loadAcceptors())).toEqual([recordAt(1)]);
+    expect(must(again.loadUpdates()).at(-1)).toEqual(Uint8Array.of(7));
   });
 
   it('never take a promise back', () => {

@@ -63,9 +63,9 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
   const register = registerRow(database, path, identity.member);
   const loaded = register.load();
   if (!loaded.ok) return loaded;
-  const acceptors = acceptorRows(database, path);
-  if (!acceptors.ok) return acceptors;
   const { append, load, numberOf, read, compact } = updateLog(database, path);
+  const acceptors = acceptorRows(database, path, append);
+  if (!acceptors.ok) return acceptors;
   const notes = notesOf(database, path);
   const room = roomOf(database, path, notes);
   const background = new BackgroundWriter(database, path);

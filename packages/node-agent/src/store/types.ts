@@ -63,10 +63,10 @@ export interface Store {
   /** The registers that this node stores as a guardian, each verified against its checksum. */
   loadAcceptors(): Stored<readonly AcceptorRecord<Estate>[]>;
   /**
-   * Stores this guardian's state for one epoch of a member's register. Throws if the promised ballot decreases, which
-   * would be a bug.
+   * Stores this guardian's state for one epoch of a member's register, and appends `updates` in the same transaction.
+   * Throws if the promised ballot decreases, which would be a bug.
    */
-  persistAcceptor(record: AcceptorRecord<Estate>): Stored<void>;
+  persistAcceptor(record: AcceptorRecord<Estate>, updates?: readonly Uint8Array[]): Stored<void>;
   /**
    * Deletes this guardian's state for one epoch of a member's register. The caller must first store the proof that the
    * epoch has ended.

@@ -77,7 +77,10 @@ function storagePorts(parts: Needs, onRegisterWrite: () => void): StoragePorts {
       return stored;
     },
     persistAcceptor: (record) => {
-      const stored = state.store.persistAcceptor(record);
+      // The queued updates share the vote's sync. On a full disk, the vote alone may still fit.
+      const both = lateStore.storeWith((waiting) => state.store.persistAcceptor(record, waiting));
+      const isFull = !both.ok && both.error.code === 'storage-full';
+      const stored = isFull ? state.store.persistAcceptor(record) : both;
       if (!stored.ok) log.warn({ owner: record.owner }, stored.error.message);
       return stored;
     },
