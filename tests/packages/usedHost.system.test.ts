@@ -77,6 +77,12 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
     expect(await untilResolved()).toContain('10.244.');
   });
 
+  it('after it saves the whole ruleset, and follows any advice of doctor', async () => {
+    await host.sh('nft list ruleset >/etc/nftables.conf');
+    const [repair = 'true'] = /sed -Ei .*/.exec((await host.try('hedgerow doctor')).stdout) ?? [];
+    expect(await host.sh(`${repair}; unshare --net nft -f /etc/nftables.conf 2>&1`)).toBe('');
+  });
+
   it('after a lookup while dnsmasq is down', lookUpWithoutDnsmasq);
 
   it('after a restart of each unit', async () => {

@@ -380,7 +380,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/how-to/host-networking.md#saved-rulesets',
     messages: {
       unloadable: ({ path, command }) => ({
-        message: `${path} has rules of Hedgerow 0.3.0 that nft cannot load, so this host boots without its firewall`,
+        message: `${path} has rules of Hedgerow that nft cannot load, so this host boots without its firewall`,
         remedy: `repair the file: ${command}`,
       }),
     },

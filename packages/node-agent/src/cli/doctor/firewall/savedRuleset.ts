@@ -1,6 +1,6 @@
 /**
- * Finds saved nftables rulesets that hold the rules for DNS or IPv6 masquerading of release 0.3.0. nft loads a ruleset whole or not at all, and
- * cannot load those rules.
+ * Finds saved nftables rulesets with rules of ours that nft cannot load, such as those of release 0.3.0 for DNS and for
+ * IPv6 masquerading. nft loads a ruleset whole or not at all.
  */
 import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
 import { unloadableRule } from '../../../host/routes/index.ts';
@@ -10,6 +10,9 @@ import type { Facts } from '../facts.ts';
 import { type Finding, fault } from '../findings.ts';
 
 const unloadableMasquerade: RegExp = /(fib daddr type unicast .*)xt target "MASQUERADE"/;
+/** nft 1.1.7 prints the comment of an iptables rule before the counter, but reads it only at the end. */
+const misplacedComment: RegExp = / comment "hedgerow[^"]*"(.* counter)/;
+const unloadable: readonly RegExp[] = [unloadableRule, unloadableMasquerade, misplacedComment];
 
 /** The files that the distributions load at boot. */
 const bootFiles: readonly string[] = [
@@ -26,7 +29,7 @@ export function unloadableRulesets(host: Pick<Host, 'read' | 'list'>): readonly 
   const found: string[] = [];
   for (const path of paths) {
     const text = host.read(path).replace(/#.*/g, '');
-    if (unloadableRule.test(text) || unloadableMasquerade.test(text)) found.push(path);
+    if (unloadable.some((pattern) => pattern.test(text))) found.push(path);
     for (const [, included = ''] of text.matchAll(/^\s*include\s+"([^"]+)"/gm)) {
       const directory = dirname(resolve('/etc', included));
       for (const name of host.list(directory))
@@ -41,7 +44,12 @@ export function checkSavedRulesets({
   unloadableRulesets = [],
 }: Pick<Facts, 'unloadableRulesets'>): readonly Finding[] {
   return unloadableRulesets.map((path) => {
-    const command = `sed -Ei '/${unloadableRule.source}/d; s/${unloadableMasquerade.source}/\\1masquerade/' ${shellWord(path)}`;
+    const edits = [
+      `s/${misplacedComment.source}/\\1/`,
+      `/${unloadableRule.source}/d`,
+      `s/${unloadableMasquerade.source}/\\1masquerade/`,
+    ];
+    const command = `sed -Ei '${edits.join('; ')}' ${shellWord(path)}`;
     return fault('saved-ruleset', 'unloadable', { path, command });
   });
 }
