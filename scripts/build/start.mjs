@@ -52,6 +52,8 @@ async function tuneCompilers() {
   void globalThis.crypto.subtle;
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString('--no-turbofan --invocation-count-for-maglev=5000 --regexp-tier-up-ticks=100');
+  // By default, V8 lets garbage grow to three times the live heap, which is hundreds of MB in a large cluster.
+  setFlagsFromString('--heap-growing-percent=30');
   await nextTurn();
 }
 

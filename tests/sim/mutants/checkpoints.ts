@@ -33,8 +33,8 @@ const deciding: readonly Mutant[] = [
     'checkpointHarmful',
     'a member supports a base that changes its view',
     vote,
-    '??= isHarmless(replica, computed.base)',
-    '??= true',
+    'computed.isHarmless = verdict',
+    'computed.isHarmless = true',
   ),
   one(
     'twoInOneRound',

@@ -5,21 +5,18 @@
  * different publishers, and must still compute the same id.
  */
 
-import { decode, encode } from 'cborg';
+import { encode } from 'cborg';
 import * as z from 'zod';
 import { concat, type MemberId, sha256Hex } from '../crypto/index.ts';
-import {
-  decodeEntry,
-  encodeEntry,
-  entryId,
-  type RecordId,
-  type SignedEntry,
-  strictCbor,
-} from '../entries/index.ts';
+import { decodeEntry, entryId, type RecordId } from '../entries/index.ts';
 import { idShape, memberShape, networkShape } from '../entries/shapeFields.ts';
 import type { Guardian } from '../estate/types.ts';
+import { once } from '../memoized.ts';
 import { isCanonicalPrefix } from '../pool/table.ts';
-import { ok, type Refusal, type Result, refuse } from '../result.ts';
+import { must, ok, type Refusal, type Result, refuse } from '../result.ts';
+import { finish, type Work } from '../work.ts';
+import { encodingList, encodingMap, header, Reader } from './cbor.ts';
+import { EncodedEntries } from './encodedEntries.ts';
 import { Tombstones, tombstoneLength } from './tombstones.ts';
 import type { Base, Checkpoint } from './types.ts';
 
@@ -28,59 +25,92 @@ const tag = 'hedgerow/checkpoint/1';
 /** No member votes for a larger checkpoint, or downloads one. */
 export const maxCheckpointBytes: number = 128 * 1024 * 1024;
 
-/** Caches of each base's id and encoding. A base is immutable, and both are needed several times. */
+/** Caches of each base's id and encoded fields. A base is immutable, and both are needed several times. */
 const ids = new WeakMap<Base, string>();
-const heads = new WeakMap<Base, Uint8Array>();
-
-/** The CBOR header of an array of five. */
-const fiveItems = Uint8Array.of(0x85);
+const encodedFields = new WeakMap<Base, Uint8Array>();
 
 /** The hash that names a base. */
 export function baseId(base: Base): string {
-  const id =
-    ids.get(base) ?? sha256Hex(encode([tag, fieldsOf(base), [...base.entries.keys()].sort()]));
+  return ids.get(base) ?? finish(hashingBase(base));
+}
+
+/** `baseId`, with pauses. */
+export function* hashingBase(base: Base): Work<string> {
+  const fields = yield* encodingMap(fieldsOf(base));
+  const entries = yield* encodingList([...base.entries.keys()].sort());
+  const id = sha256Hex(concat(header('array', 3), encode(tag), fields, entries));
   ids.set(base, id);
+  encodedFields.set(base, fields);
   return id;
 }
 
-/** A base with the votes that decided it. */
+/** A base with the votes that decided it. The result has an equal base, whose entries share memory with `bytes`. */
 export function checkpointOf(base: Base, round: number, votes: Checkpoint['votes']): Checkpoint {
-  const head = heads.get(base) ?? headOf(base);
-  const bytes = concat(head, encode(round), encode([...votes]));
-  heads.set(base, bytes.subarray(0, head.length));
-  return { id: baseId(base), generation: base.generation, base, round, votes, bytes };
+  const id = baseId(base);
+  const { encoded } = EncodedEntries.from(base.entries);
+  const fields = encodedFields.get(base) ?? finish(encodingMap(fieldsOf(base)));
+  const head = [header('array', 5), encode(tag), fields, header('array', encoded.size)];
+  const tail = [encode(round), finish(encodingList([...votes]))];
+  const headers = new Map<number, Uint8Array>();
+  const headerOf = ({ length }: Uint8Array): Uint8Array =>
+    once(headers, length, () => header('bytes', length));
+  const parts = [...head, ...encoded.values(), ...Array.from(encoded.values(), headerOf), ...tail];
+  const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let end = 0;
+  const append = (part: Uint8Array): void => {
+    bytes.set(part, end);
+    end += part.length;
+  };
+  const shared = new Map<RecordId, Uint8Array>();
+  head.forEach(append);
+  for (const [key, entry] of encoded) {
+    append(headerOf(entry));
+    append(entry);
+    shared.set(key, bytes.subarray(end - entry.length, end));
+  }
+  tail.forEach(append);
+  const entries = new EncodedEntries(shared);
+  return { id, generation: base.generation, base: { ...base, entries }, round, votes, bytes };
 }
 
-/**
- * Encodes the start of a checkpoint, which depends only on its base. The caller appends the number of the voting round
- * and the votes.
- */
-function headOf(base: Base): Uint8Array {
-  const entries = Array.from(base.entries.values(), encodeEntry);
-  return concat(fiveItems, encode(tag), encode(fieldsOf(base)), encode(entries));
+type Read = Result<Checkpoint, Refusal<'malformed-checkpoint'>>;
+
+/** Decodes a checkpoint, and checks its form but no signature. The result keeps `bytes`, which must not change. */
+export function readCheckpoint(bytes: Uint8Array): Read {
+  return finish(readingCheckpoint(bytes));
 }
 
-/** Decodes a checkpoint, and checks its form but no signature. */
-export function readCheckpoint(
-  bytes: Uint8Array,
-): Result<Checkpoint, Refusal<'malformed-checkpoint'>> {
+/** `readCheckpoint`, with pauses. */
+export function* readingCheckpoint(bytes: Uint8Array): Work<Read> {
   builtShape ??= shape();
   try {
-    const [, fields, encoded, round, votes] = builtShape.parse(decode(bytes, strictCbor));
-    const base = baseOf(fields, new Map(encoded.map(readEntry)));
-    const { generation } = base;
-    return ok({ id: baseId(base), generation, base, round, votes: new Map(votes), bytes });
+    const reader = new Reader(bytes);
+    if (reader.arrayLength() !== 5 || reader.value() !== tag)
+      throw new Error('its format is unknown');
+    const plain = reader.value();
+    yield reader.offset / bytesPerItem;
+    const fields = builtShape.fields.parse(plain);
+    yield reader.offset / bytesPerItem;
+    const encoded = new Map<RecordId, Uint8Array>();
+    for (let left = reader.arrayLength(); left > 0; left -= 1) {
+      const entry = reader.bytes();
+      encoded.set(entryId(must(decodeEntry(entry))), entry);
+      yield 1;
+    }
+    const [round, votes] = builtShape.decision.parse([reader.value(), reader.value()]);
+    if (reader.offset < bytes.length) throw new Error('bytes follow its end');
+    const base = baseOf(fields, new EncodedEntries(encoded));
+    const id = yield* hashingBase(base);
+    encodedFields.delete(base);
+    return ok({ id, generation: base.generation, base, round, votes: new Map(votes), bytes });
   } catch (error) {
     const why = error instanceof z.ZodError ? error.issues[0]?.message : (error as Error).message;
     return refuse('malformed-checkpoint', `the checkpoint cannot be read: ${why}`);
   }
 }
 
-function readEntry(bytes: Uint8Array): readonly [RecordId, SignedEntry] {
-  const entry = decodeEntry(bytes);
-  if (!entry.ok) throw new Error(entry.error.message);
-  return [entryId(entry.value), entry.value];
-}
+/** Decoding this many bytes of a base's fields counts as one item of work. */
+const bytesPerItem = 1024;
 
 let builtShape: ReturnType<typeof shape> | undefined;
 
@@ -106,16 +136,10 @@ function shape() {
     voters: z.array(member),
     tombstones: bytes.refine(({ length }) => length % tombstoneLength === 0),
   });
-  return z.tuple([
-    z.literal(tag),
-    fields,
-    z.array(bytes),
-    count,
-    z.array(z.tuple([member, bytes])),
-  ]);
+  return { fields, decision: z.tuple([count, z.array(z.tuple([member, bytes]))]) };
 }
 
-type Fields = z.infer<ReturnType<typeof shape>>[1];
+type Fields = z.infer<ReturnType<typeof shape>['fields']>;
 
 /**
  * Converts a base to its encoded fields. A guardian is in many guardian sets, so it is listed once in `stores`, and the

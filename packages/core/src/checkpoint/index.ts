@@ -2,7 +2,15 @@
  * Checkpoints as data: the base, its encoding, and the votes that decide it.
  * @module
  */
-export { baseId, checkpointOf, maxCheckpointBytes, readCheckpoint } from './codec.ts';
+export {
+  baseId,
+  checkpointOf,
+  hashingBase,
+  maxCheckpointBytes,
+  readCheckpoint,
+  readingCheckpoint,
+} from './codec.ts';
+export { EncodedEntries } from './encodedEntries.ts';
 export { Tombstones } from './tombstones.ts';
 export type { Base, Checkpoint, LogCut } from './types.ts';
 export {

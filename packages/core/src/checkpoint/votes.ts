@@ -17,6 +17,7 @@ import { bytesField, type Envelope, readEnvelope, signEnvelope } from '../entrie
 import type { SignedRegister } from '../entries/index.ts';
 import { idShape } from '../entries/shapeFields.ts';
 import { once } from '../memoized.ts';
+import type { Work } from '../work.ts';
 import type { Checkpoint } from './types.ts';
 
 /** The placeholder `owner` that marks a register entry as a checkpoint proposal, support or vote. */
@@ -105,13 +106,19 @@ export function signCut(
 }
 
 /** The voters of a checkpoint whose votes are valid, if they are a quorum. */
-export function decidedBy(checkpoint: Checkpoint, verify: Verify): readonly MemberId[] | undefined {
+export function* decidedBy(
+  checkpoint: Checkpoint,
+  verify: Verify,
+): Work<readonly MemberId[] | undefined> {
   const { network, voters } = checkpoint.base;
   const bytes = voteBytes(network, checkpoint);
-  const signers = [...new Set(voters)].filter((member) => {
+  const signers: MemberId[] = [];
+  for (const member of new Set(voters)) {
     const signature = checkpoint.votes.get(member);
-    return signature?.length === signatureLength && verify(member, bytes, signature);
-  });
+    if (signature?.length === signatureLength && verify(member, bytes, signature))
+      signers.push(member);
+    yield 1;
+  }
   const isDecided =
     voters.length >= leastVoters && signers.length >= checkpointQuorum(voters.length);
   return isDecided ? signers : undefined;

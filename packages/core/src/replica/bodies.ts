@@ -8,6 +8,7 @@ import { applyUpdate, createID, type Doc, findIndexSS, GC, type Map as YMap } fr
 import { equalBytes } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
+import type { Work } from '../work.ts';
 import { keyOf } from './envelope.ts';
 import { openTrusted } from './gate.ts';
 import type { Place } from './types.ts';
@@ -211,6 +212,16 @@ export class Bodies implements Shelf {
 export function readOr<T>(read: () => T, otherwise: T): T {
   try {
     return read();
+  } catch (error) {
+    if (error instanceof Unreadable) return otherwise;
+    throw error;
+  }
+}
+
+/** `readOr` for a computation with pauses. */
+export function* readingOr<T>(work: Work<T>, otherwise: T): Work<T> {
+  try {
+    return yield* work;
   } catch (error) {
     if (error instanceof Unreadable) return otherwise;
     throw error;

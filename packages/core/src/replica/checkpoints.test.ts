@@ -1,15 +1,17 @@
 // Both kinds of replica compute the same base from a cut, and continue from it.
 
+import { decode, encode } from 'cborg';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type Base,
   baseId,
   checkpointOf,
+  type EncodedEntries,
   readCheckpoint,
   Tombstones,
 } from '../checkpoint/index.ts';
-import { fakeSigner } from '../crypto/index.ts';
+import { concat, fakeSigner, sha256Hex } from '../crypto/index.ts';
 import {
   recordId,
   type SignedEntry,
@@ -19,12 +21,17 @@ import {
 } from '../entries/index.ts';
 import { certificateOf, proofOf, setOf } from '../register/fixtures.ts';
 import { must } from '../result.ts';
+import { advance, type Work } from '../work.ts';
 import {
   adoptCheckpoint,
+  adoptSuccessor,
   baseAt,
+  computingBase,
   continues,
   entriesAfterCut,
+  isHarmless,
   isRetired,
+  preparingSuccessor,
   wholeCut,
 } from './checkpoints.ts';
 import { announcement, authority, grant, network, proof, sample } from './fixtures.ts';
@@ -89,6 +96,30 @@ describe.each(kinds)('a %s replica', (_, make) => {
     );
     adoptCheckpoint(b, checkpoint);
     expect(b.mark()).toBe(a.mark());
+  });
+
+  it('computes, checks and adopts the same base while entries arrive in every pause', () => {
+    const a = make('a');
+    let count = 0;
+    const grow = () => publish(a, grant(++count));
+    function interrupted<T>(work: Work<T>): T {
+      for (;;) {
+        const ended = advance(work, 8);
+        grow();
+        if (ended) return ended.value;
+      }
+    }
+    while (count < 20) grow();
+    const checkpoint = next(a);
+    const base = interrupted(computingBase(a, wholeCut(a))) as Base;
+    expect(baseId(base)).toBe(checkpoint.id);
+    expect(interrupted(isHarmless(a, base))).toBe(true);
+    const successor = interrupted(preparingSuccessor(a, checkpoint));
+    const view = a.view.canonicalBytes();
+    expect(adoptSuccessor(a, successor)).toEqual([]);
+    expect(a.view.canonicalBytes()).toEqual(view);
+    expect(count).toBeGreaterThan(40);
+    expect(entriesAfterCut(a)).toBe(count - 20);
   });
 
   it('lets no member grant again what it granted before the checkpoint', () => {
@@ -221,4 +252,36 @@ it('a Yjs replica frees the entries before the cut, and loads what it stored bef
     expect(restarted.load(updates as Uint8Array[])).toEqual({ places: 1, problems: [] });
     expect(restarted.mark()).toBe(a.mark());
   }
+});
+
+describe('the bytes of a checkpoint', () => {
+  const replica = makePlain('a');
+  publish(replica, ...Array.from({ length: 300 }, (_, at) => admission(`m${at}`)), grant(1));
+  const made = checkpointOf(
+    baseAt(replica, wholeCut(replica)) as Base,
+    1,
+    new Map([['a', new Uint8Array(64)]]),
+  );
+
+  it('and its id are those of encoding it in one piece', () => {
+    const whole = decode(made.bytes);
+    expect(sha256Hex(encode(whole))).toBe(sha256Hex(made.bytes));
+    expect(made.id).toBe(
+      sha256Hex(encode([whole[0], whole[1], [...made.base.entries.keys()].sort()])),
+    );
+  });
+
+  it('are the only copy of its entries', () => {
+    for (const { base } of [made, must(readCheckpoint(made.bytes))]) {
+      const encoded = [...(base.entries as EncodedEntries).encoded.values()];
+      expect(encoded.filter(({ buffer }) => buffer !== made.bytes.buffer)).toHaveLength(0);
+      expect([...base.entries.values()]).toContainEqual(admission('m299'));
+    }
+  });
+
+  it('are refused if they end early or late', () => {
+    const short = [0, 1, 30, 5_000, -1].map((end) => made.bytes.subarray(0, end));
+    for (const bytes of [...short, concat(made.bytes, Uint8Array.of(0))])
+      expect(readCheckpoint(bytes).ok).toBe(false);
+  });
 });

@@ -2,12 +2,13 @@
  * Checkpoint operations on a replica. They are functions, because new methods would change the released replica types.
  */
 
-import { type Base, type Checkpoint, decidedBy } from '../checkpoint/index.ts';
+import { type Base, type Checkpoint, decidedBy, hashingBase } from '../checkpoint/index.ts';
 import type { MemberId, Verify } from '../crypto/index.ts';
 import { entryId, type RecordId, type SignedEntry, verifyEntry } from '../entries/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
-import { changesNothing, cutAt, lostEntries } from './adopt.ts';
-import { readOr } from './bodies.ts';
+import { finish, type Work } from '../work.ts';
+import { changesNothing, Successor } from './adopt.ts';
+import { readingOr } from './bodies.ts';
 import { CoreReplica } from './coreReplica.ts';
 import { type Cut, canFold, fold } from './fold.ts';
 import { Log } from './log.ts';
@@ -53,26 +54,34 @@ export function hasCut(replica: Replica, cut: Cut): boolean {
 
 /** The next base at a cut. Undefined if entries are missing or unreadable, or addresses are disputed. */
 export function baseAt(replica: Replica, cut: Cut): Base | undefined {
+  return finish(computingBase(replica, cut));
+}
+
+/** `baseAt`, with pauses. It also computes the base's id, so that `baseId` returns at once. */
+export function* computingBase(replica: Replica, cut: Cut): Work<Base | undefined> {
   const core = CoreReplica.coreOf(replica);
-  return canFold(core, cut) ? readOr(() => fold(core, cut), undefined) : undefined;
+  const base = canFold(core, cut) ? yield* readingOr(fold(core, cut), undefined) : undefined;
+  if (base !== undefined) yield* hashingBase(base);
+  return base;
 }
 
 /** True if adopting this base would not change the ownership view, the living members or their guardians. */
-export function isHarmless(replica: Replica, base: Base): boolean {
-  return readOr(() => changesNothing(CoreReplica.coreOf(replica), base), false);
+export function isHarmless(replica: Replica, base: Base): Work<boolean> {
+  return readingOr(changesNothing(CoreReplica.coreOf(replica), base), false);
 }
 
 /**
  * Returns the ids of entries that are still needed, but that this checkpoint would drop because their publishers are
  * retired.
  */
-export function strandedBy(replica: Replica, checkpoint: Checkpoint): readonly RecordId[] {
+export function strandedBy(replica: Replica, successor: Successor): readonly RecordId[] {
+  const { checkpoint } = successor;
   const core = CoreReplica.coreOf(replica);
   const late = new Set<RecordId>();
   for (const { publisher, id } of core.log.missing(cutOf(checkpoint.base)))
     if (checkpoint.base.tombstones.has(publisher)) late.add(id);
   if (late.size === 0) return [];
-  const lost = readOr(() => lostEntries(core, cutAt(core, checkpoint)), []);
+  const lost = finish(readingOr(successor.lostEntries(), []));
   return lost.map((entry) => entryId(entry)).filter((id) => late.has(id));
 }
 
@@ -114,19 +123,22 @@ export function countIndependent(admissions: Admissions, members: Iterable<Membe
  * view must be able to start from it, and a quorum of admitted members must have voted for it. Returns those voters and
  * their `countIndependent`, or undefined if a check fails.
  */
-export function verifiedVoters(
+export function* verifiedVoters(
   replica: Replica,
   checkpoint: Checkpoint,
   verify: Verify,
-): { readonly voters: readonly MemberId[]; readonly independent: number } | undefined {
+): Work<{ readonly voters: readonly MemberId[]; readonly independent: number } | undefined> {
   const core = CoreReplica.coreOf(replica);
   const { network, entries } = checkpoint.base;
-  const voters = network === core.set.ledger.network ? decidedBy(checkpoint, verify) : undefined;
-  const isSigned = (entry: SignedEntry): boolean =>
-    entry.body.network === network && verifyEntry(entry, verify);
-  if (voters === undefined || ![...entries.values()].every(isSigned)) return undefined;
+  const voters =
+    network === core.set.ledger.network ? yield* decidedBy(checkpoint, verify) : undefined;
+  if (voters === undefined) return undefined;
+  for (const entry of entries.values()) {
+    if (entry.body.network !== network || !verifyEntry(entry, verify)) return undefined;
+    yield 1;
+  }
   try {
-    const { admissions } = cutAt(core, checkpoint).content.set.ledger;
+    const { admissions } = (yield* Successor.build(core, checkpoint)).content.set.ledger;
     if (!voters.every((member) => admissions.wasAdmitted(member))) return undefined;
     return { voters, independent: countIndependent(admissions, voters) };
   } catch {
@@ -140,5 +152,21 @@ export function verifiedVoters(
  * replica before loading updates.
  */
 export function adoptCheckpoint(replica: Replica, checkpoint: Checkpoint): readonly SignedEntry[] {
-  return CoreReplica.adopt(replica, checkpoint);
+  return adoptSuccessor(replica, finish(Successor.build(CoreReplica.coreOf(replica), checkpoint)));
+}
+
+/** Does nearly all the work of `adoptCheckpoint` in advance, without changing the replica. */
+export function* preparingSuccessor(replica: Replica, checkpoint: Checkpoint): Work<Successor> {
+  const successor = yield* Successor.build(CoreReplica.coreOf(replica), checkpoint);
+  yield* successor.lostEntries();
+  yield* successor.catchUp();
+  // The set caches its hash, which the next `hello` needs.
+  successor.content.set.hash();
+  yield checkpoint.base.entries.size;
+  return successor;
+}
+
+/** `adoptCheckpoint` after `preparingSuccessor`. It handles only the entries that have arrived since. */
+export function adoptSuccessor(replica: Replica, successor: Successor): readonly SignedEntry[] {
+  return CoreReplica.adopt(replica, successor);
 }

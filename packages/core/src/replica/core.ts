@@ -1,10 +1,8 @@
-// The state that both kinds of replica share: the set of entries, each publisher's log, and this node's prepared
-// updates. It accepts only validated positions, and is independent of the encoding.
-import type { Checkpoint } from '../checkpoint/index.ts';
 import type { Digest } from '../crypto/index.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
 import { type Refusal, refuse } from '../result.ts';
-import { cutAt, lostEntries } from './adopt.ts';
+import { finish } from '../work.ts';
+import type { Successor } from './adopt.ts';
 import { type Content, type LeftOut, OwnContent, type Taken } from './content.ts';
 import type { Ledger } from './ledger.ts';
 import { isHalfFull } from './limits.ts';
@@ -83,12 +81,11 @@ export class ReplicaCore {
   /** Makes a replica's state continue from a checkpoint: see `adoptCheckpoint`. */
   static adopt(
     core: ReplicaCore,
-    checkpoint: Checkpoint,
+    after: Successor,
   ): { dropped: readonly Place[]; lost: readonly SignedEntry[] } {
     const content = core.#content;
     if (!(content instanceof OwnContent)) throw new Error('shared replicas take no checkpoints');
-    const after = cutAt(content, checkpoint);
-    const lost = lostEntries(content, after);
+    const lost = finish(after.lostEntries());
     const published = content.log.next(core.client);
     core.#isFromPast ||= published > 0 && after.content.log.next(core.client) > published;
     content.set = after.content.set;

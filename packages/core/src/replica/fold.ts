@@ -3,13 +3,21 @@
  * entries computes the same base, so a node checks a proposal by computing it.
  */
 
-import { type Base, type LogCut, Tombstones, voteCarrier } from '../checkpoint/index.ts';
+import {
+  type Base,
+  EncodedEntries,
+  type LogCut,
+  Tombstones,
+  voteCarrier,
+} from '../checkpoint/index.ts';
 import type { MemberId } from '../crypto/index.ts';
 import {
+  encodeEntry,
   entryId,
   type RecordBody,
   type RecordId,
   recordId,
+  type SignedAdmission,
   type SignedEntry,
   type SignedRegister,
 } from '../entries/index.ts';
@@ -18,10 +26,13 @@ import { Fences, isStatement } from '../fence/index.ts';
 import { isLevel, memberOfLevel } from '../membership/levels.ts';
 import { isPinStatement } from '../membership/pins.ts';
 import { decodeProof } from '../register/index.ts';
+import type { Work } from '../work.ts';
+import { basePlaces } from './basePlaces.ts';
 import type { Content } from './content.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
 import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
+import type { Place } from './types.ts';
 
 /**
  * Checkpoints list a departed member for this many generations before they retire it. Meanwhile, donors can still read
@@ -51,29 +62,29 @@ export function canFold({ log }: Pick<Content, 'log'>, cut: Cut): boolean {
 
 /**
  * Computes the next checkpoint's base at a cut, which must pass `canFold`. Undefined if addresses are disputed before
- * the cut.
+ * the cut. The logs may grow during a pause, because positions before the cut never change.
  */
-export function fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Base | undefined {
+export function* fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Work<Base | undefined> {
   const previous = content.set.ledger.checkpoint;
-  const set = EntrySet.startingFrom(content.set, previous);
-  const entries = new Map(previous?.base.entries);
-  const logs: LogCut[] = [];
-  for (const [client, next] of [...cut].sort(([a], [b]) => a - b)) {
-    logs.push({ client, publisher: Log.publisherOf(content.log, client) as MemberId, next });
-    for (const { id, clock, publisher, entry } of content.log.of(client, next)) {
-      set.add({ id, client, clock, publisher, entry }, entry);
-      entries.set(id, entry);
-    }
-  }
+  const logs = [...cut]
+    .sort(([a], [b]) => a - b)
+    .map(([client, next]): LogCut => {
+      return { client, publisher: Log.publisherOf(content.log, client) as MemberId, next };
+    });
+  const { set, places, owners, admitted } = yield* replay(content, logs);
   const view = set.ledger.view.toBase?.();
   if (view === undefined) return undefined;
+  yield view.records.length;
   const generation = (previous?.generation ?? 0) + 1;
-  const owners = registerOwners(previous?.base, entries.values());
   const ended = endedIn(set.ledger, owners, generation);
-  const retired = toRetire(set.ledger, owners, ended, entries.values(), generation);
+  const retired = toRetire(set.ledger, owners, ended, admitted, generation);
   for (const member of retired) ended.delete(member);
-  const kept = new Map([...entries].filter(([, entry]) => matters(set, entry, retired)));
-  for (const { addition } of view.added) kept.set(entryId(addition), addition);
+  const kept = new Map<RecordId, Uint8Array>();
+  for (const [id, { entry }] of places) {
+    if (matters(set, entry, retired)) kept.set(id, encodeEntry(entry));
+    yield 1;
+  }
+  for (const { addition } of view.added) kept.set(entryId(addition), encodeEntry(addition));
   const listed = owners.filter((owner) => !retired.has(owner));
   return {
     ...view,
@@ -85,7 +96,7 @@ export function fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Base | un
     ended,
     voters: livingIn(set),
     tombstones: (previous?.base.tombstones ?? new Tombstones()).with(retired),
-    entries: kept,
+    entries: new EncodedEntries(kept),
   };
 }
 
@@ -96,17 +107,37 @@ export function livingIn({ roster, ledger }: EntrySet): readonly MemberId[] {
     .sort();
 }
 
-/**
- * Returns the sorted owners of the registers that the previous base lists, or for which `entries` has a certificate or
- * an override.
- */
-function registerOwners(previous: Base | undefined, entries: Iterable<SignedEntry>): MemberId[] {
-  const owners = new Set(previous?.guardians.keys());
-  for (const entry of entries) {
-    if (entry.type !== 'register' || previous?.tombstones.has(entry.body.owner)) continue;
-    if (decodeProof(entry.body.certificate).ok) owners.add(entry.body.owner);
+/** What the previous base and the logs contain before a cut. */
+interface Replayed {
+  readonly set: EntrySet;
+  /** Where each entry can be read again. Keeping them all decoded would take more memory than the set. */
+  readonly places: ReadonlyMap<RecordId, Place>;
+  /** The sorted owners of the registers that the previous base lists, or that have a certificate or an override. */
+  readonly owners: readonly MemberId[];
+  readonly admitted: readonly SignedAdmission[];
+}
+
+function* replay(content: Pick<Content, 'set' | 'log'>, logs: readonly LogCut[]): Work<Replayed> {
+  const { checkpoint } = content.set.ledger;
+  const set = EntrySet.restarted(content.set, checkpoint);
+  yield checkpoint?.base.records.length ?? 0;
+  const places = new Map<RecordId, Place>();
+  const owners = new Set(checkpoint?.base.guardians.keys());
+  const admitted: SignedAdmission[] = [];
+  const logged = logs.flatMap(({ client, next }) => [...content.log.of(client, next)]);
+  for (const place of [...basePlaces(checkpoint?.base), ...logged]) {
+    const { id, entry } = place;
+    set.add(place, entry);
+    places.set(id, place);
+    if (entry.type === 'admission') admitted.push(entry);
+    if (entry.type === 'register' && isListable(set.ledger, entry)) owners.add(entry.body.owner);
+    yield 1;
   }
-  return [...owners].sort();
+  return { set, places, owners: [...owners].sort(), admitted };
+}
+
+function isListable(ledger: Ledger, { body }: SignedRegister): boolean {
+  return !isRetiredIn(ledger, body.owner) && decodeProof(body.certificate).ok;
 }
 
 function endedIn(
@@ -126,7 +157,7 @@ function toRetire(
   { view, admissions, fences, registers }: Ledger,
   owners: readonly MemberId[],
   ended: ReadonlyMap<MemberId, number>,
-  entries: Iterable<SignedEntry>,
+  admitted: readonly SignedAdmission[],
   generation: number,
 ): ReadonlySet<MemberId> {
   const due = new Set<MemberId>();
@@ -140,9 +171,7 @@ function toRetire(
     for (const { member } of registers.latest(owner)?.members ?? []) due.delete(member);
   for (const { member } of admissions.roots.founders) due.delete(member);
   for (const member of fences === undefined ? [] : Fences.writersOf(fences)) due.delete(member);
-  const sponsors = [...entries].filter(
-    (entry) => entry.type === 'admission' && !due.has(entry.body.member),
-  );
+  const sponsors = admitted.filter(({ body }) => !due.has(body.member));
   for (const { writer } of sponsors) due.delete(writer);
   return due;
 }

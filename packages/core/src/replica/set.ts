@@ -60,15 +60,11 @@ export class EntrySet {
     return set;
   }
 
-  /** A set of the same cluster that has only the base of a checkpoint, or nothing. */
-  static startingFrom(other: EntrySet, checkpoint: Checkpoint | undefined): EntrySet {
+  /** An empty set of the same cluster, whose ledger starts from a checkpoint or the genesis. The caller adds the base's entries. */
+  static restarted(other: EntrySet, checkpoint: Checkpoint | undefined): EntrySet {
     const ledger = other.ledger.restart?.(checkpoint);
     if (ledger === undefined) throw new Error('checkpoints need a ledger from createLedger');
-    const set = new EntrySet(ledger, other.#digest);
-    // The entries of a base belong to no log, so they get a placeholder position.
-    for (const [id, entry] of checkpoint?.base.entries ?? [])
-      set.add({ client: 0, publisher: entry.writer, clock: 0, id, entry }, entry);
-    return set;
+    return new EntrySet(ledger, other.#digest);
   }
 
   get size(): number {

@@ -11,12 +11,13 @@ import {
 import { fakeSigner } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
+import { type Levels, signLevel } from '../../membership/levels.ts';
 import { baseAt, entriesAfterCut, wholeCut } from '../../replica/checkpoints.ts';
 import { encodeVector } from '../../replica/wire.ts';
 import { quarantine } from '../blocks/index.ts';
 import { alarmsOf, remediesOf, waitingOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { network } from '../reducer/testEntries.ts';
+import { announced, network } from '../reducer/testEntries.ts';
 import { checkpointsOf } from './state.ts';
 import { checkpointStatus } from './status.ts';
 
@@ -210,6 +211,94 @@ describe('a checkpoint', () => {
     node.isDiskSlow = false;
     cluster.pass(70_000);
     expect(statusOf(cluster, 'e').generation).toBe(1);
+  });
+});
+
+describe('a checkpoint that takes many steps to compute', () => {
+  const workOf = (cluster: TestCluster, member: string) => checkpointsOf(cluster.of(member).turn());
+
+  /** Five members that handle two entries per step, at the moment when `member` begins to compute. */
+  function computing(member: string) {
+    const cluster = upgraded(five);
+    for (const each of five)
+      Object.assign(workOf(cluster, each), { itemsPerStep: 2, areLevelsVerified: true });
+    for (let count = 0; count < 100; count += 1) announce(cluster, 'a');
+    for (let ms = 0; ms < 130_000 && workOf(cluster, member).jobs.length === 0; ms += 5)
+      cluster.pass(5);
+    expect(workOf(cluster, member).jobs).toHaveLength(1);
+    return cluster;
+  }
+
+  it('is decided in the first round, and keeps the entries that arrive meanwhile', () => {
+    const cluster = computing('b');
+    const before = renames;
+    while (generations(cluster, five).includes(0) && renames < before + 80) {
+      announce(cluster, 'c');
+      cluster.pass(10);
+    }
+    expect(renames - before).toBeGreaterThan(10);
+    const replicas = five.map((member) => cluster.of(member).replica);
+    expect(replicas.map(({ checkpoint }) => checkpoint?.round)).toEqual([1, 1, 1, 1, 1]);
+    expect(new Set(replicas.map((replica) => replica.mark())).size).toBe(1);
+    for (const { members } of replicas) expect(members.get('c')?.name).toBe(`c${renames}`);
+  });
+
+  it('verifies only one share of the feature levels per step', () => {
+    const cluster = upgraded(five);
+    const work = workOf(cluster, 'b');
+    Object.assign(work, { itemsPerStep: 2, notBeforeMs: 0, areLevelsVerified: false });
+    const lookUp = vi.spyOn(cluster.of('b').replica.levels as Levels, 'of');
+    for (let count = 0; count < 30; count += 1) announce(cluster, 'a');
+    expect(lookUp).toHaveBeenCalledTimes(2);
+    cluster.pass(130_000);
+    expect(statusOf(cluster, 'b').generation).toBe(1);
+  });
+
+  it('advances by one share per tick, and not on gossip', () => {
+    const cluster = computing('b');
+    const next = vi.spyOn(workOf(cluster, 'b').jobs[0] as Generator, 'next');
+    announce(cluster, 'c');
+    expect(next).toHaveBeenCalledTimes(0);
+    cluster.does('b', { type: 'tick' });
+    expect(next).toHaveBeenCalledTimes(2);
+  });
+
+  it('is not supported by a node that learns of a new member meanwhile', () => {
+    const cluster = computing('b');
+    cluster.down('a', 'c', 'd', 'e');
+    const node = cluster.of('b');
+    node.learns(...announced('f'), signLevel(fakeSigner('f'), network, 2));
+    cluster.pass(1_000);
+    expect(workOf(cluster, 'b').computed.size).toBe(1);
+    expect(node.replica.proposals?.roundOf('b')).toBe(0);
+  });
+
+  it('is prepared only once although the disk fails', () => {
+    const cluster = computing('b');
+    const node = cluster.of('b');
+    for (let ms = 0; ms < 2_000 && !workOf(cluster, 'b').taking; ms += 1) cluster.pass(1);
+    node.isDiskSlow = true;
+    cluster.pass(500);
+    const started = vi.spyOn(workOf(cluster, 'b').jobs, 'push');
+    node.fail();
+    node.isDiskSlow = false;
+    expect(statusOf(cluster, 'b').generation).toBe(0);
+    cluster.pass(1_200);
+    expect(statusOf(cluster, 'b').generation).toBe(1);
+    expect(started).toHaveBeenCalledTimes(0);
+  });
+
+  it('is downloaded and taken by a joining node', () => {
+    const cluster = upgraded(five);
+    age(cluster);
+    cluster.down(...five);
+    cluster.join('f');
+    announce(cluster, 'f');
+    workOf(cluster, 'f').itemsPerStep = 2;
+    for (const member of five) cluster.up(member);
+    expect(workOf(cluster, 'f').jobs).toHaveLength(1);
+    cluster.pass(5_000);
+    expect(statusOf(cluster, 'f').id).toBe(statusOf(cluster, 'a').id);
   });
 });
 

@@ -1,6 +1,6 @@
 /** A node that cannot compute a peer's checkpoint downloads it, in parts and from one peer at a time. */
 
-import { maxCheckpointBytes, readCheckpoint } from '../../checkpoint/index.ts';
+import { maxCheckpointBytes } from '../../checkpoint/index.ts';
 import { concat, type MemberId } from '../../crypto/index.ts';
 import type { Message } from '../contract/index.ts';
 import { type Download, type Report, send, type Turn } from '../state/index.ts';
@@ -92,6 +92,5 @@ export function onCheckpointPart(
   download.offset += bytes.length;
   if (download.offset < total) return void askForPart(turn, download);
   endDownload(turn, download);
-  const read = readCheckpoint(concat(...download.parts));
-  if (read.ok && read.value.id === id) consider(turn, read.value);
+  consider(turn, id, concat(...download.parts));
 }

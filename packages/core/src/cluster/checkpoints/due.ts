@@ -7,10 +7,19 @@ import { checkpointQuorum } from '../../checkpoint/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
 import { closeContradicted } from '../blocks/index.ts';
-import { checkpointTuning } from '../contract/index.ts';
+import { checkpointTuning, type Input } from '../contract/index.ts';
 import { livingMembers, seemsAlive } from '../members/index.ts';
-import { alarmOf, isSetOutdated, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import {
+  alarmOf,
+  isSetOutdated,
+  lower,
+  type NodeState,
+  raise,
+  stateOf,
+  type Turn,
+} from '../state/index.ts';
 import { downloadDue } from './download.ts';
+import { advanceJob, isComputing } from './jobs.ts';
 import { tellPeers } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 import { checkpointStatus, isDue } from './status.ts';
@@ -29,16 +38,31 @@ function takesPart({ level = 0 }: NodeState): boolean {
   return level >= checkpointLevel;
 }
 
+/**
+ * The least time between two checks that new entries cause, in milliseconds: none below 250 members, and a second at
+ * 5,000. A check passes over all members, and each member publishes two entries per round.
+ */
+function pauseMs({ env }: Turn): number {
+  return 50 * Math.floor(env.replica.present.size / 250);
+}
+
 /** Advances voting, downloading and taking of checkpoints. Called in every step. */
-export function checkpointsDue(turn: Turn): void {
+export function checkpointsDue(turn: Turn, input: Input): void {
   const { state, env } = turn;
   if (!takesPart(state)) return;
-  switchDue(turn);
   const slice = checkpointsOf(turn);
+  // Only a tick advances a job, because the shell may handle many other inputs in one turn of its event loop.
+  if (input.type === 'tick' && isComputing(turn)) {
+    advanceJob(turn);
+    slice.lookAtMs = 0;
+  }
+  switchDue(turn);
   const { proposals, size } = env.replica;
-  if (slice.taking !== undefined || proposals === undefined) return;
-  if (slice.lookedAtSize === size && env.nowMs < slice.lookAtMs) return;
+  if (slice.taking !== undefined || proposals === undefined || isComputing(turn)) return;
+  if (slice.lookedAtSize !== size) slice.lookAtMs = Math.min(slice.lookAtMs, slice.pausedUntilMs);
+  if (env.nowMs < slice.lookAtMs) return;
   slice.lookedAtSize = size;
+  slice.pausedUntilMs = env.nowMs + pauseMs(turn);
   const deadlines = [
     votingDue(turn, proposals),
     offeredDue(turn),
@@ -51,9 +75,10 @@ export function checkpointsDue(turn: Turn): void {
 
 /** When `checkpointsDue` must run again. */
 export function checkpointsWakeMs(state: NodeState): number {
-  const { checkpoints } = state;
-  const isIdle = !takesPart(state) || checkpoints === undefined || checkpoints.taking !== undefined;
-  return isIdle ? Number.POSITIVE_INFINITY : checkpoints.lookAtMs;
+  const { checkpoints } = stateOf(state);
+  if (!takesPart(state) || checkpoints === undefined) return Number.POSITIVE_INFINITY;
+  if (checkpoints.jobs.length > 0) return 0;
+  return checkpoints.taking === undefined ? checkpoints.lookAtMs : Number.POSITIVE_INFINITY;
 }
 
 /**

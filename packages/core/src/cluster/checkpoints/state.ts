@@ -1,8 +1,8 @@
 import { checkpointTuning } from '../contract/index.ts';
-import { type Checkpoints, sliceOf, type Turn } from '../state/index.ts';
+import { type CheckpointWork, sliceOf, type Turn } from '../state/index.ts';
 
 /** This module's writable state, created at its first use. */
-export function checkpointsOf({ state, env }: Turn): Checkpoints {
+export function checkpointsOf({ state, env }: Turn): CheckpointWork {
   const slice = sliceOf(state, 'checkpoints');
   slice.checkpoints ??= {
     reports: new Map(),
@@ -15,6 +15,9 @@ export function checkpointsOf({ state, env }: Turn): Checkpoints {
       env.nowMs + Math.min(state.tuning.heartbeatMs, checkpointTuning(state.tuning).checkpointMs),
     lookedAtSize: -1,
     lookAtMs: 0,
+    pausedUntilMs: 0,
+    jobs: [],
+    itemsPerStep: 1024,
   };
   return slice.checkpoints;
 }

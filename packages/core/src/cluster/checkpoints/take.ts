@@ -1,13 +1,14 @@
 /**
- * Adopts a checkpoint in two steps: the node stores it, and then the replica drops the log entries before its cut.
- * After a crash between the steps, the next start loads the stored checkpoint.
+ * Adopts a checkpoint in three steps: the node builds the content that continues from it, stores the checkpoint, and then
+ * switches the replica to that content. After a crash before the switch, the next start loads the stored checkpoint.
  */
 
 import type { Checkpoint } from '../../checkpoint/index.ts';
-import { adoptCheckpoint, strandedBy } from '../../replica/checkpoints.ts';
+import { adoptSuccessor, preparingSuccessor, strandedBy } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
 import { lower, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
+import { startJob } from './jobs.ts';
 import { tellPeers } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 
@@ -24,12 +25,20 @@ const maxRescues = 4;
 export function take(turn: Turn, checkpoint: Checkpoint, isChecked: boolean): void {
   const slice = checkpointsOf(turn);
   if (slice.taking !== undefined || turn.env.nowMs < slice.retryAtMs) return;
-  slice.taking = { checkpoint, isChecked, isStored: false, isDeferred: true };
-  storeDue(turn);
+  // After a failed write, the work of the first attempt still counts.
+  if (slice.successor?.checkpoint.id !== checkpoint.id) slice.successor = undefined;
+  const taken = slice.successor?.checkpoint ?? checkpoint;
+  slice.taking = { checkpoint: taken, isChecked, isStored: false, isDeferred: true };
+  if (slice.successor !== undefined) return storeDue(turn);
+  startJob(turn, preparingSuccessor(turn.env.replica, taken), (later, successor) => {
+    slice.successor = successor;
+    storeDue(later);
+  });
 }
 
 function storeDue(turn: Turn): void {
-  const { taking } = checkpointsOf(turn);
+  const { taking, successor } = checkpointsOf(turn);
+  if (successor === undefined) return;
   if (taking?.isDeferred !== true || rescueStranded(turn)) return;
   taking.isDeferred = false;
   turn.effects.push({ type: 'persistCheckpoint', bytes: taking.checkpoint.bytes });
@@ -42,12 +51,13 @@ function storeDue(turn: Turn): void {
  */
 function rescueStranded(turn: Turn): boolean {
   const { state, env } = turn;
-  const { taking } = checkpointsOf(turn);
+  const { taking, successor } = checkpointsOf(turn);
+  if (successor === undefined) return false;
   if (taking === undefined || taking.checkpoint.base.tombstones.has(state.member)) return false;
-  const { checkpoint, rescues = 0 } = taking;
+  const { rescues = 0 } = taking;
   const intents = [...state.queue, ...(state.inFlight?.applied.map(({ intent }) => intent) ?? [])];
   if (rescues > 0 && intents.some(({ kind }) => kind === 'republish')) return true;
-  const ids = rescues < maxRescues ? strandedBy(env.replica, checkpoint) : [];
+  const ids = rescues < maxRescues ? strandedBy(env.replica, successor) : [];
   if (ids.length === 0) return false;
   taking.rescues = rescues + 1;
   intend(turn, { kind: 'republish', ids });
@@ -75,14 +85,17 @@ export function onCheckpointStored(
 export function switchDue(turn: Turn): void {
   const { state, env, effects } = turn;
   const slice = checkpointsOf(turn);
+  if (slice.successor === undefined) return;
   storeDue(turn);
   if (slice.taking?.isStored !== true || state.inFlight !== undefined) return;
   if (rescueStranded(turn)) return;
   const { checkpoint, isChecked } = slice.taking;
-  const lost = adoptCheckpoint(env.replica, checkpoint);
+  const lost = adoptSuccessor(env.replica, slice.successor);
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
   slice.taking = slice.offered = slice.download = slice.turn = slice.dueSinceMs = undefined;
-  slice.supported = slice.rejected = undefined;
+  slice.supported = slice.rejected = slice.successor = slice.draft = undefined;
+  // Unfinished jobs read the set that was just replaced.
+  slice.jobs.length = 0;
   slice.computeAtMs.clear();
   slice.computed.clear();
   slice.voters.clear();

@@ -8,20 +8,22 @@
  * checkpoint or report having it. Failing that, the node waits for an operator.
  */
 
-import { baseId, type Checkpoint } from '../../checkpoint/index.ts';
+import { baseId, type Checkpoint, readingCheckpoint } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import {
-  baseAt,
+  computingBase,
   continues,
   countIndependent,
   cutOf,
   verifiedVoters,
 } from '../../replica/checkpoints.ts';
+import type { Work } from '../../work.ts';
 import type { Alarm, Input } from '../contract/index.ts';
 import { livingMembers } from '../members/index.ts';
 import { guardiansOf } from '../register/index.ts';
 import { alarmOf, lower, type Offered, raise, type Turn } from '../state/index.ts';
+import { startJob } from './jobs.ts';
 import { isConnected } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 import { witnessesOf } from './status.ts';
@@ -46,23 +48,37 @@ type Verdict = 'confirmed' | 'witnessed' | 'unconfirmed';
  * Verifies a downloaded checkpoint, and adopts it if this node computes the same base. Otherwise keeps it until other
  * members confirm it.
  */
-export function consider(turn: Turn, checkpoint: Checkpoint): void {
-  const { replica, verify, nowMs } = turn.env;
-  const slice = checkpointsOf(turn);
-  const { generation = 0, id = '' } = replica.checkpoint ?? {};
-  if (checkpoint.generation < generation || checkpoint.id === id) return;
-  const verified = verifiedVoters(replica, checkpoint, verify);
-  if (verified === undefined) return;
-  if (checkpoint.base.parent === id && isComputable(turn, checkpoint))
-    return take(turn, checkpoint, true);
-  const offered = { checkpoint, ...verified, sinceMs: slice.offered?.sinceMs ?? nowMs };
-  if (slice.offered === undefined || isBetter(turn, offered, slice.offered))
-    slice.offered = offered;
+export function consider(turn: Turn, id: string, bytes: Uint8Array): void {
+  startJob(turn, examine(turn, id, bytes), (later, examined) => {
+    if (examined === undefined) return;
+    const { isComputed, ...verified } = examined;
+    if (isComputed) return take(later, verified.checkpoint, true);
+    const slice = checkpointsOf(later);
+    const offered = { ...verified, sinceMs: slice.offered?.sinceMs ?? later.env.nowMs };
+    if (slice.offered === undefined || isBetter(later, offered, slice.offered))
+      slice.offered = offered;
+  });
 }
 
-function isComputable(turn: Turn, { id, base }: Checkpoint): boolean {
+type Examined = Omit<Offered, 'sinceMs'> & { readonly isComputed: boolean };
+
+/** Undefined if the download is invalid, is not the checkpoint `wanted`, or is no news. */
+function* examine(turn: Turn, wanted: string, bytes: Uint8Array): Work<Examined | undefined> {
+  const { replica, verify } = turn.env;
+  const read = yield* readingCheckpoint(bytes);
+  if (!read.ok || read.value.id !== wanted) return undefined;
+  const checkpoint = read.value;
+  const { generation = 0, id = '' } = replica.checkpoint ?? {};
+  if (checkpoint.generation < generation || checkpoint.id === id) return undefined;
+  const verified = yield* verifiedVoters(replica, checkpoint, verify);
+  if (verified === undefined) return undefined;
+  const isComputed = checkpoint.base.parent === id && (yield* isComputable(turn, checkpoint));
+  return { checkpoint, ...verified, isComputed };
+}
+
+function* isComputable(turn: Turn, { id, base }: Checkpoint): Work<boolean> {
   if (checkpointsOf(turn).computed.has(id)) return true;
-  const own = baseAt(turn.env.replica, cutOf(base));
+  const own = yield* computingBase(turn.env.replica, cutOf(base));
   return own !== undefined && baseId(own) === id;
 }
 

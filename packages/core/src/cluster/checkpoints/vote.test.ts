@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import type { Base } from '../../checkpoint/index.ts';
+import { expect, it, vi } from 'vitest';
+import { type Base, type Proposals, signSupport } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { checkpointLevel, signLevel } from '../../membership/levels.ts';
 import { baseAt, wholeCut } from '../../replica/checkpoints.ts';
@@ -35,4 +35,31 @@ it('a node votes on the first checkpoint only once it knows of a founder', () =>
     return mayVote(node.turn());
   });
   expect(votes).toEqual([false, true, true]);
+});
+
+const supportOf = (member: string) =>
+  signSupport(fakeSigner(member), network, { generation: 1, round: 1, id: '0'.repeat(64) });
+
+it('support for a checkpoint is not reported as a change of members', () => {
+  const node = running();
+  const effects = vi.spyOn(node, 'take');
+  node.learns(...announced('b'));
+  node.learns(supportOf('b'));
+  const events = effects.mock.results.map(({ value }) =>
+    JSON.stringify(value).includes('"type":"members"'),
+  );
+  expect(events).toEqual([true, false]);
+});
+
+it('a node of a large cluster counts a burst of support once', () => {
+  const node = running();
+  const members = Array.from({ length: 250 }, (_, at) => `m${at}`);
+  node.knows(...announced(...members));
+  const body = { zone: '', store: 'sa', nodeAddresses: [], dial: [], name: 'a' };
+  node.does({ type: 'announce', body, level: checkpointLevel });
+  const counted = vi.spyOn(node.replica.proposals as Proposals, 'all');
+  for (const member of members.slice(0, 30)) node.learns(supportOf(member));
+  expect(counted).toHaveBeenCalledTimes(0);
+  node.waits(50);
+  expect(counted).toHaveBeenCalledTimes(1);
 });

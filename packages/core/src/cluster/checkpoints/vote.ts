@@ -26,7 +26,7 @@ import {
 import type { MemberId } from '../../crypto/index.ts';
 import type { SignedEntry } from '../../entries/index.ts';
 import {
-  baseAt,
+  computingBase,
   cutOf,
   entriesAfterCut,
   entriesLeftBy,
@@ -36,12 +36,14 @@ import {
   wholeCut,
 } from '../../replica/checkpoints.ts';
 import { decodeVector, encodeVector } from '../../replica/wire.ts';
+import type { Work } from '../../work.ts';
 import { checkpointTuning } from '../contract/index.ts';
 import { isPublishing } from '../guarding/index.ts';
 import { livingMembers, seemsAlive } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
 import type { Computed, Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
+import { isComputing, startJob } from './jobs.ts';
 import { checkpointsOf } from './state.ts';
 import { isDue, lackingLevel } from './status.ts';
 import { take } from './take.ts';
@@ -60,7 +62,7 @@ const never = Number.POSITIVE_INFINITY;
 
 /**
  * Takes the next step towards a checkpoint: takes a decided one, votes, supports a proposal or proposes. Returns the
- * time of the next check.
+ * time of the next check. If a check starts a long computation, this node signs nothing, and repeats all checks after it.
  */
 export function votingDue(turn: Turn, proposals: Proposals): number {
   const { state, env } = turn;
@@ -69,10 +71,13 @@ export function votingDue(turn: Turn, proposals: Proposals): number {
   const slice = checkpointsOf(turn);
   if (all.length === 0 && !isDue(turn)) return never;
   if (env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
+  verifyLevels(turn);
+  if (isComputing(turn)) return never;
   if (!mayVote(turn)) return giveUpTurn(turn);
   const round = proposals.roundOf(state.member);
   const voted = proposals.latestOf(state.member);
   const supported = all.find((each) => isSupported(turn, each));
+  if (isComputing(turn)) return never;
   const leading = supported && supported.round > (voted?.round ?? 0) ? supported : undefined;
   if (leading !== undefined && leading.round >= round && isVoter(turn, leading))
     return publish(turn, [signVote(env.signer, state.network, leading)]);
@@ -81,8 +86,25 @@ export function votingDue(turn: Turn, proposals: Proposals): number {
   // Ignore implausibly high rounds. A faulty member could otherwise use up all round numbers with one proposal.
   const open = all.filter((each) => each.round <= proposals.size);
   const choice = open.find((each) => each.round > round && isAcceptable(turn, each, locked));
+  if (isComputing(turn)) return never;
   if (choice !== undefined) return support(turn, choice, []);
   return proposeDue(turn, proposals, Math.max(open[0]?.round ?? 0, round), locked);
+}
+
+/** The first checkpoint needs every member's feature level, and the first lookup of each verifies a signature. */
+function verifyLevels(turn: Turn): void {
+  const { checkpoint, levels } = turn.env.replica;
+  const slice = checkpointsOf(turn);
+  if (checkpoint !== undefined || slice.areLevelsVerified) return;
+  function* lookUp(members: readonly MemberId[]): Work<void> {
+    for (const member of members) {
+      levels?.of(member);
+      yield 1;
+    }
+  }
+  startJob(turn, lookUp(livingMembers(turn)), () => {
+    slice.areLevelsVerified = true;
+  });
 }
 
 function giveUpTurn(turn: Turn): number {
@@ -209,7 +231,7 @@ function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefin
   const computed = computedFor(turn, proposal);
   if (computed === undefined) return false;
   if (isSound(turn, computed)) return true;
-  slice.rejected = new Set(slice.rejected).add(proposal.id);
+  if (!isComputing(turn)) slice.rejected = new Set(slice.rejected).add(proposal.id);
   return false;
 }
 
@@ -233,6 +255,7 @@ function lacksMember(turn: Turn, has: (member: MemberId) => boolean): boolean {
   return !livingMembers(turn).every(has);
 }
 
+/** True if the base may be supported. Also false while that is still being computed. */
 function isSound(turn: Turn, computed: Computed): boolean {
   const { replica } = turn.env;
   // Every current member must be a voter. An earlier cut could list fewer members, and their quorum might not overlap
@@ -242,8 +265,11 @@ function isSound(turn: Turn, computed: Computed): boolean {
   // The cut must remove at least half of the entries. A faulty member could otherwise waste every generation on a cut
   // that removes nothing.
   if (2 * entriesLeftBy(replica, computed.base) > entriesAfterCut(replica)) return false;
-  computed.isHarmless ??= isHarmless(replica, computed.base);
-  return computed.isHarmless;
+  if (computed.isHarmless === undefined && !isComputing(turn))
+    startJob(turn, isHarmless(replica, computed.base), (_, verdict) => {
+      computed.isHarmless = verdict;
+    });
+  return computed.isHarmless === true;
 }
 
 function stepMsOf({ state }: Turn): number {
@@ -291,19 +317,28 @@ function proposeDue(
     slice.turn = { round: after, atMs: env.nowMs + turns * stepMsOf(turn) };
   }
   if (env.nowMs < slice.turn.atMs) return slice.turn.atMs;
+  const proposed = locked ? computedFor(turn, locked)?.base : newBase(turn);
+  if (isComputing(turn)) return never;
   const againMs = (voters.length + patienceTurns) * stepMsOf(turn);
   slice.turn = { round: after, atMs: env.nowMs + againMs };
-  const proposed = locked ? computedFor(turn, locked)?.base : newBase(turn);
   if (proposed === undefined) return slice.turn.atMs;
   const choice = { generation, round: round + 1, id: baseId(proposed) };
   const cut = signCut(env.signer, state.network, choice, encodeVector(cutOf(proposed)));
   return support(turn, choice, cut);
 }
 
+/** The base that this node proposes. It is computed once per turn to propose, although the logs grow meanwhile. */
 function newBase(turn: Turn): Base | undefined {
   const { replica } = turn.env;
-  const base = baseAt(replica, wholeCut(replica));
-  return base && isSound(turn, remember(turn, baseId(base), base)) ? base : undefined;
+  const slice = checkpointsOf(turn);
+  if (slice.draft?.turn !== slice.turn) {
+    slice.draft = undefined;
+    startJob(turn, computingBase(replica, wholeCut(replica)), (later, base) => {
+      slice.draft = { turn: slice.turn, computed: base && remember(later, baseId(base), base) };
+    });
+  }
+  const computed = slice.draft?.computed;
+  return computed && isSound(turn, computed) ? computed.base : undefined;
 }
 
 // Computes the bases that members propose. A faulty proposer can delay only its own proposals.
@@ -311,25 +346,25 @@ function newBase(turn: Turn): Base | undefined {
 /** The most computed checkpoint bases that this node caches. */
 const maxComputed = 4;
 
-/** The base of a proposal, if this node has the entries before its cut and computes the same id. */
+/** The base of a proposal, if this node has the entries before its cut and computes the same id. Undefined until it has. */
 export function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | undefined {
   const { state, env } = turn;
   const { computed, wrongCuts, computeAtMs } = checkpointsOf(turn);
-  const known = computed.get(id);
-  if (known !== undefined) return known;
   for (const [proposer, bytes] of cuts) {
+    if (computed.has(id) || isComputing(turn)) break;
     if (wrongCuts.has(bytes) || !env.replica.admissions.wasAdmitted(proposer)) continue;
     if (env.nowMs < (computeAtMs.get(proposer) ?? 0)) continue;
     const cut = decodeVector(bytes);
     if (!cut.ok || !hasCut(env.replica, cut.value)) continue;
-    const base = baseAt(env.replica, cut.value);
-    const isRight = base !== undefined && baseId(base) === id;
-    if (!isRight || computed.size >= maxComputed)
-      computeAtMs.set(proposer, env.nowMs + state.tuning.heartbeatMs);
-    if (isRight) return remember(turn, id, base);
-    wrongCuts.add(bytes);
+    startJob(turn, computingBase(env.replica, cut.value), (later, base) => {
+      const isRight = base !== undefined && baseId(base) === id;
+      if (!isRight || computed.size >= maxComputed)
+        computeAtMs.set(proposer, later.env.nowMs + state.tuning.heartbeatMs);
+      if (isRight) remember(later, id, base);
+      else wrongCuts.add(bytes);
+    });
   }
-  return undefined;
+  return computed.get(id);
 }
 
 /**

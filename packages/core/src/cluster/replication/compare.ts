@@ -5,7 +5,14 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { inCompanySinceMs, isReachable, meet } from '../members/index.ts';
-import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
+import {
+  isLargeCluster,
+  type NodeState,
+  send,
+  sliceOf,
+  stateOf,
+  type Turn,
+} from '../state/index.ts';
 
 /**
  * A peer loses its turn to sync if it sends no further part within this time. A large cluster also pauses this long
@@ -71,6 +78,9 @@ const firstLookMs = 1_000;
  */
 export function firstLookEndsMs(state: NodeState): number | undefined {
   const metMs = state.isNew ? inCompanySinceMs(state) : undefined;
+  // Do not end the wait while a downloaded checkpoint is being verified or adopted.
+  if (metMs !== undefined && stateOf(state).checkpoints?.jobs.length)
+    return Number.POSITIVE_INFINITY;
   // Extend the wait while parts of a large replicated set or checkpoint are still arriving.
   const partEndsMs = Math.max(
     state.diffFrom?.untilMs ?? 0,

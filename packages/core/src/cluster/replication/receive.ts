@@ -1,5 +1,6 @@
 /** Adds incoming entries to the replicated set, and emits the events that they cause. */
 
+import { voteCarrier } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type {
   MemberBody,
@@ -28,6 +29,11 @@ function isWordOnSpace(
   return entry.type === 'properties' || entry.type === 'addition' || entry.type === 'ruling';
 }
 
+/** True for a proposal of a checkpoint, support for one, or a vote. These change no member. */
+function isVote(entry: SignedEntry): boolean {
+  return entry.type === 'register' && entry.body.owner === voteCarrier;
+}
+
 /** Applies an update to the replicated set, and reports the new entries to the shell and to other modules. */
 export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
   const { replica } = turn.env;
@@ -38,7 +44,9 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
   // Treat dispute resolutions as changes of ownership, and likewise changes of the authorities that sign them. Pool
   // changes need no event, because every step checks for them.
   const isRuled = received.added.some(({ type }) => type === 'ruling' || type === 'authorities');
-  const added = received.added.filter((entry) => !isWordOnSpace(entry));
+  const added = received.added
+    .filter((entry) => !isWordOnSpace(entry))
+    .filter((entry) => !isVote(entry));
   for (const entry of added) {
     if (entry.type === 'ownership') records.push(entry);
     else if (entry.type === 'member') members.push(entry.body);

@@ -2,6 +2,8 @@
 
 import type { Base, Checkpoint } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
+import type { Successor } from '../../replica/adopt.ts';
+import type { Work } from '../../work.ts';
 
 /** Which checkpoint a peer has. Before the first, the generation is 0 and the id is empty. */
 export interface Report {
@@ -99,6 +101,27 @@ export interface Checkpoints {
    */
   lookedAtSize: number;
   lookAtMs: number;
+}
+
+/** A long computation. Its result is what the step in which it ends must do. */
+export type Job<Turn> = Work<(turn: Turn) => void>;
+
+/** `Checkpoints` with its private fields. */
+export interface CheckpointWork extends Checkpoints {
+  /** The unfinished computations, oldest first. Their type cannot name `Turn`, which contains this state. */
+  readonly jobs: Job<never>[];
+  /** How many entries a job handles in one step. More stall the agent for longer, and fewer cost more steps. */
+  itemsPerStep: number;
+  /** True once this start has looked up the feature level of every member that it knew. */
+  areLevelsVerified?: boolean;
+  /** New entries cause no check before this time. */
+  pausedUntilMs: number;
+  /** The base that this node has computed for one of its turns to propose. */
+  draft?:
+    | { readonly turn: Checkpoints['turn']; readonly computed: Computed | undefined }
+    | undefined;
+  /** The content that continues from the checkpoint that this node is adopting, once it is built. */
+  successor?: Successor | undefined;
 }
 
 /**

@@ -15,10 +15,11 @@ export type {
   RecoveryKind,
 } from './cases.ts';
 export {
-  type Checkpoints,
+  type CheckpointWork,
   type Computed,
   type Download,
   isSetOutdated,
+  type Job,
   mayBeOutdated,
   type Offered,
   type Report,

@@ -24,7 +24,7 @@ import type {
   HandOut,
   RecoveryCase,
 } from './cases.ts';
-import type { Checkpoints } from './checkpoints.ts';
+import type { Checkpoints, CheckpointWork } from './checkpoints.ts';
 import type { Clones, Copied } from './copies.ts';
 import type { Handovers } from './handovers.ts';
 import type { Names } from './names.ts';
@@ -74,6 +74,7 @@ export interface Slices extends PublicSlices {
     /** The next read writes the value again, so that every guardian accepts a new ballot. */
     wantsRewrite?: boolean;
   };
+  readonly checkpoints: { checkpoints?: CheckpointWork };
   readonly guarding: Always<'guarding', 'holdDowns'>;
   readonly exchange: Always<'exchange', 'promised'>;
   readonly supply: Always<'supply', 'backlogs' | 'searches' | 'small' | 'onDemand'> & {

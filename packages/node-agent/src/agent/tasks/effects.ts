@@ -107,6 +107,10 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
   const { telling, hints, lan, names } = tasks;
   const updateRoutes = followOwnSpace(parts);
   let isPruningDue = false;
+  function pruneWhenIdle(): void {
+    isPruningDue = true;
+    parts.shell.dispatch({ type: 'tick' });
+  }
   return {
     ...storagePorts(parts, onRegisterWrite),
     send: (to, message) => transport.send(to, message),
@@ -127,7 +131,8 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
       if (event.type === 'alarm') telling.now();
       if (event.type === 'names') names.changed();
       if (event.type === 'checkpoint') {
-        isPruningDue = true;
+        // Prune in a later turn of the event loop, because adopting has already made this one long.
+        setTimeout(pruneWhenIdle).unref();
         const { generation, id, isChecked } = event;
         log.info({ generation, id, isRecomputed: isChecked }, 'took a checkpoint');
       }
