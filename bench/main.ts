@@ -103,6 +103,10 @@ const parts: Readonly<Record<string, Part>> = {
     file: 'floor.ts',
     what: "the share of Hedgerow's own code in a start and a burst: four minutes",
   },
+  slow: {
+    file: 'slowNodes.ts',
+    what: 'a slow guardian and nine starved agents, beside 0.3.0: seven minutes',
+  },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
 };
 
