@@ -32,6 +32,10 @@ const parts: Readonly<Record<string, Part>> = {
     file: 'members.ts',
     what: 'agents that know of 50, 1,000 and 5,000 members: ten minutes',
   },
+  large: {
+    file: 'largeCheckpoint.ts',
+    what: 'a checkpoint of 1,000 and 5,000 members, beside 0.3.0: a quarter of an hour',
+  },
   crowd: {
     file: 'crowd.ts',
     what: 'hundreds of simulated nodes that join at once: six minutes',
@@ -124,6 +128,7 @@ Options of singles: --idle 60
 Options of held: --held 1000,10000, --idle 180
 Options of cluster: --nodes 3,10,20,50, --idle 60, --quick
 Options of members: --nodes 50,1000,5000, --idle 60
+Options of large: --nodes 1000,5000, --idle 90
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
 Options of thousands: --nodes 1000
 Options of churn: --nodes 100, --days 30, --own-replicas (nodes share no replicas: slower)

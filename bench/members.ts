@@ -4,26 +4,19 @@ import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { formatPrefix, prefixOf } from '../packages/core/src/address/index.ts';
-import type { Signer } from '../packages/core/src/crypto/index.ts';
-import { type SignedEntry, signAdmission } from '../packages/core/src/entries/index.ts';
-import { signMember, signRecord, signRegister } from '../packages/core/src/entries/names.ts';
-import { type Estate, type Guardian, grantBody } from '../packages/core/src/estate/index.ts';
 import { must } from '../packages/core/src/index.ts';
 import { genesisRecords } from '../packages/core/src/membership/index.ts';
-import { certificateOf } from '../packages/core/src/register/fixtures.ts';
-import { encodeCertificate } from '../packages/core/src/register/index.ts';
 import { createLedger, createYjsReplica } from '../packages/core/src/replica/index.ts';
 import { storedGenesis } from '../packages/node-agent/src/agent/runtime/storedSet.ts';
 import { keyFromSeed, signerOf, verify } from '../packages/node-agent/src/identity/keys/index.ts';
 import { openState, type State } from '../packages/node-agent/src/store/index.ts';
-import { createTransport } from '../packages/node-agent/src/transport/index.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { form, medianSeconds, type Started, start } from './agents.ts';
 import { idleCostOfAgents, idleWrites, settle } from './idle.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { founderTransport, joining } from './synthetic.ts';
 
 /** Agents that run. The founder does not: its reserve is given to those that are made up. */
 const running = 4;
@@ -39,46 +32,6 @@ const { values } = parseArgs({
     write: { type: 'boolean', default: false },
   },
 });
-
-type MadeUp = Guardian & { readonly signer: Signer };
-
-/** What one of them publishes when it joins: admission, announcement, who its guardians are, and a grant. */
-function joining(
-  founder: State,
-  estate: Estate,
-  all: readonly MadeUp[],
-  at: number,
-): SignedEntry[] {
-  const { network } = founder.store.identity;
-  const sponsor = signerOf(founder.key);
-  const { member, store, signer } = all[at] as MadeUp;
-  const guardians = [1, 2, 3, 4].map((by) => all[(at + by) % all.length] as MadeUp);
-  const certificate = certificateOf({
-    network,
-    owner: member,
-    set: { epoch: 1, members: [{ member, store }] },
-    next: { epoch: 2, members: guardians.map(({ member, store }) => ({ member, store })) },
-    signerOf: () => signer,
-  });
-  const largest = estate.holdings
-    .map(({ prefix }) => prefixOf(prefix))
-    .reduce((one, other) => (one.length <= other.length ? one : other));
-  const block = formatPrefix({ ...largest, value: largest.value + 64n * BigInt(at), length: 26 });
-  const host = `127.1.${at >> 8}.${at & 255}`;
-  const where = { zone: '', nodeAddresses: [host], dial: [`/ip4/${host}/tcp/9`] };
-  return [
-    signAdmission(sponsor, {
-      network,
-      member,
-      sequence: 1,
-      role: 'member',
-      salt: randomBytes(16).toString('hex'),
-    }),
-    signMember(signer, { network, member, sequence: 1, name: `node-${at}`, store, ...where }),
-    signRegister(signer, { network, owner: member, certificate: encodeCertificate(certificate) }),
-    signRecord(sponsor, grantBody(estate, network, 'default', block, member)),
-  ];
-}
 
 /** The logs of so many members. */
 function logsOf(founder: State, count: number): readonly Uint8Array[] {
@@ -103,27 +56,11 @@ function logsOf(founder: State, count: number): readonly Uint8Array[] {
 
 /** Milliseconds of CPU that each agent takes for one of these. The founder tells them. */
 async function tellOf(
-  { key, store: { identity } }: State,
+  founder: State,
   all: readonly Started[],
   updates: readonly Uint8Array[],
 ): Promise<readonly number[]> {
-  const nothing = (): void => {};
-  const transport = await createTransport({
-    key,
-    keys: () => [identity.psk],
-    network: identity.network,
-    listen: [],
-    handlers: {
-      onConnected: nothing,
-      onDisconnected: nothing,
-      onMessage: nothing,
-      onKeys: nothing,
-      whyNot: () => '',
-      onJoin: () => ({ kind: 'elsewhere', dial: [] }),
-      checkGossip: () => 'ignore',
-    },
-  });
-  must(await transport.start());
+  const transport = await founderTransport(founder);
   try {
     for (const { node } of all) must(await transport.dial([node.address]));
     const before = all.map(({ agent }) => usageOf(agent.pid).cpuMs);
@@ -179,7 +116,7 @@ async function measure(count: number): Promise<string> {
 }
 
 const section = createSection('An agent that knows thousands of members');
-section.print(`${running} real agents restart on databases that hold the signed entries of a cluster of each size. The other members do not run, so this shows the cost of
+section.print(`${running} real agents restart on databases that hold the signed entries of a cluster of each size, before its first checkpoint. The other members do not run, so this shows the cost of
 the replicated set, not of connections. The agents then learn of ${later} more members, one at a time. All figures are medians over the agents.
 All sizes run at the same time. The idle figures are taken after ${settleSeconds} s: before that, the agents replace a guardian that does not run, which
 writes to their databases. Idle writes are \`agent.json\`, keep-alives, and log lines about the members that do not run.

@@ -71,27 +71,45 @@ that shares the CPUs. Peers: ${quote(text, /^Peers: (.*)\.$/m)}.
 Machine: ${machine}.`;
 }
 
+function checkpoint(report: string): string {
+  const { rows, link, machine } = sourceOf(report, 'A checkpoint of thousands of members');
+  const columns = {
+    'idle MB': 'idle after a restart, MB',
+    'peak MB': 'voter: peak memory, MB',
+    'CPU per checkpoint, s': 'voter: CPU, s',
+    'longest stall, s': 'voter: longest stall, s',
+  };
+  const sizes = new Set(rows.map((row) => cellOf([row], 'members')));
+  const lines = [...sizes].map((members) => [
+    members,
+    ...Object.values(columns).map((label) => cellOf(rows, 'this build', { members, '': label })),
+  ]);
+  return `Memory grows with the number of members, and peaks during a checkpoint, by default at most every six hours:
+
+${table(['members', ...Object.keys(columns)], lines)}
+
+[Method](${link}): one real agent votes on a checkpoint among synthetic members, and is then restarted and left idle.
+Machine: ${machine}.`;
+}
+
 function agent(report: string): string {
   const { rows, link, machine } = sourceOf(report, 'An agent that knows thousands of members');
   const joined = sourceOf(report, 'Agents by cluster size');
   const running = sourceOf(report, 'Start-up and memory');
   const memory = idleAgent(running.text, 'resident MB');
   const cpu = idleAgent(running.text, 'CPU in ms per minute');
-  const residentMb = (row: Row | undefined): number => Number(cellOf([row ?? {}], 'resident MB'));
-  const lines = rows.map((row) => [
-    cellOf([row], 'members'),
-    cellOf([row], 'CPU to start, s'),
-    (residentMb(row) - residentMb(rows[0])).toFixed(0),
-  ]);
+  const lines = rows.map((row) => [cellOf([row], 'members'), cellOf([row], 'CPU to start, s')]);
   return `## The agent
 
 An idle agent in [a cluster of ${memory.nodes}](${running.link}) uses ${memory.figure} MB, and ${cpu.figure} ms of CPU per minute.
 Machine: ${running.machine}. The report also has [the cost of a host with names on](${sourceOf(report, 'Names in DNS').link}),
 and [Podman's start time](../../bench/README.md#podmans-start-time).
 
-Start time and memory grow with the number of members:
+${checkpoint(report)}
 
-${table(['members', 'CPU to start, s', 'resident MB above the first row'], lines)}
+Start time grows too. Before the first checkpoint, it is:
+
+${table(['members', 'CPU to start, s'], lines)}
 
 [Method](${link}): a few real agents restart on databases that hold the entries of a cluster of each size. The other members do not
 run, so this is the cost of the replicated set, without that of connections. Figures are medians over the agents.

@@ -56,8 +56,9 @@ nodeSelector:
 
 agent:
   # The CPU request is the agent's share on a busy node, where starting pods wait for it. Do not set a CPU limit.
+  # The memory request covers the peak during a checkpoint of 1,000 nodes. Request 400Mi for 5,000.
   resources:
-    requests: { cpu: 250m, memory: 160Mi }
+    requests: { cpu: 250m, memory: 200Mi }
 
 manager:
   resources:

@@ -87,7 +87,7 @@ spec:
           resources:
             requests:
               cpu: 250m
-              memory: 160Mi
+              memory: 200Mi
           # To write routes, and to see which containers are gone.
           securityContext:
             allowPrivilegeEscalation: false

@@ -1,0 +1,77 @@
+// The synthetic members of a cluster that is due for its first checkpoint.
+import { randomBytes } from 'node:crypto';
+import { encodeEntry, entryId, type SignedEntry } from '../../packages/core/src/entries/index.ts';
+import { must } from '../../packages/core/src/index.ts';
+import { genesisRecords } from '../../packages/core/src/membership/index.ts';
+import { featureLevel, signLevel } from '../../packages/core/src/membership/levels.ts';
+import { clientIdOf, keyOf, sealEnvelope } from '../../packages/core/src/replica/envelope.ts';
+import {
+  createLedger,
+  createYjsReplica,
+  type YjsReplica,
+} from '../../packages/core/src/replica/index.ts';
+import { encodeUpdate } from '../../packages/core/src/replica/wire.ts';
+import { storedGenesis } from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
+import { keyFromSeed, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
+import type { State } from '../../packages/node-agent/src/store/index.ts';
+import { joining, type MadeUp } from '../synthetic.ts';
+
+/** The length of a synthetic member's log once it has joined. */
+export const joinedAt = 5;
+
+export interface Voters {
+  readonly founder: State;
+  readonly network: string;
+  readonly members: readonly MadeUp[];
+  /** The logs of the founder and of the synthetic members. */
+  readonly updates: readonly Uint8Array[];
+}
+
+/** Creates `count` members. Their ids sort after `least`, so that their turns to propose come later. */
+export function createVoters(founder: State, count: number, least: string): Voters {
+  const { network } = founder.store.identity;
+  const { estate } = must(founder.store.loadRegister());
+  const members: MadeUp[] = [];
+  while (members.length < count) {
+    const signer = signerOf(keyFromSeed(randomBytes(32)));
+    const store = randomBytes(founder.store.storeId.length / 2).toString('hex');
+    if (signer.member > least) members.push({ member: signer.member, store, signer });
+  }
+  const logs = members.map((member, at) => {
+    const level = signLevel(member.signer, network, featureLevel);
+    return updateOf(member, 0, [...joining(founder, estate, members, at), level]);
+  });
+  return { founder, network, members, updates: [...must(founder.store.loadUpdates()), ...logs] };
+}
+
+/** The update that puts entries into a member's log, from the position `first`. */
+export function updateOf(
+  { signer, store }: MadeUp,
+  first: number,
+  entries: readonly SignedEntry[],
+): Uint8Array {
+  const client = clientIdOf(signer.member, store);
+  const structs = entries.map((entry, at) => {
+    const place = { id: entryId(entry), client, clock: first + at };
+    const value = sealEnvelope(entry.body.network, signer, store, place, encodeEntry(entry));
+    return { ...place, key: keyOf(place), value };
+  });
+  return encodeUpdate(structs);
+}
+
+/** A replica with all logs. It verifies no signature, to save time. */
+export function replicaOf({ founder, network, updates }: Voters): YjsReplica {
+  const { identity, storeId } = founder.store;
+  const trust = storedGenesis(identity.genesis, network);
+  const verify = (): boolean => true;
+  const ledger = createLedger({ network, roots: genesisRecords(trust), verify, trust });
+  const replica = createYjsReplica({
+    network,
+    signer: signerOf(founder.key),
+    storeId,
+    verify,
+    ledger,
+  });
+  replica.load(updates);
+  return replica;
+}

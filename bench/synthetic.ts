@@ -1,0 +1,82 @@
+// Members that exist only as signed entries, and a transport that delivers those entries to real agents.
+import { randomBytes } from 'node:crypto';
+import { formatPrefix, prefixOf } from '../packages/core/src/address/index.ts';
+import type { Message } from '../packages/core/src/cluster/index.ts';
+import type { Signer } from '../packages/core/src/crypto/index.ts';
+import { type SignedEntry, signAdmission } from '../packages/core/src/entries/index.ts';
+import { signMember, signRecord, signRegister } from '../packages/core/src/entries/names.ts';
+import { type Estate, type Guardian, grantBody } from '../packages/core/src/estate/index.ts';
+import { must } from '../packages/core/src/index.ts';
+import { certificateOf } from '../packages/core/src/register/fixtures.ts';
+import { encodeCertificate } from '../packages/core/src/register/index.ts';
+import { signerOf } from '../packages/node-agent/src/identity/keys/index.ts';
+import type { State } from '../packages/node-agent/src/store/index.ts';
+import { createTransport, type Transport } from '../packages/node-agent/src/transport/index.ts';
+
+export type MadeUp = Guardian & { readonly signer: Signer };
+
+/** What a synthetic member publishes when it joins: admission, announcement, who its guardians are, and a grant. */
+export function joining(
+  founder: State,
+  estate: Estate,
+  all: readonly MadeUp[],
+  at: number,
+): SignedEntry[] {
+  const { network } = founder.store.identity;
+  const sponsor = signerOf(founder.key);
+  const { member, store, signer } = all[at] as MadeUp;
+  const guardians = [1, 2, 3, 4].map((by) => all[(at + by) % all.length] as MadeUp);
+  const certificate = certificateOf({
+    network,
+    owner: member,
+    set: { epoch: 1, members: [{ member, store }] },
+    next: { epoch: 2, members: guardians.map(({ member, store }) => ({ member, store })) },
+    signerOf: () => signer,
+  });
+  const largest = estate.holdings
+    .map(({ prefix }) => prefixOf(prefix))
+    .reduce((one, other) => (one.length <= other.length ? one : other));
+  const block = formatPrefix({ ...largest, value: largest.value + 64n * BigInt(at), length: 26 });
+  const host = `127.1.${at >> 8}.${at & 255}`;
+  const where = { zone: '', nodeAddresses: [host], dial: [`/ip4/${host}/tcp/9`] };
+  return [
+    signAdmission(sponsor, {
+      network,
+      member,
+      sequence: 1,
+      role: 'member',
+      salt: randomBytes(16).toString('hex'),
+    }),
+    signMember(signer, { network, member, sequence: 1, name: `node-${at}`, store, ...where }),
+    signRegister(signer, { network, owner: member, certificate: encodeCertificate(certificate) }),
+    signRecord(sponsor, grantBody(estate, network, 'default', block, member)),
+  ];
+}
+
+/** Starts a transport with the key of the founder, whose agent must be stopped. It reports gossip as `syncUpdate`. */
+export async function founderTransport(
+  { key, store: { identity } }: State,
+  onMessage?: (from: string, message: Message) => void,
+): Promise<Transport> {
+  const nothing = (): void => {};
+  const transport = await createTransport({
+    key,
+    keys: () => [identity.psk],
+    network: identity.network,
+    listen: [],
+    handlers: {
+      onConnected: nothing,
+      onDisconnected: nothing,
+      onMessage: onMessage ?? nothing,
+      onKeys: nothing,
+      whyNot: () => '',
+      onJoin: () => ({ kind: 'elsewhere', dial: [] }),
+      checkGossip: (from, update) => {
+        onMessage?.(from, { type: 'syncUpdate', update, more: false });
+        return 'ignore';
+      },
+    },
+  });
+  must(await transport.start());
+  return transport;
+}
