@@ -29,7 +29,7 @@ const config: KnipConfig = {
         'bench/{routes,main,bytes,churn,cluster,cni,crowd,docker,held,listing,liveMap,members,podman,replica,thousands,view,floor,weight}.ts',
         'bench/{checkpoints,guardianSets,zones,library,names,repair,replacements,simulator,unattended}.ts',
         'bench/{dns,durable,idleBySize,ipam,scale}.ts',
-        'bench/singleBlocks.ts',
+        'bench/{singleBlocks,slowNodes}.ts',
         'bench/{account,smallPool}.ts',
         'bench/account/probe.cjs',
         'bench/spawner/entry.ts',
@@ -65,6 +65,7 @@ const config: KnipConfig = {
         'model/register/deep.ts',
         // Started by startAttack.ts, as a process of its own.
         'redteam/attacker.ts',
+        'redteam/turnAttacker.ts',
         'sim/golden/record.ts',
         'sim/report/lies.ts',
       ],

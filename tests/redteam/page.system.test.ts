@@ -46,7 +46,8 @@ it('each bound that is broken is named', () => {
     'thief, slow: an ADD takes 1.8 times as long',
     'thief, slow: 70000 bytes in the log',
   ]);
-  expect(problemsOf(worse, false)).toEqual(problemsOf(worse).filter((line) => !/ADD/.test(line)));
+  const { addMs: _, ...untimed } = worse;
+  expect(problemsOf(untimed)).toEqual(problemsOf(worse).filter((line) => !/ADD/.test(line)));
   expect(problemsOf({ ...row, who: 'member', changed: 'entries' })).toEqual([]);
   expect(problemsOf({ ...row, who: 'member', changed: 'blocks' })).toHaveLength(1);
 });

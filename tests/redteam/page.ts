@@ -1,5 +1,6 @@
 // What the long form measured, as the table of tests/redteam/README.md, and what it holds against it.
 
+import type { Latency } from './latency.ts';
 import type { Outcome } from './trial.ts';
 
 /** Most that an attack may cost. */
@@ -9,8 +10,9 @@ const bounds = { memory: 2, calmS: 300, addLatency: 1.5, logBytes: 64 * 1024 };
 const mayChange: Readonly<Record<string, Outcome['changed']>> = { member: 'entries' };
 
 /** What stands above the table. */
-const intro = `Each attack ran alone against three agents, on one machine shared with the attacker. The baseline ADD latency was measured beside a
-CPU-bound process, to match the attacker's load; without one it is two thirds of that. A _stranger_ has no secret, a _thief_ has the
+const intro = `Each attack ran alone against three agents, on one machine shared with the attacker. For the ADD latency, a second of baseline and a second of attack
+alternate, and the table has the pair with the median ratio. The baseline runs beside a CPU-bound process, to match the attacker's load.
+The other columns come from one unbroken attack. A _stranger_ has no secret, a _thief_ has the
 pre-shared key, and a _member_ was admitted. _Recovery_ is the time until no agent used more than 1.1 times its earlier memory. _Changed_
 is what differed in the agents' databases afterwards: nothing, entries of the replicated set and what follows from them, or open blocks.`;
 
@@ -18,6 +20,8 @@ is what differed in the agents' databases afterwards: nothing, entries of the re
 export interface Row extends Outcome {
   readonly who: string;
   readonly seconds: number;
+  /** Absent if it was not measured. */
+  readonly addMs?: Latency;
   readonly idleMb: number;
   /** Seconds after the attack until memory was as before, or as long as anybody waited. */
   readonly calmS: number;
@@ -31,10 +35,11 @@ export function withTable(page: string, rows: readonly Row[]): string {
   return `${before.trimEnd()}\n\n${heading}\n${intro}\n\n${tableOf(rows)}\n${rest === '' ? '' : `\n${rest}`}`;
 }
 
-function tableOf(rows: readonly Row[]): string {
+/** The rows as a Markdown table. */
+export function tableOf(rows: readonly Row[]): string {
   const lines = rows.map((row) => {
     const [attack = '', struck = 0] = Object.entries(row.struck)[0] ?? [];
-    const [before, meanwhile] = row.addMs.map((ms) => ms.toFixed(0));
+    const [before = '?', meanwhile = '?'] = (row.addMs ?? []).map((ms) => ms.toFixed(0));
     const cells = [
       row.who,
       attack,
@@ -53,15 +58,14 @@ function tableOf(rows: readonly Row[]): string {
   return [head, '| --- | --- | --- | --- | --- | --- | --- | --- | --- |', ...lines].join('\n');
 }
 
-/** Which bounds a row breaks, in words; empty when all is well. Latency counts only if `isTimed`, because it needs a quiet machine. */
-export function problemsOf(row: Row, isTimed = true): readonly string[] {
-  const [before, meanwhile] = row.addMs;
+/** Which bounds a row breaks, in words; empty when all is well. */
+export function problemsOf(row: Row): readonly string[] {
+  const [before, meanwhile] = row.addMs ?? [0, 0];
   const found = [
     mayChange[row.who] !== row.changed && row.changed !== 'nothing' && `${row.changed} changed`,
     row.mostMb > bounds.memory * row.idleMb && `${row.mostMb.toFixed(0)} MB of memory`,
     row.calmS >= bounds.calmS && `memory was not as before after ${row.calmS.toFixed(0)} s`,
-    isTimed &&
-      meanwhile > bounds.addLatency * before &&
+    meanwhile > bounds.addLatency * before &&
       `an ADD takes ${(meanwhile / before).toFixed(1)} times as long`,
     row.logBytes > bounds.logBytes && `${row.logBytes} bytes in the log`,
   ];

@@ -38,7 +38,7 @@ async function attacked(
   identity?: Identity,
 ): Promise<'nothing' | 'entries' | 'blocks'> {
   const names = Object.keys(these);
-  const assault = { names, seconds: 0.3, adds: 1, ...(identity && { identity }) };
+  const assault = { names, seconds: 0.3, ...(identity && { identity }) };
   const outcome = await tryAttack(cleanup, stand, assault);
   expect(Object.keys(outcome.struck)).toEqual(names);
   expect(Object.entries(outcome.struck).filter(([, count]) => count === 0)).toEqual([]);
@@ -138,7 +138,7 @@ it('whoever stole the node that ran `init` ends no member that lives, and inheri
     order: { ...stand.order, targets },
   };
   const identity = { member: key.member, seed, proof: [] };
-  const assault = { names: ['heirs'], seconds: 0.3, adds: 1, identity };
+  const assault = { names: ['heirs'], seconds: 0.3, identity };
   const { struck, changed } = await tryAttack(cleanup, left, assault);
   expect(struck.heirs).toBeGreaterThan(0);
   // Its entries are taken, as those of any member, and mean nothing.

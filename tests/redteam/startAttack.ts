@@ -1,6 +1,7 @@
 // Starts an attacker, and waits for its report.
 
-import { spawn } from 'node:child_process';
+import { fork, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Cleanup } from '../support/cleanup.ts';
@@ -58,4 +59,31 @@ export function startAttack(
     });
   });
   return { struck, stop };
+}
+
+/** An attacker that waits for its turns. */
+export interface Turns {
+  /** Attacks for so many milliseconds, and resolves to the number of attempts. Rejects if the attacker ends. */
+  strike(ms: number): Promise<number>;
+  stop(): void;
+}
+
+/** Resolves once the attacker has loaded, so that its start is not part of a turn. */
+export async function startTurns(cleanup: Cleanup, name: string, order: Order): Promise<Turns> {
+  const child = fork(new URL('turnAttacker.ts', import.meta.url), [name, JSON.stringify(order)]);
+  if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
+  const stop = (): void => void child.kill('SIGKILL');
+  cleanup.add(`attacker ${name}`, stop);
+  const ended = new AbortController();
+  child.once('exit', () => ended.abort(new Error(`the attacker ${name} has ended`)));
+  const answer = async (): Promise<number> =>
+    (await once(child, 'message', { signal: ended.signal }))[0];
+  await answer();
+  return {
+    strike(ms) {
+      child.send(ms);
+      return answer();
+    },
+    stop,
+  };
 }

@@ -4,7 +4,7 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
 import type { Identity } from './attacks/identity.ts';
 import { addsOn, agreed, openIn, type Stand, settled, stateOf, useOf } from './stand.ts';
-import { startAttack, startNeighbour } from './startAttack.ts';
+import { startAttack } from './startAttack.ts';
 
 /** What an attack led to. */
 export interface Outcome {
@@ -15,8 +15,6 @@ export interface Outcome {
   readonly logBytes: number;
   /** What is not as it was: the blocks that are open for containers, or anything else in a database. */
   readonly changed: 'nothing' | 'entries' | 'blocks';
-  /** Median of an ADD before, beside a program that only computes, and meanwhile, in milliseconds. */
-  readonly addMs: readonly [before: number, meanwhile: number];
   /** Processor time of the agent that used most, in a second of the attack. */
   readonly cpuMs: number;
 }
@@ -25,8 +23,6 @@ export interface Outcome {
 export interface Assault {
   readonly names: readonly string[];
   readonly seconds: number;
-  /** How many ADDs there are before the attack, to compare with. */
-  readonly adds: number;
   /** Who attacks, where somebody let it in. */
   readonly identity?: Identity;
 }
@@ -35,14 +31,11 @@ export interface Assault {
 export async function tryAttack(
   cleanup: Cleanup,
   stand: Stand,
-  { names, seconds, adds: count, identity }: Assault,
+  { names, seconds, identity }: Assault,
 ): Promise<Outcome> {
   const before = useOf(stand);
   const open = await openIn(stand);
   const state = stateOf(stand).join();
-  const endNeighbour = startNeighbour(cleanup);
-  const addsBefore = await addsOn(stand, count);
-  endNeighbour();
   const begunMs = performance.now();
   const { struck } = startAttack(cleanup, names, seconds, {
     ...stand.order,
@@ -58,10 +51,9 @@ export async function tryAttack(
   const look = (): void => {
     mostMb = Math.max(mostMb, useOf(stand).residentMb);
   };
-  const adds: number[] = [];
   while (!isOver) {
     look();
-    adds.push(...(await addsOn(stand, 3)));
+    await addsOn(stand, 3);
   }
   const lastedMs = performance.now() - begunMs;
   const after = useOf(stand);
@@ -79,11 +71,6 @@ export async function tryAttack(
     mostMb,
     logBytes: useOf(stand).logBytes - before.logBytes,
     changed: !isOpen ? 'blocks' : isAsBefore ? 'nothing' : 'entries',
-    addMs: [median(addsBefore), median(adds)],
     cpuMs: ((after.cpuMs - before.cpuMs) / lastedMs) * 1000,
   };
-}
-
-function median(values: readonly number[]): number {
-  return [...values].sort((one, other) => one - other)[values.length >> 1] ?? 0;
 }
