@@ -96,16 +96,17 @@ export async function createCluster(
     return replica;
   }
 
-  async function untilServing(serving: Iterable<Replica>): Promise<void> {
-    const since = performance.now();
-    for (const { name } of serving) {
-      const count = (method: string): number =>
-        recording.completed.filter(
-          (call) => call.replica === name && call.method === method && call.start > since,
-        ).length;
-      await until(`${name} serves calls`, () => count('allocate') >= 5 && count('list') >= 2);
-    }
-  }
-
+  const untilServing = (serving: Iterable<Replica>) => untilAnswers(recording, serving);
   return { home, replicas, recording, timeline, note, add, untilServing };
+}
+
+async function untilAnswers(recording: Recording, serving: Iterable<Replica>): Promise<void> {
+  const since = performance.now();
+  for (const { name } of serving) {
+    const count = (method: string): number =>
+      recording.completed.filter(
+        (call) => call.replica === name && call.method === method && call.start > since,
+      ).length;
+    await until(`${name} serves calls`, () => count('allocate') >= 5 && count('list') >= 2);
+  }
 }

@@ -24,7 +24,7 @@ import {
 } from './index.ts';
 import { notesOf } from './notes.ts';
 import { rowSums } from './rowSums.ts';
-import { codeOf, contents, key, stranger, TestStores, persistNames } from './testStores.ts';
+import { codeOf, contents, key, persistNames, stranger, TestStores } from './testStores.ts';
 import { tokensOf } from './tokens.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
 

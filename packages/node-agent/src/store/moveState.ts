@@ -8,10 +8,10 @@ import { loadKey } from '../identity/keys/index.ts';
 import { linkDurably, mkdirDurably, removeDurably, renameDurably } from '../support/disk.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
 import { markersIn } from './marker.ts';
-import { logPath } from './writeAheadLog.ts';
 import { checkUnused, draftKeyPath, finishKey, keyPath, openState } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';
+import { logPath } from './writeAheadLog.ts';
 
 /**
  * Moves the state to another directory on the same file system, creating that if necessary. Renaming the database is
