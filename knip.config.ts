@@ -34,6 +34,8 @@ const config: KnipConfig = {
         'bench/account/probe.cjs',
         'bench/spawner/entry.ts',
         'bench/held/probe.mjs',
+        'bench/largeCheckpoint.ts',
+        'bench/largeCheckpoint/probe.mjs',
         'examples/*.ts',
         'examples/wireguard-controller/main.ts',
         // Injected into the library's bundle.
