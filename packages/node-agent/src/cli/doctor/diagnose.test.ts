@@ -592,13 +592,15 @@ test('an agent with only durable=only pools needs no forwarding', () => {
   ).toBe(0);
 });
 
-test('names without a quorum are a problem, which does not concern blocks', () => {
+test('names without a quorum are a problem, which concerns neither blocks nor up', () => {
   const sharedNames = { state: 'no-quorum', voters: [], pools: [] } as const;
   const waiting = [{ code: 'names', cause: 'no-quorum', message: 'no quorum' }] as const;
-  const { problems, findings } = diagnose({
+  const facts: Facts = {
     ...well,
     agent: { status: { ...status, state: 'isolated', sharedNames, waiting }, nodes },
-  });
+  };
+  const { problems, findings } = diagnose(facts);
+  expect(diagnoseSetUp(facts).problems).toBe(0);
   expect(problems).toBe(1);
   expect(JSON.stringify(findings)).not.toContain('open blocks');
 });

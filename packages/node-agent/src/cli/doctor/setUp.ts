@@ -5,20 +5,18 @@ import type { Diagnosed } from './findings.ts';
 
 /**
  * Returns the problems and warnings that `up` reports. A full pool is only a warning, since the host is set up
- * correctly. So is a failed DNS lookup, because containers also run without DNS names.
+ * correctly. So are a failed DNS lookup and a `durable=only` pool that does not serve, because containers need neither.
  */
 export function diagnoseSetUp(facts: Facts): Diagnosis {
   const all = diagnose(facts);
   const findings = all.findings
     .filter((each) => each.level === 'problem' || each.level === 'warning')
-    .map(
-      (each): Diagnosed =>
-        isFullPool(each) || each.code === 'dns-lookup' ? { ...each, level: 'warning' } : each,
-    );
+    .map((each): Diagnosed => (isOnlyWarning(each) ? { ...each, level: 'warning' } : each));
   const problems = findings.filter(({ level }) => level === 'problem').length;
   return { ...all, findings, problems, warnings: findings.length - problems };
 }
 
-function isFullPool({ code, cause }: Diagnosed): boolean {
+function isOnlyWarning({ code, cause }: Diagnosed): boolean {
+  if (code === 'dns-lookup' || code === 'names') return true;
   return code === 'no-allocation' && cause === 'no-address';
 }

@@ -29,7 +29,7 @@ test('the prompt names the host, what happens to its addresses, and the risk', (
 
 test('a later boot is a risk unless every host has pinned blocks', () => {
   for (const text of [forgetPlanText(pinned, false), unsafePlanText([pinned], false, 'alder')])
-    expect(text).toMatch(/some until you free them.*If oak still runs, two containers/s);
+    expect(text).toMatch(/Some stay so until you free them.*If oak still runs, two containers/s);
   expect(unsafePlanText([pinned, report], false, 'alder')).toContain(
     'If oak or birch still runs or boots again',
   );

@@ -99,7 +99,7 @@ function reuseText(held: string, reports: readonly ForgetReport[], now: boolean)
   if (now) return 'They can be reused immediately (--now).';
   const time = timeText(Math.max(...reports.map(({ restMs }) => restMs)));
   const pinned = reports.some(hasPins)
-    ? ', and some until you free them: see "hedgerow status"'
+    ? '. Some stay so until you free them: see "hedgerow status"'
     : '';
   return `${held} stay unused for ${time}${pinned}.`;
 }

@@ -136,9 +136,10 @@ export function firewalldCommand(
   if (!label.startsWith('inet firewalld ')) return undefined;
   const [ownPolicy] = /hedgerow[\da-f]{6}-out/.exec([...chains.keys()].join(' ')) ?? [];
   // If the agent has a firewalld policy, which accepts the pool, move it ahead of the policy that drops the pool.
+  // firewalld changes a priority only at a reload.
+  if (ownPolicy)
+    return `firewall-cmd --permanent --policy=${ownPolicy} --set-priority=-1000 && firewall-cmd --reload`;
   // Otherwise move the pool to firewalld's zone `trusted`. `--add-source` would fail if the pool were in another zone.
-  const change = ownPolicy
-    ? `--policy=${ownPolicy} --set-priority=-1000`
-    : `--zone=trusted --change-source=${pool}`;
-  return `firewall-cmd --permanent ${change} && firewall-cmd --reload`;
+  const change = `--zone=trusted --change-source=${pool}`;
+  return `firewall-cmd --permanent ${change} && firewall-cmd ${change}`;
 }
