@@ -152,7 +152,7 @@ export function* verifiedVoters(
  * replica before loading updates.
  */
 export function adoptCheckpoint(replica: Replica, checkpoint: Checkpoint): readonly SignedEntry[] {
-  return adoptSuccessor(replica, finish(Successor.build(CoreReplica.coreOf(replica), checkpoint)));
+  return CoreReplica.adopt(replica, checkpoint);
 }
 
 /** Does nearly all the work of `adoptCheckpoint` in advance, without changing the replica. */
@@ -168,5 +168,5 @@ export function* preparingSuccessor(replica: Replica, checkpoint: Checkpoint): W
 
 /** `adoptCheckpoint` after `preparingSuccessor`. It handles only the entries that have arrived since. */
 export function adoptSuccessor(replica: Replica, successor: Successor): readonly SignedEntry[] {
-  return CoreReplica.adopt(replica, successor);
+  return CoreReplica.adopt(replica, successor.checkpoint, successor);
 }

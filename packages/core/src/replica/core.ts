@@ -1,3 +1,5 @@
+// The state that both kinds of replica share: the set of entries, each publisher's log, and this node's prepared
+// updates. It accepts only validated positions, and is independent of the encoding.
 import type { Digest } from '../crypto/index.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
 import { type Refusal, refuse } from '../result.ts';

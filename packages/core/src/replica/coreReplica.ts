@@ -13,7 +13,8 @@ import type { Rulings } from '../membership/rulings.ts';
 import type { OwnershipView } from '../ownership/index.ts';
 import type { RegisterBook } from '../register/types.ts';
 import { type Refusal, refuse } from '../result.ts';
-import type { Successor } from './adopt.ts';
+import { finish } from '../work.ts';
+import { Successor } from './adopt.ts';
 import { type Accepted, ReplicaCore } from './core.ts';
 import { defaultDiffBytes, maxLogs, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
 import { Log, logMarkLength, withoutCutProof } from './log.ts';
@@ -39,8 +40,14 @@ export abstract class CoreReplica implements Replica {
   }
 
   /** @internal Makes a replica continue from a checkpoint: see `adoptCheckpoint`. */
-  static adopt(replica: Replica, successor: Successor): readonly SignedEntry[] {
-    const { dropped, lost } = ReplicaCore.adopt(CoreReplica.coreOf(replica), successor);
+  static adopt(
+    replica: Replica,
+    checkpoint: Checkpoint,
+    prepared?: Successor,
+  ): readonly SignedEntry[] {
+    const core = CoreReplica.coreOf(replica);
+    const successor = prepared ?? finish(Successor.build(core, checkpoint));
+    const { dropped, lost } = ReplicaCore.adopt(core, successor);
     (replica as CoreReplica).dropBodies?.(dropped);
     return lost;
   }
