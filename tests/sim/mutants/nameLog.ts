@@ -83,8 +83,8 @@ export const nameLog: readonly Mutant[] = [
     'logKeepsFourth',
     'an absent fourth voter keeps raising the majority',
     'nameLog/voters.ts',
-    'options.push(...absent.map(without))',
-    'options.push()',
+    'if (voters.length % 2 === 0) options',
+    'if (false) options',
   ),
   bySituation(
     'distant member',
