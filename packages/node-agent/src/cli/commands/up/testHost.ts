@@ -167,7 +167,7 @@ export class FakeHost implements Host {
   }
 
   async wouldStartDocker(): Promise<boolean> {
-    return this.isDockerStopped;
+    return this.state.isDockerStopped;
   }
 
   startAgent(): Result<string> {

@@ -173,7 +173,11 @@ describe('networks', () => {
   });
 
   it.each<[string, string, () => unknown]>([
-    ['Docker', 'systemctl start docker', () => Object.assign(host, { isDockerStopped: true })],
+    [
+      'Docker',
+      'systemctl start docker',
+      () => Object.assign(host.state, { isDockerStopped: true }),
+    ],
     ['Docker', 'Start Docker', () => Object.assign(host, { failing: 'docker' })],
     [
       'Docker',
