@@ -77,8 +77,8 @@ ${speedTable(ours, etcd)}
 
 ${floorText(bare, etcd)}
 
-A single caller shares its disk writes and messages with no other call. Its largest cost is one synced SQLite commit on each replica, which writes
-every changed page whole, while etcd appends one record to its log. The next largest is encrypting, sending and validating the messages.
+A single caller shares its disk writes and messages with no other call. Its largest cost is encrypting, sending and validating the messages.
+The next is one synced SQLite commit on each replica, which writes every changed page whole, while etcd appends one record to its log.
 
 ${growthTable(ours, etcd, names)}
 
