@@ -33,7 +33,7 @@ async function compare(
 section.print(`One run of \`npm run bench -- --only slow\`. ${machine(tmpdir())}; ${circumstances()}.
 
 One of three hosts needs ${syncMs} ms for a sync. A healthy host writes ${earlierWrites} times, and then the other healthy host dies.
-The slow guardian stores every vote in order, so the first write after that waits one sync for each write that the guardian is behind.
+The first write after that needs the slow guardian, which must catch up. The goal is five syncs.
 
 ${head}`);
 for (const pauseMs of [400, 0]) {

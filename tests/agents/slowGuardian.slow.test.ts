@@ -19,25 +19,17 @@ describe.skipIf(requires({ binaries: ['cc'] }))('a guardian with a slow disk', (
   });
   afterAll(() => cleanup.run());
 
-  it('does not idle while votes wait for that disk', async () => {
-    const { disk, slow, healthy, write } = cluster;
-    const votes = 36;
-    const lastSync = disk.syncs().all + votes;
-    disk.setDelay(500);
+  it('stores a burst of votes in a few syncs, and then completes a quorum', async () => {
+    const { disk, healthy, write } = cluster;
+    const votes = 40;
+    const before = disk.syncs().all;
+    disk.setDelay(2000);
     for (let n = 0; n < votes; n += 1) await write(`device${n}`);
+    disk.setDelay(500);
     await healthy.kill();
-    let isWritten = false;
-    const written = until('a write succeeds', () => write('next')).finally(() => {
-      isWritten = true;
-    });
-    // A guardian that idles between two syncs answers hundreds of requests there.
-    const answers = new Map<number, number>();
-    for (let sync = disk.syncs().all; sync < lastSync && !isWritten; sync = disk.syncs().all) {
-      await slow.status();
-      answers.set(sync, (answers.get(sync) ?? 0) + 1);
-    }
-    expect(await written).toMatchObject([{ address: expect.stringMatching(/^10\.218\./) }]);
-    expect(Math.max(0, ...answers.values())).toBeLessThan(10);
+    const written = await until('a write succeeds', () => write('next'));
+    expect(written).toMatchObject([{ address: expect.stringMatching(/^10\.218\./) }]);
+    expect(disk.syncs().all - before).toBeLessThan(votes * 0.75);
   });
 
   it('reports it in status, doctor, its log and its metrics, until the disk is fast again', async () => {

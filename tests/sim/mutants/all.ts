@@ -29,6 +29,7 @@ import { requests } from './requests.ts';
 import { restricting } from './restricting.ts';
 import { runDirectory } from './runDirectory.ts';
 import { sharedNames } from './sharedNames.ts';
+import { sharedWrites } from './sharedWrites.ts';
 import { starvation } from './starvation.ts';
 import type { Mutant } from './types.ts';
 import { unguarded } from './unguarded.ts';
@@ -45,6 +46,7 @@ export const mutants: readonly Mutant[] = [
   ...floors,
   ...views,
   ...registers,
+  ...sharedWrites,
   ...guardians,
   ...recovering,
   ...inheriting,

@@ -54,6 +54,52 @@ describe('durability', () => {
   });
 });
 
+describe('writes that queue behind a disk write', () => {
+  const second = accept(ballot(2), 'b', '1.1.a', '1.2.ab');
+  const third = accept(ballot(3), 'c', '1.2.ab', '1.3.abc');
+  const vote = (digest: string, to = 'x') => ({ to, message: { type: 'accepted', digest } });
+  const write = (digest: string) => ({ type: 'persist', record: { accepted: { digest } } });
+
+  /** Queues `second` and `last` behind a first write, and completes that. */
+  function afterFirst(last: Ask<string, Letter>, from = 'x') {
+    const [writing] = ask(born(), accept(ballot(1), 'a'));
+    const [queued] = ask(ask(writing, second)[0], last, from);
+    return step(queued, { type: 'persisted' });
+  }
+
+  it('share the next one, and only the stored cell gets a vote', () => {
+    const [state, effects] = afterFirst(third);
+    expect(effects).toMatchObject([vote('1.1.a'), write('1.3.abc')]);
+    expect(step(state, { type: 'persisted' })[1]).toMatchObject([vote('1.3.abc')]);
+  });
+
+  it('get no vote if the shared write fails', () => {
+    const [state, effects] = step(afterFirst(third)[0], { type: 'persistFailed' });
+    expect([state.record.accepted?.digest, effects]).toEqual(['1.1.a', []]);
+  });
+
+  it('keep their vote when a refused write follows', () => {
+    const [state] = afterFirst(accept(ballot(3), 'c', '1.2.zz', '1.3.zzc'));
+    expect(step(state, { type: 'persisted' })[1]).toMatchObject([
+      vote('1.2.ab'),
+      { message: { because: 'lacks' } },
+    ]);
+  });
+
+  it('are not superseded by another start of the owner', () => {
+    const [state] = afterFirst(accept(ballot(9, 'x', 'other'), 'c', '1.2.ab', '1.3.abc'));
+    expect(step(state, { type: 'persisted' })[1]).toMatchObject([vote('1.2.ab'), write('1.3.abc')]);
+  });
+
+  it('still freeze the register if two have the same ballot', () => {
+    const [state] = afterFirst(accept(ballot(2), 'z', '1.1.a', '1.2.az'));
+    expect(step(state, { type: 'persisted' })[1]).toMatchObject([
+      vote('1.2.ab'),
+      { record: { frozen: { digests: ['1.2.ab', '1.2.az'] } } },
+    ]);
+  });
+});
+
 describe('proposals', () => {
   it('promise the next ballot of their proposer with the acceptance', () => {
     const [state] = answered(born(), accept(ballot(1), 'a'));

@@ -2,7 +2,8 @@
  * One guardian's acceptor for one register and epoch, as a state machine around `judge`.
  *
  * Guarantees: an answer is sent only after the record that it depends on is durable. One disk write is in flight at a
- * time, and requests queue behind it. A failed write changes nothing and produces no answer.
+ * time, and requests queue behind it. A failed write changes nothing and produces no answer. Queued writes of the owner
+ * share one disk write, so that a slow disk does not fall ever further behind.
  */
 
 import type { MemberId } from '../crypto/types.ts';
@@ -11,7 +12,7 @@ import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { seedBallot } from './ballot.ts';
 import type { Cell, Rules } from './cell.ts';
 import { judge } from './judge.ts';
-import type { AcceptorRecord } from './judgement.ts';
+import type { AcceptorRecord, Judgement } from './judgement.ts';
 import type { Answer, Ask } from './messages.ts';
 import type { Ballot } from './types.ts';
 
@@ -168,12 +169,11 @@ function work<V, C>(
 ): AcceptorStep<V, C> {
   let state = from;
   const effects = [...sends];
-  const isBusy = (ballot: Ballot): boolean => isOwnerBusy(state, ballot);
   while (state.flight === undefined) {
     if (state.suspected !== undefined) return suspect(state, state.suspected, effects);
-    const [first, ...waiting] = state.waiting;
+    const [first] = state.waiting;
     if (first === undefined) break;
-    const { record, answer } = judge(rules, state.record, first.from, first.ask, isBusy);
+    const { record, answer, waiting } = judgeQueue(rules, state, first);
     const answers = answer === undefined ? [] : [{ to: first.from, message: answer }];
     state = { ...state, waiting };
     if (record === state.record) {
@@ -184,6 +184,36 @@ function work<V, C>(
     }
   }
   return { state, effects };
+}
+
+type Request<V, C> = AcceptorState<V, C>['waiting'][number];
+
+/**
+ * Judges the first queued request. If that is a write of the owner, each acceptable write that follows supersedes it.
+ * Only the last gets a vote, as if the earlier ones had been lost and the owner had sent the last cell whole.
+ */
+function judgeQueue<V, C>(
+  rules: Rules<V, C>,
+  state: AcceptorState<V, C>,
+  first: Request<V, C>,
+): Judgement<V, C> & Pick<AcceptorState<V, C>, 'waiting'> {
+  const isBusy = (ballot: Ballot): boolean => isOwnerBusy(state, ballot);
+  let judgement = judge(rules, state.record, first.from, first.ask, isBusy);
+  let handled = 1;
+  const start = judgement.answer?.type === 'accepted' ? writingStart(first) : undefined;
+  for (const next of state.waiting.slice(1)) {
+    if (start === undefined || writingStart(next) !== start) break;
+    const later = judge(rules, judgement.record, next.from, next.ask, isBusy);
+    if (later.answer?.type !== 'accepted') break;
+    judgement = later;
+    handled += 1;
+  }
+  return { ...judgement, waiting: state.waiting.slice(handled) };
+}
+
+/** The boot nonce of the owner's start, if the request is a write of the owner. */
+function writingStart<V, C>({ from, ask }: Request<V, C>): string | undefined {
+  return ask.type === 'accept' && from === ask.owner ? ask.ballot.bootNonce : undefined;
 }
 
 function suspect<V, C>(

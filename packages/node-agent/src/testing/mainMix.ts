@@ -28,6 +28,7 @@ import { sharedNames, sharedNamesServed } from './nameLog/workload.ts';
 import { bootForgotten } from './pins.ts';
 import { answeredStaysHeld, forgetRunning, probedHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
+import { slowHardware, slowHardwareActions } from './slowHardware.ts';
 import { acceptLossAtStart, slowLookActions, slowLooks } from './slowLooks.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
@@ -61,6 +62,7 @@ const scriptedShares = {
   requestedAddresses: 0.4,
   nameLog: 0.25,
   pinnedBlocks: 0.35,
+  slowHardware: 0.3,
 };
 
 type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
@@ -107,6 +109,7 @@ const faultEvents: readonly FaultEvent[] = [
   removeDurableHolder,
   sharedNames,
   bootForgotten,
+  slowHardware,
 ];
 
 /** The features of a seed. */
@@ -195,6 +198,7 @@ function scriptedActions(
     ...(has('pinnedBlocks')
       ? [action(30_000, bootForgotten, { node: new Random(seed, 65).below(1024), clock: seed % 4 })]
       : []),
+    ...(has('slowHardware') ? slowHardwareActions(new Random(seed, 66)) : []),
     ...(has('requestedAddresses') ? requestActions(new Random(seed, 64), lastsMs) : []),
   ];
 }

@@ -63,6 +63,8 @@ export interface Disk {
   nameLog?: ReadonlyMap<string, string> | undefined;
   /** Every write fails while this is set. */
   isFull: boolean;
+  /** The longest time that storing a vote takes. Default: 2 ms. */
+  voteMs?: number | undefined;
   /** One state for each register write, oldest first. */
   readonly history: readonly Snapshot[];
   /** Stores the boot nonce of a new start before the agent uses it. Returns the nonces of earlier starts. */

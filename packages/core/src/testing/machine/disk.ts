@@ -32,6 +32,7 @@ export class SimDisk implements Disk {
   nameLog: ReadonlyMap<string, string> | undefined;
   isCompacted = true;
   isFull = false;
+  voteMs?: number | undefined;
   clones?: CloneRecord | undefined;
   isCopied?: boolean;
   readonly history: Snapshot[] = [];

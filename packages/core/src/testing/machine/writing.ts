@@ -46,9 +46,9 @@ function persisted(node: InnerMachine, { write, register, update }: Persist, ran
   node.take({ type: 'persisted', write });
 }
 
-/** Stores a register that this node guards, after a short disk latency. */
+/** Stores a register that this node guards, after the disk's latency. */
 export function persistAcceptor(node: InnerMachine, { record }: Keep, random: Random): void {
-  afterLatency(node, 2, random, () => {
+  afterLatency(node, node.disk.voteMs ?? 2, random, () => {
     const { owner } = record;
     const { epoch } = record.set;
     const { cluster, disk } = node;

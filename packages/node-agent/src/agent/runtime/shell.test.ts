@@ -63,6 +63,19 @@ const update = new Uint8Array([1]);
 describe('the shell', () => {
   beforeEach(() => {
     world.step.mockReset();
+    vi.useFakeTimers();
+    return () => vi.useRealTimers();
+  });
+
+  it('takes further inputs before it reports a slowly stored vote', () => {
+    const persistAcceptor = () => ok(void vi.advanceTimersByTime(500));
+    const { shell, given } = shellWith([{ type: 'persistAcceptor', record: kept }], {
+      persistAcceptor,
+    });
+    shell.dispatch({ type: 'tick' });
+    shell.dispatch({ type: 'connected', peer: 'x' });
+    vi.advanceTimersByTime(50);
+    expect(given.map(({ type }) => type)).toEqual(['tick', 'connected', 'acceptorPersisted']);
   });
 
   it("reports whether it has only voted on an owner's write", () => {

@@ -2,7 +2,7 @@
  * The shell around the reducer: feeds it inputs one at a time, and performs its effects in order.
  *
  * Guarantees: an input that arrives during a step is queued. The result of a durable write reaches the reducer before
- * any other input. A broken invariant stops the shell permanently.
+ * any other input, except that of a slowly stored vote. A broken invariant stops the shell permanently.
  */
 import type { Result } from '@hedgerow/core';
 import type {
@@ -53,6 +53,14 @@ export interface ShellPorts extends StoragePorts {
   /** Called when the reducer or an effect throws. That is a bug, and the node must stop. */
   fail(error: Error): void;
 }
+
+/**
+ * A write is slow if it waits this long. CPU time does not count, because a member could cause that, and `FairPace` does
+ * not charge for the requests that queue behind a slow write.
+ */
+const slowWriteMs = 20;
+/** After a slow write, the node reads messages for a tenth of its duration, and for at most this long. */
+const longestReadMs = 100;
 
 /** Runs the reducer of a live node, and queues its inputs. It processes none until `connect` is called. */
 export class Shell {
@@ -133,8 +141,7 @@ export class Shell {
         this.#answers.push(persist(effect, ports));
         return;
       case 'persistAcceptor':
-        this.#answers.push(persistAcceptor(effect.record, ports));
-        return;
+        return this.#storeVote(effect.record, ports);
       case 'persistOffline':
         this.#answers.push(answer('offlineStored', ports.persistOffline(effect.marks)));
         return;
@@ -166,11 +173,29 @@ export class Shell {
     }
   }
 
+  /**
+   * Stores a guardian's record. After a slow write it reports the result a moment later, so that the requests that have
+   * arrived meanwhile are read first, and share the next write.
+   */
+  #storeVote(record: AcceptorRecord<Estate>, ports: ShellPorts): void {
+    const beforeMs = waitedMs();
+    const result = persistAcceptor(record, ports);
+    const tookMs = waitedMs() - beforeMs;
+    if (tookMs < slowWriteMs || record.owner === this.state.member) this.#answers.push(result);
+    else setTimeout(() => this.dispatch(result), Math.min(tookMs / 10, longestReadMs));
+  }
+
   #wake(atMs: number): void {
     clearTimeout(this.#timer);
     const delayMs = Math.min(Math.max(0, atMs - this.#env.nowMs), 2 ** 31 - 1);
     this.#timer = setTimeout(() => this.dispatch({ type: 'tick' }), delayMs);
   }
+}
+
+/** A clock that runs while this process does not compute. */
+function waitedMs(): number {
+  const { user, system } = process.cpuUsage();
+  return performance.now() - (user + system) / 1000;
 }
 
 /** True for an owner's write to a register that this node guards, and for the storing of a vote. */

@@ -1,0 +1,41 @@
+// Mutants of the rule by which an owner's queued writes share one disk write on a guardian.
+import { type Mutant, mutant } from './types.ts';
+
+const acceptor = 'register/acceptor.ts';
+
+function killedBy(test: string, one: Mutant): Mutant {
+  return { ...one, test: ['register/acceptor.test.ts', test] };
+}
+
+export const sharedWrites: readonly Mutant[] = [
+  killedBy(
+    'only the stored cell gets a vote',
+    mutant(
+      'sharedWriteStoresFirst',
+      'a guardian votes for the last queued write, but stores the first',
+      acceptor,
+      'judgement = later;',
+      'judgement = { ...later, record: judgement.record };',
+    ),
+  ),
+  killedBy(
+    'keep their vote when a refused write follows',
+    mutant(
+      'refusedWriteSupersedes',
+      'a refused write takes the place of the vote before it',
+      acceptor,
+      "if (later.answer?.type !== 'accepted') break;",
+      '',
+    ),
+  ),
+  killedBy(
+    'are not superseded by another start',
+    mutant(
+      'otherStartSupersedes',
+      'the writes of two starts of an owner share one vote',
+      acceptor,
+      ' || writingStart(next) !== start',
+      '',
+    ),
+  ),
+];
