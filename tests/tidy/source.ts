@@ -48,18 +48,30 @@ export function statements(file: ProjectFile): readonly Node[] {
   return children(parse(file), 'body');
 }
 
-/** All nodes of a module, each after its parent. */
-export function* nodes(
-  file: ProjectFile,
-): Generator<{ readonly node: Node; readonly parent: Node }> {
-  const root = parse(file);
-  const open: { node: Node; parent: Node }[] = [{ node: root, parent: root }];
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
-    yield next;
-    const parent = next.node;
-    const found = Object.values(parent).flat().filter(isNode);
-    open.push(...found.toReversed().map((node) => ({ node, parent })));
+interface NodeWithParent {
+  readonly node: Node;
+  readonly parent: Node;
+}
+
+const walked = new WeakMap<ProjectFile, readonly NodeWithParent[]>();
+
+/** All nodes of a module, each after its parent. The rules share one walk of each file. */
+export function nodes(file: ProjectFile): readonly NodeWithParent[] {
+  const known = walked.get(file);
+  if (known !== undefined) return known;
+  const found: NodeWithParent[] = [];
+  function visit(value: unknown, parent: Node): void {
+    if (Array.isArray(value)) {
+      for (const element of value) visit(element, parent);
+    } else if (isNode(value)) {
+      found.push({ node: value, parent });
+      for (const field in value) visit(value[field], value);
+    }
   }
+  const root = parse(file);
+  visit(root, root);
+  walked.set(file, found);
+  return found;
 }
 
 const parsed = new WeakMap<ProjectFile, Node>();
@@ -93,13 +105,21 @@ export function nameOf(node: Node | undefined): string | undefined {
   return typeof name === 'string' ? name : undefined;
 }
 
+const IMPORTS = new Set([
+  'ImportDeclaration',
+  'ImportExpression',
+  'TSImportType',
+  'ExportAllDeclaration',
+  'ExportNamedDeclaration',
+]);
+
 /** Modules that a file imports or re-exports, each with the statement or expression that does it. */
 export function imports(
   file: ProjectFile,
 ): readonly { readonly from: string; readonly node: Node }[] {
-  return [...nodes(file)].flatMap(({ node }) => {
-    const isImport = /^(Import|Export\w+)Declaration$|^ImportExpression$|^TSImportType$/;
-    const from = isImport.test(node.type) ? nameOf(child(node, 'source')) : undefined;
+  const found = nodes(file).filter(({ node }) => IMPORTS.has(node.type));
+  return found.flatMap(({ node }) => {
+    const from = nameOf(child(node, 'source'));
     return from === undefined ? [] : [{ from, node }];
   });
 }

@@ -38,7 +38,7 @@ export const corePurity: Rule = {
 };
 
 function impurities(file: ProjectFile): readonly string[] {
-  return [...nodes(file)].flatMap(({ node, parent }) => {
+  return nodes(file).flatMap(({ node, parent }) => {
     const what = impurity(node, parent);
     return what === undefined ? [] : [problem(file, node.start, `core must not use ${what}`)];
   });

@@ -74,7 +74,7 @@ function importedNames(node: Node): readonly string[] {
 }
 
 function writingCalls(file: ProjectFile): readonly string[] {
-  return [...nodes(file)].flatMap(({ node }) => {
+  return nodes(file).flatMap(({ node }) => {
     if (node.type !== 'CallExpression') return [];
     const [first, second] = children(node, 'arguments');
     const opensToWrite = nameOf(child(node, 'callee')) === 'openSync' && nameOf(second) !== 'r';

@@ -17,7 +17,7 @@ export const noFlags: Rule = {
       .filter(({ path }) => LIBRARY.test(path) && !/\/test[A-Z]\w*\.ts$/.test(path))
       .filter(({ path }) => !CALLERS.test(path))
       .flatMap((file) =>
-        [...nodes(file)]
+        nodes(file)
           .filter(({ node }) => FLAG.test(textOf(node)))
           .map(({ node }) =>
             problem(

@@ -34,7 +34,7 @@ export const noSkips: Rule = {
 
 function skips(file: ProjectFile): readonly string[] {
   const helped = imports(file).some(({ from }) => from.endsWith('/support/requires.ts'));
-  return [...nodes(file)].flatMap(({ node }) => {
+  return nodes(file).flatMap(({ node }) => {
     const property = nameOf(child(node, 'property')) ?? '';
     if (node.type !== 'MemberExpression' || !TESTS.has(rootName(file, node.start))) return [];
     if (NEVER.has(property)) return [problem(file, node.start, `take .${property} away`)];

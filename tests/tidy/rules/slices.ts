@@ -11,7 +11,7 @@ export const ownSlices: Rule = {
   check: (files) =>
     packageSources(files).flatMap((file) => {
       const room = file.path.startsWith(rooms) ? file.path.slice(rooms.length).split('/')[0] : '';
-      return [...nodes(file)].flatMap(({ node }) => {
+      return nodes(file).flatMap(({ node }) => {
         if (node.type === 'ExportSpecifier' && accessors.has(nameOf(child(node, 'exported'))))
           return [problem(file, node.start, 'a writable slice does not leave its room')];
         const isCall = node.type === 'CallExpression';

@@ -5,7 +5,7 @@ export const noAny: Rule = {
   says: 'the type any is not used',
   check: (files) =>
     modules(files).flatMap((file) =>
-      [...nodes(file)]
+      nodes(file)
         .filter(({ node }) => node.type === 'TSAnyKeyword')
         .map(({ node }) => problem(file, node.start, 'use unknown and look, or the real type')),
     ),
