@@ -16,7 +16,8 @@ const cases = 200;
 const mostBytes = 50_000;
 /** One update of this many bytes fills the log: what comes next starts it anew, over what is left of it. */
 const fillingBytes = 4_300_000;
-const fillAt = 100;
+/** Late, because every later case copies that update. */
+const fillAt = 180;
 /** The agent is started anew after so many writes: its log begins empty. */
 const restartAfter = 20;
 /** Bytes before the first page of the log: they change when it starts anew (sqlite.org/walformat.html). */
