@@ -1,4 +1,4 @@
-import { matchesGlob } from 'node:path';
+import { join, matchesGlob } from 'node:path';
 import { defineConfig, type TestUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { isolatedPool } from './scripts/test/isolatedPool.ts';
@@ -17,6 +17,9 @@ const SHARED: TestUserConfig = {
     '--max-semi-space-size=64',
   ],
 };
+
+/** Node's compile cache, for workers and the programs that they start. Not for `hosts`, whose agents run in sandboxes. */
+const env = { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/compiled') };
 
 /** For quick tests, which download nothing and must not depend on what else runs on the machine. */
 const pool = isolatedPool('private');
@@ -41,13 +44,17 @@ const KINDS: readonly Kind[] = [
   },
   {
     name: 'pure',
-    patterns: ['packages/{core,cni}/**', 'tests/{sim,model}/**'],
-    options: { ...SHARED, maxWorkers: 2 },
+    patterns: [
+      'packages/{core,cni}/**',
+      'packages/node-agent/src/testing/durable*',
+      'tests/{sim,model}/**',
+    ],
+    options: { ...SHARED, maxWorkers: 2, env },
   },
   {
     name: 'unit',
     patterns: ['packages/**', 'tests/{tidy,scripts,support}/**'],
-    options: { isolate: false, maxWorkers: 3, pool },
+    options: { isolate: false, maxWorkers: 3, pool, env },
   },
   // The last two start agents, plugins and runtimes, and spend much of their time waiting for them.
   {
@@ -55,7 +62,7 @@ const KINDS: readonly Kind[] = [
     patterns: ['**/*.{system,soak}.test.ts'],
     options: { maxWorkers: 4, pool: isolatedPool('shared') },
   },
-  { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool } },
+  { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool, env } },
 ];
 
 const files: readonly string[] = testFiles(process.env['TEST_TIER']);
