@@ -30,6 +30,7 @@ export function noHistory(commit: string): string {
 /**
  * The launcher of a build names its own path, so the build is made in place and marked when it is complete. It shares the
  * downloaded Node and pnpm with this tree. The compiled QuickJS is copied, because a build rewrites paths in it.
+ * The types of a release were checked when it was made. `noCheck` goes into files that do not affect its version.
  */
 const script = `
   root=$1 commit=$2 tree=$3 node=$4
@@ -40,6 +41,7 @@ const script = `
   ln -s "$root/.cache/tools" "$tree/.cache"
   cp -a "$root/.cache/quickjs" "$tree/.cache"
   cd "$tree"
+  sed -i 's/"compilerOptions": {/& "noCheck": true,/' packages/*/tsconfig.json
   CI=1 "$node" scripts/run.mjs build
   touch .built
 `;
