@@ -3,6 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
+ * A look that starts a program would occupy a core for the whole wait, so a test pauses for as long as its look took, up to this limit.
+ * Benchmarks measure their waits, and do without that pause.
+ */
+const longestPauseMs = process.env['VITEST'] === undefined ? 0 : 500;
+
+/**
  * The first value that is neither false nor undefined; an exception counts as not yet. Rejects after
  * `timeoutMs` with `what` and the last exception.
  */
@@ -14,6 +20,7 @@ export async function until<T>(
   const beganMs = performance.now();
   let why = '';
   for (;;) {
+    const lookBeganMs = performance.now();
     try {
       const found = await look();
       if (found !== false && found !== undefined) return found;
@@ -24,6 +31,8 @@ export async function until<T>(
     const waitedMs = performance.now() - beganMs;
     if (waitedMs > timeoutMs) throw new Error(`waited in vain until ${what}${why}`);
     // A look costs the agent under test CPU time, so a long wait looks less often.
-    await sleep(Math.min(200, Math.max(15, waitedMs / 10)));
+    const pauseMs = Math.min(200, Math.max(15, waitedMs / 10));
+    const lookMs = performance.now() - lookBeganMs;
+    await sleep(Math.max(pauseMs, Math.min(lookMs, longestPauseMs)));
   }
 }
