@@ -28,6 +28,8 @@ interface Kind {
   readonly name: string;
   readonly patterns: readonly string[];
   readonly options: TestUserConfig;
+  /** Takes over the workers of the previous kind as they become free. Both need the same `maxWorkers`. */
+  readonly overlaps?: boolean;
 }
 
 /** Kinds of tests run one after the other, in this order. A file belongs to the first kind that matches it. */
@@ -62,7 +64,7 @@ const KINDS: readonly Kind[] = [
     patterns: ['**/*.{system,soak}.test.ts'],
     options: { maxWorkers: 4, pool: isolatedPool('shared') },
   },
-  { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool, env } },
+  { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool, env }, overlaps: true },
 ];
 
 const files: readonly string[] = testFiles(process.env['TEST_TIER']);
@@ -96,7 +98,7 @@ export default defineConfig({
       test: {
         name: kind.name,
         include: files.filter((file) => kindOf(file) === kind),
-        sequence: { groupOrder: order },
+        sequence: { groupOrder: kind.overlaps ? order - 1 : order },
         ...kind.options,
       },
     })),
