@@ -36,7 +36,9 @@ try {
   await cleanup.run();
 
   progress('starting the floor');
-  const bare = await measureSpeed(await startBare(cleanup, createHome(cleanup)), names);
+  const plain = await measureSpeed(await startBare(cleanup, createHome(cleanup), 'tcp'), names);
+  await cleanup.run();
+  const floor = await measureSpeed(await startBare(cleanup, createHome(cleanup), 'libp2p'), names);
   await cleanup.run();
 
   progress('starting Hedgerow');
@@ -75,7 +77,7 @@ Machine: ${machine(home)}; ${before}.
 
 ${speedTable(ours, etcd)}
 
-${floorText(bare, etcd)}
+${floorText(floor, plain, etcd)}
 
 A single caller shares its disk writes and messages with no other call. Its largest cost is encrypting, sending and validating the messages.
 The next is one synced SQLite commit on each replica, which writes every changed page whole, while etcd appends one record to its log.

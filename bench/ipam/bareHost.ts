@@ -1,76 +1,102 @@
-// A replica that only passes rows over plain TCP, and stores them as the agent does. Its leader is fixed, and it
-// chooses, checks and encrypts nothing. It shows what Node and the store cost without the rest of Hedgerow.
+// A replica that only exchanges and stores what the name log's formats require. Its leader is fixed and counts addresses
+// up. It has no table, no election, no retry and no API, so it shows what Hedgerow's own logic cannot save.
 
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { createInterface } from 'node:readline';
-import { must } from '@hedgerow/core';
+import { must, ok } from '@hedgerow/core';
+import type { Batch, Body, Message } from '../../packages/core/src/nameLog/messages.ts';
+import { type Entry, keyOf, type Row } from '../../packages/core/src/nameLog/rows.ts';
+import type { NameCommand } from '../../packages/core/src/nameLog/types.ts';
 import { createStore, openStore, type Store } from '../../packages/node-agent/src/store/index.ts';
 import { contents, persistNames } from '../../packages/node-agent/src/store/testStores.ts';
-import { oncePerTurn } from '../../packages/node-agent/src/support/turns.ts';
+import { nextTurn, oncePerTurn } from '../../packages/node-agent/src/support/turns.ts';
+import { keyOf as agentKeyOf } from '../../packages/node-agent/src/transport/testPeers.ts';
 import { serve } from '../../tests/support/remote.ts';
+import { type Link, type LinkName, links, type Send } from './bareLinks.ts';
 import { newName, newValue, timeCalls } from './subject.ts';
 
-type Row = readonly [name: string, value: object];
-type Message =
-  | { readonly type: 'forward'; readonly rows: readonly Row[] }
-  | { readonly type: 'lead'; readonly index: number; readonly rows: readonly Row[] }
-  | { readonly type: 'vote'; readonly index: number }
-  | { readonly type: 'decided' };
-type Peer = (message: Message) => void;
-
-let store: Store;
-let leader: Peer = handle;
-const replicas: Peer[] = [handle];
+const pool = 'vpn';
+const id = '0123456789abcdef';
+const header = { store: id, term: 1, isLeaving: false, hasLeader: true };
 const callers = new Map<string, (value?: unknown) => void>();
-const [unsent, queued]: [Row[], Row[]] = [[], []];
-let accepted: readonly Row[] = [];
-let [index, missingVotes, storedRows] = [0, 0, 0];
+const unsent: NameCommand[] = [];
+const queued: Batch[] = [];
+let store: Store;
+let link: Link;
+let member: string;
+let toLeader: Send = handle;
+let toFollowers: Send;
+let accepted: Entry = { index: 0, author: id, rows: [] };
+let missingVotes = 0;
+let revision = 0;
 
-const forwardSoon = oncePerTurn(() => leader({ type: 'forward', rows: unsent.splice(0) }));
+const forwardSoon = oncePerTurn(() => {
+  const batch = { member, id, seen: accepted.index, commands: unsent.splice(0) };
+  toLeader(messageOf({ type: 'forward', batch }));
+});
+
+function messageOf(body: Body): Message {
+  return { ...header, at: { index: accepted.index, author: id }, ...body };
+}
 
 function handle(message: Message): void {
-  if (message.type === 'lead') void vote(message.index, message.rows);
-  if (message.type === 'decided') for (const [name] of accepted) callers.get(name)?.();
-  if (message.type === 'forward') queued.push(...message.rows);
-  if (message.type === 'vote' && message.index === index && --missingVotes === 0)
+  if (message.type === 'lead' && message.entry) void vote(message.entry);
+  if (message.type === 'decided')
+    for (const row of accepted.rows) if (row.kind === 'bound') callers.get(row.name)?.();
+  if (message.type === 'forward') queued.push(message.batch);
+  if (message.type === 'vote' && message.entry.index === accepted.index && --missingVotes === 0)
     broadcast({ type: 'decided' });
   if (missingVotes > 0 || queued.length === 0) return;
   missingVotes = 2;
-  broadcast({ type: 'lead', index: ++index, rows: queued.splice(0) });
+  const rows = queued.splice(0).flatMap(rowsOf);
+  broadcast({ type: 'lead', entry: { index: accepted.index + 1, author: id, rows } });
 }
 
-function broadcast(message: Message): void {
-  for (const replica of replicas) replica(message);
+function broadcast(body: Body): void {
+  const message = messageOf(body);
+  toFollowers(message);
+  handle(message);
 }
 
-/** Stores the new entry together with the rows of the last. */
-async function vote(index: number, rows: readonly Row[]): Promise<void> {
-  const decided = accepted.map((row) => [String(1e6 + storedRows++), JSON.stringify(row)]);
-  accepted = rows;
-  must(await persistNames(store, { ...Object.fromEntries(decided), head: JSON.stringify(rows) }));
-  leader({ type: 'vote', index });
+/** One row for each name, and one with the results of the batch. */
+function rowsOf(batch: Batch): readonly Row[] {
+  const requests = batch.commands.flatMap((each) => ('requests' in each ? each.requests : []));
+  const rows = requests.map(({ name, value }) => {
+    const address = `10.8.${++revision >> 8}.${revision & 255}`;
+    return { kind: 'bound', pool, address, name, value, revision } as const;
+  });
+  const outcomes = rows.map(({ address, name, revision }) =>
+    ok([{ pool, address, name, revision }]),
+  );
+  return [...rows, { kind: 'session', member: batch.member, batch: id, index: 0, outcomes }];
 }
 
-function peerOn(socket: Socket): Peer {
-  createInterface(socket.setNoDelay()).on('line', (line) => handle(JSON.parse(line)));
-  return (message) => socket.write(`${JSON.stringify(message)}\n`);
+/** Stores the new entry together with the rows of the last, once the messages of this turn have left. */
+async function vote(entry: Entry): Promise<void> {
+  const decided = accepted.rows.map((row) => [keyOf(row), JSON.stringify(row)]);
+  accepted = entry;
+  await nextTurn();
+  must(await persistNames(store, { ...Object.fromEntries(decided), head: JSON.stringify(entry) }));
+  toLeader(messageOf({ type: 'vote', entry: { index: entry.index, author: id } }));
 }
 
 const functions = {
-  /** Returns this replica's port. Without `leaderPort`, it leads. */
-  async open(directory: string, leaderPort?: number): Promise<number> {
+  /** Returns this replica's address. */
+  async open(directory: string, linkName: LinkName, replica: number): Promise<string> {
     must(createStore(directory, contents));
     store = must(openStore(directory));
-    if (leaderPort) leader = peerOn(connect(leaderPort, '127.0.0.1'));
-    const server = createServer((socket) => replicas.unshift(peerOn(socket)));
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    return (server.address() as AddressInfo).port;
+    member = agentKeyOf(replica).member;
+    link = await links[linkName](handle, replica);
+    return link.address;
+  },
+  /** Takes the addresses of all replicas. The first leads. */
+  async connect(addresses: readonly string[]): Promise<void> {
+    if (addresses[0] === link.address) toFollowers = await link.connect(addresses.slice(1));
+    else toLeader = await link.connect(addresses.slice(0, 1));
   },
   allocate: (count: number, concurrent: number) =>
     timeCalls(count, concurrent, async () => {
       const name = newName();
-      unsent.push([name, newValue()]);
+      const value = JSON.stringify(newValue());
+      unsent.push({ type: 'allocate', requests: [{ name, pools: [pool], value }] });
       forwardSoon();
       await new Promise((done) => callers.set(name, done));
       callers.delete(name);

@@ -44,11 +44,15 @@ export function speedTable(ours: Figures, etcd: Figures): string {
   );
 }
 
-export function floorText({ large: bare }: Speed, { large: etcd }: Speed): string {
-  const throughput = format(bare.concurrent.perSecond / etcd.concurrent.perSecond);
-  const alone = format(bare.alone.medianMs / etcd.alone.medianMs);
-  return `The floor is three Node processes that only pass the rows over plain TCP and store them as Hedgerow does. They reach ${throughput} times etcd's
-throughput, and one allocation alone takes ${alone} times as long as on etcd.`;
+export function floorText(floor: Speed, plain: Speed, { large: etcd }: Speed): string {
+  const ratios = ({ large: { concurrent, alone } }: Speed): string =>
+    `${format(concurrent.perSecond / etcd.concurrent.perSecond)} | ${format(alone.medianMs / etcd.alone.medianMs)}`;
+  return `The floor is three Node processes that only exchange the name log's messages and store its rows. They have no table, election, retry or API.
+
+| floor, as a ratio to etcd | allocations a second | one allocation alone |
+| --- | ---: | ---: |
+| over libp2p, encrypted and validated as in Hedgerow | ${ratios(floor)} |
+| over plain TCP, neither encrypted nor validated | ${ratios(plain)} |`;
 }
 
 export function growthTable(ours: Figures, etcd: Figures, names: number): string {
