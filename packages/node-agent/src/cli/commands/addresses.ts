@@ -200,7 +200,7 @@ export function addressesText(
   const titles = ['ADDRESS', 'NODE', 'NAME', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
   const rows = addresses.map((row) => [
     row.address,
-    row.node ? `${nameOrId(row.node)}${row.unowned ? ' (not the owner)' : ''}` : '',
+    nodeText(row),
     row.pod ?? '',
     // Shorten the id of a container that also has a name. Docker's MAC addresses stay whole.
     row.durable
@@ -209,9 +209,20 @@ export function addressesText(
     row.interface,
     row.network,
     row.pool,
-    row.block,
+    isShared(row) ? '' : row.block,
   ]);
   return titled(titles, rows);
+}
+
+/** True for a name of a `durable=only` pool, which has no node and no block. Every other durable name has an attachment. */
+function isShared({ durable, container }: AddressReport): boolean {
+  return durable === true && container === '';
+}
+
+function nodeText(row: AddressReport & Partial<ClusterAddress>): string {
+  if (row.node === undefined) return '';
+  if (isShared(row)) return '(all)';
+  return `${nameOrId(row.node)}${row.unowned ? ' (not the owner)' : ''}`;
 }
 
 /** Text of `addr show`. */
