@@ -56,8 +56,8 @@ it('allocates from them within the time, by a sound clock and on the same machin
   await until('a container starts', async () => (await allocate(edge, 'first')).ok);
   const status = edge.status();
   expect(status).toMatchObject({ state: 'isolated', offline: { state: 'in-use', blocks } });
-  expect(statusText(status, { colour: false })).toMatch(
-    /offline blocks {2}in use without a quorum until \d{4}-.*Z\n +default +2 of 2 +10\.83\./,
+  expect(statusText(status, { colour: false }, true)).toMatch(
+    /offline blocks {2}in use without the other hosts until \d{4}-.*Z\n +default +2 of 2 +10\.83\./,
   );
 
   setClock(13 * hourMs);

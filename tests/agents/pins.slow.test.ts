@@ -74,7 +74,7 @@ it('keeps the pins of a forgotten host, which boots with any clock, until an ope
   const { hub, peer, edge, pinned, optionsOf } = await site();
   await forget(hub, edge);
   expect(statusText(hub.status(), { colour: false })).toMatch(
-    /edge was forgotten, .* boots again: \S+, \S+\n.*: hedgerow forget edge --now\n +Risk: /,
+    /named edge \S+ was forgotten, .* boots again: \S+, \S+\n.*: hedgerow forget edge --now\n +Risk: /,
   );
   const taken = [...(await fill(hub, 2 * tuning.forgetRestMs)), ...(await fill(peer, 1_000))];
   expect(taken.length).toBeGreaterThan(80);
@@ -125,7 +125,7 @@ it('gives a command that ends the hold-down after a new host has taken the name'
   await enter(cleanup, quickOptions(createHome(cleanup), 'edge'), must(hub.createToken()));
   await until('the status gives the id', () =>
     statusText(hub.status(), { colour: false }).includes(
-      `hold-down with: hedgerow forget ${member} --now`,
+      `reuse them now with: hedgerow forget ${member} --now`,
     ),
   );
   must(hub.forget(member, { now: true }));

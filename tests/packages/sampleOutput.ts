@@ -12,7 +12,7 @@ function withoutValues(text: string): string {
     .replaceAll(/\d+/g, 'N')
     .replaceAll(/ +/g, ' ')
     .replaceAll('N blocks', 'N block')
-    .replaceAll(/^ \S+ committed N of N in use\n/gm, '');
+    .replaceAll(/^ \S+ N of N in use\n/gm, '');
 }
 
 /** Checks that `output` contains the sample below the paragraph that ends with `end`. A line `...` stands for omitted lines. */

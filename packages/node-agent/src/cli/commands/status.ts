@@ -28,12 +28,12 @@ interface Flags {
 /** `hedgerow status` describes this node. It exits with 0 in any state of the node, unless `--wait` is given. */
 export const status: CommandSpec = {
   usage: 'status',
-  help: 'show the state of this node, its alarms, pools and blocks, and all known members',
+  help: 'show the state of this node, its alarms and pools, and all known members',
   setUp: (command) => {
     command
       .option(
         '--verbose',
-        'also show advice, all recovery steps, and conditions that follow from others',
+        'also show blocks, guardians, advice, all recovery steps, and conditions that follow from others',
       )
       .option('-w, --watch', 'refresh every 2 s')
       .option(

@@ -37,7 +37,7 @@ export function nodesText(
   const titles = ['', 'STATE', 'ADDRESS', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
   const more = all.length - rows.length;
   const end = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';
-  return `${plural(all.length, 'node')}${totalText(all)}\n${titled(titles, rows)}${end}`;
+  return `${plural(all.length, 'host')}${totalText(all)}\n${titled(titles, rows)}${end}`;
 }
 
 /** Builds the rows from the status alone, for an older agent that reports only which peers are connected. */
@@ -67,7 +67,7 @@ function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: 
   const ago = heard === null ? 'no contact yet' : `last contact ${timeText(heard)} ago`;
   switch (state) {
     case 'here':
-      return 'this node';
+      return 'this host';
     case 'connected':
       return 'connected';
     case 'apart':

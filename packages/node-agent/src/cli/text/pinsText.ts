@@ -8,16 +8,23 @@ const maxListed = 4;
 /** Three lines: which blocks the member pins, how to get them back, and the risk of that. */
 export function pinLines({ member, name, blocks, command }: PinStatus): readonly string[] {
   const prefixes = blocks.map(({ prefix }) => prefix);
-  const who = name || shortId(member);
+  // A replacement can have the same name, and may be the host that prints this.
+  const who = name
+    ? `An earlier host named ${name} (${shortId(member)})`
+    : `The host ${shortId(member)}`;
   return [
     `${who} was forgotten, and these addresses stay unused in case it boots again: ${listed(prefixes, maxListed)}`,
     `If its disk will never boot again, reuse them with: ${command}`,
-    `Risk: If ${who} boots after that, two containers can get the same address.`,
+    'Risk: If it boots after that, two containers can get the same address.',
   ];
 }
 
 /** The paragraph of `status`. Empty if no forgotten member pins a block. */
 export function pinsText(pins: readonly PinStatus[]): readonly string[] {
   if (pins.length === 0) return [];
-  return [['pinned blocks', ...pins.flatMap(pinLines).map((line) => `  ${line}`)].join('\n')];
+  return [
+    ['addresses of forgotten hosts', ...pins.flatMap(pinLines).map((line) => `  ${line}`)].join(
+      '\n',
+    ),
+  ];
 }

@@ -51,20 +51,19 @@ test('a status says first what is wrong, then what is there, and whom this node 
       '  - default: no member has a free block',
       '',
       '  cluster  hedge  sha256:0011223344556677',
-      '  member   12D3KooWalderald',
+      '  host     12D3KooWalderald',
       '  zone     rack-1',
       '  listens  /ip4/0.0.0.0/tcp/4710',
       '  agent    version 0.1.0, up 2 h',
       '',
-      'pool default  10.0.0.0/24  1 block of /28: 13 in use, 0 free, 128 in reserve',
-      '  10.0.0.0/28    committed  13 of 13 in use; 3 of 16 cannot be allocated',
-      '  10.0.0.128/25  reserve    128 addresses',
+      'pool default  10.0.0.0/24  on this host: 13 in use, 0 free, 128 spare',
+      '  10.0.0.0/28  13 of 13 in use; 3 of 16 cannot be allocated',
       '',
-      '4 nodes',
+      '4 hosts',
       '           STATE                        ID',
       '  dogwood  gone, but still running      12D3d',
       '  ?        unreachable, no contact yet  12D3c',
-      '  alder    this node                    12D3KooWalderald',
+      '  alder    this host                    12D3KooWalderald',
       '  birch    connected                    12D3b',
     ].join('\n'),
   );
@@ -90,10 +89,10 @@ describe('nodes', () => {
   test('are shown with what each has in use, as far as it says', () => {
     const silent: NodeReport = { ...known, member: '12D3b', name: 'birch', state: 'silent' };
     const text = statusText({ ...status, nodes: [here, silent] }, plain);
-    expect(text).toContain('2 nodes, 3 addresses in use on the 1 that reported\n');
+    expect(text).toContain('2 hosts, 3 addresses in use on the 1 that reported\n');
     expect(text).toMatch(/^ +STATE +IN USE +VERSION +UP +ID$/m);
     expect(text).toMatch(
-      /birch +unreachable, last contact 0 s ago .*\n +x +this node +3 of 13 +0\.1\.0 +90 s/,
+      /birch +unreachable, last contact 0 s ago .*\n +x +this host +3 of 13 +0\.1\.0 +90 s/,
     );
   });
 
@@ -129,9 +128,9 @@ test('guardians are named, and said to be too few when they are', () => {
   expect(statusText({ ...status, guardians }, plain, true)).toContain(
     'guardians  2 of 3 reachable, 2 needed (epoch 4)\n  alder, 12D3c (not connected), dogwood (not connected)\n',
   );
-  expect(statusText({ ...status, guardians: { ...guardians, reachable: 1 } }, plain)).toContain(
-    'guardians  1 of 3 reachable, TOO FEW: 2 needed (epoch 4)',
-  );
+  expect(
+    statusText({ ...status, guardians: { ...guardians, reachable: 1 } }, plain, true),
+  ).toContain('guardians  1 of 3 reachable, TOO FEW: 2 needed (epoch 4)');
 });
 
 test('the many pieces of a large reserve are one row', () => {
@@ -150,7 +149,7 @@ test('the many pieces of a large reserve are one row', () => {
     holdings: [{ ...committed, size: 64 }, ...reserve],
     free: { committed: 61, reserve: Number.MAX_SAFE_INTEGER },
   };
-  expect(statusText({ ...status, pools: [six] }, plain)).toContain(
+  expect(statusText({ ...status, pools: [six] }, plain, true)).toContain(
     [
       'pool six  fd00::/48  1 block of /122: 3 in use, 61 free, 2^53 or more in reserve',
       '  fd00::/122   committed  3 of 64 in use',
@@ -215,14 +214,14 @@ test('a pool says that it is disabled, or when its hold-down ends', () => {
     { prefix: '10.0.0.9/32', version: 1, use: 'resting', used: 0, size: 1 } as const,
   ];
   expect(textOf({ holdings, holdDownLeftMs: 82_800_000 })).toMatch(
-    /hold-down +1 address\n.* usable in 23 h/,
+    /32 +1 address of a forgotten host\n.* usable in 23 h/,
   );
   expect(textOf({ holdings, holdDownLeftMs: 1000 })).not.toContain('--now');
   const holdDownCommands = ['hedgerow forget 12D3old --now'];
   expect(textOf({ holdings, holdDownLeftMs: 1000, holdDownCommands })).toMatch(
-    /end the hold-down with: hedgerow forget 12D3old --now\n +Risk: /,
+    /reuse them now with: hedgerow forget 12D3old --now\n +Risk: /,
   );
-  expect(textOf({ holdings, holdDownLeftMs: 0 })).toContain('usable once this node has probed');
+  expect(textOf({ holdings, holdDownLeftMs: 0 })).toContain('usable once this host has probed');
 });
 
 test('an address in hold-down says so, and for how long', () => {
@@ -251,12 +250,12 @@ describe('a pool in the status', () => {
       return textOf({ holdings }).split('\n');
     };
     expect(lines(1000)).toHaveLength(lines(10).length);
-    expect(lines(1000).join('\n')).toMatch(/1000 blocks +committed +1000 of them in use/);
+    expect(lines(1000).join('\n')).toMatch(/1000 prefixes +1000 of them in use/);
   });
 
   test('does not look full when it is disabled', () => {
     const text = textOf({ disabled: true, holdings: [{ ...block, usable: 0 }] });
-    expect(text).toMatch(/\/28: 1 in use\n.*1 in use; no automatic allocation\n/);
+    expect(text).toMatch(/host: 1 in use\n.*1 in use; no automatic allocation\n/);
   });
 });
 
@@ -307,4 +306,12 @@ test('a node that allocates from offline blocks is not called "not ready"', () =
   const text = statusText({ ...status, state: 'isolated', hasOpenBlock: true, waiting }, plain);
   expect(text).toMatch(/Containers can start.*fixed addresses may have to wait/s);
   expect(text).not.toContain('not ready');
+});
+
+test('a replacement does not read that it was itself forgotten', () => {
+  const blocks = [{ pool: 'default', prefix: '10.0.0.16/28' }];
+  const pins = [{ member: '12D3old', name: status.name, blocks, command: '' }];
+  expect(statusText({ ...status, pins }, plain)).toContain(
+    'An earlier host named alder (12D3old) was forgotten',
+  );
 });

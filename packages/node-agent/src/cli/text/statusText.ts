@@ -1,4 +1,7 @@
-/** The text of `hedgerow status`: problems first, then this node's space, its guardians and the other members. */
+/**
+ * The text of `hedgerow status`: problems first, then this node's space and the other members. The protocol's terms,
+ * such as blocks and guardians, appear only with `--verbose`.
+ */
 
 import { outsideZoneText } from '@hedgerow/core/internal/zones';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
@@ -46,7 +49,6 @@ export function statusText(
   isVerbose: boolean = false,
 ): string {
   const { colour } = screen;
-  const { reachable, quorum } = status.guardians;
   const hasNoQuorum = status.waiting.some(({ code }) => code === 'quorum');
   const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : tones[status.state];
   return [
@@ -56,11 +58,11 @@ export function statusText(
     selfText(status),
     ...status.pools.map((pool) => poolText(pool, status.nodes, isVerbose)),
     ...sharedNamesText(status),
-    ...offlineText(status),
+    ...offlineText(status, isVerbose),
     ...pinsText(status.pins ?? []),
     ...(status.migrations ?? []).map(migrationText),
     ...checkpointText(status.checkpoint),
-    ...(isVerbose || hasNoQuorum || reachable < quorum ? [guardianText(status, colour)] : []),
+    ...(isVerbose ? [guardianText(status, colour)] : []),
     nodesText(status, status.nodes, screen),
   ].join('\n\n');
 }
@@ -86,7 +88,7 @@ function selfText({ member, cluster, network, zone, version, upMs, listen }: Sta
   const rows = [
     // The start of the cluster id distinguishes clusters with the same name.
     ['cluster', `${cluster}  ${network.slice(0, 23)}`],
-    ['member', shortId(member)],
+    ['host', shortId(member)],
     ['zone', zone],
     ['listens', listen.join(', ')],
     ['agent', `version ${version}, up ${timeText(upMs)}`],
@@ -119,11 +121,11 @@ function poolText(
   const committed = pool.holdings.filter((holding) => holding.use === 'committed');
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
-  const left = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
+  const left = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} ${isVerbose ? 'in reserve' : 'spare'}`;
   const durable = pool.durableAddresses ? ` (${pool.durableAddresses} durable)` : '';
   const free = `${used} in use${durable}${pool.disabled || pool.outsideZone ? '' : left}`;
-  const rows = rowsOf(pool.holdings);
-  const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
+  const rows = isVerbose ? rowsOf(pool.holdings) : plainRowsOf(pool.holdings);
+  const title = `pool ${pool.name}  ${pool.prefix}  ${isVerbose ? blocks : 'on this host'}: ${free}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
   return [...lines, ...notesOf(pool, nodes, isVerbose).filter((note) => note !== undefined)].join(
     '\n',
@@ -138,12 +140,12 @@ function notesOf(
   const { name, disabled, outsideZone, holdings, holdDownLeftMs } = pool;
   if (disabled === true)
     return [
-      `  disabled: no node allocates new addresses. To undo that, run: hedgerow pool enable ${name}`,
+      `  disabled: no host allocates new addresses. To undo that, run: hedgerow pool enable ${name}`,
     ];
   const holdDown =
     holdDownLeftMs === undefined
       ? undefined
-      : `  addresses of a forgotten host are in hold-down here; ${holdDownEnd(holdDownLeftMs, pool)}`;
+      : `  addresses of a forgotten host are not usable yet; ${holdDownEnd(holdDownLeftMs, pool)}`;
   if (outsideZone !== undefined) {
     const moves = '  this space moves to a member there once it is unused and one is reachable';
     return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moves, holdDown];
@@ -163,12 +165,22 @@ function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[]
   return [...few.map(rowOf), ...many.map(({ use, all }) => summaryOf(use, all))];
 }
 
+/** The rows without the reserve, which the pool's title counts, and without the protocol's name for each use. */
+function plainRowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
+  const rows = (use: HoldingStatus['use'], note = ''): readonly (readonly string[])[] =>
+    rowsOf(holdings.filter((each) => each.use === use)).map(([what = '', , detail]) => [
+      what,
+      `${detail}${note}`,
+    ]);
+  return [...rows('committed'), ...rows('resting', ' of a forgotten host')];
+}
+
 function summaryOf(use: HoldingStatus['use'], all: readonly HoldingStatus[]): readonly string[] {
   if (use === 'committed') {
     const closed = all.filter((each) => each.closed).length;
     const inUse = `${all.filter(({ used }) => used > 0).length} of them in use`;
     const some = closed === 0 ? '' : `, ${closed} closed to new allocations`;
-    return [`${all.length} blocks`, use, `${inUse}${some}; hedgerow status --json lists all`];
+    return [`${all.length} prefixes`, use, `${inUse}${some}; hedgerow status --json lists all`];
   }
   const lengths = [...new Set(all.map(({ prefix }) => Number(prefix.split('/')[1])))];
   const [least, most] = [Math.min(...lengths), Math.max(...lengths)];
@@ -203,34 +215,37 @@ function holdDownEnd(leftMs: number, { holdDownExtended, holdDownCommands }: Poo
   if (holdDownExtended)
     return 'they stay unused while that host may boot again, or its containers may still run';
   if (leftMs === 0)
-    return 'the first are usable once this node has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses without a quorum';
+    return 'the first are usable once this host has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses while too few hosts answer';
   const end = `the first are usable in ${timeText(leftMs)} at the earliest`;
   if (holdDownCommands === undefined) return end;
-  return `${end}. If it will never run again, end the hold-down with: ${holdDownCommands.join('; ')}\n  Risk: If it boots after that, two containers can get the same address.`;
+  return `${end}. If it will never run again, reuse them now with: ${holdDownCommands.join('; ')}\n  Risk: If it boots after that, two containers can get the same address.`;
 }
 
 /** The most offline blocks to list for one pool. */
 const maxListed = 4;
 
 /** The paragraph on offline blocks. Empty without `--offline-blocks`. */
-function offlineText({ offline, pools }: Status): readonly string[] {
+function offlineText({ offline, pools }: Status, isVerbose: boolean): readonly string[] {
   if (offline === undefined) return [];
   const rows = pools.map(({ name }) => {
     const prefixes = offline.blocks.filter(({ pool }) => pool === name).map(({ prefix }) => prefix);
     const more = prefixes.length > maxListed ? [`and ${prefixes.length - maxListed} more`] : [];
     const list = [...prefixes.slice(0, maxListed), ...more].join(', ');
     const target = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
-    return [name, `${prefixes.length} ${target}`, list];
+    return isVerbose ? [name, `${prefixes.length} ${target}`, list] : [name, list || 'none'];
   });
   const { pinAwaits = [] } = offline;
   const waits = `\n  the time limit ends once this host gets a confirmation from ${listed(pinAwaits, maxListed)}: start Hedgerow there, or upgrade it`;
-  const term = offline.pinned?.length ? pinnedText(offline) : termText(offline);
-  return [`offline blocks  ${term}\n${table(rows)}${pinAwaits.length > 0 ? waits : ''}`];
+  const term = offline.pinned?.length ? pinnedText(offline, isVerbose) : termText(offline);
+  const title = isVerbose ? 'offline blocks' : 'offline addresses';
+  return [`${title}  ${term}\n${table(rows)}${pinAwaits.length > 0 ? waits : ''}`];
 }
 
-function pinnedText({ state, blocks, pinned = [] }: OfflineStatus): string {
-  const use = state === 'in-use' ? 'in use without a quorum' : 'usable after a reboot';
-  const which = pinned.length < blocks.length ? `${pinned.length} of ${blocks.length} ` : '';
+function pinnedText({ state, blocks, pinned = [] }: OfflineStatus, isVerbose: boolean): string {
+  const use = state === 'in-use' ? 'in use without the other hosts' : 'usable after a reboot';
+  const isPartial = pinned.length < blocks.length;
+  if (!isVerbose) return `${use}, ${isPartial ? 'some ' : ''}with no time limit`;
+  const which = isPartial ? `${pinned.length} of ${blocks.length} ` : '';
   return `${which}pinned: ${use}, with no time limit`;
 }
 
@@ -239,13 +254,13 @@ function termText({ state, until }: OfflineStatus): string {
     case 'standby':
       return `usable after a reboot until ${until}`;
     case 'in-use':
-      return `in use without a quorum until ${until}`;
+      return `in use without the other hosts until ${until}`;
     case 'expired':
       return `expired at ${until}`;
     case 'clock-behind':
       return 'not usable: the clock is unset or was set back';
     case 'unconfirmed':
-      return 'not usable until this node has reached its guardians and opened them';
+      return 'not usable until the other hosts have confirmed them';
   }
 }
 
