@@ -172,7 +172,7 @@ groups:
           summary: "{{ $labels.instance }}: This node has had no quorum for so long that it may have been forgotten."
           description: |-
             It allocates no new addresses. If it was forgotten, other nodes may allocate the addresses of its containers after the hold-down.
-            1. Repair the network, or start the guardians that `hedgerow status` lists. The node resumes when they confirm it.
+            1. Repair the network, or start the guardians that `hedgerow status --verbose` lists. The node resumes when they confirm it.
             2. If that takes long, run `hedgerow member ls` on another member. If it lists this node as gone, stop the containers here.
             3. If the guardians are permanently off, follow the recovery steps of `hedgerow status --verbose`.
           runbook: docs/runbooks/lost-quorum.md
@@ -280,7 +280,7 @@ groups:
           summary: "{{ $labels.instance }}: Too few guardians are reachable."
           description: |-
             The node allocates from its open blocks, but cannot open blocks, transfer space or leave.
-            1. Run `hedgerow status` to see which guardians are not connected.
+            1. Run `hedgerow status --verbose` to see which guardians are not connected.
             2. Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.
             3. If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.
           runbook: docs/runbooks/lost-quorum.md

@@ -45,7 +45,7 @@ export const findingExamples: Examples<FindingArguments> = {
   },
   'forwarding-off': { sysctl: [{ family: 4, setting: 'net.ipv4.ip_forward' }] },
   firewall: {
-    drops: [dropped],
+    drops: [dropped, { ...dropped, reloads: true }],
     'may-drop': [dropped],
     'rule-drops': [
       { ...dropped, chain: 'DOCKER-USER of iptables', rule: '-d 10.244.0.0/16 -j DROP' },
@@ -87,7 +87,10 @@ export const findingExamples: Examples<FindingArguments> = {
   runtime: {
     'network-removed': [{ name: 'Docker' }],
     'no-network': [{ name: 'Podman', id: 'podman' }],
-    unusable: [{ name: 'Podman', detail }],
+    unusable: [
+      { name: 'Podman', detail },
+      { name: 'Docker', detail, isSetUp: true },
+    ],
     'docker-chains': [{ command }],
     'forward-policy': [{}],
     'disconnected-containers': [{ containers: ['web', 'db'] }],

@@ -313,7 +313,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     impact:
       'It allocates no new addresses. If it was forgotten, other nodes may allocate the addresses of its containers after the hold-down.',
     steps: [
-      'Repair the network, or start the guardians that `hedgerow status` lists. The node resumes when they confirm it.',
+      'Repair the network, or start the guardians that `hedgerow status --verbose` lists. The node resumes when they confirm it.',
       'If that takes long, run `hedgerow member ls` on another member. If it lists this node as gone, stop the containers here.',
       'If the guardians are permanently off, follow the recovery steps of `hedgerow status --verbose`.',
     ],

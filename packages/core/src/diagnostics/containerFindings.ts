@@ -22,7 +22,8 @@ export interface ContainerFindingArguments {
   runtime: {
     'network-removed': Named;
     'no-network': Named & { readonly id: string };
-    unusable: Named & { readonly detail: string };
+    /** `isSetUp` is true if the runtime got its network from `up`, and only fails to answer. */
+    unusable: Named & { readonly detail: string; readonly isSetUp?: boolean };
     'docker-chains': { readonly command: string };
     'forward-policy': None;
     'disconnected-containers': { readonly containers: readonly string[] };
@@ -108,8 +109,8 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
         remedy: `run "hedgerow up" to create one, or "hedgerow up --skip ${id}" if it needs none`,
         severity: 'warning',
       }),
-      unusable: ({ name, detail }) => ({
-        message: `${name} cannot use Hedgerow: ${detail}, and repeat "hedgerow up"`,
+      unusable: ({ name, detail, isSetUp }) => ({
+        message: `${name} cannot use Hedgerow: ${detail}${isSetUp ? '' : ', and repeat "hedgerow up"'}`,
         severity: 'warning',
       }),
       'docker-chains': ({ command }) => ({
@@ -183,7 +184,7 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
         message:
           'with StrictForwardPorts=yes, firewalld rejects the queries that Hedgerow redirects to dnsmasq',
         remedy:
-          'set StrictForwardPorts=no in /etc/firewalld/firewalld.conf, and run "firewall-cmd --reload". That also opens the ports that containers publish. To do without names, run "hedgerow up --dns off"',
+          'set StrictForwardPorts=no in /etc/firewalld/firewalld.conf, and run "firewall-cmd --reload". The reload drops runtime-only rules, such as bans, and the setting also opens the ports that containers publish. To do without names, run "hedgerow up --dns off"',
       }),
       unnamed: ({ address }) => ({
         message: `the Docker container with the address ${address} has no name, because the Docker driver does not update the names`,

@@ -10,7 +10,9 @@ type Room = { readonly what: string; readonly path: string; readonly left: strin
 /** `canAllocate` is true if the plugin allocates from open blocks without the agent. */
 type Down = { readonly hasRunDirectory: boolean; readonly canAllocate: boolean };
 type Versions = { readonly version: string; readonly ownVersion: string };
-type Dropped = { readonly chain: string; readonly pool: string; readonly command: string };
+/** `reloads` is true if the command reloads firewalld. */
+type Remedy = { readonly command: string; readonly reloads?: boolean };
+type Dropped = Remedy & { readonly chain: string; readonly pool: string };
 type Bridge = { readonly bridge: string; readonly command: string };
 type File = { readonly path: string };
 type Places = { readonly directories: readonly string[] };
@@ -123,7 +125,7 @@ function recover({ hasPlan }: Planned): string {
 
 function withoutAgent({ canAllocate }: Down): string {
   return canAllocate
-    ? 'Containers can still start while the open blocks have free addresses'
+    ? 'Containers can still start while this host has usable addresses left'
     : 'Containers cannot start until the agent runs';
 }
 
@@ -136,6 +138,12 @@ function littleRoom({ what, path, left }: Room): Wording {
     message: `the ${what} ${path} has room for ${left} more`,
     remedy: 'free space on its file system',
   };
+}
+
+function runToAdmit({ command, reloads }: Remedy): string {
+  return reloads
+    ? `run this once (the reload drops firewalld's runtime-only rules, such as bans): ${command}`
+    : `run this now and at each boot: ${command}`;
 }
 
 function install(plugin: string, advice = 'install them'): string {
@@ -170,11 +178,11 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/runbooks/node-not-ready.md',
     messages: {
       unconfirmed: (args) => ({
-        message: `${noContainer}: the agent has not confirmed which blocks it owns`,
+        message: `${noContainer}: the agent has not confirmed which addresses it owns`,
         remedy: recover(args),
       }),
       'no-block': (args) => ({
-        message: `${noContainer}: it has no open block and cannot open one`,
+        message: `${noContainer}: it has no usable address and cannot get one`,
         remedy: recover(args),
       }),
       'no-address': (args) => ({
@@ -305,7 +313,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     messages: {
       isolated: () => ({
         message:
-          'this node is isolated: it allocates from its open blocks, but may be unable to get more',
+          'this node is isolated: it allocates its free addresses, but may be unable to get more',
         remedy: `start the other members, or repair the network to them. ${replaceHost}`,
       }),
       unreachable: ({ target, detail }) => ({
@@ -357,17 +365,17 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     steps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
-      drops: ({ chain, pool, command }) => ({
+      drops: ({ chain, pool, ...remedy }) => ({
         message: `the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other nodes`,
-        remedy: `run this now and at each boot: ${command}`,
+        remedy: runToAdmit(remedy),
       }),
       'rule-drops': ({ chain, rule, pool, command }) => ({
         message: `the rule "${rule}" in the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other nodes`,
         remedy: `narrow the rule, or delete it, also from any file that restores it: ${command}`,
       }),
-      'may-drop': ({ chain, pool, command }) => ({
+      'may-drop': ({ chain, pool, ...remedy }) => ({
         message: `the chain ${chain} drops packets of pool ${pool} unless a rule for certain interfaces, ports or addresses accepts them`,
-        remedy: `if containers cannot reach other nodes, run this now and at each boot: ${command}`,
+        remedy: `if containers cannot reach other nodes, ${runToAdmit(remedy)}`,
         severity: 'warning',
       }),
     },

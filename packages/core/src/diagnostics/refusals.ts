@@ -99,25 +99,25 @@ export const refusals: Catalogue<RefusalArguments> = {
       ended: () =>
         'this node has left its cluster or was forgotten, so it cannot take over space: run the command on another member',
       starting: () =>
-        'this node has not read its own register yet: try again later. If it waits for members that are permanently off, name all of them in one command with `unsafe`; `hedgerow doctor` prints it',
+        'this host has not finished starting: try again later. If it waits for hosts that are permanently off, name all of them in one command with `unsafe`; `hedgerow doctor` prints it',
       quarantined: () => 'this node is in quarantine: run the command on another member',
       connected: ({ member }) =>
         `${member} is connected right now: if it runs, run \`hedgerow leave\` on it; if it has just lost power, try again in a minute`,
       'still-running': ({ member, seenBy }) => stillRunning(member, seenBy),
       'no-heir': ({ member, heir, quorum, guardians, reachable }) =>
-        `${heir} cannot take over the space of ${member}: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Forget the other permanently stopped members first, or all of them at once with \`unsafe\``,
+        `${heir} cannot take over the addresses of ${member}: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. Forget the other permanently stopped hosts first, or all of them at once with \`unsafe\``,
       'not-operator': ({ operators }) =>
         `only an operator or an authority may forget a member: ${operators.length === 0 ? '' : `run it on ${operators.join(' or ')}, or `}pass an authority key with \`authorityKey\``,
       frozen: ({ member }) =>
-        `the register of ${member} is frozen, because two values were signed under one ballot: run ${forceForget}`,
+        `the record of the addresses of ${member} is frozen, because two conflicting versions were signed: run ${forceForget}`,
       'never-started': ({ member }) =>
         `${member} was admitted but has never started, as far as this node knows, so it owns nothing: remove it with \`hedgerow member revoke\``,
       'no-guardians': ({ member }) =>
-        `no guardians are known for ${member}, so only its own disk records what it owned: start it and run \`hedgerow leave\` on it, or, if that disk is lost, forget it with \`unsafe\``,
+        `as far as this host knows, only the disk of ${member} records which addresses it owned: start it and run \`hedgerow leave\` on it, or, if that disk is lost, forget it with \`unsafe\``,
       'needs-force': ({ member, command }) =>
         `${member} needs a force-forget, because too few hosts answer. If every host that this command names is permanently off, run \`${command}\``,
       'not-signed': () =>
-        "no authority of this cluster signed the order for this node as the heir: pass an authority's key with `authorityKey`",
+        "no authority of this cluster signed the order for this host to take over the addresses: pass an authority's key with `authorityKey`",
       behind: () =>
         'this node is behind the checkpoints of the cluster, so it does not know the current members: follow the alarm `checkpoint` in `hedgerow status` first',
       'never-synchronized': () =>
@@ -125,8 +125,8 @@ export const refusals: Catalogue<RefusalArguments> = {
       durable: ({ members, count }) =>
         `durable addresses would be released: ${count} on ${names(members)}. Once their holders no longer use them, repeat the command with \`releaseDurable\` ${count}`,
       'heir-full': ({ member, heir, count }) =>
-        `the durable addresses of ${member} (${count}) do not fit the register of ${heir}. Run the command on a member that has fewer, or release them with \`releaseDurable\` ${count}`,
-      'census-running': () => 'another census is running on this node: wait until it ends',
+        `the durable addresses of ${member} (${count}) do not fit on ${heir}. Run the command on a host that has fewer, or release them with \`releaseDurable\` ${count}`,
+      'census-running': () => 'another force-forget is running on this host: wait until it ends',
       'census-begun': ({ member }) =>
         `a force-forget has already excluded ${member}, so only \`unsafe\` can reclaim its space: \`hedgerow doctor\` prints the command if any is left`,
       'quorum-reachable': ({ member }) =>
@@ -191,9 +191,9 @@ export const refusals: Catalogue<RefusalArguments> = {
       migration: ({ addresses, node = 'This node' }) =>
         `${node} cannot leave while addresses of the old allocator are in use on it: ${names(addresses)}. Remove the containers or interfaces that have them. \`hedgerow migration status\` lists them all.`,
       'hold-down': ({ time }) =>
-        `This node cannot leave until the hold-down of a forgotten member's addresses ends, in ${time}. Repeat the command then.`,
+        `This host cannot leave until the addresses of a forgotten host can be reused, in ${time}. Repeat the command then.`,
       'hold-down-extended': () =>
-        "This node cannot leave while the hold-down of a forgotten member's addresses is extended. `hedgerow status` says why.",
+        'This host cannot leave while the addresses of a forgotten host must stay unused. `hedgerow status` says why.',
       'not-ready': ({ state }) =>
         `This node cannot leave while it is ${state}. \`hedgerow status\` says what to do.`,
     },

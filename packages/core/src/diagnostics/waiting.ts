@@ -225,9 +225,9 @@ function ownersText({ members }: Members): string {
 function holdDownText(args: WaitingArguments['space']['hold-down']): string {
   const { minutes, isExtended, heldFor } = args;
   if (isExtended)
-    return `this host's free addresses came from a forgotten host, and stay in hold-down while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddresses(args)}`;
+    return `this host's free addresses came from a forgotten host, and stay unused while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddresses(args)}`;
   const left = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
-  const cause = `this host's free addresses came from a forgotten host, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}`;
+  const cause = `this host's free addresses came from a forgotten host, and stay unused for another ${left}. Stop containers, or ${addAddresses(args)}`;
   if (heldFor === undefined) return cause;
   return `${cause}. If that host will never boot again, run \`hedgerow forget ${heldFor} --now\`; a later boot would duplicate addresses`;
 }
@@ -315,7 +315,7 @@ export const waits: Catalogue<WaitingArguments> = {
     impact:
       'The node allocates from its open blocks, but cannot open blocks, transfer space or leave.',
     steps: [
-      'Run `hedgerow status` to see which guardians are not connected.',
+      'Run `hedgerow status --verbose` to see which guardians are not connected.',
       'Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.',
       'If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.',
     ],
@@ -323,7 +323,7 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
-        `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status\` lists as not connected`,
+        `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as not connected`,
     },
   },
   names: {
@@ -365,9 +365,9 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
       unreachable: ({ members }) =>
-        `this node needs at least two other members as guardians and has no connection to ${names(members)}, so only its own disk records which space it owns. Do not restore that disk from a backup. Open the agent port between all nodes. If a member is permanently off or was reinstalled, \`hedgerow doctor\` prints the \`hedgerow forget\` command for it`,
+        `this host has no connection to ${names(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. Open the agent port between all hosts. If a host is permanently off or was reinstalled, \`hedgerow doctor\` prints the \`hedgerow forget\` command for it`,
       connecting: ({ members }) =>
-        `this node is connecting to ${names(members)}, because it needs two other members as guardians. This normally takes seconds`,
+        `this host is connecting to ${names(members)}, because two other hosts must record which addresses it owns. This normally takes seconds`,
     },
   },
   connection: {
@@ -449,7 +449,7 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/full-pool.md#addresses-in-hold-down',
     messages: {
       contact: () =>
-        'the hold-down is extended, because a forgotten member or its containers were still running at the last check. Stop them; it ends two heartbeats later',
+        'the addresses of a forgotten host stay unused, because it or its containers were still running at the last check. Stop them; the wait ends two heartbeats later',
       answers: ({ pool, addresses, count }) =>
         `addresses of a forgotten member still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays in hold-down until its addresses stop answering. Stop the containers of that member. Only for an address of another machine, such as a printer, run \`hedgerow pool set ${pool} exclude+=ADDRESS\`, then \`hedgerow addr release ADDRESS --force\` on this node`,
       'probe-failed': ({ detail }) =>
@@ -519,14 +519,14 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
     messages: {
       'no-quorum': ({ member, quorum, guardians, reachable }) =>
-        `cannot forget ${member} yet: this node reaches ${reachable} of that member's ${guardians} guardians and needs ${quorum}. In a partition, run the command on the other side. Only if the guardians are permanently off too, forget all of them at once with \`unsafe\`; if one still runs, that duplicates addresses`,
+        `cannot forget ${member} yet: this host reaches ${reachable} of the ${guardians} hosts that record its addresses, and needs ${quorum}. If this host is cut off, run the command on another. Only if the missing hosts are permanently off too, forget all of them at once with \`unsafe\`; if one still runs, that duplicates addresses`,
       'no-own-quorum': ({ member, quorum, guardians, reachable }) =>
-        `${member} is forgotten, but this node cannot take over its space yet: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Run \`hedgerow doctor\` for the recovery steps`,
+        `${member} is forgotten, but this host cannot take over its addresses yet: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. Run \`hedgerow doctor\` for the recovery steps`,
       'still-running': ({ member, seenBy, waitMs }) => stillRunning(member, seenBy, waitMs),
       'contact-unknown': ({ member }) =>
         `forgetting ${member}: a host that has just connected is still checking whether it can reach ${member}, which takes about 30 s`,
       voting: ({ member }) => `forgetting ${member}: the other hosts have not answered yet`,
-      forwarded: ({ member, guardian = 'one of its guardians' }) =>
+      forwarded: ({ member, guardian = 'another host' }) =>
         `forgetting ${member}: the request was forwarded to ${guardian}, which has not answered yet`,
     },
   },
@@ -541,14 +541,14 @@ export const waits: Catalogue<WaitingArguments> = {
     ],
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
-      containers: ({ blocks }) =>
-        `this node is leaving and still has ${counted(blocks, 'block')} to close. It waits for the cooldown of released addresses, and for you to stop any container that \`hedgerow addr ls\` lists`,
-      'hold-down': ({ blocks }) =>
-        `this node is leaving once the hold-down ends for ${counted(blocks, 'block')} of a forgotten member`,
+      containers: () =>
+        'this node is leaving. It waits for the cooldown of released addresses, and for you to stop any container that `hedgerow addr ls` lists',
+      'hold-down': () =>
+        'this node is leaving once the addresses of a forgotten host can be reused',
       migration: ({ addresses }) =>
         `this node cannot leave while addresses of the old allocator are in use on it (${addresses} left). \`hedgerow migration status\` lists them`,
       handover: () =>
-        'this node is leaving: other members are taking over its remaining space and its guardian duties',
+        'this node is leaving: other hosts are taking over its remaining addresses and duties',
       'no-recipient': () =>
         'this node cannot leave until it reaches a member that stays and can take its space. To shut down the whole cluster, stop the remaining agents instead',
     },

@@ -38,7 +38,7 @@ it.each([
   ['abCD', {}, 'from C, D.', 'from C, D.'],
   ['abcdE', {}, 'may leave', 'from E.'],
   ['ab', holdDown, 'in 24 h', 'in 24 h'],
-  ['ab', { pools: [{ holdDownExtended: true }] }, 'extended', 'extended'],
+  ['ab', { pools: [{ holdDownExtended: true }] }, 'must stay unused', 'must stay unused'],
   ['ab', { state: 'quarantined' }, 'may leave', 'quarantined'],
   ['a', { state: 'joining' }, 'joining', 'joining'],
 ])('judges the cluster %s with %j', (letters, more, leave, down) => {

@@ -42,7 +42,7 @@ export async function waitUntilAbleToLeave(
     if (able.ok) return able;
     const leftMs = holdDownLeftMs(roster.value.status);
     if (round === 0 && leftMs !== undefined && leftMs < timeoutMs) {
-      io.err(`waiting: a hold-down on this node can end in ${timeText(leftMs)}`);
+      io.err(`waiting: the addresses of a forgotten host can be reused in ${timeText(leftMs)}`);
       patienceMs = timeoutMs;
     }
     const { code, message } = able.error;

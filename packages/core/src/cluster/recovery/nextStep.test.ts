@@ -265,5 +265,5 @@ it('refuses to seal if the durable addresses do not fit the register of the heir
   const decided = told({ holdings, durableSerial: 1 });
   expect(nextFor(turn, 'forget', decided)).toBe('write seal');
   Object.assign(estateOf(turn.state), { holdings: new Array(mostHoldings - 1).fill(reserve) });
-  expect(nextFor(turn, 'forget', decided)).toMatch(/^refused: .* do not fit the register/);
+  expect(nextFor(turn, 'forget', decided)).toMatch(/^refused: .* do not fit on /);
 });

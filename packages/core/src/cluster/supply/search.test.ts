@@ -146,7 +146,7 @@ it('an heir whose only free addresses are in hold-down says when that ends', () 
   node.waits(1_000);
   expect(node.waiting.find(({ code }) => code === 'space')).toMatchObject({
     cause: 'hold-down',
-    message: expect.stringContaining('in hold-down for another 24 h'),
+    message: expect.stringContaining('stay unused for another 24 h'),
   });
 });
 

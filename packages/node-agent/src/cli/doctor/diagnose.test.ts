@@ -178,7 +178,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'agent',
     { agent: { status: { ...waiting('quorum').status, hasOpenBlock: false } } },
-    /^problem no container can start on this node: it has no open block/,
+    /^problem no container can start on this node: it has no usable address/,
   ],
   ['agent', { agent: { status, unconfirmed: true } }, /^problem no container can start/],
   [
@@ -602,5 +602,15 @@ test('names without a quorum are a problem, which concerns neither blocks nor up
   const { problems, findings } = diagnose(facts);
   expect(diagnoseSetUp(facts).problems).toBe(0);
   expect(problems).toBe(1);
-  expect(JSON.stringify(findings)).not.toContain('open blocks');
+  expect(JSON.stringify(findings)).not.toContain('is isolated');
 });
+
+test.each([true, false])(
+  'a stopped Docker needs up only if it was not set up (%s)',
+  (wasConfigured) => {
+    const docker = { id: 'docker', name: 'Docker', obstacle: 'it is stopped' } as const;
+    const runtimes = [{ ...docker, isUnreachable: true, hasNetwork: false, wasConfigured }];
+    const found = diagnose({ ...well, runtimes }).findings.find(({ code }) => code === 'runtime');
+    expect(found?.message.includes('hedgerow up')).toBe(!wasConfigured);
+  },
+);

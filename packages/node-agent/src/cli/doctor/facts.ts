@@ -56,7 +56,7 @@ export interface Facts {
 }
 
 /** An installed container runtime. */
-export interface RuntimeFacts extends Pick<Runtime, 'id' | 'name' | 'obstacle'> {
+export interface RuntimeFacts extends Pick<Runtime, 'id' | 'name' | 'obstacle' | 'isUnreachable'> {
   readonly hasNetwork: boolean;
   /** True if the runtime had a Hedgerow network after the last `up`. */
   readonly wasConfigured: boolean;

@@ -172,7 +172,7 @@ function judgeChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly
     program === 'nft'
       ? `nft insert rule ${label} ${ip} saddr ${text} ${ip} daddr ${text} accept`
       : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
-  const command = firewalldCommand(chain, text) ?? insertion;
+  const remedy = firewalldCommand(chain, text) ?? { command: insertion };
   const cause = fate === 'dropped' ? 'drops' : 'may-drop';
-  return [fault('firewall', cause, { chain: where, pool: name, command })];
+  return [fault('firewall', cause, { chain: where, pool: name, ...remedy })];
 }

@@ -17,16 +17,19 @@ export async function gatherRuntimes(
 ): Promise<readonly RuntimeFacts[]> {
   const { runtimes } = await gatherNetworks(host, recordedRuntimes(host, 'skipped'));
   const configured = recordedRuntimes(host, 'configured');
-  const gathered = runtimes.map(async ({ id, name, obstacle, stored, networks = [], hasFile }) => ({
-    id,
-    name,
-    obstacle,
-    hasNetwork: stored !== undefined || hasFile === true,
-    wasConfigured: configured.includes(id),
-    networks: networks.map((network) => networkFacts(name, network, pools)),
-    ...(id === 'docker' && !obstacle && (await gatherStopped(host, networks))),
-    iptables: id === 'docker' && !obstacle ? await dockerRules(host) : undefined,
-  }));
+  const gathered = runtimes.map(
+    async ({ id, name, obstacle, isUnreachable = false, stored, networks = [], hasFile }) => ({
+      id,
+      name,
+      obstacle,
+      isUnreachable,
+      hasNetwork: stored !== undefined || hasFile === true,
+      wasConfigured: configured.includes(id),
+      networks: networks.map((network) => networkFacts(name, network, pools)),
+      ...(id === 'docker' && !obstacle && (await gatherStopped(host, networks))),
+      iptables: id === 'docker' && !obstacle ? await dockerRules(host) : undefined,
+    }),
+  );
   return Promise.all(gathered);
 }
 
@@ -109,8 +112,11 @@ function judgeContainers(runtime: RuntimeFacts): readonly Finding[] {
   ];
 }
 
-function judgeNetwork({ id, name, obstacle, hasNetwork, wasConfigured }: RuntimeFacts): Finding {
-  if (obstacle !== undefined) return fault('runtime', 'unusable', { name, detail: obstacle });
+function judgeNetwork(runtime: RuntimeFacts): Finding {
+  const { id, name, obstacle, isUnreachable = false, hasNetwork, wasConfigured } = runtime;
+  const isSetUp = isUnreachable && wasConfigured;
+  if (obstacle !== undefined)
+    return fault('runtime', 'unusable', { name, detail: obstacle, isSetUp });
   if (hasNetwork) return fine(`${name} has a Hedgerow network`);
   if (wasConfigured) return fault('runtime', 'network-removed', { name });
   return fault('runtime', 'no-network', { name, id });

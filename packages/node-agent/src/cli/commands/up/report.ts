@@ -161,7 +161,7 @@ function emptyPoolLines({ pools }: Status): readonly string[] {
     )
     .map(
       ({ name }) =>
-        `This host has no free address of pool ${name}, so a container starts only if another host can spare a block. If the pool is full, remove containers or run "hedgerow pool grow ${name} CIDR".`,
+        `This host has no free address of pool ${name}, so a container starts only if another host can spare some. If the pool is full, remove containers or run "hedgerow pool grow ${name} CIDR".`,
     );
 }
 

@@ -132,14 +132,17 @@ export function singlesOut(chain: ForwardChain, address: string): boolean {
 export function firewalldCommand(
   { label, chains }: ForwardChain,
   pool: string,
-): string | undefined {
+): { readonly command: string; readonly reloads?: true } | undefined {
   if (!label.startsWith('inet firewalld ')) return undefined;
   const [ownPolicy] = /hedgerow[\da-f]{6}-out/.exec([...chains.keys()].join(' ')) ?? [];
   // If the agent has a firewalld policy, which accepts the pool, move it ahead of the policy that drops the pool.
   // firewalld changes a priority only at a reload.
   if (ownPolicy)
-    return `firewall-cmd --permanent --policy=${ownPolicy} --set-priority=-1000 && firewall-cmd --reload`;
+    return {
+      command: `firewall-cmd --permanent --policy=${ownPolicy} --set-priority=-1000 && firewall-cmd --reload`,
+      reloads: true,
+    };
   // Otherwise move the pool to firewalld's zone `trusted`. `--add-source` would fail if the pool were in another zone.
   const change = `--zone=trusted --change-source=${pool}`;
-  return `firewall-cmd --permanent ${change} && firewall-cmd ${change}`;
+  return { command: `firewall-cmd --permanent ${change} && firewall-cmd ${change}` };
 }

@@ -48,3 +48,10 @@ it.each([
   const rules = `-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\n-A DOCKER-USER ${rule}`;
   expect(judge(rules)).toMatchObject({ todo: expect.stringMatching(advice) });
 });
+
+it('says what a reload of firewalld drops', () => {
+  const rules = '-P FORWARD DROP\n-N filter_FWD_policy_hedgerow12ab34-out_allow';
+  expect(judge(rules, 'inet firewalld filter_FORWARD')).toMatchObject({
+    todo: expect.stringMatching(/once .*runtime-only rules.*--reload$/),
+  });
+});

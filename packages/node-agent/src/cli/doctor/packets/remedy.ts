@@ -39,7 +39,7 @@ export function forwardingRemedy(
   const commands = suspects.flatMap((chain) => {
     const { program, label } = chain;
     const ofFirewalld = firewalldCommand(chain, pool);
-    if (ofFirewalld !== undefined) return ofFirewalld;
+    if (ofFirewalld !== undefined) return ofFirewalld.command;
     const ip = family === 4 ? 'ip' : 'ip6';
     if (program !== 'nft') {
       const options =
@@ -54,7 +54,16 @@ export function forwardingRemedy(
         : [`saddr ${pool}`, `daddr ${pool} ct state established,related`];
     return matches.map((match) => `nft insert rule ${label} ${ip} ${match} accept`);
   });
-  return `run this now and at each boot: ${commands.join(' && ')}`;
+  return `run this ${whenToRun(suspects, pool)}: ${commands.join(' && ')}`;
+}
+
+/** Says when to run the commands for these chains, and what a reload costs. Only firewalld keeps a change through a boot. */
+function whenToRun(chains: readonly ForwardChain[], pool: string): string {
+  const ofFirewalld = chains.flatMap((chain) => firewalldCommand(chain, pool) ?? []);
+  const when = ofFirewalld.length === chains.length ? 'once' : 'now and at each boot';
+  return ofFirewalld.some(({ reloads }) => reloads)
+    ? `${when} (the reload drops firewalld's runtime-only rules, such as bans)`
+    : when;
 }
 
 /**
