@@ -5,8 +5,11 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { signatureLength, type Verify } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 
-/** The capacity of the cache of parsed keys, about 2 MB. The least recently used key is dropped first. */
-const cachedKeys = 4096;
+/**
+ * The capacity of the cache of parsed keys, about 4 MB. The least recently used key is dropped first. All members vote
+ * on a checkpoint in turn, so a cluster with more members than this parses most keys again for each vote.
+ */
+const cachedKeys = 8192;
 
 /** Length of an Ed25519 peer id in base58btc. Anything else is refused before it is decoded. */
 const memberIdLength = 52;
