@@ -7,10 +7,9 @@
 import { applyUpdate, createID, type Doc, findIndexSS, GC, type Map as YMap } from 'yjs';
 import { equalBytes } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
-import type { RecordId, SignedEntry } from '../entries/index.ts';
+import { decodeEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
 import type { Work } from '../work.ts';
-import { keyOf } from './envelope.ts';
-import { openTrusted } from './gate.ts';
+import { keyOf, readEnvelope } from './envelope.ts';
 import type { Place } from './types.ts';
 import { decodeUpdate, encodeUpdate, rootName, type Struct } from './wire.ts';
 
@@ -64,10 +63,9 @@ export class DocPlace implements Place {
   }
 
   get entry(): SignedEntry {
-    const { client, clock, value } = this;
-    const place = openTrusted({ client, clock, key: keyOf(this), value });
-    if (place.ok) return place.value.entry;
-    throw new Error(place.error.message);
+    const entry = decodeEntry(readEnvelope(this.value)?.payload);
+    if (entry.ok) return entry.value;
+    throw new Error(`the accepted entry ${this.id} cannot be read: ${entry.error.message}`);
   }
 }
 
