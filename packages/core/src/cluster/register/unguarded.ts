@@ -24,7 +24,18 @@ const patienceMs = 3_000;
 /** True if this node stores its register alone although it knows three members or more. */
 export function lacksGuardians(known: Knowledge): boolean {
   const kept = known.state.register.proposing?.proposer.set.members.length ?? 1;
-  return kept < guardedFrom && livingMembers(known).length >= guardedFrom;
+  return kept < guardedFrom && knowsEnoughMembers(known);
+}
+
+/** True if `livingMembers` would list at least `guardedFrom`. It stops counting there, because every status report asks. */
+function knowsEnoughMembers({ state, env }: Knowledge): boolean {
+  const { present, admissions } = env.replica;
+  const living = new Set([state.member]);
+  for (const member of present.keys()) {
+    if (admissions.isAdmitted(member)) living.add(member);
+    if (living.size >= guardedFrom) return true;
+  }
+  return false;
 }
 
 /**
