@@ -246,7 +246,7 @@ describe('a checkpoint that takes many steps to compute', () => {
   it('verifies only one share of the feature levels per step', () => {
     const cluster = upgraded(five);
     const work = workOf(cluster, 'b');
-    Object.assign(work, { itemsPerStep: 2, notBeforeMs: 0, areLevelsVerified: false });
+    Object.assign(work, { itemsPerStep: 8, notBeforeMs: 0, areLevelsVerified: false });
     const lookUp = vi.spyOn(cluster.of('b').replica.levels as Levels, 'of');
     for (let count = 0; count < 30; count += 1) announce(cluster, 'a');
     expect(lookUp).toHaveBeenCalledTimes(2);

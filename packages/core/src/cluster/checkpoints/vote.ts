@@ -58,6 +58,9 @@ const turnMs = 5_000;
  */
 const patienceTurns = 6;
 
+/** Verifying a member's first signature takes about as long as this many items of a job. */
+const itemsPerSignature = 4;
+
 const never = Number.POSITIVE_INFINITY;
 
 /**
@@ -99,7 +102,7 @@ function verifyLevels(turn: Turn): void {
   function* lookUp(members: readonly MemberId[]): Work<void> {
     for (const member of members) {
       levels?.of(member);
-      yield 1;
+      yield itemsPerSignature;
     }
   }
   startJob(turn, lookUp(livingMembers(turn)), () => {
@@ -185,6 +188,7 @@ function isQuorum(
  */
 function hasPreviousMajority(turn: Turn, passes: (member: MemberId) => boolean): boolean {
   const previous = turn.env.replica.checkpoint?.base.voters ?? [];
+  if (previous.length === 0) return true;
   if (2 * previous.filter(passes).length > previous.length) return true;
   const living = new Set(livingMembers(turn));
   return 2 * previous.filter((member) => living.has(member)).length <= previous.length;
