@@ -74,9 +74,9 @@ test.each<[Remedy['action'][]]>([
   ]);
 });
 
-test('a host without the key says which file the command needs', async () => {
+test('a host without the key says which file the command needs, and what works if it is lost', async () => {
   expect(await printed({ hasKey: false })).toMatch(
-    /copy of authority\.key.*\n.*Risk.*\n +hedgerow forget h2 --unsafe --authority-key FILE$/,
+    /copy of authority\.key.*was lost.*#replace-a-dead-host\.\n.*Risk.*\n +hedgerow forget h2 --unsafe --authority-key FILE$/,
   );
 });
 

@@ -7,7 +7,7 @@ import type { RecoveryStatus, Status } from '../contract/status.ts';
 import { isUnanswered } from '../support/outage.ts';
 import { listed, printable } from '../support/text.ts';
 import type { Caller } from './commands/types.ts';
-import { forceCommand, storedKeyPath } from './forgetAdvice.ts';
+import { forceCommand, keyLost, storedKeyPath } from './forgetAdvice.ts';
 import { mostHosts, removalsOf, wordFor } from './removals.ts';
 import type { Roster } from './roster.ts';
 
@@ -98,10 +98,11 @@ async function removalStep(caller: Caller, roster: Roster): Promise<RecoveryStat
     ? `Only if ${subject} is permanently off, remove it.`
     : `Only if all of ${listed(forced, mostHosts)} are permanently off, remove them together.`;
   const key = isKeyStored ? '' : ' FILE is your saved copy of authority.key, from the first host.';
+  const withoutKey = isOne && !isKeyStored ? ` ${keyLost}` : '';
   return {
     action: 'force-forget',
     members: ids,
-    summary: `${condition}${key}`,
+    summary: `${condition}${key}${withoutKey}`,
     risk: `This cannot be undone. ${risk} Check on that machine, because this host may be the one that is cut off.`,
     commands: [forceCommand(forced, isKeyStored)],
   };
