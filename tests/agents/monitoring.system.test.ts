@@ -93,6 +93,29 @@ describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {
     expectAlerts('HedgerowNoAddress', input_series, alerts);
   });
 
+  it.each([
+    ['three slow syncs', '0x15 3x5', '1', 1],
+    ['three slow syncs in Prometheus 3', '0x15 3x5', '1.0', 1],
+    ['two slow syncs', '0x15 2x5', '1', 0],
+    ['old slow syncs', '0 9x20', '1', 0],
+  ])('evaluates HedgerowSlowDisk after %s', (_, values, bound, alerts) => {
+    const syncs = 'hedgerow_disk_sync_duration_seconds';
+    const input_series = [
+      { series: `${syncs}_count`, values },
+      { series: `${syncs}_bucket{le="${bound}"}`, values: '0x20' },
+      { series: `${syncs}_bucket{le="10"}`, values },
+    ];
+    expectAlerts('HedgerowSlowDisk', input_series, alerts);
+  });
+
+  it.each([
+    [30, 1],
+    [5, 0],
+  ])('evaluates HedgerowSlowEventLoop for stalls of %i s a minute', (seconds, alerts) => {
+    const series = 'hedgerow_event_loop_delay_seconds_sum';
+    expectAlerts('HedgerowSlowEventLoop', [{ series, values: `0+${seconds}x20` }], alerts);
+  });
+
   function expectAlerts(name: string, input_series: readonly object[], alerts: number): void {
     const expr = `count(ALERTS{alertname="${name}"}) or vector(0)`;
     const promql_expr_test = [

@@ -1,5 +1,11 @@
 // Renders docs/monitoring/alerts.yaml. The conditions are defined here; impact, steps and runbooks come from the diagnostics catalogue.
-import { type Advice, alarms, refusals, waits } from '@hedgerow/core/internal/diagnostics';
+import {
+  type Advice,
+  alarms,
+  refusals,
+  waits,
+  warnings,
+} from '@hedgerow/core/internal/diagnostics';
 
 interface Rule {
   readonly alert: string;
@@ -14,6 +20,7 @@ interface Rule {
 }
 
 const refused = 'hedgerow_add_duration_seconds_count{outcome="none"}';
+const syncs = 'hedgerow_disk_sync_duration_seconds';
 const instance = '{{ $labels.instance }}';
 
 const rules: readonly Rule[] = [
@@ -72,6 +79,27 @@ const rules: readonly Rule[] = [
     advice: waits[code],
     code,
   })),
+  {
+    alert: 'HedgerowSlowDisk',
+    // Three syncs, with a margin because increase() extrapolates. Prometheus 3 stores the bound as "1.0".
+    expr: `increase(${syncs}_count[10m]) - ignoring (le) increase(${syncs}_bucket{le=~"1|1[.]0"}[10m]) > 2.5`,
+    advice: {
+      ...warnings.slow,
+      steps: ['Move other writers off the disk of the state directory, or replace it.'],
+    },
+    summary: `${instance}: Several disk syncs took over 1 s within ten minutes.`,
+  },
+  {
+    alert: 'HedgerowSlowEventLoop',
+    expr: 'rate(hedgerow_event_loop_delay_seconds_sum[5m]) > 1 / 3',
+    // This is longer than the window, so that a single stall never fires.
+    for: '10m',
+    advice: {
+      ...warnings.slow,
+      steps: ['Run `top` to see whether the agent lacks CPU or memory, or waits for its disk.'],
+    },
+    summary: `${instance}: The agent is stalled for over a third of the time.`,
+  },
 ];
 
 function ruleLines({ advice, ...rule }: Rule): readonly string[] {

@@ -324,3 +324,24 @@ groups:
             1. Run `hedgerow doctor` to list the routes and the reasons.
             2. Remove the conflicting route, or run the agent with CAP_NET_ADMIN and iproute2 installed.
           runbook: docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing
+      - alert: HedgerowSlowDisk
+        expr: increase(hedgerow_disk_sync_duration_seconds_count[10m]) - ignoring (le) increase(hedgerow_disk_sync_duration_seconds_bucket{le=~"1|1[.]0"}[10m]) > 2.5
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }}: Several disk syncs took over 1 s within ten minutes."
+          description: |-
+            Writes that need this node are slow, and other members may report it as unreachable.
+            1. Move other writers off the disk of the state directory, or replace it.
+          runbook: docs/runbooks/storage-failure.md#the-node-is-slow
+      - alert: HedgerowSlowEventLoop
+        expr: rate(hedgerow_event_loop_delay_seconds_sum[5m]) > 1 / 3
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }}: The agent is stalled for over a third of the time."
+          description: |-
+            Writes that need this node are slow, and other members may report it as unreachable.
+            1. Run `top` to see whether the agent lacks CPU or memory, or waits for its disk.
+          runbook: docs/runbooks/storage-failure.md#the-node-is-slow
