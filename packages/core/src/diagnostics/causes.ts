@@ -52,6 +52,7 @@ function isEffect({ code, cause, args = {} }: Reported, present: Present): boole
     case 'start/offline-expired':
     case 'leaving/no-recipient':
       return present.waiting('connection');
+    case 'guardians/unreachable':
     case 'space/stranded':
     case 'space/owners-unreachable':
       return present.areUnreachable(args['members']);
@@ -103,6 +104,8 @@ export function effectText({
     return `This host could start containers alone until ${args['time']}.`;
   if (code === 'start') return 'This host has not finished starting.';
   if (code === 'acknowledgement') return 'Some addresses are on their way to a missing host.';
+  if (code === 'guardians')
+    return "Only this host's disk records which addresses it owns: do not restore it from a backup.";
   if (code !== 'quorum') return `${title}.`;
   const allocation = args['allocation'];
   if (allocation === 'no-containers') return 'This host cannot leave its cluster.';

@@ -360,12 +360,12 @@ export const waits: Catalogue<WaitingArguments> = {
       'Forget each member that is permanently off or was reinstalled. `hedgerow doctor` prints the command.',
     ],
     risk: risks.forget,
-    riskyCauses: ['unreachable'],
+    riskyCauses: [],
     next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
       unreachable: ({ members }) =>
-        `this host has no connection to ${names(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. Open the agent port between all hosts. If a host is permanently off or was reinstalled, \`hedgerow doctor\` prints the \`hedgerow forget\` command for it`,
+        `this host has no connection to ${names(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. This ends once it reaches two other hosts`,
       connecting: ({ members }) =>
         `this host is connecting to ${names(members)}, because two other hosts must record which addresses it owns. This normally takes seconds`,
     },

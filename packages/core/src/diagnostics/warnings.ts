@@ -286,7 +286,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       disk: ({ path, longestMs }) => ({
         message: `the disk of ${path} is slow: recent syncs took up to ${(longestMs / 1000).toFixed(1)} s`,
-        remedy: 'Run "iostat -x 1" to see whether that disk is overloaded',
+        remedy: 'Run "vmstat 1": a high "wa" column suggests an overloaded disk',
       }),
       'event-loop': ({ longestMs }) => ({
         message: `the agent is slow: in the last minute its event loop stalled repeatedly, for up to ${(longestMs / 1000).toFixed(1)} s`,

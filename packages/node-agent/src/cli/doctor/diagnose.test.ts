@@ -455,11 +455,16 @@ test('the text folds the warnings that follow from an unreachable host', () => {
   expect(doctorText(diagnose(facts), { colour: false })).toContain(start.message);
 });
 
-test('the folded text still says how to replace a dead host', () => {
+test('the folded text says how to replace a dead host, unless the recovery steps do', () => {
   const agent = { status: { ...status, state: 'isolated' as const } };
   const tries = [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'no answer' }];
   const text = doctorText(diagnose({ ...well, agent, tries }), { colour: false });
   expect(text).toMatch(/causes 1 more warning,.*\n +do: To replace a dead host .*"hedgerow up"/);
+  const recovery = [
+    { action: 'forget' as const, members: [], summary: '', commands: ['hedgerow forget cedar'] },
+  ];
+  const planned = { ...diagnose({ ...well, agent, tries }), recovery };
+  expect(doctorText(planned, { colour: false })).not.toContain('To replace');
 });
 
 test('the text gives the reason for a full pool as its remedy', () => {

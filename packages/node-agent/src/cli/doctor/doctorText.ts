@@ -22,7 +22,8 @@ export function doctorText(
   { colour }: Screen,
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
-  const folded = withEffectsFolded(findings);
+  const hasCommands = recovery?.some(({ commands }) => commands.length > 0) ?? false;
+  const folded = withEffectsFolded(findings, hasCommands);
   const shown = withShortagesMerged(folded);
   const warningsLeft = warnings - (folded.length - shown.length);
   const lines = shown.flatMap(({ level, check, code, message, todo, risk }) => {
@@ -66,17 +67,20 @@ function withShortagesMerged(findings: readonly Diagnosed[]): readonly Diagnosed
 }
 
 /** Replaces the warnings that follow from an unreachable host with one line, because their remedies compete with its own. */
-function withEffectsFolded(findings: readonly Diagnosed[]): readonly Diagnosed[] {
+function withEffectsFolded(
+  findings: readonly Diagnosed[],
+  hasCommands: boolean,
+): readonly Diagnosed[] {
   const host = findings.findLast(({ code, cause }) => code === 'peer' && cause === 'unreachable');
   const effects = findings.filter((each) => each.level === 'warning' && isEffect(each));
   if (host === undefined || effects.length === 0) return findings;
-  // The recovery steps only remove a host, so keep the hint on replacing it.
+  // Refer to `up` only if the recovery steps have no command. After a removal, `forget` says how to go on.
   const isIsolated = effects.some(({ code, cause }) => code === 'peer' && cause === 'isolated');
   const summary: Diagnosed = {
     level: 'warning',
     check: host.check,
     message: `this causes ${plural(effects.length, 'more warning')}, which --json lists`,
-    ...(isIsolated && { todo: replaceHost }),
+    ...(isIsolated && !hasCommands && { todo: replaceHost }),
   };
   return findings
     .filter((each) => !effects.includes(each))

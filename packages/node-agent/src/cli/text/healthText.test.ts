@@ -74,10 +74,12 @@ test.each([quorum, noSpace, noGuardian('birch')])(
   },
 );
 
-test('a register on one disk is reported beside the unreachable member, and hides no shortage', () => {
+test('a register on one disk is an effect of the unreachable member, and hides no shortage', () => {
   const asking = waiting('space', 'requesting', { ...short, donors: 'reachable', answers: [] });
-  const entries = [down, noGuardian('birch'), asking];
-  for (const { message } of entries) expect(textOf({ waiting: entries })).toContain(message);
+  const text = textOf({ waiting: [down, noGuardian('birch'), asking] });
+  expect(text).toContain(asking.message);
+  expect(text.match(/no connection to birch/g)).toHaveLength(1);
+  expect(text).toMatch(/effect\n.*do not restore it from a backup/);
 });
 
 test('expired offline blocks are an effect of the unreachable member', () => {
@@ -120,7 +122,8 @@ test('a force-forget appears only with the checks before it', () => {
 
 test('the risk stands beside a destructive command in a step, a message and a remedy', () => {
   expect(textOf({ recovery: plan('reconnect', 'forget') })).toMatch(/Risk: .*\n +hedgerow forget/);
-  expect(textOf({ waiting: [noGuardian('birch')] })).toMatch(/hedgerow forget.*\n +Risk: /);
+  const held = waiting('space', 'pinned', { ...short, isRestricted: false, pinnedBy: 'birch' });
+  expect(textOf({ waiting: [held] })).toMatch(/hedgerow forget.*\n +Risk: /);
   expect(textOf({ notices: [warning('forget-paused', 'cut-off', {})] })).toMatch(
     /hedgerow forget.*\n +Risk: /,
   );
