@@ -1,11 +1,12 @@
 /** `hedgerow join` and `rejoin`: make this node a member. */
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/crypto';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { Born } from '../../agent/index.ts';
 import { callAgent } from '../../api/index.ts';
 import type { Status } from '../../contract/status.ts';
 import type { DamagedState } from '../../store/index.ts';
+import { listed } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
 import { givenToken, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
@@ -61,6 +62,7 @@ export async function joinIfNeeded(
       token: async () => ok(token),
       isFile: false,
       ifNeeded: true,
+      isBrief: true,
       waitMs,
     });
   const other = await otherCluster(context, known.value.network, ok(token));
@@ -72,12 +74,14 @@ interface Admission {
   readonly isFile: boolean;
   /** If true, the join may replace the state of a member that has left. */
   readonly ifNeeded: boolean;
+  /** If true, a failed connection is reported without advice, because the caller adds its own. */
+  readonly isBrief?: boolean;
   readonly waitMs: number;
 }
 
 async function requestAdmission(
   context: Caller,
-  { ifNeeded, ...attempts }: Admission,
+  { ifNeeded, isBrief, ...attempts }: Admission,
 ): Promise<Result<Born>> {
   const { config, io } = context;
   const { joinAnew, joinCluster } = await import('../../agent/index.ts');
@@ -87,11 +91,34 @@ async function requestAdmission(
     ...attempts,
     join: async (token) => {
       const clear = checkBeforeJoin(context, token);
-      return clear.ok ? joins({ stateDir: config.state, token }) : clear;
+      if (!clear.ok) return clear;
+      const joined = await joins({ stateDir: config.state, token });
+      return isBrief && !joined.ok ? briefRefusal(joined.error, token) : joined;
     },
     ...(ifNeeded ? { known: () => memberHere(context) } : {}),
     tell: (why) => io.err(`Cannot join yet, retrying: ${why}`),
   });
+}
+
+/** The likely reason for each way in which the token's host can be missing. */
+const missingHost: Readonly<Record<string, string>> = {
+  'no-answer': 'It may be off or overloaded, or a firewall may drop that TCP port.',
+  unreachable: 'It may be off, or this host may have no route to it.',
+  refused: 'Hedgerow may be stopped there, or a firewall may reject that TCP port.',
+  'wrong-identity': 'Another host has its address now.',
+};
+
+/** Rewords a failed connection with plain addresses. Other refusals are unchanged. */
+async function briefRefusal(error: Refusal, token: string): Promise<Result<never>> {
+  const { decodeToken } = await import('../../identity/token/index.ts');
+  const read = decodeToken(token);
+  const reason = missingHost[error.code];
+  if (!read.ok || reason === undefined) return { ok: false, error };
+  const places = read.value.dial.map((multiaddr) => {
+    const [, , host, , port] = multiaddr.split('/');
+    return `${host} port ${port}`;
+  });
+  return refuse(error.code, `No connection to the token's host (${listed(places)}). ${reason}`);
 }
 
 /** Prints that this node is now a member, and how to start its agent. */
