@@ -32,6 +32,7 @@ import {
   forgetPlanText,
   forgottenText,
   lateNowText,
+  replacementText,
   unsafePlanText,
   whoText,
 } from '../text/forgetText.ts';
@@ -138,11 +139,17 @@ export const forget: CommandSpec = {
     }
     // Print one JSON document, even for several members.
     if (config.json) return say(context, unsafe ? ended : ended[0], () => '');
-    if (!first.isGone && existsSync(upDoneFile))
-      io.err('To replace it, run "hedgerow up" here, which prints the line for the new host.');
+    if (!first.isGone && existsSync(upDoneFile)) await adviseReplacement(context);
     return ok(undefined);
   },
 };
+
+async function adviseReplacement({ config, io }: Caller): Promise<void> {
+  const status = await callAgent(config.run, 'GET /v1/status');
+  const members = await callAgent(config.run, 'GET /v1/members');
+  if (status.ok && members.ok)
+    io.err(replacementText(printable(members.value), status.value.member));
+}
 
 type Orders = Pick<Call<'POST /v1/forget'>[0], 'order' | 'unsafe'>;
 

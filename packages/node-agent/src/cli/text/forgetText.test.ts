@@ -1,7 +1,14 @@
 import { expect, test } from 'vitest';
 import type { ForgetReport } from '../../contract/departures.ts';
+import type { MemberReport } from '../../contract/members.ts';
 import { timeText } from '../../support/text.ts';
-import { forgetPlanText, forgottenText, lateNowText, unsafePlanText } from './forgetText.ts';
+import {
+  forgetPlanText,
+  forgottenText,
+  lateNowText,
+  replacementText,
+  unsafePlanText,
+} from './forgetText.ts';
 
 const report: ForgetReport = {
   member: '12D3b',
@@ -29,7 +36,9 @@ test('the prompt names the host, what happens to its addresses, and the risk', (
 
 test('a later boot is a risk unless every host has pinned blocks', () => {
   for (const text of [forgetPlanText(pinned, false), unsafePlanText([pinned], false, 'alder')])
-    expect(text).toMatch(/Some stay so until you free them.*If oak still runs, two containers/s);
+    expect(text).toMatch(
+      /oak would use after a reboot stay unused until you free them.*If oak still runs, two containers/s,
+    );
   expect(unsafePlanText([pinned, report], false, 'alder')).toContain(
     'If oak or birch still runs or boots again',
   );
@@ -94,4 +103,23 @@ test('times are rounded to what people say', () => {
     '2 h',
     '24 h',
   ]);
+});
+
+test.each([
+  ['h3', ['h1'], 'on h2, which prints the line'],
+  ['h2', ['h1'], 'here, which prints the line'],
+  ['h2', ['h3'], 'on h1, which prints the line'],
+  ['h3', ['h1', 'h2'], 'here, which prints the next step'],
+])('on %s without %j, a replacement starts with "up" %s', (self, gone, expected) => {
+  const members = [
+    { name: 'h1', role: 'operator' },
+    { name: 'h2', role: 'operator', by: 'h1' },
+    { name: 'h3', role: 'member', by: 'h2' },
+  ].map((each) => ({
+    ...each,
+    member: each.name,
+    connected: each.name !== self,
+    isGone: gone.includes(each.name),
+  }));
+  expect(replacementText(members as MemberReport[], self)).toContain(expected);
 });

@@ -1,7 +1,8 @@
 /** What `hedgerow forget` prints. Each prompt says what the operator confirms, what happens, and the risk. */
 import type { ForgetReport } from '../../contract/departures.ts';
-import type { NamedMember } from '../../contract/members.ts';
+import type { MemberReport, NamedMember } from '../../contract/members.ts';
 import { addressCount, listed, nameOrId, plural, shortId, timeText } from '../../support/text.ts';
+import { isFounder } from '../roster.ts';
 
 /** The prompt of a plain `forget`. */
 export function forgetPlanText(
@@ -54,6 +55,20 @@ export function forgottenText(report: ForgetReport): string {
   return `${whoText(report)} is forgotten: ${whoText(heir)} now has its addresses.`;
 }
 
+/** Says on which host `up` prints a token. The founder comes first, because only its tokens admit operators. */
+export function replacementText(members: readonly MemberReport[], self: string): string {
+  const operators = members.filter(
+    ({ member, role, isGone, connected }) =>
+      role === 'operator' && !isGone && (connected || member === self),
+  );
+  const host =
+    operators.find(isFounder) ?? operators.find(({ member }) => member === self) ?? operators[0];
+  if (host === undefined)
+    return 'To replace it, run "hedgerow up" here, which prints the next step.';
+  const place = host.member === self ? 'here' : `on ${nameOrId(host)}`;
+  return `To replace it, run "hedgerow up" ${place}, which prints the line for the new host.`;
+}
+
 /** The result of `--now` for a member that was forgotten earlier. */
 export function confirmedText(report: ForgetReport): string {
   return `${whoText(report)} is forgotten, and its addresses can be reused.`;
@@ -98,10 +113,10 @@ function ownedText(reports: readonly ForgetReport[]): string {
 function reuseText(held: string, reports: readonly ForgetReport[], now: boolean): string {
   if (now) return 'They can be reused immediately (--now).';
   const time = timeText(Math.max(...reports.map(({ restMs }) => restMs)));
-  const pinned = reports.some(hasPins)
-    ? '. Some stay so until you free them: see "hedgerow status"'
-    : '';
-  return `${held} stay unused for ${time}${pinned}.`;
+  const holdDown = `${held} stay unused for ${time}.`;
+  const pinning = reports.filter(hasPins).map(nameOrId);
+  if (pinning.length === 0) return holdDown;
+  return `${holdDown} Those that ${pinning.join(' or ')} would use after a reboot stay unused until you free them: "hedgerow status" will list them.`;
 }
 
 function durableLines(report: ForgetReport, areKept: boolean): readonly string[] {
