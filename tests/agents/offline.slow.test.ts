@@ -57,7 +57,7 @@ it('allocates from them within the time, by a sound clock and on the same machin
   const status = edge.status();
   expect(status).toMatchObject({ state: 'isolated', offline: { state: 'in-use', blocks } });
   expect(statusText(status, { colour: false }, true)).toMatch(
-    /offline blocks {2}in use without the other hosts until \d{4}-.*Z\n +default +2 of 2 +10\.83\./,
+    /offline blocks {2}this host started alone and can use them until \d{4}-.*Z\n +default +2 of 2 +10\.83\./,
   );
 
   setClock(13 * hourMs);

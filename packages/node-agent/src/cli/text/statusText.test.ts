@@ -315,3 +315,16 @@ test('a replacement does not read that it was itself forgotten', () => {
     'An earlier host named alder (12D3old) was forgotten',
   );
 });
+
+test.each([
+  ['oak', ['forget oak --now', 'Risk']],
+  ['elm', ['forget elm --now', 'Risk', 'forget oak --now', 'Risk']],
+])('the pins of oak and a hold-down for %s print each command once', (name, expected) => {
+  const pins = [
+    { member: '12D3old', name: 'oak', blocks: [], command: 'hedgerow forget oak --now' },
+  ];
+  const holdDown = { holdDownLeftMs: 1000, holdDownCommands: [`hedgerow forget ${name} --now`] };
+  const pools = status.pools.slice(0, 1).map((pool) => ({ ...pool, ...holdDown }));
+  const text = statusText({ ...status, alarms: [], waiting: [], pools, pins }, plain);
+  expect(text.match(/forget \w+ --now|Risk/g)).toEqual(expected);
+});

@@ -9,6 +9,7 @@ import type {
   HoldingStatus,
   NodeReport,
   OfflineStatus,
+  PinStatus,
   PoolStatus,
   Status,
 } from '../../contract/status.ts';
@@ -42,9 +43,11 @@ const tones: Readonly<Record<Status['state'], Tone>> = {
   stopped: 'quiet',
 };
 
+type StatusWithNodes = Status & { readonly nodes?: readonly NodeReport[] };
+
 /** Formats a status, without a final newline. `nodes` has the reports of all members, if the agent provides them. */
 export function statusText(
-  status: Status & { readonly nodes?: readonly NodeReport[] },
+  status: StatusWithNodes,
   screen: Screen,
   isVerbose: boolean = false,
 ): string {
@@ -56,7 +59,7 @@ export function statusText(
     ...containersText(status),
     ...healthText(status, colour, isVerbose),
     selfText(status),
-    ...status.pools.map((pool) => poolText(pool, status.nodes, isVerbose)),
+    ...status.pools.map((pool) => poolText(pool, status, isVerbose)),
     ...sharedNamesText(status),
     ...offlineText(status, isVerbose),
     ...pinsText(status.pins ?? []),
@@ -113,11 +116,7 @@ function sharedNamesText(status: Status): readonly string[] {
   return [[...lines, `  voters: ${voterNames.join(', ') || 'none yet'}`].join('\n')];
 }
 
-function poolText(
-  pool: PoolStatus,
-  nodes: readonly NodeReport[] | undefined,
-  isVerbose: boolean,
-): string {
+function poolText(pool: PoolStatus, status: StatusWithNodes, isVerbose: boolean): string {
   const committed = pool.holdings.filter((holding) => holding.use === 'committed');
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
@@ -127,14 +126,14 @@ function poolText(
   const rows = isVerbose ? rowsOf(pool.holdings) : plainRowsOf(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${isVerbose ? blocks : 'on this host'}: ${free}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
-  return [...lines, ...notesOf(pool, nodes, isVerbose).filter((note) => note !== undefined)].join(
+  return [...lines, ...notesOf(pool, status, isVerbose).filter((note) => note !== undefined)].join(
     '\n',
   );
 }
 
 function notesOf(
   pool: PoolStatus,
-  nodes: readonly NodeReport[] | undefined,
+  { nodes, pins = [] }: StatusWithNodes,
   isVerbose: boolean,
 ): readonly (string | undefined)[] {
   const { name, disabled, outsideZone, holdings, holdDownLeftMs } = pool;
@@ -145,7 +144,7 @@ function notesOf(
   const holdDown =
     holdDownLeftMs === undefined
       ? undefined
-      : `  addresses of a forgotten host are not usable yet; ${holdDownEnd(holdDownLeftMs, pool)}`;
+      : `  addresses of a forgotten host are not usable yet; ${holdDownEnd(holdDownLeftMs, pool, pins)}`;
   if (outsideZone !== undefined) {
     const moves = '  this space moves to a member there once it is unused and one is reachable';
     return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moves, holdDown];
@@ -211,13 +210,19 @@ function guardianText({ guardians }: Status, colour: boolean): string {
   return `guardians  ${reachable} of ${members.length} reachable, ${needed} (epoch ${epoch})\n  ${names.join(', ')}`;
 }
 
-function holdDownEnd(leftMs: number, { holdDownExtended, holdDownCommands }: PoolStatus): string {
+function holdDownEnd(
+  leftMs: number,
+  { holdDownExtended, holdDownCommands }: PoolStatus,
+  pins: readonly PinStatus[],
+): string {
   if (holdDownExtended)
     return 'they stay unused while that host may boot again, or its containers may still run';
   if (leftMs === 0)
     return 'the first are usable once this host has probed them. That takes 1 to 2 min per 4,096 addresses, and pauses while too few hosts answer';
   const end = `the first are usable in ${timeText(leftMs)} at the earliest`;
   if (holdDownCommands === undefined) return end;
+  if (holdDownCommands.every((each) => pins.some(({ command }) => command === each)))
+    return `${end}. To reuse them now, see "addresses of forgotten hosts" below`;
   return `${end}. If it will never run again, reuse them now with: ${holdDownCommands.join('; ')}\n  Risk: If it boots after that, two containers can get the same address.`;
 }
 
@@ -241,8 +246,10 @@ function offlineText({ offline, pools }: Status, isVerbose: boolean): readonly s
   return [`${title}  ${term}\n${table(rows)}${pinAwaits.length > 0 ? waits : ''}`];
 }
 
+const startedAlone = 'this host started alone and can use them';
+
 function pinnedText({ state, blocks, pinned = [] }: OfflineStatus, isVerbose: boolean): string {
-  const use = state === 'in-use' ? 'in use without the other hosts' : 'usable after a reboot';
+  const use = state === 'in-use' ? startedAlone : 'usable after a reboot';
   const isPartial = pinned.length < blocks.length;
   if (!isVerbose) return `${use}, ${isPartial ? 'some ' : ''}with no time limit`;
   const which = isPartial ? `${pinned.length} of ${blocks.length} ` : '';
@@ -254,7 +261,7 @@ function termText({ state, until }: OfflineStatus): string {
     case 'standby':
       return `usable after a reboot until ${until}`;
     case 'in-use':
-      return `in use without the other hosts until ${until}`;
+      return `${startedAlone} until ${until}`;
     case 'expired':
       return `expired at ${until}`;
     case 'clock-behind':
