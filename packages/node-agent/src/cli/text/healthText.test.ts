@@ -122,7 +122,7 @@ test('a force-forget appears only with the checks before it', () => {
 
 test('the risk stands beside a destructive command in a step, a message and a remedy', () => {
   expect(textOf({ recovery: plan('reconnect', 'forget') })).toMatch(/Risk: .*\n +hedgerow forget/);
-  const held = waiting('space', 'pinned', { ...short, isRestricted: false, pinnedBy: 'birch' });
+  const held = waiting('space', 'pinned', { ...short, pinnedBy: 'birch', blocks: 1 });
   expect(textOf({ waiting: [held] })).toMatch(/hedgerow forget.*\n +Risk: /);
   expect(textOf({ notices: [warning('forget-paused', 'cut-off', {})] })).toMatch(
     /hedgerow forget.*\n +Risk: /,
