@@ -260,6 +260,8 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
   it('starts containers whose driver is killed and comes back', async () => {
     const [host] = hosts;
     await host.driver.kill();
+    // The driver ends after the process that entered the host. Docker would lose a request that reaches it before.
+    await until('its socket is closed', () => host.type('! grep hedgerow-docker /proc/net/unix'));
     const starts = ['late-1', 'late-2'].map((name) => start(host, name));
     host.startDriver();
     await Promise.all(starts);
