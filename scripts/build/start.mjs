@@ -53,7 +53,7 @@ async function tuneCompilers() {
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString('--no-turbofan --invocation-count-for-maglev=5000 --regexp-tier-up-ticks=100');
   // By default, V8 lets garbage grow to three times the live heap, which is hundreds of MB in a large cluster.
-  setFlagsFromString('--heap-growing-percent=30');
+  setFlagsFromString('--heap-growing-percent=60');
   await nextTurn();
 }
 
