@@ -112,7 +112,9 @@ export const removeDurableHolder: FaultEvent = {
     cluster.after(100_000, () => {
       const running = cluster.nodes.filter(({ isUp }) => isUp);
       const heir = running[which % running.length];
-      if (heir && holder.isGone) tellForget(heir, holder.member, how === 2, false);
+      if (heir === undefined || !holder.isGone) return;
+      cluster.tried.add('forget');
+      tellForget(heir, holder.member, how === 2, false);
     });
     return said;
   },

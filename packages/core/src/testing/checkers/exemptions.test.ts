@@ -120,6 +120,32 @@ it.each([
   },
 );
 
+it.each([
+  { now: true, named: 'other', isEarly: false },
+  { now: false, named: 'other', isEarly: true },
+  { now: true, named: 'one', isEarly: true },
+] as const)(
+  'a repeated force-forget ends a hold-down only with --now for that member: %o',
+  ({ now, named, isEarly }) => {
+    const staged = stage(2);
+    const { cluster, one, other } = staged;
+    const block = openBlock(other);
+    const withBlock = (use: Holding['use']): Estate => ({
+      ...estateOf(one),
+      holdings: [{ ...block, use }],
+    });
+    const taken = new TakenBlocks();
+    taken.stepped(one, { type: 'start' } as never);
+    taken.changed(other, estateOf(other), { ...estateOf(other), sealed: true, holdings: [] });
+    taken.changed(one, estateOf(one), withBlock('resting'));
+    const heir = { cluster, replica: { registers: { isGone: () => true } } };
+    const orders = [{ member: staged[named].member }];
+    taken.stepped(heir as never, { type: 'giveUp', orders, now } as never);
+    const violation = taken.changed(one, withBlock('resting'), withBlock('reserve'));
+    expect(violation !== undefined).toBe(isEarly);
+  },
+);
+
 it('S19 reports a block that stays closed only while its node has a quorum', () => {
   const { cluster, one } = stage(3);
   for (const block of one.state?.blocks.values() ?? []) Object.assign(block, { phase: 'lent' });

@@ -36,8 +36,11 @@ export class TakenBlocks {
     if (input.type === 'forget' && input.now) this.waiveLater(node, input.member);
     if (input.type === 'start' && state) this.holdDownMs.set(member, state.tuning.forgetRestMs);
     if (input.type === 'forget' && input.now) this.waived.forget.add(input.member);
-    if (input.type === 'giveUp' && input.now)
-      for (const order of input.orders) this.waived.census.add(order.member);
+    if (input.type !== 'giveUp' || !input.now) return;
+    for (const order of input.orders) {
+      this.waiveLater(node, order.member);
+      this.waived.census.add(order.member);
+    }
   }
 
   /** A register changed. Returns a violation if that ends a hold-down early. */

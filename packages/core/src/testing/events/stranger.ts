@@ -140,7 +140,9 @@ function traceOf({ state, replica, disk, cluster }: Machine): string {
   return JSON.stringify([rest, replica?.hash(), written], plain);
 }
 
-function plain(_key: string, value: unknown): unknown {
+function plain(key: string, value: unknown): unknown {
+  // The set that is being built for a checkpoint has cycles.
+  if (key === 'successor') return value !== undefined;
   if (value instanceof Map || value instanceof Set) return [...value];
   if (value instanceof Uint8Array) return toHex(value);
   return typeof value === 'bigint' ? `${value}` : value;
