@@ -360,7 +360,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'Forget each member that is permanently off or was reinstalled. `hedgerow doctor` prints the command.',
     ],
     risk: risks.forget,
-    riskyCauses: [],
+    riskyCauses: ['unreachable'],
     next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
