@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
- * A look that starts a program would occupy a core for the whole wait, so a test pauses for as long as its look took, up to this limit.
+ * A poll that starts a program would occupy a core for the whole wait, so a test pauses for as long as its last poll took, up to this limit.
  * Benchmarks measure their waits, and do without that pause.
  */
 const longestPauseMs = process.env['VITEST'] === undefined ? 0 : 500;

@@ -59,7 +59,7 @@ export interface ShellPorts extends StoragePorts {
  * not charge for the requests that queue behind a slow write.
  */
 const slowWriteMs = 20;
-/** After a slow write, the node reads messages for a tenth of its duration, and for at most this long. */
+/** After a slow write, the node reads messages for a tenth of that write's duration, up to this limit. */
 const longestReadMs = 100;
 
 /** Runs the reducer of a live node, and queues its inputs. It processes none until `connect` is called. */
