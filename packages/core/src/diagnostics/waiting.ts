@@ -365,7 +365,7 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
       unreachable: ({ members }) =>
-        `this host has no connection to ${names(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. This ends once it reaches two other hosts`,
+        `this host has no connection to ${names(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. This ends once it reaches two other hosts. If a host is permanently off, run \`hedgerow forget NAME\``,
       connecting: ({ members }) =>
         `this host is connecting to ${names(members)}, because two other hosts must record which addresses it owns. This normally takes seconds`,
     },
