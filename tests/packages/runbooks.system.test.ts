@@ -6,13 +6,13 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runbookPath } from '../../packages/node-agent/src/cli/surroundings.ts';
+import { runbookPath } from '../../packages/node-agent/src/cli/manual.ts';
 import { layDocs } from '../../scripts/package/contents/docs.ts';
 import { layNpmPayload } from '../../scripts/package/contents/npmPayload.ts';
 import { documents } from '../../scripts/package/contents/payload.ts';
 import { dist } from '../../scripts/setup/paths.mjs';
 import { sections } from '../generators/diagnosticsPage.ts';
-import { mustRun } from '../support/run.ts';
+import { mustRun, run } from '../support/run.ts';
 
 const top = mkdtempSync(join(tmpdir(), 'hedgerow-runbooks-'));
 const runbooks = new Set(sections.flatMap(({ entries }) => entries.map(({ runbook }) => runbook)));
@@ -62,6 +62,25 @@ test('the installed `hedgerow status` prints the full path', async () => {
     const bundle = join(top, 'dist/npm/lib/hedgerow.mjs');
     const { stdout } = await mustRun(process.execPath, [bundle, 'status', '--run', top]);
     expect(stdout).toContain(`Runbook: ${join(top, 'dist/npm', runbook)}`);
+  } finally {
+    agent.close();
+  }
+});
+
+test('an error of an installed command cites the full path of a guide', async () => {
+  const message = 'See docs/how-to/pools.md#grow-a-pool, and not /srv/docs/how-to/pools.md.';
+  const agent = createServer((_request, response) => {
+    response.writeHead(409, { 'content-type': 'application/json' });
+    response.end(JSON.stringify({ code: 'refused', message }));
+  });
+  const runDir = mkdtempSync(join(top, 'run-'));
+  await once(agent.listen(join(runDir, 'api.sock')), 'listening');
+  try {
+    const words = [join(top, 'dist/npm/lib/hedgerow.mjs'), 'names', '--run', runDir];
+    expect((await run(process.execPath, words)).stderr).toContain(
+      `See ${top}/dist/npm/docs/how-to/pools.md#grow-a-pool, and not /srv/docs/how-to/pools.md.`,
+    );
+    expect((await run(process.execPath, [...words, '--json'])).stdout).toContain(message);
   } finally {
     agent.close();
   }

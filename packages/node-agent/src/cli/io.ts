@@ -4,6 +4,7 @@ import { writeSync } from 'node:fs';
 import { createInterface, type ReadLineOptions } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import { type InputKind, readInputStream, readStreamBytes } from '../support/inputFile.ts';
+import { withManualPaths } from './manual.ts';
 
 /** The environment, standard streams, prompts and signals of a command. */
 export interface Io {
@@ -76,7 +77,7 @@ export function processIo(): Io {
       process.stdout.write(`${line}\n`);
     },
     err: (line) => {
-      process.stderr.write(`${line}\n`);
+      process.stderr.write(`${withManualPaths(line)}\n`);
     },
     input: () =>
       process.stdin.isTTY === true ? ask('Token: ') : readInputStream(process.stdin, 'token'),

@@ -1,8 +1,6 @@
-/** What kind of system a command runs in, and the advice that depends on it: how to start the agent, and where the runbooks are. */
+/** What kind of system a command runs in, and how to start the agent there. */
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Command } from 'commander';
-import type { Status } from '../contract/status.ts';
 import { shellWord } from '../support/text.ts';
 import { commonOptions, nodeOptions } from './config/index.ts';
 import { camelCase, valuesOf } from './options.ts';
@@ -71,33 +69,4 @@ function agentWords(command: Command): readonly string[] {
     for (const each of [value].flat()) words.push(`--${key}`, `${each}`);
   }
   return words;
-}
-
-/**
- * The directories that may contain `docs/`, relative to the program's bundle. The first applies to the Debian package,
- * the archive and the image, and the second to the npm package.
- */
-const places = ['../../share/doc/hedgerow', '..'];
-
-/**
- * Returns the installed path of a runbook such as `docs/runbooks/clone.md#steps`, so that `hedgerow status` prints a
- * path that opens on this machine. The path is unchanged if the page is not installed.
- */
-export function runbookPath(runbook: string, bundleDir: string = import.meta.dirname): string {
-  const paths = places.map((place) => join(bundleDir, place, runbook));
-  return paths.find((path) => existsSync(path.replace(/#[\w-]*$/, ''))) ?? runbook;
-}
-
-/** The status with full paths of runbooks, for display. JSON output keeps the relative ones. */
-export function withRunbookPaths<T extends Pick<Status, 'alarms' | 'waiting' | 'notices'>>(
-  status: T,
-): T {
-  const locate = <Entry extends { readonly runbook?: string }>(entry: Entry): Entry =>
-    entry.runbook === undefined ? entry : { ...entry, runbook: runbookPath(entry.runbook) };
-  return {
-    ...status,
-    alarms: status.alarms.map(locate),
-    waiting: status.waiting.map(locate),
-    ...(status.notices && { notices: status.notices.map(locate) }),
-  };
 }

@@ -70,8 +70,7 @@ function networkSteps(
   hasDns: boolean,
 ): readonly Step[] {
   return runtimes.map((runtime, at) => ({
-    title: `Create the ${runtime.name} network ${networkName}`,
-    explanation: ', unless it exists',
+    title: `Create the ${runtime.name} network ${networkName}, unless it exists`,
     async run(host) {
       const all = await host.node.pools();
       if (!all.ok) return all;
