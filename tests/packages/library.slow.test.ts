@@ -17,7 +17,7 @@ let project = '';
 beforeAll(async () => {
   const home = createHome(cleanup);
   project = join(home, 'project');
-  await installInProject(project, ['--offline', '--no-audit', await packLibrary(home)]);
+  await installInProject(project, ['--offline', await packLibrary(home)]);
   symlinkSync(join(root, 'node_modules/@types'), join(project, 'node_modules/@types'));
 }, 120_000);
 

@@ -18,12 +18,17 @@ const userPath = (process.env['PATH'] ?? '')
   .filter((folder) => !/\/node_modules\/|\/\.cache\//.test(folder))
   .join(':');
 
+/** An install can hang in its audit if the registry is a mirror. */
+const quietNpm = { npm_config_audit: 'false', npm_config_update_notifier: 'false' };
+
 /** Words before a command that run it in `folder` with the user's PATH, and without the settings of the npm that runs the tests. */
 function asUser(folder: string, variables: Record<string, string> = {}): string[] {
   const inherited = Object.keys(process.env).filter((name) =>
     /^(npm_(?!config_(registry|cafile))|VITEST|NODE_ENV|HEDGE_TOOL_CACHE)/.test(name),
   );
-  const set = Object.entries({ PATH: userPath, ...variables }).map((pair) => pair.join('='));
+  const set = Object.entries({ PATH: userPath, ...quietNpm, ...variables }).map((pair) =>
+    pair.join('='),
+  );
   return ['env', '-C', folder, ...inherited.flatMap((name) => ['-u', name]), ...set];
 }
 

@@ -121,7 +121,7 @@ test.skipIf(requires({ root: true, netns: true }))(
   async () => {
     const home = createHome(cleanup);
     const project = join(home, 'project');
-    await installInProject(project, ['--no-audit', ...(await packLibraries(home))]);
+    await installInProject(project, await packLibraries(home));
     writeFileSync(join(project, 'driver.mjs'), driver);
     const east = await createGateway(project, 'east');
     const west = await createGateway(project, 'west');

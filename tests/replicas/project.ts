@@ -12,7 +12,7 @@ export const programFile = 'src/replicas/program.ts';
 /** Packs and installs the build. Returns the project's folder. */
 export async function createProject(home: string): Promise<string> {
   const project = join(home, 'project');
-  await installInProject(project, ['--no-audit', ...(await packLibraries(home))]);
+  await installInProject(project, await packLibraries(home));
   for (const file of ['replicas/program.ts', 'support/remote.ts'])
     cpSync(join(import.meta.dirname, '..', file), join(project, 'src', file));
   writeFileSync(join(project, 'src/package.json'), '{ "type": "module" }');
