@@ -4,7 +4,8 @@
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import type { AgentProcess } from '../support/agentProcess.ts';
+import type { Status } from '@hedgerow/node-agent';
+import { type AgentProcess, askSocket } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
@@ -29,8 +30,13 @@ const isFirst = release === '623671a';
 const pools = ['default=10.45.0.0/24,block=29', 'six=fd00:45::/116,block=124,subnet=block'];
 const paths = ['status', 'map', 'addresses', 'members', 'pools', 'tokens', 'authorities'];
 const agentFlags = ['--leak-collection', 'off', '--low-free', '2', '--high-free', '16'];
-/** So that the databases hold a checkpoint and offline blocks. */
-const laterFlags = ['--checkpoint-entries=20', '--checkpoint-interval=1s', '--offline-blocks=1'];
+/** So that the databases hold a checkpoint and pinned offline blocks. */
+const laterFlags = [
+  '--checkpoint-entries=20',
+  '--checkpoint-interval=1s',
+  '--offline-blocks=1',
+  '--pin-blocks=on',
+];
 
 /** A value that is not the default for each key of the configuration file. */
 const settings: Readonly<Record<string, unknown>> = {
@@ -65,6 +71,7 @@ const settings: Readonly<Record<string, unknown>> = {
   'high-free': 50,
   'reserve-blocks': 3,
   'offline-blocks': 2,
+  'pin-blocks': 'on',
   rejoin: '/etc/hedgerow/token',
   heartbeat: '7s',
   'reclaim-delay': '20m',
@@ -157,6 +164,7 @@ async function startContainers(
 async function operate(first: TestNode, home: string, { hedgerow }: ReleaseBuild) {
   await first.json('pool', 'add', 'added=10.46.0.0/24,block=28,sticky=1h', '--yes');
   await first.json('pool', 'set', 'default', 'exclude=10.45.0.240/29');
+  await first.json('pool', 'set', 'added', 'isolated=true');
   const lan = 'lan=10.47.0.0/25,range=10.47.0.16-10.47.0.47,static=10.47.0.8/30,sticky=1d';
   await first.json('pool', 'add', lan, '--yes');
   await first.json('pool', 'grow', 'lan', '10.47.0.0/24', '--yes');
@@ -179,6 +187,7 @@ async function allocateDurable(first: TestNode, second: TestNode): Promise<Recor
   for (const name of ['laptop', 'released', 'phone'])
     await until(`${name} has an address`, () => first.json('addr', 'add', name, '--pool=shared'));
   await first.json('addr', 'rm', 'released');
+  await askSocket(first.place, '/v1/durable/update', { name: 'phone', value: { owner: 'ada' } });
   await until('the VM has an address', () => second.json('addr', 'add', 'vm', '--pool=added'));
   const { stdout } = await second.cli('addr', 'export');
   return JSON.parse(stdout);
@@ -225,7 +234,10 @@ async function record(): Promise<object> {
   const durable = isFirst ? undefined : await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
   for (const { agent } of isFirst ? [] : cluster)
-    await until('there is a checkpoint', async () => !!(await agent.status()).checkpoint?.id);
+    await until('there are a checkpoint and pinned blocks', async () => {
+      const { checkpoint, offline } = await agent.ask<Status>('/v1/status');
+      return !!checkpoint?.id && !!offline?.pinned?.length;
+    });
   const { token } = await first.json<{ token: string }>('token', 'create');
   const answers = await until('all have the same map', async () => {
     const all = await Promise.all(cluster.map(({ agent }) => answersOf(agent)));

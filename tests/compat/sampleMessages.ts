@@ -9,6 +9,7 @@ const payload = Uint8Array.of(1, 2, 3);
 const piece = { pool: 'default', prefix: '10.45.0.8/29' };
 const stuck = { member, epoch: 2, store: 'store', signature };
 const census = { owners: [member], stuck: [stuck] };
+const disowned = [{ member, start: bootNonce, signature: 'ef'.repeat(64) }];
 
 /** Plain data: the release that is recorded checks them. */
 export const sampleMessages: readonly object[] = [
@@ -17,10 +18,12 @@ export const sampleMessages: readonly object[] = [
     network: `sha256:${hash}`,
     bootNonce,
     hash,
-    about: { epoch: 2, taken: 3, given: 4 },
+    about: { epoch: 2, taken: 3, given: 4, durableSerial: 5 },
     proof: payload,
     isSmall: true,
     asks: true,
+    isCopied: true,
+    disowned,
     checkpoint: hash,
   },
   {
@@ -69,6 +72,9 @@ export const sampleMessages: readonly object[] = [
   { type: 'stillHeard', owner: member },
   { type: 'holdDown', owner: member, blocks: [{ record: hash.slice(0, 16), leftMs: 1 }] },
   { type: 'stillUsed', ...piece },
+  { type: 'disowned', disowned },
+  { type: 'pins', id: hash, members: hash },
+  { type: 'pinsStored', id: hash },
   { type: 'census', ...census, orders: [{ member, heir: member, by: member, signature }] },
   {
     type: 'censusAnswer',

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { must } from '@hedgerow/core';
-import { type Agent, createAgent, joinCluster } from '@hedgerow/node-agent';
+import { type Agent, createAgent, joinCluster, type Status } from '@hedgerow/node-agent';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
@@ -19,6 +19,8 @@ import { until } from '../support/until.ts';
 import {
   addressesOf,
   holdRecordedAddresses,
+  type RecordedNode,
+  type Recording,
   recordedReleases,
   recordingOf,
   restoreNode,
@@ -55,6 +57,21 @@ function load(text: string) {
   const file = join(createHome(cleanup), 'config.yaml');
   writeFileSync(file, text);
   return must(loadConfig({ flags: {}, env: {}, file }));
+}
+
+async function startRecorded(recording: Recording, node: RecordedNode, home: string) {
+  return must(
+    await createAgent({
+      ...restoreNode(recording, node, home),
+      name: node.name,
+      listen: [node.listen],
+      // The same boot of the same machine, wherever the test runs.
+      bootId: recording.bootId,
+      machine: {},
+      leakCollection: 'off',
+      tuning: { heartbeatMs: 1000, lowFree: 2, highFree: 16 },
+    }),
+  );
 }
 
 /** Without what a process or the clock decides. */
@@ -120,6 +137,20 @@ describe.each(openable)('the release $release', (recording) => {
     },
   );
 
+  const { offline } = recording.nodes[1].answers['/v1/status'] as Status;
+  if (offline?.pinned !== undefined)
+    it('keeps the pins of a member that is off', { timeout: 400_000 }, async ({
+      onTestFinished,
+    }) => {
+      const own = createCleanup();
+      onTestFinished(() => own.run());
+      await holdRecordedAddresses(own);
+      const [node, absent] = recording.nodes;
+      const agent = await startRecorded(recording, node, createHome(cleanup));
+      own.add(node.name, () => agent.stop());
+      expect(must(agent.aboutForget(absent.name)).pinnedBlocks).toBe(offline.pinned?.length);
+    });
+
   describe('its cluster', () => {
     const agents: Agent[] = [];
     const own = createCleanup();
@@ -130,18 +161,7 @@ describe.each(openable)('the release $release', (recording) => {
     beforeAll(async () => {
       await holdRecordedAddresses(own);
       for (const node of recording.nodes) {
-        const agent = must(
-          await createAgent({
-            ...restoreNode(recording, node, home),
-            name: node.name,
-            listen: [node.listen],
-            // The same boot of the same machine, wherever the test runs.
-            bootId: recording.bootId,
-            machine: {},
-            leakCollection: 'off',
-            tuning: { heartbeatMs: 1000, lowFree: 2, highFree: 16 },
-          }),
-        );
+        const agent = await startRecorded(recording, node, home);
         own.add(node.name, () => agent.stop());
         agents.push(agent);
       }

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { sectionAt } from './anchors.ts';
 
-/** The links of the releases from 0.1.2 to 0.3.0 below `docs/`, each with phrases of the steps that it must lead to. */
+/** The links of the releases from 0.1.2 to 0.4.0 below `docs/`, each with phrases of the steps that it must lead to. */
 const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/cni-runtimes.md': ['.conflist', 'hedgerow install --bin-dir'],
   'how-to/install.md': ['npm install -g', 'apt install'],
@@ -74,6 +74,22 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/upgrade.md': ['apt install'],
   'runbooks/host-setup.md': ['hedgerow doctor'],
   'runbooks/lost-quorum.md#names-of-durable-pools': ['durable=only'],
+  'how-to/host-networking.md#saved-rulesets': ['nft list ruleset', '`doctor`'],
+  'how-to/host-networking.md#vxlan': ['`nft`', '`doctor` prints the rule'],
+  'how-to/monitoring.md#metrics-and-alerts': ['`server-down`', '--http'],
+  'how-to/names.md#short-names': ['`dns-conflict`', 'SERVICE.PROJECT'],
+  'how-to/pools.md#isolate-a-pool': ['isolated=true', '--forwarding'],
+  'how-to/troubleshooting.md#a-container-does-not-start': ['`no-allocation`', 'hedgerow up'],
+  'how-to/troubleshooting.md#a-host-cannot-join-or-connect': ['`port`', '`clock`'],
+  'how-to/troubleshooting.md#a-name-does-not-resolve': ['`dns-lookup`', '--dns on'],
+  'how-to/troubleshooting.md#no-traffic-between-hosts': ['`routing`', '`firewall`'],
+  'how-to/troubleshooting.md#the-wrong-container-answers': ['`stale-routes`', 'hedgerow names'],
+  'runbooks/name-log.md#alarm-names-forked': ['`names-forked`', '--discarded'],
+  'runbooks/name-log.md#alarm-names-invalid': ['`names-invalid`', 'Stop the agent'],
+  'runbooks/other-cluster.md': ['`other-cluster`', 'hedgerow key renew'],
+  'runbooks/restored-disk.md#the-node-waits-for-its-peers': ['`state-copied`', '--alone'],
+  'runbooks/storage-failure.md#the-disk-is-full': ['`disk-full`', 'hedgerow.db-wal'],
+  'runbooks/storage-failure.md#the-node-is-slow': ['`slow`', 'vmstat'],
 };
 
 it.each(Object.entries(released))('docs/%s leads to its steps', (link, phrases) => {
