@@ -99,6 +99,14 @@ describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two h
     await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
   });
 
+  it('keep their claim to the bare name while Docker is stopped, as in a shutdown', async () => {
+    await alder.sh('systemctl stop docker.socket docker');
+    await expect.poll(() => birch.sh('hedgerow names')).not.toContain('alder');
+    expect(await birch.sh('hedgerow status')).toMatch(/"db".*project shop \(on [^)]*alder/);
+    await alder.sh('systemctl start docker');
+    await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
+  });
+
   it('recover from restarts and crashes, also behind an nginx that resolves only once', async () => {
     // A container returns with a new MAC address. The host must learn it, and not only once its ARP entry has expired.
     await birch.sh('sysctl net.ipv4.neigh.hedgerow0.base_reachable_time_ms=3600000');

@@ -133,6 +133,12 @@ function fullName({ example = 'SERVICE.PROJECT' }: Rivalry): string {
   return `${example}.hedgerow.internal`;
 }
 
+function claimEnd({ projects }: Rivalry): string {
+  return projects.some(({ isRemoved }) => isRemoved)
+    ? '. The claim of a removed container ends after 15 minutes, or within 24 hours if its project has other containers'
+    : '';
+}
+
 function promote({ member, name }: Promotion): string {
   return `To make ${name} an operator, run "${promotionCommand(member)}"`;
 }
@@ -425,11 +431,11 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       shared: (args) => ({
         message: `Hedgerow does not resolve ${shortNames(args.names)}, claimed by ${args.projects.map(rival).join(' and ')}, and Docker may answer plain "${args.names[0]}" with the wrong project's container`,
-        remedy: `Use full names, such as ${fullName(args)}. "hedgerow names" lists them`,
+        remedy: `Use full names, such as ${fullName(args)}. "hedgerow names" lists them${claimEnd(args)}`,
       }),
       passed: (args) => ({
         message: `${shortNames(args.names)} passed from ${args.projects.map(rival).join(' to ')}`,
-        remedy: `Stop any client of the former, and use full names, such as ${fullName(args)}`,
+        remedy: `Stop any client of the former, and use full names, such as ${fullName(args)}. This warning ends within two days`,
       }),
       hidden: ({ name, client, container }) => ({
         message: `in ${client}, "${name}" leads to ${name}.hedgerow.internal, and not to ${container} on its own network`,

@@ -163,7 +163,8 @@ class NameService {
     for (const watch of this.#watches) watch.renew();
     const rows = await this.#parts.runDirectory.listAddresses();
     const place = placeOf(this.#parts);
-    const { list, projects, neighbours, isPending, warnings } = localNames(place, rows);
+    const isInPool = (address: string): boolean => ownerOf(this.#parts, address) !== undefined;
+    const { list, projects, neighbours, isPending, warnings } = localNames(place, rows, isInPool);
     this.#exchange.publish(list, projects);
     if (neighbours.length > 0 || this.#neighbours.length > 0) this.#write();
     this.#neighbours = neighbours;

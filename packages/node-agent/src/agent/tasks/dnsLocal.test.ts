@@ -1,5 +1,8 @@
-// A node warns exactly when it omits names or members.
-import { expect, it } from 'vitest';
+// A node warns exactly when it omits names or members, and tells which containers are stopped.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { dockerFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { localNames, servedMembers } from './dnsLocal.ts';
 
 const place = { root: '/nonexistent', boot: '/nonexistent/boot' };
@@ -9,17 +12,19 @@ const warned = (text: string): unknown[] => [
   expect.objectContaining({ code: 'dns-incomplete', message: expect.stringContaining(text) }),
 ];
 
+const row = {
+  address: '10.0.0.2',
+  pool: 'default',
+  block: '10.0.0.0/26',
+  network: 'pods',
+  interface: 'eth0',
+};
+
 function namesOf(pods: readonly string[]): ReturnType<typeof localNames> {
-  const row = {
-    address: '10.0.0.2',
-    pool: 'default',
-    block: '10.0.0.0/26',
-    network: 'pods',
-    interface: 'eth0',
-  };
   return localNames(
     place,
     pods.map((pod, at) => ({ ...row, container: `c${at}`, pod })),
+    () => true,
   );
 }
 
@@ -45,4 +50,17 @@ it('warns of an invalid name, and keeps the others', () => {
   const { list, warnings } = namesOf(['a..b', 'DB']);
   expect([...list.keys()]).toEqual(['db']);
   expect(warnings).toEqual(warned('"a..b" is not valid'));
+});
+
+it('counts a Docker container as stopped once its address of a pool is released', () => {
+  const root = mkdtempSync(`${tmpdir()}/names-`);
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const names = { 'm 10.0.0.2': ['web'], 'm 10.0.0.3': ['db'], 'm 172.18.0.2': ['private'] };
+  const shop = { name: 'shop', endpoints: Object.keys(names), stopped: ['job'] };
+  const details = { projects: [shop], neighbours: [] };
+  mkdirSync(`${root}/dns`);
+  writeFileSync(dockerNamesPath(root), dockerFileText({ names, details }));
+  const isInPool = (address: string) => address.startsWith('10.');
+  const { projects } = localNames({ ...place, root }, [{ ...row, container: 'm' }], isInPool);
+  expect(projects).toEqual([{ name: 'shop', addresses: ['10.0.0.2'], stopped: ['job', 'db'] }]);
 });

@@ -8,6 +8,7 @@ import type { AddressReport } from '../../contract/addresses.ts';
 import { withProject } from '../../host/dns/compose.ts';
 import {
   type DockerFile,
+  endpointAddress,
   endpointKey,
   type Neighbour,
   readDockerFile,
@@ -59,7 +60,11 @@ interface Named {
 const mostStopped = 300;
 
 /** Returns the DNS names of these allocations for other members. */
-export function localNames(place: RunPlace, rows: readonly AddressReport[]): LocalNames {
+export function localNames(
+  place: RunPlace,
+  rows: readonly AddressReport[],
+  isInPool: (address: string) => boolean,
+): LocalNames {
   const docker = readDockerFile(place.root);
   const named = namedIn(place, docker, rows);
   const records = named.flatMap(({ address, names }) =>
@@ -68,7 +73,7 @@ export function localNames(place: RunPlace, rows: readonly AddressReport[]): Loc
   const all = listOf(records);
   const listed = new Set([...withinLimits(all).values()].flat());
   const running = named.filter(({ address }) => listed.has(address));
-  const projects = docker.details && projectsOf(running, docker.details.projects);
+  const projects = docker.details && projectsOf(running, stoppedIn(docker, rows, isInPool));
   const list = withinLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
   const warnings: Condition[] = [];
   const invalid = records.find(([name]) => !isDnsName(name));
@@ -103,6 +108,24 @@ function namedIn(
       return [{ address, ...withProject(labels, [...own, ...aliases]) }];
     },
   );
+}
+
+/**
+ * Lists the names of each project's stopped Docker containers. A container whose address was released counts as stopped,
+ * because a Docker daemon that is shutting down releases addresses but no longer lists containers.
+ */
+function stoppedIn(
+  { names, details }: DockerFile,
+  rows: readonly AddressReport[],
+  isInPool: (address: string) => boolean,
+): readonly Pick<Project, 'name' | 'stopped'>[] {
+  const allocated = new Set(rows.map(({ container, address }) => endpointKey(container, address)));
+  return (details?.projects ?? []).map(({ name, endpoints, stopped }) => {
+    const released = endpoints
+      .filter((key) => !allocated.has(key) && isInPool(endpointAddress(key)))
+      .flatMap((key) => names[key] ?? []);
+    return { name, stopped: [...new Set([...stopped, ...released])] };
+  });
 }
 
 function projectsOf(

@@ -9,6 +9,8 @@ import { claimsToSend, receivedClaims, type SentClaim } from '../../host/dns/sen
 import { nameTable } from './dnsTable.ts';
 
 const none: MemberNames = { records: [], projects: [] };
+/** The last list of alder before it became unreachable. */
+const shutDown: MemberNames = { ...none };
 const untold: MemberNames = { records: [], projects: undefined };
 
 function runs(project: string, address: string, service = 'db'): MemberNames {
@@ -39,7 +41,7 @@ function createHost(neighbours: readonly Neighbour[] = [], startMs = 1) {
       received: receivedClaims(sent, nowMs),
       neighbours,
       nowMs,
-      isReachable: () => true,
+      isReachable: (member) => member !== 'alder' || alder !== shutDown,
       hostOf: (member) => member,
     });
     writeClaims(stateDir, table.claims);
@@ -114,7 +116,7 @@ it.each([
     old(shop, blog);
     old(shop, clients);
     const before = old(shop, clients, lastsMs - 1);
-    expect(before.remedies).toContain('such as db.shop.hedgerow.internal');
+    expect(before.remedies).toMatch(/such as db.shop.hedgerow.internal.*15 minutes/);
     expect(joined(shop, clients, 0, before.sent)).toMatchObject({
       db: [],
       said: expect.stringContaining('blog (until recently on birch)'),
@@ -122,6 +124,30 @@ it.each([
     const { db, said } = old(shop, clients, 1);
     expect(db).toEqual(['10.0.0.1']);
     expect(joined(shop, clients, 1)).toMatchObject({ db, said });
+  },
+);
+
+it('keeps a name for a host that stopped its containers and shut down, until it returns', () => {
+  const look = createHost();
+  look(shop, none);
+  look(none, blog);
+  look(shutDown, blog, 60_000);
+  expect(look(shutDown, blog, claimMs.remembered).db).toEqual([]);
+  expect(look(none, blog).db).toEqual([]);
+  expect(look(none, blog, claimMs.least).db).toEqual(['10.0.1.1']);
+});
+
+it.each([
+  ['has lost it', [shop, none], claimMs.least],
+  ['came second', [none, blog], 0],
+] as const)(
+  'a shutdown restores no name of a removed project that %s',
+  (_, [alder, birch], laterMs) => {
+    const look = createHost();
+    look(alder, birch);
+    look(shop, blog);
+    look(none, blog);
+    expect(look(shutDown, blog, laterMs).db).toEqual(['10.0.1.1']);
   },
 );
 

@@ -2,7 +2,12 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../../contract/status.ts';
-import { type MemberNames, type NameClaim, settleClaims } from '../../host/dns/claims.ts';
+import {
+  type MemberFacts,
+  type MemberNames,
+  type NameClaim,
+  settleClaims,
+} from '../../host/dns/claims.ts';
 import type { Neighbour } from '../../host/dns/dockerFile.ts';
 import {
   dnsLimits,
@@ -12,15 +17,12 @@ import {
 } from '../../host/dns/names.ts';
 import { conflictWarnings, hiddenWarnings } from './dnsConflicts.ts';
 
-interface Inputs {
-  readonly byMember: ReadonlyMap<MemberId, MemberNames>;
+interface Inputs extends MemberFacts {
   /** The claims of the previous table. */
   readonly claims: readonly NameClaim[];
   /** The claims that other members have sent since then. */
   readonly received: readonly NameClaim[];
   readonly neighbours: readonly Neighbour[];
-  readonly nowMs: number;
-  isReachable(member: MemberId): boolean;
   hostOf(member: MemberId): string;
 }
 
@@ -36,12 +38,7 @@ export interface NameTable {
 /** Computes the table of DNS names. It is pure. */
 export function nameTable(inputs: Inputs): NameTable {
   const { byMember, hostOf } = inputs;
-  const { claims, withheld, passed } = settleClaims(
-    inputs.claims,
-    byMember,
-    inputs.nowMs,
-    inputs.received,
-  );
+  const { claims, withheld, passed } = settleClaims(inputs.claims, inputs, inputs.received);
   const undisputed = new Map(
     [...byMember].map(([member, { records }]) => [
       member,

@@ -51,6 +51,13 @@ const mostClaims = 20_000;
 /** Another member's end of a claim counts only if it is this much later, so that delays in transit never add up. */
 const toleranceMs = 60_000;
 
+/** What this host knows of the members at one moment. */
+export interface MemberFacts {
+  readonly byMember: ReadonlyMap<string, MemberNames>;
+  readonly nowMs: number;
+  isReachable(member: string): boolean;
+}
+
 /** What the members' lists say at one moment. */
 interface Present {
   /** The claims of running containers, by `keyOf`. */
@@ -60,6 +67,7 @@ interface Present {
   readonly projects: ReadonlySet<string>;
   /** The members whose projects are unknown. */
   readonly untold: ReadonlySet<string>;
+  readonly unreachable: ReadonlySet<string>;
   readonly nowMs: number;
 }
 
@@ -69,11 +77,10 @@ interface Present {
  */
 export function settleClaims(
   previous: readonly NameClaim[],
-  byMember: ReadonlyMap<string, MemberNames>,
-  nowMs: number,
+  facts: MemberFacts,
   received: readonly NameClaim[],
 ): Settlement {
-  const present = presentIn(byMember, nowMs);
+  const present = presentIn(facts);
   const all = new Map(previous.map((claim) => [keyOf(claim), renewed(claim, present)]));
   for (const claim of received)
     all.set(keyOf(claim), merged(all.get(keyOf(claim)), claim, present));
@@ -101,7 +108,7 @@ function keyOf({ name, project }: Pick<NameClaim, 'name' | 'project'>): string {
   return `${name} ${project}`;
 }
 
-function presentIn(byMember: ReadonlyMap<string, MemberNames>, nowMs: number): Present {
+function presentIn({ byMember, nowMs, isReachable }: MemberFacts): Present {
   const running = new Map<string, NameClaim>();
   const [stopped, projects, untold] = [new Set<string>(), new Set<string>(), new Set<string>()];
   for (const [member, told] of byMember) {
@@ -120,7 +127,8 @@ function presentIn(byMember: ReadonlyMap<string, MemberNames>, nowMs: number): P
       running.set(keyOf(claim), { ...claim, members: [...members] });
     }
   }
-  return { running, stopped, projects, untold, nowMs };
+  const unreachable = new Set([...byMember.keys()].filter((member) => !isReachable(member)));
+  return { running, stopped, projects, untold, unreachable, nowMs };
 }
 
 /**
@@ -132,8 +140,18 @@ function renewed({ goneAt, ...claim }: NameClaim, present: Present): NameClaim {
   if (running !== undefined) return { ...claim, members: running.members };
   const isKept =
     present.stopped.has(keyOf(claim)) ||
+    wentWithHost({ ...claim, goneAt }, present) ||
     (goneAt === undefined && claim.members.some((member) => present.untold.has(member)));
   return isKept ? claim : { ...claim, goneAt: goneAt ?? present.nowMs };
+}
+
+/**
+ * True if the name led to containers that disappeared shortly before their host became unreachable. They may return with
+ * it: a host that shuts down stops its Podman containers first, which looks like their removal.
+ */
+function wentWithHost(claim: NameClaim, present: Present): boolean {
+  const isHostOff = claim.members.some((member) => present.unreachable.has(member));
+  return isHostOff && claim.wasServed && ageOf(claim, present) < claimMs.least;
 }
 
 /** Combines this host's claim with another member's. The one that lasts longer wins, so that all hosts wait alike. */

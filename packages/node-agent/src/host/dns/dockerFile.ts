@@ -40,6 +40,11 @@ export function endpointKey(mac: string, address: string): string {
   return `${mac.replaceAll(':', '-')} ${address}`;
 }
 
+/** Returns the address in an `endpointKey`. */
+export function endpointAddress(key: string): string {
+  return key.slice(key.indexOf(' ') + 1);
+}
+
 /** Returns the text of the file. The names are at its top level, where the agent of 0.3.0 reads them. */
 export function dockerFileText({ names, details }: DockerFile): string {
   return JSON.stringify({ ...names, details });
