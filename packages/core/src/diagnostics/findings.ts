@@ -319,7 +319,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       unreachable: ({ target, detail }) => ({
         message: `${target} cannot be reached: ${detail}`,
         remedy:
-          'start Hedgerow there. If it runs, open its TCP port in the firewalls between the two hosts',
+          'check that the host is on and runs Hedgerow. If so, open its TCP port in the firewalls between the two hosts',
       }),
       'not-connected': ({ target, detail }) => ({
         message: `${target} answers, but is not connected`,

@@ -234,14 +234,20 @@ describe('forget', () => {
   });
 });
 
-test('a plain member is refused before it is asked to confirm', async () => {
+test.each([
+  ['forget birch', false],
+  ['forget birch --now', true],
+])('a plain member is refused before it is asked to confirm %s', async (command, isGone) => {
   const members = [
     { member: '12D3a', name: 'alder', role: 'member' },
     { member: '12D3c', name: 'cedar', role: 'operator' },
   ] as MemberReport[];
   const authorities = () => ({ sequence: 0, authorities: [] });
-  const asked = await serve({ forgets: [ok(plan)], more: { members: () => members, authorities } });
-  const ran = await hedgerow('forget birch', 'birch');
+  const asked = await serve({
+    forgets: [ok({ ...plan, isGone })],
+    more: { members: () => members, authorities },
+  });
+  const ran = await hedgerow(command, 'birch');
   expect(ran.err).toMatch(/^hedgerow: .*only an operator.*run it on cedar.*--authority-key.*$/);
   expect(asked).toEqual(['about birch']);
 });

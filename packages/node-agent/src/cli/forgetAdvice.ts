@@ -9,14 +9,14 @@ import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
 import type { Caller, CommandContext } from './commands/types.ts';
+import { runbookPath } from './manual.ts';
 
 /** Every message about a force-forget includes this on a host that lacks the authority key. */
 export const keyNeeded: string =
   'This host has no authority key: pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
 
 /** This says what still works if no copy of the authority key exists. */
-export const keyLost: string =
-  "If the key was lost, the cluster continues without the dead host's addresses, and can still add hosts: see docs/how-to/membership.md#replace-a-dead-host.";
+export const keyLost: string = `If the key was lost, the cluster continues without the dead host's addresses, and can still add hosts: see ${runbookPath('docs/how-to/membership.md#replace-a-dead-host')}.`;
 
 /** Returns the path of the authority key, if the state directory has one. */
 export async function storedKeyPath({ config }: Caller): Promise<string | undefined> {

@@ -47,13 +47,24 @@ function awaited({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAw
 }
 
 /** The forgotten members that still pin blocks. */
-export function pinStatus({ env }: Sources): Pick<Status, 'pins'> {
+export function pinStatus(sources: Sources): Pick<Status, 'pins'> {
+  const { env } = sources;
   const pins = departedPins(env).map(({ member, blocks }) => ({
     ...namedIn(env, member),
     blocks,
-    command: endPinsCommand(commandLineName(env.replica.members, member)),
+    command: reuseCommand(sources, member),
   }));
   return pins.length === 0 ? {} : { pins };
+}
+
+/** Returns the command that frees a forgotten member's addresses, in the form that works on this node. */
+export function reuseCommand(
+  { shell, env }: Pick<Sources, 'shell' | 'env'>,
+  forgotten: string,
+): string {
+  const { members, admissions } = env.replica;
+  const command = endPinsCommand(commandLineName(members, forgotten));
+  return admissions.mayOrder(shell.state.member) ? command : `${command} --authority-key FILE`;
 }
 
 /** True for the id of a forgotten member that has pinned blocks. */

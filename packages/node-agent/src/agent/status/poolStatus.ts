@@ -1,14 +1,13 @@
 /** One pool in a node's status. */
 import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
 import { freeOf, shownHoldings } from '@hedgerow/core/cluster';
-import { endPinsCommand } from '@hedgerow/core/internal/diagnostics';
 import { durableCount } from '@hedgerow/core/internal/durable';
 import { heldDownFor, holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolStatus } from '../../contract/status.ts';
 import { isBlockClosed, type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
 import { reportedSize } from './mapReport.ts';
-import { commandLineName } from './recovery.ts';
+import { reuseCommand } from './offline.ts';
 
 /** This node's part of a pool. */
 export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
@@ -39,7 +38,7 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
     .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
   const heldMs = holdDownLeftMs(shell.state, name, env.nowMs);
   const holdDownCommands = heldDownFor(shell.state, env, name).map((member) =>
-    endPinsCommand(commandLineName(env.replica.members, member)),
+    reuseCommand(sources, member),
   );
   const { estate } = shell.state.register.value;
   const durable = durableCount({

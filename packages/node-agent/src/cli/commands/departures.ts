@@ -162,7 +162,7 @@ async function prepare(
   lost: Reports,
   durable: { readonly releaseDurable?: number },
 ): Promise<Result<Orders>> {
-  const { yes = false, unsafe = false } = context.command.opts<Flags>();
+  const { yes = false, unsafe = false, now = false } = context.command.opts<Flags>();
   const [first] = lost;
   const quorum = unsafe ? ok(undefined) : await checkQuorum(context, first);
   if (!quorum.ok) return quorum;
@@ -171,7 +171,7 @@ async function prepare(
     : await orderOf(context, first.member, 'forget');
   if (!orders.ok) return orders;
   const signer = (orders.value.order ?? orders.value.unsafe?.orders[0])?.by;
-  if (signer === undefined && !first.isGone) {
+  if (signer === undefined && (now || !first.isGone)) {
     const allowed = await checkOperator(context, first);
     if (!allowed.ok) return allowed;
   }

@@ -8,7 +8,12 @@ const failed = (target: string, fault = 'no-answer') =>
   waiting('connection', 'failed', { target, fault, detail: fault });
 
 test('a host that is off takes one line, with its address', () => {
-  const entries = [waiting('connection', 'all-moved', {}), failed(address), failed('K1')];
+  const entries = [
+    waiting('connection', 'all-moved', {}),
+    failed(address),
+    failed('K1', 'refused'),
+    failed('K1'),
+  ];
   expect(withHostLines(entries, nodes)).toMatchObject([
     { message: expect.stringContaining('no connection to h1 (192.0.2.1): it does not answer') },
   ]);

@@ -19,6 +19,9 @@ export function withHostLines(
     if (entry.cause === 'all-moved') return hosts.length === 1 ? [] : entry;
     const host = hosts.find(({ member }) => member === targetOf(entry));
     if (host === undefined) return addresses.has(targetOf(entry)) ? [] : entry;
+    // Keep one entry, because several dials to one host can fail with different details.
+    if (entry !== entries.findLast((each) => isUnanswered(each) && targetOf(each) === host.member))
+      return [];
     const why =
       entry.args?.['fault'] === 'refused'
         ? 'nothing listens at its port. Start Hedgerow there'

@@ -75,7 +75,7 @@ export async function printClosingLines(
   const entry = request.token ? 'joined' : 'founded';
   const outcome = membership.state === 'member' ? 'remained' : entry;
   const hasLostHosts = lost.lines.length > 0;
-  const survival = `To survive the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`;
+  const survival = `To prepare for the loss of ${runningOperators(roster).some(isFounder) ? 'the first' : 'another'} host: ${todo.join(', and ')}.`;
   const lines = [
     doctorParagraph(doctor, hasLostHosts, io),
     clusterText(outcome, roster),
