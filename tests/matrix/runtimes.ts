@@ -1,5 +1,6 @@
 // How each runtime runs one container, named after its host, on the network that `up` created.
 
+import { containerdExec } from '../support/containerdExec.ts';
 /** The scripts that operate a runtime. */
 export interface Runtime {
   readonly installed: readonly ('docker' | 'podman' | 'containerd')[];
@@ -34,7 +35,7 @@ export const runtimes: Record<RuntimeName, Runtime> = {
       cp /etc/resolv.conf /srv/busybox/etc
       systemd-run --unit web ctr run --rm --cni --env PATH=/bin --rootfs /srv/busybox ${container} sleep 100000
       until ctr task ls | grep RUNNING; do systemctl is-active web; sleep 1; done`,
-    exec: `ctr task exec --exec-id $RANDOM ${container}`,
+    exec: containerdExec(container),
     prune: `ctr task kill -s KILL ${container}; rm /etc/cni/net.d/*hedgerow*`,
   },
 };

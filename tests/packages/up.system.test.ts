@@ -7,6 +7,7 @@ import { shellWord } from '../../packages/node-agent/src/support/text.ts';
 import { openPage } from '../callers/docPage.ts';
 import { onUpHost, upFlags } from '../compat/upHost.ts';
 import { createCleanup } from '../support/cleanup.ts';
+import { containerdExec } from '../support/containerdExec.ts';
 import { requires } from '../support/requires.ts';
 import { run } from '../support/run.ts';
 import { createSubnets, type Subnets, shellIn } from '../support/subnets.ts';
@@ -181,7 +182,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       (script: string) => alder.sh(`docker exec web sh -ec '${script}'`),
       (script: string) => birch.sh(`docker exec web sh -ec '${script}'`),
       (script: string) => birch.sh(`podman exec web sh -ec '${script}'`),
-      (script: string) => cedar.sh(`ctr task exec --exec-id $RANDOM web sh -ec '${script}'`),
+      (script: string) => cedar.sh(`${containerdExec('web')} sh -ec '${script}'`),
     ];
     const serve =
       'head -c 5000000 /dev/urandom >/tmp/file; httpd -h /tmp; ip -4 address show eth0; md5sum </tmp/file';

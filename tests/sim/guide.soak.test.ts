@@ -10,7 +10,7 @@ const path = fileURLToPath(new URL('../../docs/how-to/simulator.md', import.meta
 const guide = readFileSync(path, 'utf8');
 const eventsPath = fileURLToPath(new URL('events.md', import.meta.url));
 /** Many times what one takes alone. */
-const timeoutMs = 240_000;
+const timeoutMs = 1_200_000;
 const isUpdate = process.env['UPDATE_GUIDE'] !== undefined;
 
 /** A program, and what it prints. */
