@@ -246,3 +246,13 @@ it('a distant member becomes a voter while the others are busy', () => {
     world.after(from === distant ? 600 : 1, () => transmit(from, to, bytes));
   expect(world.run(15_000, () => distant.status()?.hasJoined === true)).toBe(true);
 });
+
+it('a new member has not joined while it replays a time with five voters', () => {
+  const { world, a, allocate, remove } = cluster(5, poolsOf({}), { chunkRows: 8 });
+  for (const name of 'abcdefgh') allocate(a, name);
+  remove('gone', ...world.machines.slice(3));
+  world.run(5000);
+  const joiner = world.join();
+  expect(world.run(15_000, () => joiner.status()?.hasJoined === true)).toBe(true);
+  expect(joiner.status()?.voters).toContain(joiner.member);
+});

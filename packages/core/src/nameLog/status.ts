@@ -22,7 +22,7 @@ export function statusOf(replica: Replica): NameLogStatus {
     needed,
     missing: state === 'serving' ? [] : needed.filter((member) => !contact(replica, member)),
     index: head.at.index,
-    hasJoined: votes || table.voters.length >= maxVoters,
+    hasJoined: votes || hasNoVacancy(replica),
     mayLeave: replica.view.isLeaving && !votes && areVotersInformed(replica),
     isUnverified: table.isUnverified,
     unconfirmedBy: unconfirmedBy(replica),
@@ -30,6 +30,19 @@ export function statusOf(replica: Replica): NameLogStatus {
     discarded: head.hasLostFork ? replica.storage.discarded.length : undefined,
     invalidEntry: replica.invalidEntry,
   };
+}
+
+/**
+ * True if the log has all its voters. A replica that catches up passes through former lists of voters, so it also checks
+ * the peers that are ahead, which send one mark for each of theirs.
+ */
+function hasNoVacancy(replica: Replica): boolean {
+  const { table, head } = replica.storage;
+  if (table.voters.length < maxVoters) return false;
+  return otherMembers(replica)
+    .flatMap((member) => contact(replica, member) ?? [])
+    .filter(({ at }) => at.index > head.at.index)
+    .every(({ marks }) => marks === undefined || marks.length >= maxVoters);
 }
 
 function stateOf(replica: Replica): NameLogStatus['state'] {
