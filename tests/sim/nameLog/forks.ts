@@ -39,13 +39,22 @@ export function simulateForks(seed: number): number {
 
   world.rates = { lose: 0.1, duplicate: 0.1, delay: 0.05, slowDisk: 0.05 };
   while (world.cuts.size > 0) {
-    world.cuts.delete(world.pick([...world.cuts]));
+    repair(world, world.pick([...world.cuts]));
     world.run(random.below(700));
     if (random.chance(0.3)) reboot(world.pick(world.machines));
   }
   world.rates = { lose: 0, duplicate: 0, delay: 0, slowDisk: 0 };
   world.run(18_000);
   return checkSettled(world, healthy.length > restored.size ? confirmed : []);
+}
+
+/** Repairs one direction of a link. Once both work, the connection opens, and each end that needs it wakes, as an agent does. */
+function repair(world: World, link: string): void {
+  world.cuts.delete(link);
+  const ends = link.split(' ');
+  if (world.cuts.has(ends.toReversed().join(' '))) return;
+  for (const machine of world.machines.filter(({ member }) => ends.includes(member)))
+    if (machine.status()?.needed.some((member) => ends.includes(member))) machine.log?.wake();
 }
 
 function reboot(machine: Machine): void {
