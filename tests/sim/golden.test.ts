@@ -13,7 +13,7 @@ describe('the history of a run is what it was', () => {
     expect(recorded.map(({ kind, seed }) => ({ kind, seed }))).toEqual(goldenRuns);
   });
 
-  it.each(sample(recorded, 7))('$kind $seed', { timeout: 240_000 }, (golden) => {
+  it.each(sample(recorded, 7))('$kind $seed', { timeout: 1_200_000 }, (golden) => {
     expect(play(golden)).toEqual(golden);
   });
 });

@@ -146,6 +146,32 @@ it.each([
   },
 );
 
+it.each([
+  { named: 'owner', isEarly: false },
+  { named: 'bystander', isEarly: true },
+])(
+  'after a census of two, --now ends only the hold-down of the owner: %o',
+  ({ named, isEarly }) => {
+    const { cluster, one, other } = stage(2);
+    const block = openBlock(other);
+    const before: Estate = { ...estateOf(one), holdings: [], shut: ['bystander', 'owner'] };
+    const withBlock = (use: Holding['use']): Estate => ({
+      ...before,
+      in: { owner: 1, bystander: 1 },
+      holdings: [{ ...block, use }],
+    });
+    cluster.givenUp.members.add('owner').add('bystander');
+    for (const each of cluster.givenUp.blocksOf([block])) cluster.givenUp.take('owner', each);
+    const taken = new TakenBlocks();
+    taken.stepped(one, { type: 'start' } as never);
+    taken.changed(one, before, withBlock('resting'));
+    const heir = { cluster, replica: { registers: { isGone: () => true } } };
+    taken.stepped(heir as never, { type: 'forget', member: named, now: true } as never);
+    const violation = taken.changed(one, withBlock('resting'), withBlock('reserve'));
+    expect(violation !== undefined).toBe(isEarly);
+  },
+);
+
 it('S19 reports a block that stays closed only while its node has a quorum', () => {
   const { cluster, one } = stage(3);
   for (const block of one.state?.blocks.values() ?? []) Object.assign(block, { phase: 'lent' });

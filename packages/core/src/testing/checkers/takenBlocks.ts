@@ -82,8 +82,12 @@ export class TakenBlocks {
     const pinned = (replica.pins?.of(member)?.blocks ?? []).map(
       ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
     );
+    // A census of several members lists each block under all of them, but only those that had it need the hold-down.
+    const wasOnlyListed = ({ by, block, member: listed }: Taken): boolean =>
+      by === 'census' && cluster.givenUp.has(member, block) && !cluster.givenUp.has(listed, block);
     for (const each of this.all)
-      each.isWaived ||= each.member === member || pinned.includes(each.block);
+      each.isWaived ||=
+        each.member === member || wasOnlyListed(each) || pinned.includes(each.block);
   }
 
   private sealed({ cluster, member }: Machine, before: Estate, after: Estate): void {
