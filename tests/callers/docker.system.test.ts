@@ -37,6 +37,14 @@ const patienceMs = 300_000;
 const macvlan = 'docker network create -d macvlan -o parent=eth0 --ipam-driver hedgerow';
 const withHostBits = '-d macvlan -o parent=eth0 --subnet 192.0.2.4/24 --ip-range 192.0.2.4/25';
 
+/** Runs the container `db`. On a busy machine, the transfer of its block can outlast the wait, and the message says to try again. */
+async function startFixed(host: DockerHost, command: string): Promise<void> {
+  await host.type(command).catch((error: Error) => {
+    expect(error.message).toContain('the wait ended while the transfer was under way');
+    return until('db has started', async () => (await host.docker('start', 'db')).code === 0);
+  });
+}
+
 const whyNot = requires({ root: true, netns: true, binaries });
 
 describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
@@ -57,13 +65,13 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     const [, ...words] = page.after('on the host that created the cluster:').trim().split(' ');
     expect(await first.node.cli(...words)).toMatchObject({ code: 0 });
     const fixed = page.after('on the second, and so on:');
-    await first.type(fixed);
+    await startFixed(first, fixed);
     expect(await heldOn(first)).toContain('10.244.201.9');
     const wish = ['--network', 'pods', '--ip', '10.244.201.9', 'busybox', 'sleep', '0'];
     expect((await first.docker('run', ...wish)).stderr).toMatch(/is in use by docker\//);
     expect((await second.docker('run', ...wish)).stderr).toMatch(/belongs to node d1/);
     expect(await heldOn(second)).toEqual([]);
-    await second.type(fixed.replace('.201.', '.202.'));
+    await startFixed(second, fixed.replace('.201.', '.202.'));
     expect(await heldOn(second)).toEqual(['10.244.202.9']);
     await second.type('docker rm -f db');
   });
