@@ -56,8 +56,8 @@ const holdDown = (addresses: string, ms: number): string =>
   `${addresses} stay in hold-down for ${durationText(ms)}, and their pinned blocks stay unused. \`hedgerow status\` then says how to get those back.`;
 
 /** The command that ends a forgotten member's pins and its hold-down. */
-export function endPinsCommand(member: string): string {
-  return `hedgerow forget ${member} --now`;
+export function endPinsCommand(member: string, needsKey: boolean = false): string {
+  return `hedgerow forget ${member} --now${needsKey ? ' --authority-key FILE' : ''}`;
 }
 
 /** Says how to confirm the end of the departed members `former`, whose name now means another member. */

@@ -63,8 +63,8 @@ export function reuseCommand(
   forgotten: string,
 ): string {
   const { members, admissions } = env.replica;
-  const command = endPinsCommand(commandLineName(members, forgotten));
-  return admissions.mayOrder(shell.state.member) ? command : `${command} --authority-key FILE`;
+  const needsKey = !admissions.mayOrder(shell.state.member);
+  return endPinsCommand(commandLineName(members, forgotten), needsKey);
 }
 
 /** True for the id of a forgotten member that has pinned blocks. */
