@@ -244,6 +244,31 @@ describe('the redialer', () => {
     redialer.stop();
   });
 
+  it('ignores the late failure of a dial to the former address of a member', async () => {
+    const { faults, redialer } = world((address) => (address === place ? 'no-answer' : 'refused'));
+    redialer.setMembers(new Map([['member-z', [place]]]));
+    redialer.start();
+    await vi.advanceTimersByTimeAsync(50);
+    redialer.setMembers(new Map([['member-z', ['/ip4/192.0.2.7/tcp/4710']]]));
+    await vi.advanceTimersByTimeAsync(160);
+    expect(faults).toEqual(['refused']);
+    expect(redialer.states()).toMatchObject([{ failures: 1, refusal: { code: 'refused' } }]);
+    redialer.stop();
+  });
+
+  it('ignores the late failure of a dial to a member that has connected meanwhile', async () => {
+    const { connected, faults, redialer } = world(() => 'no-answer');
+    redialer.setMembers(new Map([['member-z', [place]]]));
+    redialer.start();
+    await vi.advanceTimersByTimeAsync(50);
+    connected.add('member-z');
+    redialer.connected('member-z');
+    await vi.advanceTimersByTimeAsync(minute);
+    expect(faults).toEqual([]);
+    expect(redialer.states()).toMatchObject([{ failures: 0, refusal: undefined }]);
+    redialer.stop();
+  });
+
   it('begins with other addresses after some did not answer', async () => {
     const hosts = [1, 2, 3, 4, 5, 6].map((at) => `/ip4/192.0.2.${at}/tcp/4710`);
     const { connected, redialer } = world((address) =>

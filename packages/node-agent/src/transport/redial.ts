@@ -328,12 +328,15 @@ export class Redialer {
   }
 
   #dial(target: Target): Promise<Dialled> {
-    target.underway ??= this.#options.dial(target.addresses).then((dialled) => {
+    const { addresses } = target;
+    target.underway ??= this.#options.dial(addresses).then((dialled) => {
       target.underway = undefined;
+      // A dial can take seconds to fail. Meanwhile, the member may have announced other addresses, or connected.
+      const isOutdated = target.addresses !== addresses || this.#isConnected(target);
       if (dialled.ok) {
         target.member = dialled.value;
         settle(target);
-      } else {
+      } else if (!isOutdated) {
         this.#failed(target, dialled.error);
       }
       return dialled;
