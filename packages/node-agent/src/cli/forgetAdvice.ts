@@ -15,8 +15,10 @@ import { runbookPath } from './manual.ts';
 export const keyNeeded: string =
   'This host has no authority key: pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
 
-/** This says what still works if no copy of the authority key exists. */
-export const keyLost: string = `If the key was lost, the cluster continues without the dead host's addresses, and can still add hosts: see ${runbookPath('docs/how-to/membership.md#replace-a-dead-host')}.`;
+/** Says what still works if no copy of the authority key exists. */
+export function keyLost(): string {
+  return `If the key was lost, the cluster continues without the dead host's addresses, and can still add hosts: see ${runbookPath('docs/how-to/membership.md#replace-a-dead-host')}.`;
+}
 
 /** Returns the path of the authority key, if the state directory has one. */
 export async function storedKeyPath({ config }: Caller): Promise<string | undefined> {
@@ -81,7 +83,7 @@ export async function checkQuorum(
   if (isKeyStored || authorityKey) return refusedBecause(report, why);
   return refuse(
     'refused',
-    `${nameOrId(report)} was not forgotten. ${keyNeeded}\n${why}. Nothing was changed.\n${keyLost}`,
+    `${nameOrId(report)} was not forgotten. ${keyNeeded}\n${why}. Nothing was changed.\n${keyLost()}`,
   );
 }
 

@@ -98,7 +98,7 @@ async function removalStep(caller: Caller, roster: Roster): Promise<RecoveryStat
     ? `Only if ${subject} is permanently off, remove it.`
     : `Only if all of ${listed(forced, mostHosts)} are permanently off, remove them together.`;
   const key = isKeyStored ? '' : ' FILE is your saved copy of authority.key, from the first host.';
-  const withoutKey = isOne && !isKeyStored ? ` ${keyLost}` : '';
+  const withoutKey = isOne && !isKeyStored ? ` ${keyLost()}` : '';
   return {
     action: 'force-forget',
     members: ids,

@@ -190,7 +190,7 @@ async function ordersOf(
 ): Promise<Result<{ readonly unsafe: { readonly orders: readonly Encoded<GiveUpOrder>[] } }>> {
   const signer = await authorityOf(context);
   if (!signer.ok && signer.error.code === 'key-missing')
-    return refuse('key-missing', `Nothing was changed. ${keyNeeded}\n${keyLost}`);
+    return refuse('key-missing', `Nothing was changed. ${keyNeeded}\n${keyLost()}`);
   if (!signer.ok) return signer;
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) return status;

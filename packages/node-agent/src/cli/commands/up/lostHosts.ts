@@ -22,7 +22,7 @@ export async function lostHosts(
   const place = operator === undefined ? 'here' : `on ${nameOrId(operator)}`;
   const lines = [
     `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command. If it is on, run "hedgerow doctor".`,
-    ...(forced.length > 0 && !isKeyStored ? [keyNeeded, keyLost] : []),
+    ...(forced.length > 0 && !isKeyStored ? [keyNeeded, keyLost()] : []),
     `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}:`,
     ...commands.map((command) => `  ${command}`),
   ];
