@@ -29,6 +29,9 @@ interface Detail {
 }
 
 const fetchPage = (place: string): string => `timeout 3 busybox wget -Y off -qO- http://${place}/`;
+/** Unlike wget, this client always waits for the server to close the connection. */
+const fetchUntilClosed = (address: string): string =>
+  `bash -ec 'exec 3<>/dev/tcp/${address}/80; printf "GET / HTTP/1.0\\r\\n\\r\\n" >&3; cat <&3'`;
 /** Nomad names an allocation's network namespace by its id. */
 const inside = ({ container }: Held, command: string): string =>
   `ip netns exec ${container} ${command}`;
@@ -95,7 +98,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
     await second.type(page.after('Run these commands now and at each boot:'));
     expect(await second.type('hedgerow doctor')).toMatch(/ok +firewall/);
     await untilServed(first, inside(from, fetchPage(to.address)));
-    // The server closes first, so its side of the connection lingers with the source address that it saw.
+    // The side that closes first lingers in TIME_WAIT, which shows the source address that the server saw.
+    await first.type(inside(from, fetchUntilClosed(to.address)));
     expect(await second.type(inside(to, 'ss -tan'))).toContain(from.address);
     const { AllocatedResources } = await first.get<Detail>(`allocation/${to.container}`);
     const [{ Value: port }] = AllocatedResources.Shared.Ports;
