@@ -1,6 +1,7 @@
 // How each runtime runs one container, named after its host, on the network that `up` created.
 
 import { containerdExec } from '../support/containerdExec.ts';
+
 /** The scripts that operate a runtime. */
 export interface Runtime {
   readonly installed: readonly ('docker' | 'podman' | 'containerd')[];

@@ -2,6 +2,6 @@
 
 /** Returns the shell words that precede the command. */
 export function containerdExec(container: string): string {
-  const pid = `$(ctr task ls | awk -v name=${container} '$1 == name { print $2 }')`;
+  const pid = `$(ctr task ls | grep "^${container} " | tr -s ' ' | cut -d ' ' -f 2)`;
   return `nsenter --target "${pid}" --mount --net --pid --root --wd /bin/env PATH=/bin`;
 }
