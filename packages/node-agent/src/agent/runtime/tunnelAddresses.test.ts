@@ -41,6 +41,7 @@ function boot(bootId: string) {
   );
   record.restore();
   directory.publish(run.block);
+  directory.setReadiness({ ready: true, confirmed: true, reasons: [], pools: {} });
   const register = { value: { estate: { holdings: [{ use: 'committed', ...run.block }] } } };
   const node = {
     options: { runDir: run.runDir },
