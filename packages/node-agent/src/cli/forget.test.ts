@@ -353,6 +353,6 @@ test('a force-forget names the remaining members before its confirmation', async
     more: { members: () => members as unknown as MemberReport[] },
   });
   expect((await hedgerow(`forget birch --unsafe ${keyFlag()}`, 'no')).err).toMatch(
-    /Remaining hosts: alder \(12D3a\)\.\nSTOP if one is missing.*Type birch/s,
+    /Remaining hosts: alder \(12D3a\)\.\nSTOP if a host is missing.*Type birch/s,
   );
 });

@@ -13,7 +13,7 @@ import { runbookPath } from './manual.ts';
 
 /** Every message about a force-forget includes this on a host that lacks the authority key. */
 export const keyNeeded: string =
-  'This host has no authority key: pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
+  'This host has no authority key. To remove a dead host, pass your saved copy of authority.key, from the first host, with --authority-key FILE.';
 
 /** Says what still works if no copy of the authority key exists. */
 export function keyLost(): string {

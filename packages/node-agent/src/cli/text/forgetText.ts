@@ -33,7 +33,7 @@ export function unsafePlanText(
     ...reports.flatMap((each) => durableLines(each, false)),
     `${riskText(reports, now)} Check on ${isOne ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
     `Remaining hosts: ${remaining}.`,
-    'STOP if one is missing: its addresses could be duplicated too. Wait until "hedgerow member ls" lists it.',
+    'STOP if a host is missing: its addresses could be duplicated too. Wait until "hedgerow member ls" lists it.',
   ].join('\n');
 }
 

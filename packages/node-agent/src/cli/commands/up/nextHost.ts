@@ -61,7 +61,7 @@ export function nextHostLines(
   const isShort = operators.length < safeSize;
   if (token !== undefined) {
     const hosts = uses === 1 ? 'the next host' : `the next ${uses} hosts`;
-    const promotion = `Such a host needs the key to add or remove hosts. To change that once it has joined: ${promotionCommand('HOST')}`;
+    const promotion = `Such a host needs authority.key to add or remove hosts. To change that once it has joined: ${promotionCommand('HOST')}`;
     return [
       `On ${uses ? hosts : 'each further host'}, within 24 h (keep this line secret):`,
       `  hedgerow up ${[...flags, token].join(' ')}`,
