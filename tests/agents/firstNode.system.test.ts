@@ -14,6 +14,7 @@ import {
   hedgerow,
   hedgerowIpam,
   networkOf,
+  patienceMs,
   type TestNode,
 } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -101,7 +102,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const call = {
       plugin: hedgerowIpam,
       containerId: 'web',
-      config: networkOf(runDir),
+      config: networkOf(runDir, { waitMs: patienceMs }),
       netns: '/proc/self/ns/net',
     };
     expect((await callCni({ ...call, verb: 'ADD' })).ok).toBe(true);
