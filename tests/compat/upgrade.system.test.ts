@@ -10,13 +10,12 @@ import { createHome, createNode, type TestNode, thisBuild } from '../support/tes
 import { until } from '../support/until.ts';
 import { Workload } from './workload.ts';
 
-/** The last release, and the last one with each of the two previous direct protocols. The soak tier adds the others. */
-const releases = [
-  '0e8b7175',
-  'c46d6a8b',
-  ...sample(['cab37533', 'e56d9ee1', 'e8c07f81', '43d9bbca', '45f18412'], Number.MAX_SAFE_INTEGER),
-];
-const withNameLog = ['0e8b7175', 'e56d9ee1'];
+/** The last release. The soak tier adds the earlier ones. */
+const releases = sample(
+  ['eb43d63f', '0e8b7175', 'e56d9ee1', 'c46d6a8b', 'cab37533', 'e8c07f81', '43d9bbca', '45f18412'],
+  Number.MAX_SAFE_INTEGER,
+);
+const withNameLog = ['eb43d63f', '0e8b7175', 'e56d9ee1'];
 /** Small, so that a node must ask the others for space. Four of the 128 addresses are reserved. */
 const pool = 'default=10.87.0.0/25,block=29,rest=0s';
 const usable = 124;
