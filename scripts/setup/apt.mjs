@@ -12,14 +12,19 @@ const KEYRINGS = ['pgp', 'gpg'].map((end) => `/usr/share/keyrings/debian-archive
  * Empties `folder` and reads the lists of one suite into it: `type` is `deb` or `deb-src`, `arch` a processor as Debian names
  * it, by default this one. Gives a function that runs apt-get there. Throws a Failure that says why not.
  */
-export async function openApt(folder, { type, suite, arch }) {
+export function openApt(folder, source) {
+  rmSync(folder, { recursive: true, force: true });
+  return reopenApt(folder, source);
+}
+
+/** Like `openApt`, but keeps the folder, so that lists which have not changed are not downloaded again. */
+export async function reopenApt(folder, { type, suite, arch }) {
   const mirror = findMirror();
   const keyring = KEYRINGS.find((path) => existsSync(path));
   if (mirror === undefined || keyring === undefined)
     throw new Failure(
       'this machine has no Debian mirror configured, or lacks debian-archive-keyring',
     );
-  rmSync(folder, { recursive: true, force: true });
   for (const part of ['lists/partial', 'archives/partial'])
     mkdirSync(join(folder, part), { recursive: true });
   const list = join(folder, 'sources.sources');

@@ -56,13 +56,13 @@ interface Options {
   readonly runtimes: readonly Runtime[];
   /** The Debian package, which is copied to /root. */
   readonly debian: string;
-  /** Further packages of Debian, which are unpacked but not configured. Each distinct list costs a root in .cache. */
+  /** Further packages of Debian, which are unpacked but not configured. */
   readonly extraPackages?: readonly string[];
   /** Gives it disks that lose unsynced writes. Every test that boots a host after a power cut sets this. */
   readonly hasLossyDisks?: boolean;
 }
 
-/** Firewalls, a VPN and resolvers. Tests that pass this list as `extraPackages` share one cached root. */
+/** Firewalls, a VPN and resolvers. */
 export const networkPackages: readonly string[] = [
   ...['ufw', 'firewalld', 'dbus', 'wireguard-go', 'wireguard-tools'],
   ...['dnsmasq-base', 'systemd-resolved', 'libnss-resolve'],

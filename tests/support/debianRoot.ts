@@ -1,10 +1,10 @@
 // A tree of another Debian for a private host: packages of its suite, unpacked and not configured. That takes a tenth of what
 // debootstrap does, and is enough for programs that run with the defaults they bring. Made once, in .cache.
+// Each package is downloaded and unpacked once. Roots consist of hard links to its files, so a further root takes seconds.
 
 import { createHash } from 'node:crypto';
 import {
   existsSync,
-  globSync,
   mkdirSync,
   renameSync,
   rmSync,
@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { openApt } from '../../scripts/setup/apt.mjs';
+import { reopenApt } from '../../scripts/setup/apt.mjs';
 import { cache } from '../../scripts/setup/paths.mjs';
 import { takeTurn } from './madeOnce.ts';
 import { mustRun } from './run.ts';
@@ -22,36 +22,54 @@ export async function debianRoot(suite: string, packages: readonly string[]): Pr
   const print = createHash('sha256').update(packages.join()).digest('hex').slice(0, 8);
   const kept = join(cache, `debian-${suite}-${print}`);
   if (existsSync(kept)) return kept;
-  const turn = await takeTurn(kept);
-  const aside = `${kept}.${process.pid}`;
+  const store = join(cache, `debian-${suite}-packages`);
+  const turn = await takeTurn(store);
   try {
     if (existsSync(kept)) return kept;
-    const root = join(aside, 'root');
-    mkdirSync(root, { recursive: true });
-    for (const archive of await download(join(aside, 'apt'), suite, packages))
-      await mustRun('dpkg-deb', ['--extract', archive, root]);
+    const unpacked = await unpackMissing(store, suite, packages);
+    const root = emptyFolder(join(store, 'root'));
+    for (const folder of unpacked)
+      await mustRun('cp', ['--archive', '--link', '--remove-destination', `${folder}/.`, root]);
     configure(root);
     renameSync(root, kept);
     return kept;
   } finally {
-    rmSync(aside, { recursive: true, force: true });
     turn.close();
   }
 }
 
-async function download(
-  folder: string,
+/** Adds the packages and their dependencies to the store. Resolves to the folder of each. */
+async function unpackMissing(
+  store: string,
   suite: string,
   packages: readonly string[],
 ): Promise<readonly string[]> {
-  const apt = await openApt(folder, { type: 'deb', suite, arch: undefined });
-  // For a machine on which nothing is installed, whatever this one has.
-  const status = join(folder, 'status');
-  writeFileSync(status, '');
-  const how = ['--download-only', '--no-install-recommends', '--yes'];
-  const what = ['?essential', ...packages];
-  await apt('install', ...how, '-o', `Dir::State::status=${status}`, ...what);
-  return globSync('**/*.deb', { cwd: folder }).map((path) => join(folder, path));
+  const downloads = join(store, 'apt');
+  const apt = await reopenApt(downloads, { type: 'deb', suite, arch: undefined });
+  const how = ['--print-uris', '--no-install-recommends', '--yes'];
+  const plan: string = await apt('install', ...how, '?essential', ...packages);
+  const archives = plan.match(/(?<=^'\S+' )\S+\.deb/gm);
+  if (archives === null) throw new Error(`apt-get names no package to download:\n${plan}`);
+  const missing = archives.filter((archive) => !existsSync(join(store, archive)));
+  if (missing.length > 0) await apt('download', ...missing.map(nameAndVersion));
+  for (const archive of missing) {
+    const aside = emptyFolder(join(store, 'unpacking'));
+    await mustRun('dpkg-deb', ['--extract', join(downloads, archive), aside]);
+    renameSync(aside, join(store, archive));
+    rmSync(join(downloads, archive));
+  }
+  return archives.map((archive) => join(store, archive));
+}
+
+function nameAndVersion(archive: string): string {
+  const [name, version] = decodeURIComponent(archive).split('_');
+  return `${name}=${version}`;
+}
+
+function emptyFolder(path: string): string {
+  rmSync(path, { recursive: true, force: true });
+  mkdirSync(path);
+  return path;
 }
 
 /** What the scripts of packages would have done, as far as anybody here needs it. */
