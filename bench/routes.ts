@@ -8,8 +8,8 @@ import {
   clearKernel,
   createNextHops,
   desiredState,
-} from '../packages/node-agent/src/host/routes/index.ts';
-import { testInputs, testPools } from '../packages/node-agent/src/host/routes/testKernel.ts';
+} from '../packages/node-agent/src/host/network/index.ts';
+import { testInputs, testPools } from '../packages/node-agent/src/host/network/testKernel.ts';
 import { circumstances, createSection, machine } from './page.ts';
 import { table } from './tables.ts';
 

@@ -12,8 +12,8 @@ import {
   type KernelState,
   type Outcome,
   thisKernel,
-} from '../../packages/node-agent/src/host/routes/index.ts';
-import { testInputs, testPools } from '../../packages/node-agent/src/host/routes/testKernel.ts';
+} from '../../packages/node-agent/src/host/network/index.ts';
+import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addNamespace, type Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';

@@ -23,7 +23,7 @@ const VOLATILE: readonly string[] = [
   `${AGENT}host/dns/hostsFiles.ts`,
   `${AGENT}host/dns/podmanLabels.ts`,
   `${AGENT}host/leaks/sandboxes.ts`,
-  `${AGENT}host/routes/published.ts`,
+  `${AGENT}host/network/published.ts`,
   `${AGENT}integrations/docker/names.ts`,
   // This writes in a temporary directory.
   `${AGENT}cli/commands/kubernetes/secrets.ts`,
@@ -34,7 +34,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   // Prints to standard output and standard error.
   [`${AGENT}cli/io.ts`]: 'writeSync',
   // Sets kernel parameters in /proc/sys.
-  [`${AGENT}host/routes/access.ts`]: 'writeFileSync',
+  [`${AGENT}host/network/kernel/access.ts`]: 'writeFileSync',
   // Every start checks the modes again.
   [`${AGENT}store/stateDirectory.ts`]: 'chmodSync',
 };

@@ -90,7 +90,7 @@ export async function hostWarnings(
 ): Promise<readonly string[]> {
   const pools = all.filter((pool) => !pool.durable);
   if (pools.length === 0) return [];
-  const { hostRoutes, neighbourhood, overlapWarnings } = await import('../host/routes/index.ts');
+  const { hostRoutes, neighbourhood, overlapWarnings } = await import('../host/network/index.ts');
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
     return overlapWarnings(pools, await neighbourhood(), await hostRoutes(), migrating).map(

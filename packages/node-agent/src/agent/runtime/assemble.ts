@@ -12,7 +12,7 @@ import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silent } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/told.ts';
-import { areSame, type HostNetwork } from '../../host/routes/index.ts';
+import { areSame, type HostNetwork } from '../../host/network/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type AddressPlace,

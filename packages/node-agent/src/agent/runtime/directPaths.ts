@@ -3,7 +3,7 @@
  * whichever address answers first, which says nothing about the path that the administrator intends.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { WorkingHop } from '../../host/routes/nextHop.ts';
+import type { WorkingHop } from '../../host/network/routes/nextHop.ts';
 import { familyOf } from '../../support/addresses.ts';
 
 /** Remembers, for each member and address family, the last next hop that worked outside every VPN. */

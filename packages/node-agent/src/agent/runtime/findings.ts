@@ -19,7 +19,7 @@ import {
   neighbourhood,
   tunnelDevice,
   withNewest,
-} from '../../host/routes/index.ts';
+} from '../../host/network/index.ts';
 import { noBootId } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import { awaitsImport, isInMigration } from './unavailable.ts';

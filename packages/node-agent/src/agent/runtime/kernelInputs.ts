@@ -1,6 +1,6 @@
 /** Collects the inputs of the kernel's desired state that come from the cluster. */
 import { isInForce } from '@hedgerow/core/internal/fence';
-import { isTakeover, type KernelInputs } from '../../host/routes/index.ts';
+import { isTakeover, type KernelInputs } from '../../host/network/index.ts';
 import type { StoredNode } from './parts.ts';
 
 type Node = Pick<StoredNode, 'env' | 'shell'>;

@@ -11,7 +11,7 @@ import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
-import type { Route, RouteProblem } from '../../host/routes/index.ts';
+import type { Route, RouteProblem } from '../../host/network/index.ts';
 import type { DurableAddresses, RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';

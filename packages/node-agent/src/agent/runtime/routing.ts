@@ -32,8 +32,8 @@ import {
   thisKernel,
   unmanagedState,
   withDriverBridges,
-} from '../../host/routes/index.ts';
-import { watchKernelEvents } from '../../host/routes/kernelEvents.ts';
+} from '../../host/network/index.ts';
+import { watchKernelEvents } from '../../host/network/kernel/kernelEvents.ts';
 import { noBootId } from '../../rundir/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import { clusterInputs } from './kernelInputs.ts';

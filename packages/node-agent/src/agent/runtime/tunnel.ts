@@ -7,7 +7,7 @@ import {
   type Route,
   throughTunnel,
   tunnelDevice,
-} from '../../host/routes/index.ts';
+} from '../../host/network/index.ts';
 import type { StoredNode, Tunnel } from './parts.ts';
 import type { Underlay } from './underlay.ts';
 

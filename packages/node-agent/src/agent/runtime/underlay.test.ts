@@ -6,8 +6,8 @@ import {
   desiredState,
   hostNetworks,
   type KernelInputs,
-} from '../../host/routes/index.ts';
-import { FakeKernel, testInputs } from '../../host/routes/testKernel.ts';
+} from '../../host/network/index.ts';
+import { FakeKernel, testInputs } from '../../host/network/testKernel.ts';
 import { Underlay } from './underlay.ts';
 
 /** The addresses of birch: one that looks local, a routed one, and one in the VPN. */

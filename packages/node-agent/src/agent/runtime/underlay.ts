@@ -6,22 +6,22 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
 import type { TunnelStatus } from '../../contract/status.ts';
-import type { KernelAccess } from '../../host/routes/access.ts';
+import type { KernelAccess } from '../../host/network/kernel/access.ts';
 import {
   agreedFamily,
   configuredEndpoints,
   configuredSource,
   preferAdvertised,
-} from '../../host/routes/endpoint.ts';
+} from '../../host/network/tunnel/endpoint.ts';
 import {
   createNextHops,
   type HostNetwork,
   type KernelInputs,
   routeModeOf,
   thisKernel,
-} from '../../host/routes/index.ts';
-import type { NextHops } from '../../host/routes/nextHop.ts';
-import { endpointsInKernel } from '../../host/routes/tunnel.ts';
+} from '../../host/network/index.ts';
+import type { NextHops } from '../../host/network/routes/nextHop.ts';
+import { endpointsInKernel } from '../../host/network/tunnel/device.ts';
 import {
   type HostInterfaces,
   hostInterfaces,
@@ -30,7 +30,7 @@ import {
   preferVpn,
   vpnDestinations,
   vpnInUse,
-} from '../../host/routes/vpn.ts';
+} from '../../host/network/tunnel/vpn.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { ownAddresses, type Transport } from '../../transport/index.ts';
 import { DirectPaths } from './directPaths.ts';

@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeRoutes } from '../../contract/status.ts';
-import { routeModeOf } from '../../host/routes/index.ts';
+import { routeModeOf } from '../../host/network/index.ts';
 import { single, validAddresses } from '../../support/addresses.ts';
 import { probeNetwork } from '../../support/holderNames.ts';
 import { placeIn } from '../runtime/assemble.ts';

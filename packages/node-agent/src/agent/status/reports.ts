@@ -26,7 +26,7 @@ import type {
   StatusAdvice,
 } from '../../contract/status.ts';
 import { forwardingProblems } from '../../host/machine/forwarding.ts';
-import { type RouteProblem, routeModeOf } from '../../host/routes/index.ts';
+import { type RouteProblem, routeModeOf } from '../../host/network/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { alarmFor } from '../runtime/audience.ts';

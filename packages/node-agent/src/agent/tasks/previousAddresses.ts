@@ -1,7 +1,7 @@
 /** Stores which containers have which addresses within about a second, and restores that record after a reboot. */
 import { formatAddress } from '@hedgerow/core/address';
 import { previousPath } from '@hedgerow/core/internal/previous';
-import { announceMac } from '../../host/routes/announceMac.ts';
+import { announceMac } from '../../host/network/routes/announceMac.ts';
 import {
   claimedNames,
   claimsStamp,

@@ -18,7 +18,7 @@ vi.mock('../../host/lan/probe.ts', () => ({
       )
       .map(({ text }) => text),
 }));
-vi.mock('../../host/routes/networks.ts', async (original) => ({
+vi.mock('../../host/network/routes/networks.ts', async (original) => ({
   ...(await original<object>()),
   hostPlaces: async () => [
     { device: 'lo', prefix: prefixOf('10.0.0.0/14'), address: prefixOf('10.0.0.2/32') },

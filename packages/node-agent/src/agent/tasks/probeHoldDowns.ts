@@ -35,13 +35,13 @@ import {
   targetOf,
 } from '../../host/lan/index.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
-import type { Route } from '../../host/routes/index.ts';
+import type { Route } from '../../host/network/index.ts';
 import {
   type Neighbourhood,
   neighbourhood,
   onlyRouted,
   routeModeOf,
-} from '../../host/routes/index.ts';
+} from '../../host/network/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Task } from '../runtime/tasks.ts';

@@ -22,7 +22,7 @@ import {
   overlapWarnings,
   strayWarnings,
   withDriverBridges,
-} from '../../host/routes/index.ts';
+} from '../../host/network/index.ts';
 import { noBootId } from '../../rundir/index.ts';
 import { databasePath } from '../../store/index.ts';
 import { noteBlind } from '../runtime/findings.ts';

@@ -19,7 +19,7 @@ import {
   type Survey,
 } from '../../host/lan/index.ts';
 import { isGiven } from '../../host/machine/poolAddresses.ts';
-import { routeModeOf } from '../../host/routes/index.ts';
+import { routeModeOf } from '../../host/network/index.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import { type Foreign, isMigrating, noteBlind, storeForeign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';

@@ -1,7 +1,7 @@
 /** `hedgerow up` and `down`: the whole set-up of a host in one command, and its removal. */
 
 import type { Command } from 'commander';
-import { modeOfUp } from '../../host/routes/index.ts';
+import { modeOfUp } from '../../host/network/index.ts';
 import { daemonOptions, initOptions, nodeOptions } from '../config/index.ts';
 import { tokenOptions, waitOption } from '../joining.ts';
 import { collect } from '../options.ts';

@@ -3,7 +3,7 @@
 import type { Pool } from '@hedgerow/core/pool';
 import type { Notice } from '../../contract/notices.ts';
 import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
-import type { Difference } from '../../host/routes/index.ts';
+import type { Difference } from '../../host/network/index.ts';
 import type { Config } from '../config/index.ts';
 import type { MissingModule } from '../system/kernelModules.ts';
 import type { Runtime, StoredNetwork } from '../system/runtime.ts';

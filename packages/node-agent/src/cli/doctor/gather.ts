@@ -9,7 +9,7 @@ import { apiSocketPath, callAgent } from '../../api/index.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
-import { publishedState, routeModeOf, scriptFile } from '../../host/routes/index.ts';
+import { publishedState, routeModeOf, scriptFile } from '../../host/network/index.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';

@@ -24,7 +24,7 @@ import {
   strayWarnings,
   tableOf,
   withDriverBridges,
-} from '../../host/routes/index.ts';
+} from '../../host/network/index.ts';
 import { nodeFiles, readBootId, readUptimeSeconds, rootProblem } from '../../rundir/index.ts';
 import { namesIn } from '../../support/files.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';

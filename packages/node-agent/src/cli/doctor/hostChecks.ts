@@ -6,7 +6,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
 import { forwardingSwitches } from '../../host/machine/forwarding.ts';
-import { routeModeOf } from '../../host/routes/index.ts';
+import { routeModeOf } from '../../host/network/index.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';

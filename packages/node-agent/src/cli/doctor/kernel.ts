@@ -1,6 +1,6 @@
 /** Compares the kernel with the desired state that the agent has written to the run directory. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Difference, kernelDifferences, type PartName } from '../../host/routes/index.ts';
+import { type Difference, kernelDifferences, type PartName } from '../../host/network/index.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 

@@ -1,6 +1,6 @@
 /** Knows how dnsmasq is started, and what a host needs to serve the names of containers. */
 import { dnsDomain, dnsHostsPath } from '@hedgerow/core/internal/podNames';
-import { dnsPort, dnsTable, nftArguments } from '../../host/routes/index.ts';
+import { dnsPort, dnsTable, nftArguments } from '../../host/network/index.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';
 

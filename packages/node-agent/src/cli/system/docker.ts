@@ -3,8 +3,8 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../contract/pools.ts';
-import { bridgeName, tunnelDevice } from '../../host/routes/index.ts';
-import { rowsOf } from '../../host/routes/runIp.ts';
+import { bridgeName, tunnelDevice } from '../../host/network/index.ts';
+import { rowsOf } from '../../host/network/kernel/runIp.ts';
 import { defaultEngine, defaultSocket } from '../../integrations/docker/places.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { backendOptions, checkBackend, missingOption } from './dockerFirewall.ts';

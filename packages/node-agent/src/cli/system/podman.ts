@@ -1,7 +1,7 @@
 /** Detects Podman, and creates its network: with the netavark driver or, for Podman's CNI backend, as a file. */
 import { ok, type Result } from '@hedgerow/core';
 import type { PoolReport } from '../../contract/pools.ts';
-import { rowsOf } from '../../host/routes/runIp.ts';
+import { rowsOf } from '../../host/network/kernel/runIp.ts';
 import { cniRuntime, image, link, pluginLink } from './cni.ts';
 import type { CniFiles } from './cniFiles.ts';
 import type { Host } from './host.ts';

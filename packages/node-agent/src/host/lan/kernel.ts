@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { readFileSync } from 'node:fs';
 import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
-import { runIp } from '../routes/index.ts';
+import { runIp } from '../network/index.ts';
 
 /** An address on one interface of this host. */
 export interface Target {

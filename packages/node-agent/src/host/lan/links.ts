@@ -1,7 +1,7 @@
 /** Finds the parts of pools that lie on a network shared with other machines, and detects ARP proxies there. */
 import { contains, overlaps, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
-import { type HostNetwork, isPodBridge, type Neighbourhood } from '../routes/index.ts';
+import { type HostNetwork, isPodBridge, type Neighbourhood } from '../network/index.ts';
 import { type Entry, keyOf, type Target, targetOf } from './kernel.ts';
 
 /** The part of a pool that one interface of this host reaches directly. */

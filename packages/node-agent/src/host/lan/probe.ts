@@ -7,7 +7,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { runIp } from '../routes/index.ts';
+import { runIp } from '../network/index.ts';
 import { discardPort, hostKernel, keyOf, type Target } from './kernel.ts';
 import { type Link, linkOf, proxiesOn } from './links.ts';
 import { maxProbes } from './survey.ts';

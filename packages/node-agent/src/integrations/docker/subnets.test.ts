@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { readDockerSubnets } from '../../host/routes/bridges.ts';
+import { readDockerSubnets } from '../../host/network/routes/bridges.ts';
 import { SubnetList } from './subnets.ts';
 
 test('a requested subnet outlasts the poll that may have missed its network, and no other', () => {

@@ -3,7 +3,7 @@
  * before it creates the bridge, and not again after a reboot, so the list is on disk by then and stays there.
  */
 import type { Log } from '../../agent/index.ts';
-import { dockerSubnetsPath, readDockerSubnets } from '../../host/routes/bridges.ts';
+import { dockerSubnetsPath, readDockerSubnets } from '../../host/network/routes/bridges.ts';
 import { mkdirDurably, writeDurably } from '../../support/disk.ts';
 
 /** The writer of the list. A failed write is logged, and the next call of `replace` repeats it. */

@@ -2,7 +2,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { beforeEach, expect, it } from 'vitest';
-import { tunnelDevice } from '../../../host/routes/index.ts';
+import { tunnelDevice } from '../../../host/network/index.ts';
 import { gatherDownFacts } from './facts.ts';
 import {
   down,

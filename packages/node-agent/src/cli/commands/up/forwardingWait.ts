@@ -6,7 +6,7 @@ import {
   type PartName,
   publishedState,
   thisKernel,
-} from '../../../host/routes/index.ts';
+} from '../../../host/network/index.ts';
 import { waitFor } from '../../ask.ts';
 
 /**

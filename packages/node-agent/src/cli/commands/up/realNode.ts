@@ -7,7 +7,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { removeClaims } from '../../../host/dns/claimsFile.ts';
-import { clearKernel } from '../../../host/routes/index.ts';
+import { clearKernel } from '../../../host/network/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../../store/index.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';

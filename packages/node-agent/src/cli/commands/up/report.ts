@@ -5,7 +5,7 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { dnsDomain, dnsProbePath } from '@hedgerow/core/internal/podNames';
 import { callAgent } from '../../../api/index.ts';
 import type { Status } from '../../../contract/status.ts';
-import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/routes/index.ts';
+import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/network/index.ts';
 import { followsFromOutage, isUnanswered } from '../../../support/outage.ts';
 import { listed, nameOrId, plural } from '../../../support/text.ts';
 import { alreadySaid, say } from '../../answer.ts';

@@ -3,7 +3,7 @@
  * IPv6 masquerading. nft loads a ruleset whole or not at all.
  */
 import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
-import { unloadableRule } from '../../../host/routes/index.ts';
+import { unloadableRule } from '../../../host/network/index.ts';
 import { shellWord } from '../../../support/text.ts';
 import type { Host } from '../../system/host.ts';
 import type { Facts } from '../facts.ts';

@@ -1,6 +1,6 @@
 /** The packet probe: it attaches a short-lived namespace to each network, and sends what a container would send. */
 import { forwardingSwitches } from '../../../host/machine/forwarding.ts';
-import { publishedState } from '../../../host/routes/index.ts';
+import { publishedState } from '../../../host/network/index.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import type { Host } from '../../system/host.ts';
 import { installAdvice } from '../../system/packages.ts';

@@ -1,5 +1,5 @@
 /** Reads the interfaces and routes of the host or of a probe's namespace. */
-import { rowsOf } from '../../../host/routes/runIp.ts';
+import { rowsOf } from '../../../host/network/kernel/runIp.ts';
 import type { Origin } from './namespace.ts';
 
 interface Link {

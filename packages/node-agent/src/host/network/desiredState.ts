@@ -1,0 +1,69 @@
+/** Decides what the kernel should hold. Pure: it neither reads nor changes the host. */
+import type { Pool } from '@hedgerow/core/pool';
+import { familyOf } from '../../support/addresses.ts';
+import { noRulesBetweenPools, withRulesBetweenPools } from './firewall/betweenPools.ts';
+import { dnsTable, withDns } from './firewall/dnsRules.ts';
+import { desiredForwarding } from './firewall/forwarding.ts';
+import { containerBridges, withIsolation } from './firewall/isolation.ts';
+import { masqueradeTable } from './firewall/masquerade.ts';
+import { routeModeOf } from './modes/all.ts';
+import { noRouting } from './modes/none.ts';
+import { poolFilter } from './firewall/poolFilter.ts';
+import { sourceTables } from './firewall/preserveSources.ts';
+import { clampTable } from './firewall/segmentClamp.ts';
+import type { KernelInputs, KernelState } from './state.ts';
+import { tunnelDevice } from './tunnel/device.ts';
+
+type Pools = readonly Pick<Pool, 'prefix' | 'grownFrom'>[];
+
+/** Computes the routes, tunnel and firewall rules that the kernel of a member should have. */
+export function desiredState(inputs: KernelInputs): KernelState {
+  const { network, options, pools, script } = inputs;
+  const { preserveSource } = options;
+  const forwarding = desiredForwarding(options.forwarding, script, pools);
+  const clamped = forwarding.forwarded.length > 0 ? pools : [];
+  const hasIpv6 = pools.some(({ prefix }) => familyOf(prefix) === 6);
+  const state: KernelState = {
+    network,
+    pools: pools.map(({ prefix }) => prefix),
+    ...routeModeOf(options).desired(inputs),
+    ...forwarding,
+    bridges: containerBridges(inputs),
+    tables: [
+      ...(preserveSource === undefined ? [] : sourceTables(network, pools, preserveSource)),
+      ...(forwarding.firewall ? [clampTable(network, clamped)] : []),
+      ...(forwarding.firewall && hasIpv6
+        ? [masqueradeTable(network, forwarding.firewall.sources)]
+        : []),
+    ],
+  };
+  return withDns(withIsolation(withRulesBetweenPools(state, inputs), inputs), inputs);
+}
+
+/**
+ * Returns the desired kernel state for an agent that manages no networking. The routes of an earlier start are removed,
+ * and the firewall stays as it is.
+ */
+export function unmanagedState(network: string, pools: Pools): KernelState {
+  const prefixes = pools.map(({ prefix }) => prefix);
+  return { network, pools: prefixes, ...noRouting, tables: [], firewall: undefined, forwarded: [] };
+}
+
+/**
+ * Returns the desired kernel state after `leave` or `down`, in which nothing remains that this cluster's agent wrote.
+ */
+export function emptyState(network: string, pools: Pools): KernelState {
+  return {
+    ...unmanagedState(network, pools),
+    tables: [
+      { name: tunnelDevice(network), chains: [] },
+      clampTable(network, []),
+      masqueradeTable(network, []),
+      ...sourceTables(network, pools, 'off'),
+    ],
+    dns: dnsTable(network),
+    poolFilter: poolFilter(network),
+    betweenPools: noRulesBetweenPools(network),
+    firewall: { rules: [], sources: [], scriptRules: 'keep', coversBothFamilies: true },
+  };
+}

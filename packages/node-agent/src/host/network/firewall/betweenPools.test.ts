@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { desiredState } from '../desiredState.ts';
+import type { KernelInputs } from '../state.ts';
+import { testInputs, testPools } from '../testKernel.ts';
+import { throughTunnel } from '../tunnel/device.ts';
+
+function rulesOf(changes: Partial<KernelInputs>): readonly string[] {
+  const { betweenPools } = desiredState(testInputs(changes));
+  return betweenPools?.chains.flatMap(({ rules }) => rules) ?? [];
+}
+
+test.each(['vxlan', 'host-gw', 'export'] as const)(
+  '%s separates an isolated pool from the routed pools of its family, also without forwarding',
+  (routes) => {
+    const pools = testPools(
+      'a=10.0.0.0/16',
+      'back=10.1.0.0/16,isolated=true',
+      'lan=192.0.2.0/24,routes=none',
+      'back6=fd00:1::/64,isolated=true',
+    );
+    const drops = rulesOf({ pools, options: { routes } }).filter((rule) => /^ip.*drop$/.test(rule));
+    expect(drops).toEqual([
+      'ip saddr { 10.1.0.0/16 } ip daddr { 10.0.0.0/16 } counter drop',
+      'ip saddr { 10.0.0.0/16 } ip daddr { 10.1.0.0/16 } counter drop',
+    ]);
+  },
+);
+
+test('open pools get no rules', () => {
+  expect(rulesOf({ pools: testPools('a=10.0.0.0/16', 'b=10.1.0.0/16') })).toEqual([]);
+});
+
+test('an agent that writes only routes removes the rules of a pool that is open again', () => {
+  const inputs = testInputs({ options: { routes: 'host-gw' }, hasUsedIsolation: true });
+  expect(desiredState(inputs).betweenPools?.chains).toEqual([]);
+});
+
+test('a hold-down probe passes a forgotten host that still isolates the pool', () => {
+  const route = throughTunnel(testInputs().network, [])('10.0.9.0/26', 'cedar', '192.0.2.3');
+  expect(rulesOf({ probeRoutes: [route] })).toEqual([expect.stringContaining('ip ttl set 255')]);
+});

@@ -1,0 +1,128 @@
+/**
+ * Builds the nftables table for traffic between containers. It separates the pools with `isolated=true` from the other
+ * pools, and keeps source addresses where a runtime would masquerade them. Pure.
+ *
+ * The sending and the receiving host both apply the rules, so a host that has not learned of a change cannot undo it.
+ */
+import { overlaps, prefixOf } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import { familyOf } from '../../../support/addresses.ts';
+import { bridgeName, userBridges } from '../routes/bridges.ts';
+import type { NftTable } from '../kernel/nftables.ts';
+import { addressIn } from './poolFilter.ts';
+import type { KernelInputs, KernelState } from '../state.ts';
+import { tunnelDevice } from '../tunnel/device.ts';
+
+type Chain = NftTable['chains'][number];
+
+/** Returns the table without rules, which removes it from the kernel. */
+export function noRulesBetweenPools(network: string): NftTable {
+  return { name: `${tunnelDevice(network)}_networks`, chains: [] };
+}
+
+/** Adds the table to the desired state, except for an agent that has no other reason to read the firewall. */
+export function withRulesBetweenPools(state: KernelState, inputs: KernelInputs): KernelState {
+  const betweenPools = rulesBetweenPools(inputs, state.forwarded.length > 0);
+  const mayExist = state.firewall ?? state.tunnel ?? inputs.hasUsedIsolation;
+  return mayExist || betweenPools.chains.length > 0 ? { ...state, betweenPools } : state;
+}
+
+/** Returns the table. A host without isolated pools and without Docker networks of the user normally needs none. */
+function rulesBetweenPools(inputs: KernelInputs, managesForwarding: boolean): NftTable {
+  const { network, pools, networks, probeRoutes } = inputs;
+  const tunnel = tunnelDevice(network);
+  const routed = pools.filter(({ routes }) => routes !== 'none');
+  const all = routed.map(({ prefix }) => prefix);
+  const table = noRulesBetweenPools(network);
+  if (routed.some(({ isolated }) => isolated)) {
+    const filters = [separation(routed, tunnel), forgedSources(all)];
+    return { ...table, chains: [...filters, hostPackets(tunnel, all), keptSources(all, all)] };
+  }
+  const bridges = managesForwarding ? userBridges(networks) : [];
+  const bridged = all.filter((pool) =>
+    bridges.some(({ prefix }) => overlaps(prefixOf(pool), prefix)),
+  );
+  const chains = [
+    // A forgotten member may still isolate a pool that has been opened since. The hold-down probe must pass there too.
+    ...(probeRoutes.some((route) => route.tunnel) ? [hostPackets(tunnel, all)] : []),
+    ...(bridged.length > 0 ? [keptSources(bridged, all)] : []),
+  ];
+  return { ...table, chains };
+}
+
+/**
+ * A host sends into the tunnel from an address of one pool, but must reach all pools. It marks its own packets with the
+ * highest TTL, as in RFC 5082. No packet that it forwards for a container can have that TTL.
+ */
+const hostTtl = 255;
+const ttlFields = { 4: 'ip ttl', 6: 'ip6 hoplimit' } as const;
+
+function hostPackets(tunnel: string, pools: readonly string[]): Chain {
+  const rules = ([4, 6] as const).flatMap((family) =>
+    addressIn('daddr', inFamily(family, pools)).map(
+      (to) => `oifname "${tunnel}" ${to} ${ttlFields[family]} set ${hostTtl}`,
+    ),
+  );
+  return { name: 'host_packets', hook: 'type filter hook output priority -150', rules };
+}
+
+function separation(pools: readonly Pool[], tunnel: string): Chain {
+  const allowed = [
+    // Accept only the replies of a connection, so that one which predates the isolation ends too.
+    'ct direction reply',
+    'ct state related',
+    // Published ports are open to everyone.
+    'ct status dnat',
+    // The kernel has lowered the TTL by one before this hook.
+    ...Object.values(ttlFields).map((field) => `iifname "${tunnel}" ${field} ${hostTtl - 1}`),
+  ];
+  const prefixes = pools.map(({ prefix }) => prefix);
+  const dropped = pools
+    .filter(({ isolated }) => isolated)
+    .flatMap(({ prefix }) => {
+      const others = prefixes.filter((other) => other !== prefix);
+      return [...between([prefix], others), ...between(others, [prefix])];
+    });
+  const rules = [
+    ...allowed.map((match) => `${match} accept`),
+    // Reset TCP connections, so that a client tries the next address of a container that is in both pools at once.
+    ...dropped.map((match) => `${match} meta l4proto tcp counter reject with tcp reset`),
+    ...dropped.map((match) => `${match} counter drop`),
+  ];
+  return { name: 'isolated_pools', hook: 'type filter hook forward priority 0', rules };
+}
+
+/** Keeps a container from posing as one of another pool, on the one bridge whose sources the pool filter does not check. */
+function forgedSources(pools: readonly string[]): Chain {
+  const rules = addressIn('saddr', pools).map(
+    (from) => `iifname "${bridgeName}" ${from} fib saddr . iif oif missing counter drop`,
+  );
+  return { name: 'forged_sources', hook: 'type filter hook prerouting priority -300', rules };
+}
+
+/**
+ * Maps connections to their own source address, ahead of the masquerading of Docker and Podman. That would give them
+ * the tunnel's address, which may be in another pool.
+ */
+function keptSources(from: readonly string[], to: readonly string[]): Chain {
+  const mappings = between(from, to).map((match) => {
+    const [ip] = match.split(' ');
+    return `${match} snat ${ip} to ${ip} saddr`;
+  });
+  // Leave connections to published ports and Services to their own rules, because their replies may need masquerading.
+  const rules = ['ct status dnat accept', ...mappings];
+  return { name: 'sources', hook: 'type nat hook postrouting priority 90', rules };
+}
+
+/** Returns one match for each address family that both lists have. */
+function between(from: readonly string[], to: readonly string[]): readonly string[] {
+  return ([4, 6] as const).flatMap((family) => {
+    const [source] = addressIn('saddr', inFamily(family, from));
+    const [destination] = addressIn('daddr', inFamily(family, to));
+    return source && destination ? `${source} ${destination}` : [];
+  });
+}
+
+function inFamily(family: 4 | 6, prefixes: readonly string[]): readonly string[] {
+  return prefixes.filter((prefix) => familyOf(prefix) === family);
+}

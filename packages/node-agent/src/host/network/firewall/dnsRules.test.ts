@@ -1,0 +1,44 @@
+// The rules that divert queries are kept like the other firewall rules, and never endanger those.
+import { expect, it } from 'vitest';
+import { desiredState } from '../desiredState.ts';
+import { applyState } from '../reconcile.ts';
+import type { KernelState } from '../state.ts';
+import { FakeKernel, testInputs } from '../testKernel.ts';
+
+function stateWith(dns: 'on' | 'off'): KernelState {
+  return desiredState(
+    testInputs({ options: { routes: 'vxlan', forwarding: 'on', dns }, lacksIpv6: true }),
+  );
+}
+
+function createKernel(): FakeKernel {
+  const kernel = new FakeKernel();
+  kernel.missing.add('ip6tables-save');
+  kernel.chains.set('filter INPUT', []);
+  return kernel;
+}
+
+it('puts its rules ahead of a final REJECT, and removes them with its table', async () => {
+  const kernel = createKernel();
+  kernel.chains.set('filter INPUT', ['-j REJECT']);
+  const targets = (chain: string) =>
+    kernel.chains.get(chain)?.map((rule) => /-j (\w+)/.exec(rule)?.[1]);
+  expect((await applyState(stateWith('on'), kernel)).failures).toEqual({});
+  expect(targets('filter INPUT')).toEqual(['ACCEPT', 'DROP', 'DROP', 'REJECT']);
+  expect(kernel.tables.has('hedgerowabcdef_dns')).toBe(true);
+  await applyState(stateWith('off'), kernel);
+  expect(targets('filter INPUT')).toEqual(['REJECT']);
+  expect(kernel.tables.has('hedgerowabcdef_dns')).toBe(false);
+});
+
+it('still masquerades if the kernel cannot redirect', async () => {
+  const kernel = createKernel();
+  const run = kernel.run.bind(kernel);
+  kernel.run = async (program, args, input) =>
+    args.join().includes('redirect')
+      ? { status: 1, stdout: '', stderr: 'no redirect' }
+      : run(program, args, input);
+  const { failures } = await applyState(stateWith('on'), kernel);
+  expect(failures['DNS rules']).toContain('no redirect');
+  expect(kernel.chains.get('nat POSTROUTING')?.join()).toContain('MASQUERADE');
+});

@@ -1,0 +1,109 @@
+/**
+ * Computes the firewall rules that divert DNS queries for `hedgerow.internal` to dnsmasq. The rules affect only queries
+ * that contain that domain. This module does no I/O.
+ *
+ * It avoids the string match of iptables, which `nft list ruleset` prints in a form that nft cannot load. A host that
+ * saves its rules that way would boot without a firewall.
+ */
+import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import type { NftTable } from '../kernel/nftables.ts';
+import { addressIn } from './poolFilter.ts';
+import type { FirewallRule, KernelInputs, KernelState } from '../state.ts';
+import { tunnelDevice } from '../tunnel/device.ts';
+
+/** dnsmasq listens on this port. */
+export const dnsPort = 4753;
+
+/**
+ * Diverted queries have their own conntrack zone. Otherwise the first query of a socket would decide where all its
+ * later ones go.
+ */
+const zone = 4710;
+
+/** The domain as it appears in a DNS packet. Each label follows its length, and an empty label ends the name. */
+const encodedDomain: Buffer = Buffer.from(
+  [...dnsDomain.toUpperCase().split('.'), '']
+    .map((label) => String.fromCharCode(label.length) + label)
+    .join(''),
+);
+/** The name in a query follows the headers of UDP and DNS. Bytes. */
+const nameOffset = 20;
+/** One payload match compares at most this many bytes. */
+const widestMatch = 16;
+/** Many kernels refuse a payload match that begins after this byte. */
+const lastOffset = 255;
+
+/** Matches these upper-case bytes in either case, `offset` bytes after the start of the UDP header. */
+function bytesAt(offset: number, bytes: Buffer): string {
+  const mask = Buffer.from(bytes.map((byte) => (byte >= 0x41 ? 0xdf : 0xff)));
+  return `@th,${offset * 8},${bytes.length * 8} & 0x${mask.toString('hex')} == 0x${bytes.toString('hex')}`;
+}
+
+/** nftables cannot search a packet, so there is one rule for each place where the domain may begin. */
+function domainRules(): readonly string[] {
+  const head = encodedDomain.subarray(0, -widestMatch);
+  const tail = encodedDomain.subarray(-widestMatch);
+  const rules: string[] = [];
+  for (let at = nameOffset; at + head.length <= lastOffset; at++)
+    rules.push(
+      `${bytesAt(at, head)} ${bytesAt(at + head.length, tail)} ct original zone set ${zone} accept`,
+    );
+  return rules;
+}
+
+const domainChain: NftTable['chains'][number] = { name: 'domain', rules: domainRules() };
+
+/** Returns the nftables table that diverts the queries of this host and of `pools`. Without `pools` it is removed. */
+export function dnsTable(network: string, pools?: readonly string[]): NftTable {
+  const name = `${tunnelDevice(network)}_dns`;
+  if (pools === undefined) return { name, chains: [] };
+  const inspect = `udp dport 53 goto ${domainChain.name}`;
+  // Also divert queries from Docker's other bridges, because a container with a second network may send them there.
+  const origins = [...addressIn('saddr', pools), 'iifname "br-*"', 'iifname "docker0"'];
+  const byHook = { output: [inspect], prerouting: origins.map((from) => `${from} ${inspect}`) };
+  // The priorities put these chains just ahead of the raw and nat tables of iptables.
+  const chains = Object.entries(byHook).flatMap(([hook, rules]) => [
+    { name: `inspect_${hook}`, hook: `type filter hook ${hook} priority -301`, rules },
+    {
+      name: `divert_${hook}`,
+      hook: `type nat hook ${hook} priority -101`,
+      rules: [`udp dport 53 ct original zone ${zone} redirect to :${dnsPort}`],
+    },
+  ]);
+  return { name, chains: [domainChain, ...chains] };
+}
+
+/** Matches the rules with which 0.3.0 diverted queries, as nft prints them. It is also a POSIX extended expression. */
+export const unloadableRule: RegExp =
+  /udp dport 53 xt match "?string"? counter( packets [0-9]+ bytes [0-9]+)? *(xt target "?(CT|REDIRECT)|redirect to :4753|$)/m;
+
+/**
+ * These rules let only diverted DNS queries reach dnsmasq. firewalld needs no rule, because it accepts redirected
+ * packets itself.
+ */
+export const dnsInputRules: readonly string[] = [
+  `-p udp --dport ${dnsPort} -m conntrack --ctstate DNAT -j ACCEPT`,
+  `-p udp --dport ${dnsPort} -m conntrack ! --ctstate ESTABLISHED -j DROP`,
+  `-p tcp --dport ${dnsPort} -m conntrack ! --ctstate ESTABLISHED -j DROP`,
+];
+
+/** Adds the rules of the option `dns` in both families, because a name server's family need not be that of a pool. */
+export function withDns(
+  state: KernelState,
+  { options, pools, lacksIpv6 }: KernelInputs,
+): KernelState {
+  if (options.dns === undefined && state.firewall === undefined) return state;
+  const isOn = options.dns === 'on';
+  const routed = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
+  const dns = dnsTable(state.network, isOn ? routed : undefined);
+  if (options.dns === undefined) return { ...state, dns };
+  const firewall = state.firewall ?? { rules: [], sources: [], scriptRules: 'keep' };
+  const families: readonly (4 | 6)[] = lacksIpv6 ? [4] : [4, 6];
+  const rules = [...(isOn ? families.flatMap(inputRulesOf) : []), ...firewall.rules];
+  return { ...state, dns, firewall: { ...firewall, rules, coversBothFamilies: true } };
+}
+
+function inputRulesOf(family: 4 | 6): readonly FirewallRule[] {
+  const where = { family, table: 'filter', chain: 'INPUT', place: 'first' } as const;
+  return dnsInputRules.map((text) => ({ ...where, text }));
+}

@@ -1,0 +1,105 @@
+/**
+ * Forwards the pools until firewalld has loaded the cluster's policy. A running firewalld takes no new policy or zone,
+ * so the pools join the zone `trusted` at runtime. The reload that loads the policy also ends that.
+ */
+import {
+  covers,
+  enclosingPrefix,
+  formatAddress,
+  formatPrefix,
+  lastAddress,
+  parseAddress,
+  parsePrefix,
+  prefixOf,
+} from '@hedgerow/core/address';
+import type { KernelAccess } from '../../kernel/access.ts';
+import { planTables } from '../../kernel/nftables.ts';
+import type { Repair } from '../../kernel/repair.ts';
+import { command, permanently } from './command.ts';
+import { hostGuard } from './hostGuard.ts';
+import { type Running, storedSources } from './read.ts';
+import { runningZones, type Zone } from './zones.ts';
+
+const trusted = 'trusted';
+
+interface Interim {
+  readonly device: string;
+  /** The prefixes of all pools. */
+  readonly pools: readonly string[];
+  /** The prefixes that firewalld should forward, and has no policy for. */
+  readonly waiting: readonly string[];
+}
+
+/** Plans the changes after which the agent has only the waiting pools in the zone `trusted`, behind their guard. */
+export async function planInterim(
+  kernel: KernelAccess,
+  running: Running | undefined,
+  { device, pools, waiting }: Interim,
+): Promise<readonly Repair[]> {
+  const mustAsk = running !== undefined && (waiting.length > 0 || running.hasTrustedSources);
+  const zones = mustAsk ? await runningZones(kernel, running.rules) : [];
+  const zone = zones.find(({ name }) => name === trusted);
+  const isOwn = (source: string): boolean => isOwnSource(source, pools);
+  const present = zone?.sources.filter(isOwn) ?? [];
+  const joining = waiting.filter((pool) => zone?.acceptsAll && !usersZone(zones, pool));
+  const wanted = joining.map(sourceOf);
+  const added = wanted.filter((source) => !present.includes(source));
+  const removed = present.filter((source) => !wanted.includes(source));
+  // `firewall-cmd --runtime-to-permanent` stores the sources, but not their guard.
+  const stored = storedSources(kernel, 'zone', trusted)?.filter(isOwn) ?? [];
+  const change = (
+    program: readonly [string, ...string[]],
+    verb: string,
+    sources: readonly string[],
+  ): readonly Repair[] =>
+    command(
+      kernel,
+      [...program, `--zone=${trusted}`],
+      sources.map((source) => `--${verb}-source=${source}`),
+    );
+  const sources = [
+    ...change(['firewall-cmd'], 'add', added),
+    ...change(['firewall-cmd'], 'remove', removed),
+    ...change(permanently(running !== undefined), 'remove', stored),
+  ];
+  const guard = await planTables(kernel, [hostGuard(kernel, device, joining, zones)]);
+  return [
+    ...(joining.length > 0 ? [...guard, ...sources] : [...sources, ...guard]),
+    ...waiting.flatMap((pool) => reloadRequest(pool, usersZone(zones, pool) ?? zone)),
+  ];
+}
+
+/**
+ * Spells a prefix with its last address. firewalld compares sources as strings, so this tells the agent's from the
+ * user's, and does not conflict with the cluster's permanent zone.
+ */
+function sourceOf(pool: string): string {
+  return pool.replace(/.*(?=\/)/, formatAddress(lastAddress(prefixOf(pool))));
+}
+
+/** True for a source that the agent has added for one of these pools, even before the pool grew. */
+function isOwnSource(source: string, pools: readonly string[]): boolean {
+  const [address = '', length] = source.split('/');
+  if (length === undefined || parsePrefix(source).ok) return false;
+  const last = parseAddress(address);
+  if (!last.ok) return false;
+  const prefix = enclosingPrefix(last.value, Number(length));
+  return (
+    sourceOf(formatPrefix(prefix)) === source &&
+    pools.some((pool) => covers(prefixOf(pool), prefix))
+  );
+}
+
+/** Finds the zone to which the user has assigned the whole pool. */
+function usersZone(zones: readonly Zone[], pool: string): Zone | undefined {
+  return zones.find(({ sources }) =>
+    sources.map(parsePrefix).some((source) => source.ok && covers(source.value, prefixOf(pool))),
+  );
+}
+
+/** Returns a repair that fails if the pool's zone does not forward it, because only the user may decide on a reload. */
+function reloadRequest(pool: string, zone: Zone | undefined): readonly Repair[] {
+  if (zone?.acceptsAll) return [];
+  const message = `the zone ${zone?.name ?? trusted} does not forward ${pool} until firewalld loads the new policy. Run "firewall-cmd --reload", which discards runtime settings`;
+  return [{ changes: ['firewall-cmd --reload'], apply: () => Promise.reject(new Error(message)) }];
+}

@@ -1,0 +1,26 @@
+/** Reads the output of `iptables-save`, and knows when rules that were written with nft make it unreliable. */
+import type { IpOutput } from '../../kernel/runIp.ts';
+import type { ListedRule, Listing } from './tables.ts';
+
+/** True if `iptables-save` has failed on a rule of nft, omitted a table for one, or may have misread one. */
+export function needsNft({ status, stdout, stderr }: IpOutput): boolean {
+  if (status !== 0) return stderr.includes('Parsing nftables rule failed');
+  if (/(filter|nat|raw)' is incompatible/.test(stdout)) return true;
+  // iptables omits a lookup in a set, so that a list of banned addresses looks like a rule that drops everything.
+  return stdout.includes('(nf_tables)') && /^-A FORWARD -j DROP$/m.test(stdout);
+}
+
+/** Parses the output of `iptables-save`. */
+export function parseSaved(output: string): Listing {
+  const tables = new Map<string, Map<string, ListedRule[]>>();
+  let chains = new Map<string, ListedRule[]>();
+  for (const line of output.split('\n')) {
+    const [head = '', chain = '', ...words] = line.split(' ');
+    if (head.startsWith('*')) {
+      chains = new Map();
+      tables.set(head.slice(1), chains);
+    } else if (head.startsWith(':')) chains.set(head.slice(1), []);
+    else if (head === '-A') chains.get(chain)?.push({ text: words.join(' ') });
+  }
+  return tables;
+}

@@ -1,0 +1,62 @@
+/**
+ * Keeps the source address of traffic between pools. The standard plugins' `ipMasq` exempts only a container's own pool, and
+ * masquerades the rest.
+ *
+ * The kernel applies the first source NAT that matches a connection. So a chain ahead of the plugins' rules maps such
+ * connections to their own source address. The table stays while the agent is down, as its routes do.
+ */
+
+import type { Pool } from '@hedgerow/core/pool';
+import type { NftTable } from '../kernel/nftables.ts';
+
+type Routed = Pick<Pool, 'prefix' | 'routes' | 'grownFrom'>;
+
+/** kube-proxy (0x4000) and portmap (0x2000) set these bits on connections that must be masqueraded for replies to return. */
+const masqueradeMarks = '0x6000';
+
+/**
+ * Returns the nftables table that exempts traffic between pools from masquerading, which is empty if no pool needs it.
+ * A second, empty table removes the one of an earlier release.
+ */
+export function sourceTables(
+  network: string,
+  pools: readonly Routed[],
+  option: 'on' | 'off',
+): readonly NftTable[] {
+  const digits = network.replace(/^sha256:/, '');
+  const rules = option === 'on' ? sourceRules(pools) : [];
+  // The chain has priority 90, so that it runs before other source NAT, which usually has 100.
+  const chain = { name: 'sources', hook: 'type nat hook postrouting priority 90', rules };
+  const prefixes = pools.flatMap(({ prefix, grownFrom = [] }) => [prefix, ...grownFrom]);
+  return [
+    { name: `hedgerow_${digits.slice(0, 16)}`, chains: rules.length === 0 ? [] : [chain] },
+    // Remove the table of release 0.1.2, whose name had only two digits of the cluster id.
+    {
+      name: `hedgerow_sha256${digits.slice(0, 2)}`,
+      chains: [],
+      onlyWith: prefixes.map((prefix) => `saddr ${prefix} `),
+    },
+  ];
+}
+
+/**
+ * Returns the rules that keep the source address of traffic between pools. Pools with `routes=none` are left out,
+ * because their machines may have no route back to a container.
+ */
+function sourceRules(pools: readonly Routed[]): readonly string[] {
+  const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
+  // A grown pool needs a rule too, because the masquerading of its older containers exempts only its earlier prefix.
+  const grown = pools
+    .filter(({ grownFrom }) => grownFrom !== undefined)
+    .map(({ prefix }) => prefix);
+  const familyOf = (prefix: string): string => (prefix.includes(':') ? 'ip6' : 'ip');
+  return prefixes.flatMap((prefix) => {
+    const ip = familyOf(prefix);
+    const others = prefixes.filter(
+      (other) => (other !== prefix || grown.includes(prefix)) && familyOf(other) === ip,
+    );
+    if (others.length === 0) return [];
+    const between = `${ip} saddr ${prefix} ${ip} daddr { ${others.join(', ')} }`;
+    return `${between} meta mark & ${masqueradeMarks} == 0 snat ${ip} to ${ip} saddr`;
+  });
+}

@@ -1,0 +1,77 @@
+/** Turns on IP forwarding, and the kernel settings that must come with it. */
+import { forwardingSwitches } from '../../machine/forwarding.ts';
+import { type KernelAccess, outputOf } from '../kernel/access.ts';
+import type { Repair } from '../kernel/repair.ts';
+import { rowsOf } from '../kernel/runIp.ts';
+
+/**
+ * The error while forwarding must wait for Docker. It is the only failure to turn on forwarding that clears by itself.
+ */
+export const awaitingDocker = 'waiting for Docker to start, so that it sets its firewall policy';
+
+/** Without systemd, Docker is expected to start within this time after a boot. Seconds. */
+const bootSeconds = 120;
+
+/** A path below /proc/sys, and its value. */
+type Setting = readonly [path: string, value: string];
+
+/** The sysctls with which a bridge answers ARP for containers of other hosts. A recreated bridge loses them. */
+function bridgeSettings(bridge: string): readonly Setting[] {
+  return [
+    [`net/ipv4/conf/${bridge}/proxy_arp`, '1'],
+    [`net/ipv4/neigh/${bridge}/proxy_delay`, '0'],
+  ];
+}
+
+/** Plans the sysctl changes that forwarding needs for these address families. Skips sysctls that the host lacks. */
+export async function planSysctls(
+  kernel: KernelAccess,
+  families: readonly (4 | 6)[],
+  bridges: readonly string[] = [],
+): Promise<readonly Repair[]> {
+  const repairs: Repair[] = [];
+  for (const family of families) {
+    const forwarding = forwardingSwitches[family].replaceAll('.', '/');
+    const before = family === 4 ? bridges.flatMap(bridgeSettings) : await uplinkSettings(kernel);
+    const differing = [...before, [forwarding, '1'] as const].filter(
+      ([path, value]) => !['', value].includes(read(kernel, path)),
+    );
+    if (differing.length === 0) continue;
+    repairs.push({
+      changes: differing.map(([path, value]) => `sysctl ${path}=${value}`),
+      async apply() {
+        for (const [path, value] of differing) {
+          // Let Docker start first, because it sets the policy of FORWARD to DROP only if it finds forwarding off.
+          // Without that policy, the host would route for its neighbours.
+          if (path === forwarding && (await isDockerStarting(kernel)))
+            throw new Error(awaitingDocker);
+          kernel.writeFile(`/proc/sys/${path}`, value);
+        }
+      },
+    });
+  }
+  return repairs;
+}
+
+function read(kernel: KernelAccess, path: string): string {
+  return kernel.readFile(`/proc/sys/${path}`).trim();
+}
+
+/**
+ * Returns `accept_ra=2` for each uplink whose default route a router advertised. With 1, forwarding would remove it.
+ */
+async function uplinkSettings(kernel: KernelAccess): Promise<readonly Setting[]> {
+  const listed = await kernel.readIp(['-6', '-json', 'route', 'show'], '');
+  return rowsOf<{ dst?: string; dev?: string; protocol?: string }>(outputOf('ip -6 route', listed))
+    .filter(({ dst, protocol }) => dst === 'default' && protocol === 'ra')
+    .map(({ dev }): Setting => [`net/ipv6/conf/${dev}/accept_ra`, '2'])
+    .filter(([path]) => read(kernel, path) === '1');
+}
+
+async function isDockerStarting(kernel: KernelAccess): Promise<boolean> {
+  const jobs = await kernel.run('systemctl', ['list-jobs', '--no-legend', '--full']);
+  if (jobs.status === 0) return /\b(docker|dockerd)\.service +(re)?start/.test(jobs.stdout);
+  const isBooting = Number.parseFloat(kernel.readFile('/proc/uptime')) < bootSeconds;
+  if (!isBooting || kernel.readFile('/proc/self/net/dev').includes('docker0:')) return false;
+  return (await kernel.run('dockerd', ['--version'])).status === 0;
+}

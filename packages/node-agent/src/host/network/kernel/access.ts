@@ -1,0 +1,50 @@
+/** All access to the kernel's network state goes through `KernelAccess`, so that tests can replace the host. */
+import { writeFileSync } from 'node:fs';
+import { textOrEmpty } from '../../../support/files.ts';
+import { runProgram } from '../../../support/programs.ts';
+import { type IpOutput, type RunIp, readIp, rowsOf, runIp } from './runIp.ts';
+
+/** The programs and files of a host. */
+export interface KernelAccess {
+  /** Runs a program without a shell. A missing one has the status `notInstalled`, except `ip`, for which the call rejects. */
+  run(program: string, args: readonly string[], input?: string): Promise<IpOutput>;
+  /** Lists addresses or main-table routes with `ip`, from a cache while they are unchanged. */
+  readonly readIp: RunIp;
+  /** Returns a file's text, or '' if it cannot be read. */
+  readFile(path: string): string;
+  writeFile(path: string, text: string): void;
+}
+
+/** The exit status of a missing program, as in a shell. */
+export const notInstalled = 127;
+
+/** Accesses the real kernel, in the network namespace of this process. */
+export const thisKernel: KernelAccess = {
+  async run(program, args, input = '') {
+    if (program === 'ip') return runIp(args, input);
+    const env = { ...process.env, PATH: `${process.env['PATH'] || '/usr/bin'}:/usr/sbin:/sbin` };
+    const { error, ...output } = await runProgram(program, args, { input, env, timeout: 30_000 });
+    if (error === null) return { ...output, status: 0 };
+    if (typeof error.code === 'number') return { ...output, status: error.code };
+    if (error.code !== 'ENOENT') return { stdout: '', stderr: error.message, status: 1 };
+    return { stdout: '', stderr: 'not installed', status: notInstalled };
+  },
+  readIp,
+  readFile: textOrEmpty,
+  writeFile: writeFileSync,
+};
+
+/** The standard output of a command. Throws the first line of its error if it failed. */
+export function outputOf(command: string, { status, stdout, stderr }: IpOutput): string {
+  if (status === 0) return stdout;
+  throw new Error(`${command}: ${stderr.trim().split('\n')[0] || `exit status ${status}`}`);
+}
+
+/** The rows of a `show` command of `ip` or `bridge`, never from the cache. Rejects if it fails. */
+export async function showRows<Row>(
+  kernel: KernelAccess,
+  command: string,
+): Promise<readonly Row[]> {
+  const [program = '', ...args] = command.split(' ');
+  return rowsOf(outputOf(command, await kernel.run(program, ['-json', ...args])));
+}

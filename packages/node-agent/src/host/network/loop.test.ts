@@ -1,0 +1,102 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { desiredState } from './desiredState.ts';
+import type { ChangeScope } from './kernel/kernelEvents.ts';
+import { KernelLoop } from './loop.ts';
+import { FakeKernel, testInputs } from './testKernel.ts';
+
+const desired = vi.fn(async () => desiredState(testInputs()));
+const onError = vi.fn();
+let kernel: FakeKernel;
+let loop: KernelLoop;
+let notify: (scope?: ChangeScope) => void;
+
+beforeEach(async () => {
+  vi.useFakeTimers();
+  kernel = new FakeKernel();
+  const watch = (onChange: () => void) => {
+    notify = onChange;
+    return { stop: vi.fn() };
+  };
+  loop = new KernelLoop({
+    kernel,
+    desired,
+    watch,
+    onRound: () => false,
+    onError,
+    periodMs: 30_000,
+  });
+  await vi.advanceTimersByTimeAsync(1);
+  desired.mockClear();
+  kernel.started.length = 0;
+  kernel.writes.length = 0;
+});
+afterEach(async () => {
+  await loop.stop();
+  vi.useRealTimers();
+});
+
+test('a burst of updates causes one round, which starts no program if nothing changed', async () => {
+  for (let count = 0; count < 1_000; count++) loop.update();
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(desired).toHaveBeenCalledTimes(1);
+  expect(kernel.started).toEqual([]);
+});
+
+test('constant kernel events cause one round a second, and the last is not lost', async () => {
+  for (let count = 0; count < 500; count++) {
+    notify();
+    await vi.advanceTimersByTimeAsync(10);
+  }
+  expect(desired).toHaveBeenCalledTimes(5);
+  expect(kernel.writes).toEqual([]);
+  kernel.rows.rule.clear();
+  notify();
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(kernel.rows.rule.size).toBe(2);
+});
+
+test('an event of limited scope reads only the parts in it', async () => {
+  kernel.rows.route.clear();
+  notify('routing');
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(kernel.rows.route.size).toBe(1);
+  expect(kernel.started.splice(0)).toEqual(['ip']);
+  kernel.tables.clear();
+  notify('firewall');
+  notify('routing');
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(kernel.tables.has('hedgerowabcdef')).toBe(true);
+  expect(new Set(kernel.started)).toEqual(new Set(['nft', 'iptables-save']));
+});
+
+test('periodic rounds repair without an event, and start few programs', async () => {
+  kernel.rows.rule.clear();
+  await vi.advanceTimersByTimeAsync(20 * 30_000);
+  expect(kernel.rows.rule.size).toBe(2);
+  expect(kernel.started.length / 20).toBeLessThan(3);
+});
+
+test('a failed part is retried soon', async () => {
+  kernel.missing.add('nft');
+  kernel.tables.clear();
+  notify();
+  await vi.advanceTimersByTimeAsync(200);
+  kernel.missing.clear();
+  await vi.advanceTimersByTimeAsync(500);
+  expect(kernel.tables.has('hedgerowabcdef')).toBe(true);
+});
+
+test('a failed round is reported, and the loop continues', async () => {
+  desired.mockRejectedValueOnce(new Error('no ip'));
+  await Promise.all([loop.settled(), vi.advanceTimersByTimeAsync(31_000)]);
+  expect(onError).toHaveBeenCalledWith(new Error('no ip'));
+  expect(desired).toHaveBeenCalledTimes(2);
+});
+
+test('a stopped loop changes nothing', async () => {
+  kernel.rows.rule.clear();
+  await Promise.all([loop.settled(), loop.stop()]);
+  notify();
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(kernel.writes).toEqual([]);
+});

@@ -1,0 +1,76 @@
+/** `routes: vxlan`: routes lead through a tunnel that only members may send to. */
+import { isIP } from 'node:net';
+import { formatAddress } from '@hedgerow/core/address';
+import { defaultTunnelPort } from '../../../contract/routing.ts';
+import { validAddresses } from '../../../support/addresses.ts';
+import { configuredEndpoints, configuredSource, outerFamily } from '../tunnel/endpoint.ts';
+import type { Route } from '../routes/kernel.ts';
+import type { KernelInputs } from '../state.ts';
+import { type TunnelSettings, throughTunnel } from '../tunnel/device.ts';
+import { tunnelFilter } from '../tunnel/filter.ts';
+import { vpnGuard } from '../tunnel/vpn.ts';
+import type { RouteMode } from './mode.ts';
+import { peerRouting } from './peerRouting.ts';
+
+/** The route mode in which routes lead through a VXLAN tunnel. It needs one open UDP port between the hosts. */
+export const vxlan: RouteMode = {
+  name: 'vxlan',
+  writesRoutes: true,
+  routesToPeers: true,
+  hasTunnel: true,
+  exportsBlocks: false,
+  desired(inputs) {
+    const { network, probeRoutes } = inputs;
+    const device = deviceOf(inputs);
+    const { family, port } = device;
+    const routing = peerRouting(inputs, { family, route: throughTunnel(network, probeRoutes) });
+    const senders = sendersOf(inputs, routing.routes).filter((host) => isIP(host) === family);
+    const filter = tunnelFilter(network, port, senders);
+    const chains = [...filter.chains, ...vpnGuard(network, device, inputs.vpn ?? [])];
+    return { ...routing, tunnel: { device, filter: { ...filter, chains } } };
+  },
+};
+
+function deviceOf({
+  options,
+  self,
+  hostAddresses,
+  tunnelAddresses,
+  tunnelFamily,
+  vpn = [],
+}: KernelInputs): TunnelSettings {
+  const given = configuredEndpoints(options);
+  const family = outerFamily(given.length > 0 ? given : hostAddresses, tunnelFamily);
+  const sources = given.filter((address) => isIP(address) === family);
+  const source = configuredSource(options);
+  const inVpn = vpn.map(({ address }) => address);
+  return {
+    self,
+    port: options.tunnelPort ?? defaultTunnelPort,
+    mtu: options.tunnelMtu,
+    family,
+    hosts: [...inVpn, ...sources, ...hostAddresses.filter((address) => isIP(address) === family)],
+    source,
+    keepsSource: source !== undefined && inVpn.includes(source),
+    addresses: tunnelAddresses,
+  };
+}
+
+/**
+ * Returns the hosts that may send to the tunnel: the addresses that other members announce, and those of forgotten
+ * members whose containers are being probed before a hold-down ends.
+ */
+function sendersOf(
+  { members, self, isAdmitted, isGone }: KernelInputs,
+  routes: readonly Route[],
+): readonly string[] {
+  const announced = [...members].flatMap(([member, { nodeAddresses, dial }]) =>
+    member !== self && isAdmitted(member) && !isGone(member)
+      ? [...nodeAddresses, ...dial.map((address) => address.split('/')[2] ?? '')]
+      : [],
+  );
+  const all = [...announced, ...routes.flatMap(({ tunnel }) => tunnel?.host ?? [])];
+  return validAddresses([...new Set(all)])
+    .map(formatAddress)
+    .sort();
+}

@@ -1,0 +1,218 @@
+import { beforeEach, describe, expect, test } from 'vitest';
+import { desiredState, emptyState } from './desiredState.ts';
+import { applyState, differencesFrom, repairedParts } from './reconcile.ts';
+import type { KernelInputs } from './state.ts';
+import { planSysctls } from './firewall/sysctls.ts';
+import { FakeKernel, testInputs, testPools } from './testKernel.ts';
+
+const device = 'hedgerowabcdef';
+const ipForward = '/proc/sys/net/ipv4/ip_forward';
+const pools = testPools('a=10.0.0.0/16', 'b=10.8.0.0/16');
+let kernel: FakeKernel;
+beforeEach(() => {
+  kernel = new FakeKernel();
+});
+
+const apply = (changes?: Partial<KernelInputs>) =>
+  applyState(desiredState(testInputs(changes)), kernel);
+const contents = ({ links, rows, tables, chains } = kernel) =>
+  structuredClone({ links, rows, tables, chains });
+const chain = (name: string) =>
+  kernel.chains.get(name)?.map((rule) => rule.replace(/^-m comment --comment \S+ /, ''));
+
+test.each(['none', 'host-gw', 'vxlan', 'export'] as const)(
+  '%s settles, also after another mode, and the empty state leaves nothing',
+  async (routes) => {
+    const inputs = testInputs({ pools, options: { ...testInputs().options, routes } });
+    const fresh = new FakeKernel();
+    await applyState(desiredState(inputs), fresh);
+    await apply();
+    expect((await apply(inputs)).failures).toEqual({});
+    expect(contents()).toEqual(contents(fresh));
+    kernel.writes.length = 0;
+    await apply(inputs);
+    expect(kernel.writes).toEqual([]);
+    await applyState(emptyState(inputs.network, pools), kernel);
+    expect(contents()).toEqual(contents(new FakeKernel()));
+  },
+);
+
+test.each<[string, () => unknown]>([
+  ['tunnel filter', () => kernel.tables.get(device)?.pop()],
+  ['tunnel filter', () => kernel.tables.get(device)?.unshift('accept')],
+  ['pool filter', () => kernel.tables.delete(`${device}_pools`)],
+  ['tunnel device', () => kernel.deleteLink(device)],
+  ['tunnel device', () => kernel.links.get(device)?.addr_info.pop()],
+  ['tunnel device', () => kernel.links.get(device)?.flags.pop()],
+  ['tunnel peers', () => kernel.rows.fdb.clear()],
+  ['tunnel peers', () => kernel.rows.neigh.clear()],
+  ['blackholes', () => kernel.rows.blackhole.clear()],
+  ['blackholes', () => kernel.rows.rule.clear()],
+  ['routes', () => kernel.rows.route.clear()],
+  ['nftables rules', () => kernel.tables.delete('hedgerow_abcdef0123456789')],
+  ['nftables rules', () => kernel.tables.delete(`${device}_mss`)],
+  ['IPv4 firewall rules', () => kernel.chains.get('nat POSTROUTING')?.shift()],
+  ['forwarding settings', () => kernel.files.set(ipForward, '0')],
+])('damage to the %s is reported and repaired (%#)', async (part, damage) => {
+  const state = desiredState(testInputs({ pools }));
+  const outcome = await applyState(state, kernel);
+  const before = contents();
+  damage();
+  kernel.writes.length = 0;
+  expect((await differencesFrom(state, kernel))[0]?.part).toBe(part);
+  expect(kernel.writes).toEqual([]);
+  expect(repairedParts({ state, outcome }, state, await applyState(state, kernel))).toContain(part);
+  expect(contents()).toEqual(before);
+  expect(await differencesFrom(state, kernel)).toEqual([]);
+});
+
+test('the writes for a new pool are no repair', async () => {
+  const before = { state: desiredState(testInputs()), outcome: await apply() };
+  const state = desiredState(testInputs({ pools }));
+  expect(repairedParts(before, state, await applyState(state, kernel))).toEqual([]);
+});
+
+test('routes and blackholes stay until the node knows better', async () => {
+  await apply({ options: { routes: 'host-gw' } });
+  const before = contents();
+  await apply({ options: { routes: 'host-gw' }, holdings: undefined, members: new Map() });
+  expect(contents()).toEqual(before);
+});
+
+describe('the tunnel', () => {
+  test('is filtered before it opens, and leaves room for its headers', async () => {
+    await apply();
+    expect(kernel.writes[0]).toBe(`nft ${device}`);
+    expect(kernel.tables.get(device)?.join()).toMatch(/\{ 192\.0\.2\.2 \} accept.* drop/);
+    expect(kernel.links.get(device)?.mtu).toBe(1450);
+  });
+
+  test('is recreated with its peers for another port', async () => {
+    await apply();
+    const state = desiredState(testInputs({ options: { routes: 'vxlan', tunnelPort: 4800 } }));
+    await applyState(state, kernel, ({ name }) => name !== 'tunnel peers');
+    expect(kernel.links.get(device)?.ifalias).toContain('dstport 4800');
+    expect(await differencesFrom(state, kernel)).toEqual([]);
+  });
+
+  test('drops a revoked member', async () => {
+    await apply();
+    await apply({ isAdmitted: () => false });
+    expect(kernel.tables.get(device)?.join()).not.toContain('accept');
+    expect(kernel.rows.fdb.size + kernel.rows.neigh.size + kernel.rows.route.size).toBe(0);
+  });
+
+  test('works without nft, and says so', async () => {
+    kernel.missing.add('nft');
+    expect((await apply()).failures).toEqual({
+      'tunnel filter': 'nft: not installed',
+      'pool filter': 'nft: not installed',
+      'nftables rules': 'nft: not installed',
+    });
+    expect(kernel.rows.route.size).toBe(1);
+  });
+});
+
+describe('the firewall', () => {
+  const replies = '-m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT';
+  /** FORWARD with rules of the user before, between and after ours. */
+  const forward = (pool: string, comment = '') => [
+    '-p tcp -j DROP',
+    `-s ${pool} -d ${pool}${comment} -j ACCEPT`,
+    '-p udp -j DROP',
+    `-s ${pool}${comment} -j ACCEPT`,
+    `-d ${pool}${comment} ${replies}`,
+    '-j REJECT',
+  ];
+  const ofScript = () => forward('10.0.0.0/16', ' -m comment --comment hedgerow');
+
+  test('is not even read unless something asks for it', async () => {
+    await apply({ options: { routes: 'host-gw' } });
+    expect(new Set(kernel.started)).toEqual(new Set(['ip']));
+    expect(kernel.readFile(ipForward)).toBe('0');
+  });
+
+  test('exempts an added pool before it masquerades, and ignores unrouted pools', async () => {
+    await apply();
+    await apply({ pools: [...pools, ...testPools('lan=192.0.2.0/24,routes=none')] });
+    expect(chain('nat POSTROUTING')).toEqual([
+      '-s 10.0.0.0/16 -d 10.8.0.0/16 -j ACCEPT',
+      expect.stringMatching(/^-s 10.0.0.0.*MASQUERADE/),
+      '-s 10.8.0.0/16 -d 10.0.0.0/16 -j ACCEPT',
+      expect.stringMatching(/^-s 10.8.0.0.*MASQUERADE/),
+    ]);
+  });
+
+  test("takes the positions of the script's rules, and keeps them when the pool grows", async () => {
+    const upgraded = { options: {}, script: 'unedited' } as const;
+    kernel.chains.set('filter FORWARD', ofScript());
+    await apply(upgraded);
+    expect(chain('filter FORWARD')).toEqual(forward('10.0.0.0/16'));
+    expect(kernel.writes.filter((write) => write.endsWith('*filter'))).toHaveLength(1);
+    const grown = { ...upgraded, pools: testPools('a=10.0.0.0/15') };
+    await apply(grown);
+    // The script runs again when Docker starts.
+    kernel.chains.get('filter FORWARD')?.unshift(ofScript()[1] ?? '');
+    await apply(grown);
+    expect(chain('filter FORWARD')).toEqual(forward('10.0.0.0/15'));
+  });
+
+  test('yields to an edited script once that has run', async () => {
+    await apply({ options: {}, script: 'unedited' });
+    await apply({ options: {}, script: 'edited' });
+    expect(chain('filter FORWARD')).toHaveLength(3);
+    kernel.chains.get('filter FORWARD')?.push(...ofScript());
+    await apply({ options: {}, script: 'edited' });
+    expect(chain('filter FORWARD')).toEqual(ofScript());
+    expect(chain('nat POSTROUTING')).toEqual([]);
+  });
+
+  test("leaves another cluster's rules, and those of its script", async () => {
+    await apply();
+    kernel.chains.get('filter FORWARD')?.push(...ofScript());
+    const before = contents();
+    const other = { network: 'sha256:123456', pools: pools.slice(1) };
+    await apply({ ...other, options: { forwarding: 'on' } });
+    expect(chain('nat POSTROUTING')).toHaveLength(2);
+    await apply({ ...other, options: { forwarding: 'off' } });
+    expect(contents()).toEqual(before);
+  });
+
+  test('uses the chains that only Docker needs where they exist', async () => {
+    kernel.chains.delete('raw PREROUTING');
+    expect((await apply()).failures).toEqual({});
+    kernel.chains.set('filter DOCKER-USER', ['-j RETURN']);
+    await apply();
+    expect(chain('filter DOCKER-USER')).toEqual([
+      '-s 10.0.0.0/16 -d 10.0.0.0/16 -j ACCEPT',
+      '-j RETURN',
+    ]);
+  });
+
+  test('adds nothing to a table that neither iptables nor nft can list', async () => {
+    kernel.outputs.set('iptables-save', "# Table `filter' is incompatible, use 'nft' tool.");
+    expect((await apply()).failures['IPv4 firewall rules']).toContain('nft: ');
+    expect(chain('filter FORWARD')).toEqual([]);
+  });
+});
+
+describe('forwarding', () => {
+  test('stays off until Docker has started', async () => {
+    kernel.outputs.set('systemctl', '87 docker.service start waiting');
+    await apply();
+    expect(kernel.readFile(ipForward)).toBe('0');
+    kernel.outputs.set('systemctl', '');
+    await apply();
+    expect(kernel.readFile(ipForward)).toBe('1');
+  });
+
+  test('keeps an advertised default route', async () => {
+    const paths = ['eth0.7/accept_ra', 'all/forwarding'].map(
+      (path) => `/proc/sys/net/ipv6/conf/${path}`,
+    );
+    kernel.files.set(`${paths[0]}`, '1').set(`${paths[1]}`, '0');
+    kernel.outputs.set('ip -6', '[{"dst":"default","dev":"eth0.7","protocol":"ra"}]');
+    for (const repair of await planSysctls(kernel, [6])) await repair.apply();
+    expect(kernel.writes).toEqual([`${paths[0]}=2`, `${paths[1]}=1`]);
+  });
+});

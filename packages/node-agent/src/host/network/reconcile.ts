@@ -1,0 +1,241 @@
+/** Compares the kernel with a desired state, part by part, and repairs it. Where the two are equal, nothing is written. */
+
+import { isDeepStrictEqual } from 'node:util';
+import type { Pool } from '@hedgerow/core/pool';
+import { type KernelAccess, thisKernel } from './kernel/access.ts';
+import { planBlackholes } from './routes/blackholes.ts';
+import { emptyState } from './desiredState.ts';
+import { planFirewalld } from './firewall/firewalld/plan.ts';
+import { planFirewall } from './firewall/iptables/plan.ts';
+import type { ChangeScope } from './kernel/kernelEvents.ts';
+import { planTables } from './kernel/nftables.ts';
+import type { Repair, RouteProblem } from './kernel/repair.ts';
+import { planRoutes } from './routes/routes.ts';
+import type { KernelState } from './state.ts';
+import { planSysctls } from './firewall/sysctls.ts';
+import { planDevice, planPeers } from './tunnel/device.ts';
+
+/** The parts of the kernel's network state, as messages name them. */
+export type PartName =
+  | 'tunnel filter'
+  | 'pool filter'
+  | 'rules between pools'
+  | 'tunnel device'
+  | 'tunnel peers'
+  | 'blackholes'
+  | 'routes'
+  | 'nftables rules'
+  | 'DNS rules'
+  | 'IPv4 firewall rules'
+  | 'IPv6 firewall rules'
+  | 'firewalld policy'
+  | 'forwarding settings';
+
+/** A part of the kernel's network state that is read and written on its own. */
+export interface Part {
+  readonly name: PartName;
+  /** The scope of the kernel events that affect this part. Events without a scope affect every part. */
+  readonly scope?: ChangeScope;
+  /**
+   * While nothing changes, the agent reads this part of the kernel state once in this many periodic checks. With 0, it
+   * reads the part in every check, which suits reads that start no program.
+   */
+  readonly idleRounds: number;
+  /** Returns the fields of the desired state that `plan` reads, apart from the cluster id and the pools. */
+  inputs(state: KernelState): unknown;
+  plan(kernel: KernelAccess, state: KernelState): Promise<readonly Repair[]>;
+}
+
+/**
+ * The parts of the kernel state, in the order in which they are written: the filters before the tunnel's port opens,
+ * the device before its routes, and firewall rules before forwarding.
+ */
+const parts: readonly Part[] = [
+  {
+    name: 'tunnel filter',
+    scope: 'firewall',
+    idleRounds: 4,
+    inputs: ({ tunnel }) => tunnel?.filter,
+    plan: (kernel, { tunnel }) => planTables(kernel, tunnel ? [tunnel.filter] : []),
+  },
+  {
+    name: 'pool filter',
+    scope: 'firewall',
+    idleRounds: 4,
+    inputs: ({ poolFilter }) => poolFilter,
+    plan: (kernel, { poolFilter }) => planTables(kernel, poolFilter ? [poolFilter] : []),
+  },
+  {
+    name: 'rules between pools',
+    scope: 'firewall',
+    idleRounds: 4,
+    inputs: ({ betweenPools }) => betweenPools,
+    plan: (kernel, { betweenPools }) => planTables(kernel, betweenPools ? [betweenPools] : []),
+  },
+  {
+    name: 'tunnel device',
+    idleRounds: 4,
+    inputs: ({ tunnel }) => tunnel?.device,
+    plan: (kernel, { network, tunnel }) => planDevice(kernel, network, tunnel?.device),
+  },
+  {
+    name: 'tunnel peers',
+    idleRounds: 4,
+    inputs: ({ tunnel, routes }) => tunnel && routes,
+    plan: async (kernel, { network, tunnel, routes }) =>
+      tunnel ? planPeers(kernel, network, routes) : [],
+  },
+  {
+    name: 'blackholes',
+    idleRounds: 20,
+    inputs: ({ blackholes }) => blackholes,
+    plan: async (kernel, { pools, blackholes }) =>
+      blackholes ? planBlackholes(kernel, pools, blackholes) : [],
+  },
+  {
+    name: 'routes',
+    scope: 'routing',
+    idleRounds: 0,
+    inputs: ({ routes, unroutable }) => [routes, unroutable],
+    plan: (kernel, state) => planRoutes(kernel, state.pools, state),
+  },
+  {
+    name: 'nftables rules',
+    scope: 'firewall',
+    idleRounds: 4,
+    inputs: ({ tables }) => tables,
+    plan: (kernel, { tables }) => planTables(kernel, tables),
+  },
+  {
+    name: 'DNS rules',
+    scope: 'firewall',
+    idleRounds: 20,
+    inputs: ({ dns }) => dns,
+    plan: (kernel, { dns }) => planTables(kernel, dns ? [dns] : []),
+  },
+  ...([4, 6] as const).map(
+    (family): Part => ({
+      name: `IPv${family} firewall rules`,
+      scope: 'firewall',
+      idleRounds: 4,
+      inputs: ({ firewall }) => firewall,
+      plan: async (kernel, state) =>
+        state.firewall ? planFirewall(kernel, state, state.firewall, family) : [],
+    }),
+  ),
+  {
+    name: 'forwarding settings',
+    scope: 'routing',
+    idleRounds: 0,
+    inputs: ({ forwarded, bridges }) => [forwarded, bridges],
+    plan: (kernel, { forwarded, bridges }) => planSysctls(kernel, forwarded, bridges),
+  },
+  {
+    name: 'firewalld policy',
+    scope: 'firewall',
+    idleRounds: 4,
+    inputs: ({ firewall }) => firewall?.sources,
+    plan: async (kernel, state) =>
+      state.firewall ? planFirewalld(kernel, state, state.firewall.sources) : [],
+  },
+];
+
+/** Returns the parts of the kernel state that an event with this scope may have changed. */
+export function partsIn(scope: ChangeScope | undefined): readonly PartName[] {
+  return parts
+    .filter((part) => scope === undefined || part.scope === scope)
+    .map(({ name }) => name);
+}
+
+/** The error for each part of the kernel state that could not be read or written. */
+export type Failures = Partial<Record<PartName, string>>;
+
+/** What one call of `applyState` wrote to the kernel, and what failed. */
+export interface Outcome {
+  /** The number of changes to each part that had any. */
+  readonly written: Partial<Record<PartName, number>>;
+  readonly failures: Failures;
+  readonly refusedRoutes: RouteProblem[];
+}
+
+/**
+ * Brings the kernel to the desired state, in the parts that `isDue` selects. A failed repair does not stop the others.
+ * Never rejects.
+ */
+export async function applyState(
+  state: KernelState,
+  kernel: KernelAccess = thisKernel,
+  isDue: (part: Part) => boolean = () => true,
+): Promise<Outcome> {
+  const { written, failures, refusedRoutes }: Outcome = {
+    written: {},
+    failures: {},
+    refusedRoutes: [],
+  };
+  for (const part of parts) {
+    // After a change to the tunnel device, check even parts that are not due, because a recreated device has no peers.
+    if (!isDue(part) && written['tunnel device'] === undefined) continue;
+    const fail = ({ message }: Error): void => {
+      failures[part.name] ??= message;
+    };
+    for (const { changes, apply } of (await part.plan(kernel, state).catch(fail)) ?? []) {
+      await apply().then((refused = []) => {
+        refusedRoutes.push(...refused);
+        written[part.name] = (written[part.name] ?? 0) + changes.length - refused.length;
+      }, fail);
+    }
+  }
+  return { written, failures, refusedRoutes };
+}
+
+/**
+ * Names the parts of the kernel state that something else has changed. These are the parts that this round had to
+ * write, although the previous round succeeded with the same inputs.
+ */
+export function repairedParts(
+  before: { readonly state: KernelState; readonly outcome: Outcome },
+  state: KernelState,
+  { written }: Outcome,
+): readonly PartName[] {
+  return parts
+    .filter(({ name }) => written[name] && before.outcome.failures[name] === undefined)
+    .filter(({ inputs }) => isDeepStrictEqual(inputs(before.state), inputs(state)))
+    .map(({ name }) => name);
+}
+
+/**
+ * Removes all that this cluster's agent wrote to the kernel. It needs no agent, can be repeated, and rejects with the
+ * first failure.
+ */
+export async function clearKernel(
+  network: string,
+  pools: readonly Pick<Pool, 'prefix'>[],
+): Promise<void> {
+  const [failure] = Object.values((await applyState(emptyState(network, pools))).failures);
+  if (failure !== undefined) throw new Error(failure);
+}
+
+/** A part of the kernel that is not as desired, or cannot be read. */
+export interface Difference {
+  readonly part: PartName;
+  /** The changes that would bring this part of the kernel to the desired state. Empty if the part cannot be read. */
+  readonly changes: readonly string[];
+  readonly failure?: string | undefined;
+}
+
+/** Lists how the kernel differs from the desired state. Changes nothing, and never rejects. */
+export async function differencesFrom(
+  state: KernelState,
+  kernel: KernelAccess = thisKernel,
+): Promise<readonly Difference[]> {
+  const differences: Difference[] = [];
+  for (const { name: part, plan } of parts) {
+    try {
+      const changes = (await plan(kernel, state)).flatMap((repair) => repair.changes);
+      if (changes.length > 0) differences.push({ part, changes });
+    } catch (error) {
+      differences.push({ part, changes: [], failure: (error as Error).message });
+    }
+  }
+  return differences;
+}

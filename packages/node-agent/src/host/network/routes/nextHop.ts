@@ -1,0 +1,89 @@
+/**
+ * Chooses the next hop among a member's announced addresses. It prefers an address at which the member is connected,
+ * then the last address that worked, then an address on a network of this host. It skips an untried address at which
+ * only another member is connected, because hosts behind NAT may announce the same address.
+ */
+import { contains, formatAddress, parseAddress } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { familyOf } from '../../../support/addresses.ts';
+import type { HostNetwork } from './networks.ts';
+
+/** What is known of this host and its connections when routes are made. */
+interface Surroundings {
+  /** All addresses of this host. None of them can be the next hop to another member. */
+  readonly own: ReadonlySet<string>;
+  readonly networks: readonly Pick<HostNetwork, 'address' | 'prefix'>[];
+  /** The remote addresses of this node's connections, by member. */
+  readonly connected: ReadonlyMap<MemberId, readonly string[]>;
+}
+
+/** An address that is known to lead to a member. */
+export interface WorkingHop {
+  readonly member: MemberId;
+  readonly address: string;
+}
+
+/** Chooses next hops, and keeps a working choice while its member is unreachable. */
+export interface NextHops {
+  /**
+   * Chooses the next hop from `told`, the addresses of one family that the member announces. Returns undefined if none
+   * can lead to the member.
+   */
+  choose(member: MemberId, told: readonly string[], surroundings: Surroundings): string | undefined;
+  /** Records an address that is known to lead to the member. */
+  remember(member: MemberId, address: string): void;
+  /** Returns the next hop of this address family that last worked for the member. */
+  last(member: MemberId, family: 4 | 6): string | undefined;
+  remembered(): readonly WorkingHop[];
+  /** Drops the remembered next hop of each member that is not in `members`. */
+  keep(members: { has(member: MemberId): boolean }): void;
+}
+
+/**
+ * Creates a chooser of next hops that remembers none yet. `reach` is `on-link` for plain routes, and `routed` for
+ * tunnel endpoints, which may be behind a router.
+ */
+export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHops {
+  const worked = new Map<string, WorkingHop>();
+  const lastOf: NextHops['last'] = (member, family) => worked.get(`${member} ${family}`)?.address;
+  const remember: NextHops['remember'] = (member, address) => {
+    worked.set(`${member} ${familyOf(address)}`, { member, address });
+  };
+  const connectedHosts = new WeakMap<Surroundings, ReadonlySet<string>>();
+  return {
+    remember,
+    last: lastOf,
+    remembered: () => [...worked.values()],
+    choose(member, told, surroundings) {
+      const { own, networks, connected } = surroundings;
+      const hosts = connectedHosts.get(surroundings) ?? new Set([...connected.values()].flat());
+      connectedHosts.set(surroundings, hosts);
+      const now = connected.get(member) ?? [];
+      const isOfAnother = (address: string): boolean =>
+        !now.includes(address) && hosts.has(address);
+      // Also count the addresses of unplugged interfaces as this host's, because `own` may lack them.
+      const here = new Set([...own, ...networks.map(({ address }) => formatAddress(address))]);
+      const last = lastOf(member, familyOf(told[0] ?? ''));
+      const others = told.filter(
+        (address) => !here.has(address) && (address === last || !isOfAnother(address)),
+      );
+      const near = others.filter((address) => isOn(networks, address));
+      // Prefer addresses on a local network. If there is none, let the kernel decide: it also knows point-to-point
+      // links.
+      const able = reach === 'on-link' && near.length > 0 ? near : others;
+      const kept = able.filter((address) => address === last);
+      const ranked = [...kept, ...near, ...able];
+      const reached = ranked.find((address) => now.includes(address));
+      if (reached !== undefined) remember(member, reached);
+      return reached ?? ranked[0];
+    },
+    keep(members) {
+      for (const [key, { member }] of worked) if (!members.has(member)) worked.delete(key);
+    },
+  };
+}
+
+function isOn(networks: Surroundings['networks'], text: string): boolean {
+  const address = parseAddress(text);
+  return address.ok && networks.some(({ prefix }) => contains(prefix, address.value));
+}

@@ -1,0 +1,161 @@
+/** Finds overlaps between the pools and this host's networks, routes and addresses. */
+
+import {
+  type Address,
+  contains,
+  covers,
+  formatAddress,
+  formatPrefix,
+  halves,
+  overlaps,
+  type Prefix,
+  prefixOf,
+} from '@hedgerow/core/address';
+import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
+import type { OwnershipView } from '@hedgerow/core/ownership';
+import type { Pool } from '@hedgerow/core/pool';
+import { shellWord } from '../../../support/text.ts';
+import { type HostsOfMembers, isGiven, whyKept } from '../../machine/poolAddresses.ts';
+import type { Neighbourhood } from './neighbourhood.ts';
+import type { HostNetwork, HostRoute } from './networks.ts';
+
+/** The most networks, and the most routes, to report for one pool. */
+const maxTold = 3;
+
+/**
+ * One warning for each network, route or address of this host that overlaps a pool.
+ * `migrating` names the pools that are being migrated: the old allocator's bridges and routes are expected inside them.
+ * `migrated` names those whose migration has ended: an imported network may keep its bridge.
+ */
+export function overlapWarnings(
+  pools: readonly Pool[],
+  { networks, routers }: Pick<Neighbourhood, 'networks' | 'routers'>,
+  routes: readonly HostRoute[],
+  migrating: readonly string[] = [],
+  migrated: readonly string[] = [],
+): readonly Condition[] {
+  return pools.flatMap((pool) => {
+    const prefix = prefixOf(pool.prefix);
+    const near = networks.filter((network) => overlaps(prefix, network.prefix));
+    const isOld = (inner: Prefix): boolean =>
+      migrating.includes(pool.name) && covers(prefix, inner);
+    const isKept = (network: HostNetwork): boolean =>
+      migrated.includes(pool.name) &&
+      isContainerBridge(network, routers) &&
+      covers(prefix, network.prefix);
+    const found =
+      pool.routes === 'none'
+        ? [
+            ...near.flatMap((network) => ownAddress(pool, network)),
+            ...routers.flatMap((router) => routerProblem(pool, router)),
+          ]
+        : [
+            ...near
+              .filter((network) => !(isContainerBridge(network, routers) && isOld(network.prefix)))
+              .flatMap((network) =>
+                isKept(network)
+                  ? keptBridge(pool, network)
+                  : networkOverlap(pool, network, routers),
+              )
+              .slice(0, maxTold),
+            ...routes
+              .filter((route) => overlaps(prefix, route.prefix) && !isOld(route.prefix))
+              // Ignore block-sized routes that a routing daemon has learned: they are the blocks that other nodes
+              // export.
+              .filter((route) => !route.isLearned || route.prefix.length !== pool.blockLength)
+              .map((route) => routeOverlap(pool, route))
+              .slice(0, maxTold),
+          ];
+    // Remove duplicate warnings, which arise when an interface has several addresses in one network.
+    return [...new Map(found.map((each) => [JSON.stringify(each.args), each])).values()];
+  });
+}
+
+/**
+ * True if a route agrees with the ownership view. Either its next hop is the host of the member that owns its
+ * addresses, or its prefix is exactly one piece of a divided pool.
+ */
+export function matchesOwnership(
+  { prefix, gateway }: HostRoute,
+  pools: readonly Pool[],
+  { view, members }: { view: Pick<OwnershipView, 'lookup'>; members: HostsOfMembers },
+): boolean {
+  const pool = pools.find((each) => covers(prefixOf(each.prefix), prefix));
+  if (pool === undefined) return false;
+  const text = formatPrefix(prefix);
+  if (text !== pool.prefix && view.lookup(pool.name, text)?.prefix === text) return true;
+  const leadsToOwner = (part: Prefix): boolean => {
+    const owner = view.lookup(pool.name, formatPrefix(part))?.owner;
+    if (owner === undefined) return halves(part)?.every(leadsToOwner) ?? false;
+    return members.get(owner)?.nodeAddresses.some((at) => at === gateway) ?? false;
+  };
+  return leadsToOwner(prefix);
+}
+
+/**
+ * True for a bridge of a container network, other than Docker's default bridge. A bridge that has this host's router on
+ * it leads to the LAN, and gives false.
+ */
+function isContainerBridge(
+  { device, isBridge, prefix }: HostNetwork,
+  routers: readonly Address[],
+): boolean {
+  return (
+    isBridge && !device.startsWith('docker') && !routers.some((router) => contains(prefix, router))
+  );
+}
+
+function inPool({ name, prefix }: Pool): { pool: string; prefix: string } {
+  return { pool: name, prefix };
+}
+
+function removalOf(bridge: string): string {
+  return `ip link delete ${shellWord(bridge)}`;
+}
+
+function networkOverlap(pool: Pool, found: HostNetwork, routers: readonly Address[]): Condition {
+  const { device, prefix } = found;
+  const args = { ...inPool(pool), network: formatPrefix(prefix), device };
+  if (device.startsWith('docker')) return warning('overlap', 'docker', args);
+  if (isContainerBridge(found, routers))
+    return warning('overlap', 'bridge', { ...args, removal: removalOf(device) });
+  return warning('overlap', 'network', { ...args, hasRanges: pool.range !== undefined });
+}
+
+/**
+ * Warns of a bridge that remains in the pool after a migration. If the pool excludes the bridge's address, the bridge
+ * is meant to stay, and there is no warning.
+ */
+function keptBridge(pool: Pool, { device, prefix, address }: HostNetwork): readonly Condition[] {
+  if (pool.exclude?.some((each) => contains(prefixOf(each), address))) return [];
+  const bridge = { network: formatPrefix(prefix), device, address: formatAddress(address) };
+  return [
+    warning('overlap', 'kept-bridge', { ...inPool(pool), ...bridge, removal: removalOf(device) }),
+  ];
+}
+
+function routeOverlap(pool: Pool, { prefix, gateway, device }: HostRoute): Condition {
+  const network = formatPrefix(prefix);
+  return warning('overlap', 'route', { ...inPool(pool), network, gateway, device });
+}
+
+/**
+ * Warns of a host address in the allocatable part of a pool, which suggests that other machines have some there too.
+ */
+function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly Condition[] {
+  if (!isGiven(pool, address)) return [];
+  return [
+    warning('overlap', 'host-address', {
+      ...inPool(pool),
+      address: formatAddress(address),
+      device,
+    }),
+  ];
+}
+
+/** Warns of a router of this host that lies in the pool, but is not its gateway. */
+function routerProblem(pool: Pool, router: Address): readonly Condition[] {
+  const why = whyKept(pool, router);
+  if (why !== undefined && why !== 'perhaps-router' && why !== 'outside-range') return [];
+  return [warning('overlap', 'router', { ...inPool(pool), address: formatAddress(router) })];
+}

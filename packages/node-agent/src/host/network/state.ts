@@ -1,0 +1,129 @@
+/** The desired state of the kernel for one cluster, and the inputs from which it follows. The state is plain JSON data. */
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberBody } from '@hedgerow/core/entries';
+import type { Holding } from '@hedgerow/core/estate';
+import type { Fence } from '@hedgerow/core/internal/fence';
+import type { OwnershipView } from '@hedgerow/core/ownership';
+import type { Pool } from '@hedgerow/core/pool';
+import type { AgentOptions } from '../../contract/agent.ts';
+import type { Blackholes } from './routes/blackholes.ts';
+import type { DesiredRoutes, HopTo } from './routes/desired.ts';
+import type { Route } from './routes/kernel.ts';
+import type { Place } from './firewall/iptables/comments.ts';
+import type { DefaultHop, HostNetwork, HostRoute } from './routes/networks.ts';
+import type { NftTable } from './kernel/nftables.ts';
+import type { TunnelSettings } from './tunnel/device.ts';
+import type { ScriptState } from './firewall/upScript.ts';
+import type { InterfaceAddress } from './tunnel/vpn.ts';
+
+/** One iptables rule. Rules with the same chain and `place` are written in the order of their list. */
+export interface FirewallRule {
+  readonly family: 4 | 6;
+  readonly table: 'filter' | 'nat' | 'raw';
+  readonly chain: string;
+  readonly place: Place;
+  /** Matches and target, as `iptables-restore` reads them. */
+  readonly text: string;
+  /** If set, the rule is skipped on a host that lacks its chain. */
+  readonly isOptional?: true;
+}
+
+/** The rules that iptables and firewalld should have. */
+export interface Firewall {
+  readonly rules: readonly FirewallRule[];
+  /** The prefixes whose packets firewalld should forward. */
+  readonly sources: readonly string[];
+  /**
+   * How to treat the rules of the firewall script that `up` of 0.2.0 installed. With `await`, the agent's rules stay as
+   * they are until the script has added its own.
+   */
+  readonly scriptRules: 'replace' | 'keep' | 'await';
+  /** If this is set, leftover rules are also removed in an address family that has no pool. */
+  readonly coversBothFamilies?: true;
+}
+
+/** The part of the desired kernel state that the route mode decides. The tunnel's peers follow from `routes`. */
+export interface RoutingState extends DesiredRoutes {
+  /** The VXLAN device and its filter. If this is absent, both are removed. */
+  readonly tunnel?: { readonly device: TunnelSettings; readonly filter: NftTable };
+  /** The blackhole routes with their policy rules. If this is undefined, both stay as they are. */
+  readonly blackholes: Blackholes | undefined;
+}
+
+/**
+ * The desired state of the kernel for one cluster. `network` and `pools` identify this cluster's routes, devices and
+ * rules. The agent changes no others.
+ */
+export interface KernelState extends RoutingState {
+  /** The cluster id. */
+  readonly network: string;
+  /** The prefixes of all pools. */
+  readonly pools: readonly string[];
+  /** The nftables tables to maintain. Tables that are not listed stay as they are. */
+  readonly tables: readonly NftTable[];
+  /** The nftables table that isolates the pools. If this is absent, the kernel's table stays as it is. */
+  readonly poolFilter?: NftTable;
+  /** The nftables table that separates isolated pools. If this is absent, the kernel's table stays as it is. */
+  readonly betweenPools?: NftTable;
+  /** The nftables table that diverts DNS queries. If this is absent, the kernel's table stays as it is. */
+  readonly dns?: NftTable;
+  /** The bridges that answer ARP for the containers of other hosts. */
+  readonly bridges?: readonly string[];
+  /** The rules for iptables and firewalld. If this is undefined, both stay as they are. */
+  readonly firewall: Firewall | undefined;
+  /** The address families to forward. Forwarding is never turned off, because other networks may depend on it. */
+  readonly forwarded: readonly (4 | 6)[];
+}
+
+/** The agent's options that affect the kernel. */
+export type KernelOptions = Pick<
+  AgentOptions,
+  | 'routes'
+  | 'nodeAddresses'
+  | 'advertise'
+  | 'tunnelPort'
+  | 'tunnelMtu'
+  | 'exportTable'
+  | 'preserveSource'
+  | 'forwarding'
+  | 'dns'
+>;
+
+/** Everything that the desired state depends on. */
+export interface KernelInputs {
+  readonly options: KernelOptions;
+  readonly network: string;
+  readonly self: MemberId;
+  readonly pools: readonly Pool[];
+  readonly view: Pick<OwnershipView, 'pools' | 'pieces'>;
+  readonly members: ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'dial'>>;
+  readonly isAdmitted: (member: MemberId) => boolean;
+  readonly isGone: (member: MemberId) => boolean;
+  readonly hopTo: HopTo;
+  /** This node's space. Undefined until it is confirmed after a start. */
+  readonly holdings: readonly Pick<Holding, 'pool' | 'prefix' | 'use'>[] | undefined;
+  /** The names of the pools under migration. */
+  readonly fenced: readonly string[];
+  /** The fences of the pools that are in their first migration, by pool name. */
+  readonly takeovers: ReadonlyMap<string, Fence>;
+  /** The routes that other programs wrote. They are read only during a pool's first migration. */
+  readonly otherRoutes: readonly HostRoute[];
+  /** The next hops of the default routes, the preferred ones first. Read only with `routes: export`. */
+  readonly defaultHops: readonly DefaultHop[];
+  readonly networks: readonly HostNetwork[];
+  /** This host's addresses, the uplink's first. */
+  readonly hostAddresses: readonly string[];
+  /** The VPN interfaces that carry the tunnel, including those that are down. */
+  readonly vpn?: readonly InterfaceAddress[];
+  /** The outer family in which the tunnel first worked, if no address is configured. */
+  readonly tunnelFamily?: 4 | 6 | undefined;
+  /** The pool addresses that are allocated to the tunnel device. */
+  readonly tunnelAddresses: readonly string[];
+  /** Temporary routes to a forgotten member's blocks, to check before the hold-down ends whether its containers run. */
+  readonly probeRoutes: readonly Route[];
+  readonly script: ScriptState;
+  /** True if a pool is isolated or may have been, so that the kernel may still have rules for it. */
+  readonly hasUsedIsolation?: boolean;
+  /** This is true if the kernel runs without IPv6. */
+  readonly lacksIpv6?: boolean;
+}

@@ -1,0 +1,209 @@
+/**
+ * The VXLAN device of a cluster, with a forwarding entry and permanent neighbour entries for each member that a route leads to.
+ * MAC addresses and next hops follow from member ids, so the device learns and floods nothing, and works while agents are down.
+ */
+import { createHash } from 'node:crypto';
+import { type KernelAccess, showRows } from '../kernel/access.ts';
+import type { Route } from '../routes/kernel.ts';
+import { planTables } from '../kernel/nftables.ts';
+import { batchRepair, type Repair } from '../kernel/repair.ts';
+
+/** The settings of a cluster's VXLAN device. */
+export interface TunnelSettings {
+  readonly self: string;
+  readonly port: number;
+  readonly mtu?: number | undefined;
+  /** The family of the outer packets. */
+  readonly family: 4 | 6;
+  /** This host's addresses, the uplink's first. */
+  readonly hosts: readonly string[];
+  /** The source of the outer packets, if this host has that address. Otherwise the kernel chooses. */
+  readonly source?: string | undefined;
+  /**
+   * If true, the tunnel keeps `source` even while the host lacks that address, which belongs to a VPN that may be down.
+   */
+  readonly keepsSource?: boolean;
+  /** The pool addresses of the VXLAN device. */
+  readonly addresses: readonly string[];
+}
+
+interface LinkRow {
+  readonly ifname: string;
+  readonly address?: string;
+  readonly mtu: number;
+  readonly flags: readonly string[];
+  readonly addr_info: readonly { local: string; prefixlen: number; scope: string }[];
+}
+
+/** The outer IP, UDP and VXLAN headers and the inner Ethernet header, in bytes. */
+const overhead = { 4: 50, 6: 70 } as const;
+
+/** The name of a cluster's device and of its nftables table: `hedgerow` and the VXLAN id in hexadecimal. */
+export function tunnelDevice(network: string): string {
+  return `hedgerow${network.replace(/^sha256:/, '').slice(0, 6)}`;
+}
+
+/** Derives the VXLAN id from the cluster id. Distinct ids let the tunnels of several clusters share a UDP port. */
+export function tunnelId(network: string): number {
+  return Number.parseInt(tunnelDevice(network).slice(-6), 16);
+}
+
+function digestOf(text: string): Buffer {
+  return createHash('sha256').update(text).digest();
+}
+
+/**
+ * Derives the MAC address of a member's tunnel device. All members must agree on it, so this is part of the protocol.
+ */
+function macOf(member: string): string {
+  return `02${digestOf(member).toString('hex', 0, 5).replace(/../g, ':$&')}`;
+}
+
+/**
+ * Returns a function that builds routes through the tunnel. A route's next hop only selects a neighbour entry, and
+ * appears in no packet. The next hop is derived from the member id, because a replacement machine may reuse the host's
+ * address. It differs from the next hops that `others` use for other members.
+ */
+export function throughTunnel(
+  network: string,
+  others: readonly Route[] = [],
+): (prefix: string, member: string, host: string) => Route {
+  const device = tunnelDevice(network);
+  const taken = new Map(others.map(({ via, tunnel }) => [via, tunnel?.mac]));
+  return (prefix, member, host) => {
+    const mac = macOf(member);
+    for (let seed = member; ; seed += '+') {
+      const digest = digestOf(seed);
+      const groups = [0, 2].map((at) => (digest.readUInt16BE(at) | 0x8000).toString(16));
+      const via = prefix.includes(':')
+        ? `fe80::${groups.join(':')}`
+        : `240.${digest.subarray(0, 3).join('.')}`;
+      if ((taken.get(via) ?? mac) !== mac) continue;
+      taken.set(via, mac);
+      return { prefix, via, tunnel: { device, host, mac } };
+    }
+  };
+}
+
+/** Plans the repair of the VXLAN device and its addresses. Without `settings`, it plans the device's removal. */
+export async function planDevice(
+  kernel: KernelAccess,
+  network: string,
+  settings: TunnelSettings | undefined,
+): Promise<readonly Repair[]> {
+  if (settings === undefined) return planRemoval(kernel, tunnelDevice(network));
+  const { port, family, hosts, source, addresses } = settings;
+  const [device, mac] = [tunnelDevice(network), macOf(settings.self)];
+  const links = await showRows<LinkRow>(kernel, 'ip address show');
+  const linkWith = (address: string | undefined): LinkRow | undefined =>
+    links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
+  const local =
+    settings.keepsSource || linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
+  const kind = `vxlan id ${tunnelId(network)} local ${local} dstport ${port} nolearning`;
+  const found = links.find(({ ifname }) => ifname === device);
+  // Keep the device only if its alias records the same settings. The kernel cannot change most of them, and does not
+  // report all.
+  const kept =
+    found?.address === mac && (await aliasOf(kernel, device)) === kind ? found : undefined;
+  const removal = found && !kept ? [`link delete ${device}`] : [];
+  // Set the MAC address in the call that creates the device, because udev would otherwise replace it.
+  const creation = kept
+    ? []
+    : [`link add ${device} address ${mac} type ${kind}`, `link set ${device} alias "${kind}"`];
+  const uplink = hosts.map(linkWith).find((link) => link !== undefined && link.ifname !== 'lo');
+  const mtu = settings.mtu ?? Math.max(1280, (uplink?.mtu ?? 1500) - overhead[family]);
+  const present = kept?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
+  const corrections = [
+    ...(kept?.mtu === mtu && kept.flags.includes('UP') ? [] : [`link set ${device} mtu ${mtu} up`]),
+    ...addresses
+      .filter((address) => !present.some((each) => each.local === address))
+      .map((each) => `address add ${each} dev ${device}${each.includes(':') ? ' nodad' : ''}`),
+    ...present
+      .filter((each) => !addresses.includes(each.local))
+      .map((each) => `address delete ${each.local}/${each.prefixlen} dev ${device}`),
+  ];
+  // Run each stage in its own `ip` process, because a single one would remember the index of the deleted device.
+  return [removal, creation, corrections].flatMap((lines) => batchRepair(kernel, 'ip', lines));
+}
+
+/**
+ * Plans the tunnel's removal. The UDP port closes before its filter is removed. The device is deleted last, so that a
+ * retry finds what an interrupted removal left.
+ */
+async function planRemoval(kernel: KernelAccess, device: string): Promise<readonly Repair[]> {
+  if (!exists(kernel, device)) return [];
+  return [
+    ...batchRepair(kernel, 'ip', [`link set ${device} down`]),
+    ...(await planTables(kernel, [{ name: device, chains: [] }])),
+    ...batchRepair(kernel, 'ip', [`link delete ${device}`]),
+  ];
+}
+
+function exists(kernel: KernelAccess, device: string): boolean {
+  return kernel.readFile('/proc/self/net/dev').includes(`${device}:`);
+}
+
+/** Reads the device's alias. `ip address` shows it only with `-details`, which fails for VXLAN with Ubuntu's `ip`. */
+async function aliasOf(kernel: KernelAccess, device: string): Promise<string | undefined> {
+  const [link] = await showRows<{ ifalias?: string }>(kernel, `ip link show dev ${device}`);
+  return link?.ifalias;
+}
+
+/** The host addresses to which the VXLAN device now sends these members' packets. Empty if it cannot be read. */
+export async function endpointsInKernel(
+  kernel: KernelAccess,
+  network: string,
+  members: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const command = `bridge fdb show dev ${tunnelDevice(network)}`;
+  const entries = await showRows<{ mac: string; dst: string }>(kernel, command).catch(() => []);
+  const owners = new Map(members.map((member) => [macOf(member), member]));
+  const found = new Map<string, string>();
+  for (const { mac, dst } of entries) {
+    const member = owners.get(mac);
+    if (member !== undefined) found.set(member, dst);
+  }
+  return found;
+}
+
+/** Plans the forwarding and neighbour entries that the routes need on the VXLAN device. Rejects if it is missing. */
+export async function planPeers(
+  kernel: KernelAccess,
+  network: string,
+  routes: readonly Route[],
+): Promise<readonly Repair[]> {
+  const dev = `dev ${tunnelDevice(network)}`;
+  const peers = routes.flatMap(({ via, tunnel }) => (tunnel ? [{ via, ...tunnel }] : []));
+  const entries = await showRows<{ mac: string; dst: string }>(kernel, `bridge fdb show ${dev}`);
+  const forwarding = entryChanges(
+    'fdb',
+    new Map(entries.map(({ mac, dst }) => [mac, dst])),
+    new Map(peers.map(({ mac, host }) => [mac, host])),
+    (host) => `${dev} dst ${host} self permanent`,
+  );
+  const known = await showRows<{ dst: string; lladdr: string }>(
+    kernel,
+    `ip neigh show ${dev} nud permanent`,
+  );
+  const neighbours = entryChanges(
+    'neigh',
+    new Map(known.map(({ dst, lladdr }) => [dst, lladdr])),
+    new Map(peers.map(({ via, mac }) => [via, mac])),
+    (mac) => `${dev} lladdr ${mac} nud permanent`,
+  );
+  return [...batchRepair(kernel, 'bridge', forwarding), ...batchRepair(kernel, 'ip', neighbours)];
+}
+
+function entryChanges(
+  object: string,
+  present: ReadonlyMap<string, string>,
+  wanted: ReadonlyMap<string, string>,
+  wordsOf: (value: string) => string,
+): readonly string[] {
+  const lines: string[] = [];
+  for (const [key, value] of wanted)
+    if (present.get(key) !== value) lines.push(`${object} replace ${key} ${wordsOf(value)}`);
+  for (const [key, value] of present)
+    if (!wanted.has(key)) lines.push(`${object} delete ${key} ${wordsOf(value)}`);
+  return lines;
+}
