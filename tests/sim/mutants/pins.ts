@@ -37,7 +37,7 @@ export const pins: readonly Mutant[] = [
     'pinKeepsHeir',
     'a leaving heir waits for the hold-down of a pinned block',
     'cluster/leaving/pinned.ts',
-    'if (state.rests.size === 0) return;',
+    'if (state.pinnedRests.size === 0) return;',
     'return;',
   ),
   one(

@@ -1,6 +1,7 @@
 /** The recovery plan of a node, for `status` and `doctor`. */
 export {
   holdDownLeftMs,
+  isHeldForPin,
   isHoldDownExtended,
   isServing,
   wantedForProbe,

@@ -90,8 +90,10 @@ export interface AddressDetail {
   readonly holder?: AddressHolder;
   /** The remaining hold-down, in milliseconds, if this node inherited the address from a forgotten member. */
   readonly holdDownLeftMs?: number;
-  /** Present if `holdDownLeftMs` is only the time until the next check. The waiting code `hold-down` says why. */
+  /** Present if the hold-down has no known end. `holdDownPinned` or the waiting code `hold-down` says why. */
   readonly holdDownExtended?: true;
+  /** Present if a forgotten member pins the address's block, so that no timer ends the hold-down. */
+  readonly holdDownPinned?: true;
   /** The remaining cooldown of a released address, in milliseconds. */
   readonly restLeftMs?: number;
   /** How much longer the address is kept for its sticky name. Until then, others get it only as a last resort. */

@@ -28,12 +28,13 @@ export {
   openMissing,
   openUnconfirmed,
 } from './open.ts';
-export { departedPins, pinsOfOthers, waiversDue, whollyPinned } from './pinned.ts';
+export { departedPins, pinsOfOthers, waiversDue } from './pinned.ts';
 export { noteRequestedInHoldDown, wantedForProbe } from './probeOrder.ts';
 export { endWiped, quarantine } from './quarantine.ts';
 export { isStaleAnswer } from './requests.ts';
 export {
   holdDownLeftMs,
+  isHeldForPin,
   isHoldDownExtended,
   leastRestMs,
   onProbed,

@@ -1,7 +1,7 @@
 /**
  * Hold-downs ("rests" in the code). A forgotten member's blocks wait before they are reused, because its containers may
- * still run. The wait is extended while a guardian is in contact with that member (see guarding/stillHeard.ts),
- * and while that member pins the block (see pinned.ts).
+ * still run. The wait is extended while a guardian is in contact with that member (see guarding/stillHeard.ts).
+ * A holding that another member pins has no timer: it is in `pinnedRests`, and not in `rests` (see pinned.ts).
  */
 import {
   covers,
@@ -49,7 +49,7 @@ function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): bo
 export function restsDue(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
-  extendPinned(turn);
+  followPins(turn);
   for (const holding of estateOf(state).holdings) {
     const { pool, prefix, use } = holding;
     if (use !== 'resting' || needsProbe(state, holding)) continue;
@@ -61,19 +61,24 @@ export function restsDue(turn: Turn): void {
   }
 }
 
-/** Keeps the hold-downs of pinned blocks from expiring, so that they cause no probes and reports show no end. */
-function extendPinned(turn: Turn): void {
+/** Stops the timers of holdings that another member pins, and resumes those whose pins have ended. */
+function followPins(turn: Turn): void {
   const { state, env } = turn;
-  if (state.rests.size === 0) return;
-  const { rests, extended } = sliceOf(state, 'blocks');
+  const { rests, pinnedRests, extended } = sliceOf(state, 'blocks');
+  if (rests.size === 0 && pinnedRests.size === 0) return;
   const isPinned = whollyPinned(turn);
   for (const holding of estateOf(state).holdings) {
     if (holding.use !== 'resting') continue;
     const key = blockKey(holding.pool, holding.prefix);
+    const untilMs = rests.get(key) ?? pinnedRests.get(key);
+    if (untilMs === undefined) continue;
     if (isPinned(holding)) {
-      rests.set(key, Math.max(rests.get(key) ?? 0, env.nowMs + leastRestMs(state)));
-      extended.set(key, { cause: 'pinned' });
-    } else if (extended.get(key)?.cause === 'pinned') extended.delete(key);
+      pinnedRests.set(key, untilMs);
+      rests.delete(key);
+      extended.delete(key);
+    } else if (pinnedRests.delete(key)) {
+      rests.set(key, Math.max(untilMs, env.nowMs + leastRestMs(state)));
+    }
   }
 }
 
@@ -109,21 +114,30 @@ function holdDownsIn(state: NodeState, name: string, area?: readonly Prefix[]): 
     .map(({ prefix }) => blockKey(name, prefix));
 }
 
+/** True if this node keeps the block unused because another member pins it. */
+export function isHeldForPin(state: NodeState, name: string, block: Prefix): boolean {
+  return holdDownsIn(state, name, [block]).some((key) => stateOf(state).pinnedRests.has(key));
+}
+
+function timersIn(state: NodeState, name: string, area?: readonly Prefix[]): readonly string[] {
+  return holdDownsIn(state, name, area).filter((key) => state.rests.has(key));
+}
+
 /**
- * True if the pool has hold-downs in `area` and all are extended, so that `holdDownLeftMs` is only the time until the
- * next check.
+ * True if the pool has hold-down timers in `area` and all are extended, so that `holdDownLeftMs` is only the time until
+ * the next check.
  */
 export function isHoldDownExtended(
   state: NodeState,
   name: string,
   area?: readonly Prefix[],
 ): boolean {
-  const keys = holdDownsIn(state, name, area);
+  const keys = timersIn(state, name, area);
   return keys.length > 0 && keys.every((key) => stateOf(state).extended.has(key));
 }
 
 /**
- * Returns the milliseconds until the pool's first hold-down in `area` can end, or undefined if it has none there.
+ * Returns the milliseconds until the pool's first hold-down in `area` can end, or undefined if no timer runs there.
  * Hold-downs that were extended past their deadline are ignored, unless all were extended.
  */
 export function holdDownLeftMs(
@@ -133,7 +147,7 @@ export function holdDownLeftMs(
   area?: readonly Prefix[],
 ): number | undefined {
   let first: number | undefined;
-  const keys = holdDownsIn(state, name, area);
+  const keys = timersIn(state, name, area);
   const timed = keys.filter((key) => !stateOf(state).extended.has(key));
   for (const key of timed.length > 0 ? timed : keys) {
     const untilMs = state.rests.get(key);
@@ -163,19 +177,23 @@ export function leastRestMs({ tuning }: NodeState): number {
  * Starts hold-down timers for holdings that are new in the decided estate. The timers restart with the agent. A block
  * that was already in hold-down at a forgotten heir waits only for the remainder (see guarding/holdDowns.ts).
  */
-export function valueChanged({ state, env }: Turn): void {
-  const { rests, extended } = sliceOf(state, 'blocks');
+export function valueChanged(turn: Turn): void {
+  const { state, env } = turn;
+  const { rests, pinnedRests, extended } = sliceOf(state, 'blocks');
   const keys = new Set<string>();
   for (const { pool, prefix, use, record } of state.register.value.estate.holdings) {
     if (use !== 'resting') continue;
     const key = blockKey(pool, prefix);
     keys.add(key);
-    if (rests.has(key) || continuesProbed(state, env.nowMs, pool, prefix)) continue;
+    if (rests.has(key) || pinnedRests.has(key)) continue;
+    if (continuesProbed(state, env.nowMs, pool, prefix)) continue;
     const restMs = Math.min(state.tuning.forgetRestMs, inheritedEndMs(state, record) - env.nowMs);
     rests.set(key, env.nowMs + Math.max(restMs, leastRestMs(state)));
   }
   for (const key of rests.keys()) if (!keys.has(key)) rests.delete(key);
   for (const key of extended.keys()) if (!keys.has(key)) extended.delete(key);
+  for (const key of pinnedRests.keys()) if (!keys.has(key)) pinnedRests.delete(key);
+  followPins(turn);
 }
 
 /**

@@ -29,7 +29,7 @@ export function ownHoldDown({ state, env }: Turn): Report | undefined {
   const left = new Map<string, number>();
   const ending = new Set<string>();
   for (const { pool, prefix, use, record } of estateOf(state).holdings) {
-    if (use !== 'resting') continue;
+    if (use !== 'resting' || state.pinnedRests.has(blockKey(pool, prefix))) continue;
     const key = keyOf(record);
     const leftMs = Math.ceil((state.rests.get(blockKey(pool, prefix)) ?? 0) - env.nowMs);
     // Leave out a hold-down that is about to end: it may have been extended because its former owner still runs, so the

@@ -2,8 +2,8 @@
 import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { pinLevel } from '../../membership/levels.ts';
-import { estateFor, whollyPinned } from '../blocks/index.ts';
-import type { Turn } from '../state/index.ts';
+import { estateFor } from '../blocks/index.ts';
+import { blockKey, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
 /** Queues the grants of pinned blocks, which stay in hold-down. Call it only while no change of the estate is pending. */
@@ -12,11 +12,9 @@ export function passOnPinned(
   recipientsOf: (pool: string) => readonly MemberId[],
 ): void {
   const { state, env } = turn;
-  if (state.rests.size === 0) return;
-  const isPinned = whollyPinned(turn);
-  for (const holding of estateFor(turn, 'transfer').holdings) {
-    if (holding.use !== 'resting' || !isPinned(holding)) continue;
-    const { pool, prefix } = holding;
+  if (state.pinnedRests.size === 0) return;
+  for (const { pool, prefix } of estateFor(turn, 'transfer').holdings) {
+    if (!state.pinnedRests.has(blockKey(pool, prefix))) continue;
     const able = recipientsOf(pool).filter(
       (each) => (env.replica.levels?.of(each) ?? 0) >= pinLevel,
     );

@@ -186,7 +186,7 @@ function waitingToLeave(state: NodeState): Waiting {
   const { holdings } = estateOf(state);
   const inUse = holdings.filter(({ use }) => use === 'committed').length;
   if (inUse > 0) return waiting('leaving', 'containers', { blocks: inUse });
-  const resting = holdings.filter(({ use }) => use === 'resting').length;
+  const resting = state.rests.size;
   if (resting > 0) return waiting('leaving', 'hold-down', { blocks: resting });
   const canGive = [...state.peers.values()].some((peer) => peer.connected && !peer.isLeaving);
   return waiting('leaving', canGive ? 'handover' : 'no-recipient', {});

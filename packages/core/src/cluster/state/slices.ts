@@ -54,10 +54,15 @@ export interface Slices extends PublicSlices {
     /** The causes of extended hold-downs, by `blockKey`. */
     readonly extended: Map<
       string,
-      | { readonly cause: 'contact' | 'pinned' }
+      | { readonly cause: 'contact' }
       | { readonly cause: 'answers'; readonly addresses: readonly string[] }
       | { readonly cause: 'probe-failed'; readonly detail: string }
     >;
+    /**
+     * The inherited holdings that another member pins, by `blockKey`. They have no timer. The value is the deadline of
+     * the hold-down, which applies again if the pin ends.
+     */
+    readonly pinnedRests: Map<string, number>;
     probesHoldDowns: boolean;
     /** The latest blocks in hold-down that other nodes have requested for a container, newest first. */
     requestedInHoldDown?: readonly Piece[];

@@ -134,6 +134,7 @@ function noBlocks(): Slices['blocks'] {
   return {
     blocks: new Map(),
     rests: new Map(),
+    pinnedRests: new Map(),
     extended: new Map(),
     probesHoldDowns: false,
     held: new Map(),

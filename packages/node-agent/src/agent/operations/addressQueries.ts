@@ -88,6 +88,7 @@ const replies: { [Type in keyof Replies]: z.ZodType<Replies[Type]> } = {
     keptLeftMs: ms,
     holdDownLeftMs: ms,
     holdDownExtended: flag,
+    holdDownPinned: flag,
   }),
   list: z.object({
     rows: boundedList(holder.extend({ address, pool: text, block: text })),

@@ -19,7 +19,7 @@ import { blockOf, bookPool, explainReserved } from '@hedgerow/core/book';
 import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { containing } from '@hedgerow/core/estate';
 import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
-import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
+import { holdDownLeftMs, isHeldForPin, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/index.ts';
@@ -75,6 +75,9 @@ export function showAddress(
     ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
     ...(isHoldDownExtended(parts.shell.state, pool.name, [place.block])
       ? { holdDownExtended: true }
+      : {}),
+    ...(isHeldForPin(parts.shell.state, pool.name, place.block)
+      ? { holdDownExtended: true, holdDownPinned: true }
       : {}),
     ...(keptFor === undefined ? {} : { keptFor }),
     ...(owner === undefined ? {} : { owner }),

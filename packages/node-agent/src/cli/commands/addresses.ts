@@ -287,11 +287,14 @@ function obstacleRows(detail: AddressDetail): readonly (readonly [string, string
 }
 
 function delayText({
+  holdDownPinned,
   holdDownExtended,
   holdDownLeftMs,
   keptLeftMs,
   restLeftMs,
 }: AddressDetail): string | undefined {
+  if (holdDownPinned)
+    return 'it stays unused in case its forgotten owner boots again; `hedgerow status` says how to free it';
   if (holdDownExtended)
     return 'it is in an extended hold-down, because containers of its forgotten owner may still run; see `hedgerow status`';
   if (holdDownLeftMs === 0)
