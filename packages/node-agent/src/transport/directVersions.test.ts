@@ -23,7 +23,7 @@ const released = (n: number) => started(n, { versions: [version9] });
 const receivedBy = ({ messages }: Peer) => messages.map(({ message }) => message);
 
 it('speaks the versions of the releases', () => {
-  expect(directVersions.map(({ version }) => version)).toEqual([14, 13, 12, 11, 10, 9]);
+  expect(directVersions.map(({ version }) => version)).toEqual([15, 14, 13, 12, 11, 10, 9]);
 });
 
 it('sends an agent of 43d9bbca no message of a later version', () => {
@@ -144,8 +144,8 @@ it.each([{ durableName: 'laptop' }, { durableNames: '' }, { keepsDurable: true }
       const write = { type: 'register', ask } as unknown as Message;
       return directVersions.filter(({ encode }) => encode(write)).map(({ version }) => version);
     };
-    expect(versionsOf({ kind: 'bindDurable' })).toEqual([14, 13, 12, 11]);
-    expect(versionsOf({ kind: 'accept', ...field })).toEqual([14, 13]);
+    expect(versionsOf({ kind: 'bindDurable' })).toEqual([15, 14, 13, 12, 11]);
+    expect(versionsOf({ kind: 'accept', ...field })).toEqual([15, 14, 13]);
   },
 );
 

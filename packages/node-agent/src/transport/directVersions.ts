@@ -201,14 +201,22 @@ const version13: DirectVersion = {
   decode: decodeMessage,
 };
 
+/** The direct protocol of 0.4.0. */
+const version14: DirectVersion = {
+  version: 14,
+  encode: (message) => encodeMessage(message),
+  decode: decodeMessage,
+};
+
 /** The current version, with all messages. The older encoders must remove any field that it adds to their messages. */
-const version14: DirectVersion = { version: 14, encode: encodeMessage, decode: decodeMessage };
+const version15: DirectVersion = { version: 15, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */
 export type DirectVersions = readonly [DirectVersion, ...DirectVersion[]];
 
 /** The versions that this program speaks. */
 export const directVersions: DirectVersions = [
+  version15,
   version14,
   version13,
   version12,

@@ -69,6 +69,6 @@ describe('squeezing', () => {
   it('begins with words that belong to the versions of the protocol: other words need new versions', () => {
     const sum = createHash('sha256').update(commonWords(network)).digest('hex').slice(0, 16);
     const versions = [directProtocol(network).slice(27), gossipTopic];
-    expect([sum, ...versions]).toEqual(['99616b78b721d2f5', 'direct/14', 'e5']);
+    expect([sum, ...versions]).toEqual(['99616b78b721d2f5', 'direct/15', 'e5']);
   });
 });
