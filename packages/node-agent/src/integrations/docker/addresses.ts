@@ -14,11 +14,11 @@ import {
   subtract,
 } from '@hedgerow/core/address';
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
-import type { Allocator, Wish } from '../../allocator/index.ts';
+import type { Allocation, Allocator, OpenPoolInfo, Wish } from '../../allocator/index.ts';
 import { noteAdd } from '../../rundir/addNotes.ts';
 import { supplyOf } from '../restart/retry.ts';
 import type { Kept } from './kept.ts';
-import { isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
+import { fitsPool, isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import type { UnnamedContainers } from './previous.ts';
 import { retryNote } from './refused.ts';
@@ -76,8 +76,10 @@ function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer
   const pools = allocator.pools();
   if (!pools.ok) return pools;
   const gateway = pools.value.find(({ name }) => name === pool)?.gateway;
-  if (gateway !== undefined) return ok({ Address: `${gateway}/${prefix.length}`, Data: {} });
-  return refuse('no-gateway', `Pool ${pool} has no gateway: specify one with --gateway`);
+  if (gateway === undefined)
+    return refuse('no-gateway', `Pool ${pool} has no gateway: specify one with --gateway`);
+  if (!isIn(prefix, gateway)) return outsidePool({ pool, prefix });
+  return ok({ Address: `${gateway}/${prefix.length}`, Data: {} });
 }
 
 /** Reserves a gateway or auxiliary address on this host. Makes no claim, because every host requests the same one. */
@@ -138,28 +140,46 @@ async function give(
 }
 
 /**
- * Allocates within the Docker network's subnet. A network keeps its subnet when its pool grows, so it must get none of
- * the pool's new addresses.
+ * Allocates within the Docker network's subnet. A network keeps its subnet when its pool grows, and when its host joins
+ * a cluster in which that pool has another prefix.
  */
 async function allocateInSubnet(
   state: DriverState,
   { pool, prefix }: PoolId,
   wish: Wish,
-): ReturnType<Allocator['allocate']> {
+): Promise<Result<readonly Allocation[]>> {
   const { allocator } = state;
-  const attempt = (): ReturnType<Allocator['allocate']> => {
+  const readPool = (): OpenPoolInfo | undefined => {
     const pools = allocator.pools();
-    const now = pools.ok ? pools.value.find(({ name }) => name === pool) : undefined;
-    const beyond = now?.grownFrom === undefined ? [] : subtract(prefixOf(now.prefix), [prefix]);
-    const exclude = [...(wish.exclude ?? []), ...beyond.map(formatPrefix)];
-    return allocateWithAgent(state, { ...wish, exclude });
+    return pools.ok ? pools.value.find(({ name }) => name === pool) : undefined;
   };
-  const given = await attempt();
-  const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
-  if (!address.ok || contains(prefix, address.value)) return given;
-  // Release an address outside the subnet: the pool grew, or the agent started, while the allocation waited.
-  const released = allocator.release({ attachment: wish.attachment });
-  return released.ok ? attempt() : released;
+  // The pool may grow, or the agent may start, while the first attempt waits.
+  for (let attempt = 0; attempt < 2; attempt++) {
+    const known = readPool();
+    if (known && !fitsPool(prefix, known)) break;
+    const beyond = known ? subtract(prefixOf(known.prefix), [prefix]) : [];
+    const exclude = [...(wish.exclude ?? []), ...beyond.map(formatPrefix)];
+    const given = await allocateWithAgent(state, { ...wish, exclude });
+    if (!given.ok) return given;
+    const used = known ?? readPool();
+    const isInside = given.value.every(({ address }) => isIn(prefix, address));
+    if (isInside && (used === undefined || fitsPool(prefix, used))) return given;
+    const released = allocator.release({ attachment: wish.attachment });
+    if (!released.ok) return released;
+  }
+  return outsidePool({ pool, prefix });
+}
+
+function isIn(prefix: PoolId['prefix'], text: string): boolean {
+  const address = parseAddress(text);
+  return address.ok && contains(prefix, address.value);
+}
+
+function outsidePool({ pool, prefix }: Pick<PoolId, 'pool' | 'prefix'>): Result<never> {
+  return refuse(
+    'outside',
+    `The subnet ${formatPrefix(prefix)} of this network does not match pool ${pool} of this host's cluster: remove the network, and create it again`,
+  );
 }
 
 /**

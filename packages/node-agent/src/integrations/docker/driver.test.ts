@@ -325,6 +325,19 @@ it('keeps a network in its subnet when the pool grows, and accepts either prefix
   });
 });
 
+it('answers with no address outside a network that an earlier cluster created', async () => {
+  const foreign = 'grows 10.77.0.0/16 ff000001';
+  for (const body of [bodies.container(foreign, newMac()), bodies.gateway(foreign)])
+    expect(JSON.stringify(await call('RequestAddress', body))).toContain(
+      'does not match pool grows',
+    );
+  const part = bodies.container('bare 10.6.0.16/28 ff000002', newMac());
+  expect(JSON.stringify(await call('RequestAddress', part))).toContain('does not match pool bare');
+  expect(must(docker.list())).toEqual([]);
+  const wider = bodies.container('bare 10.6.0.0/16 ff000003', newMac());
+  expect((await call('RequestAddress', wider)).Address).toMatch(/^10\.6\.0\.\d+\/16$/);
+});
+
 describe('beside a Docker that answers, and no agent', () => {
   beforeAll(async () => {
     await agent.stop();

@@ -3,7 +3,7 @@
  * settings, so the driver needs neither storage nor an agent for them.
  */
 import { randomBytes } from 'node:crypto';
-import { formatPrefix, type Prefix, parseCidr } from '@hedgerow/core/address';
+import { covers, formatPrefix, type Prefix, parseCidr, prefixOf } from '@hedgerow/core/address';
 import { parseSpan } from '@hedgerow/core/internal/spans';
 
 /** The pool of one network on this machine. */
@@ -23,6 +23,17 @@ export interface PoolId {
  * eight digits at random.
  */
 const currentMark = 'ff';
+
+/**
+ * True if a network with this subnet can use the pool. One that was created in an earlier cluster may lie outside it,
+ * or be a part of it whose gateway and broadcast address the pool would allocate.
+ */
+export function fitsPool(
+  subnet: Prefix,
+  { prefix, grownFrom = [] }: { readonly prefix: string; readonly grownFrom?: readonly string[] },
+): boolean {
+  return covers(subnet, prefixOf(prefix)) || grownFrom.includes(formatPrefix(subnet));
+}
 
 /** A random id for a new network. */
 export function newNetwork(): string {
