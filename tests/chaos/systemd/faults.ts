@@ -1,11 +1,14 @@
 // Carries out the faults of a schedule.
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../support/until.ts';
 import { together } from '../cluster.ts';
+import { followAdvice } from './advice.ts';
 import { checkService } from './checks.ts';
 import { bootWith } from './hardships.ts';
+import { statusOf } from './health.ts';
 import { replace } from './operator.ts';
-import type { Activity, Boot, Fault, Outage, Partition, Restart } from './schedule.ts';
+import type { Activity, Boot, DiskChange, Fault, Outage, Partition, Restart } from './schedule.ts';
 import { attempt, plugIn, type Server, type Site, unplug } from './site.ts';
 import type { User } from './user.ts';
 
@@ -22,6 +25,9 @@ export function strike(site: Site, user: User, fault: Fault): Promise<void> {
       return restart(site, user, fault);
     case 'replacement':
       return replace(site, fault);
+    case 'new machine ids':
+    case 'restore':
+      return changeDisks(site, fault);
   }
 }
 
@@ -72,6 +78,25 @@ async function partition(site: Site, user: User, fault: Partition): Promise<void
 async function stayAlone(site: Site, server: Server, atLeastMs: number): Promise<void> {
   await sleep(atLeastMs);
   if (site.settings === 'defaults') await checkService(site, [server]);
+}
+
+async function changeDisks(site: Site, { kind, hosts }: DiskChange): Promise<void> {
+  const servers = site.servers.filter((_, at) => hosts.includes(at));
+  await together(site, servers.map(kind === 'restore' ? restore : renewMachineId));
+  await followAdvice(site);
+}
+
+async function renewMachineId(server: Server): Promise<void> {
+  await server.shutDown();
+  await server.powerOn('tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id');
+  await until(`the agent of ${server.name} answers`, () => statusOf(server));
+}
+
+/** The backup was taken while the containers ran. The host returns as a new member, so they get new addresses. */
+async function restore(server: Server): Promise<void> {
+  await server.cutPower();
+  server.keptAddresses.clear();
+  await server.powerOn('rm -r /var/lib/hedgerow');
 }
 
 async function restart(site: Site, user: User, { script, activity }: Restart): Promise<void> {

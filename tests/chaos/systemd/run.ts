@@ -6,11 +6,13 @@ import { join } from 'node:path';
 import { createCleanup } from '../../support/cleanup.ts';
 import type { Needs } from '../../support/requires.ts';
 import { together } from '../cluster.ts';
+import { followAdvice } from './advice.ts';
 import { checkSafety, checkService } from './checks.ts';
+import { dismantle } from './dismantle.ts';
 import { strike } from './faults.ts';
 import { endHardships } from './hardships.ts';
 import { setUp } from './operator.ts';
-import { drawSchedule, type Fault } from './schedule.ts';
+import { drawSchedule, type Fault, withOnly } from './schedule.ts';
 import { createSite, note, type Site } from './site.ts';
 import { User } from './user.ts';
 
@@ -20,9 +22,12 @@ export const needs: Needs = {
   binaries: ['ip', 'mkfs.ext4', 'nft', 'nsenter', 'dpkg-deb', 'apt-get', 'gcc', 'journalctl'],
 };
 
-/** Runs a seed and prints its timeline. When a check fails, it also prints the schedule and the journals, and rejects. */
-export async function runSeed(seed: number): Promise<void> {
-  const schedule = drawSchedule(seed);
+/**
+ * Runs a seed, or only its faults of these `kinds`, and prints the timeline. When a check fails, it also prints the
+ * schedule and the journals, and rejects.
+ */
+export async function runSeed(seed: number, kinds?: readonly string[]): Promise<void> {
+  const schedule = kinds ? withOnly(drawSchedule(seed), kinds) : drawSchedule(seed);
   const cleanup = createCleanup();
   const site = await createSite(cleanup, `seed-${seed}`, schedule);
   const watch = setInterval(() => checkSafety(site), 500);
@@ -34,6 +39,9 @@ export async function runSeed(seed: number): Promise<void> {
     await setUp(site, schedule.hosts);
     await checkService(site, site.servers);
     for (const fault of schedule.faults) await survive(site, fault);
+    note(site, '--- down');
+    await followAdvice(site);
+    await dismantle(site);
     note(site, 'passed');
   } catch (error) {
     note(site, `failed: ${error}\nCHAOS_SEED=${seed} draws ${JSON.stringify(schedule)}`);

@@ -59,7 +59,14 @@ export interface Replacement {
   readonly joinsFirst: boolean;
 }
 
-export type Fault = Outage | Partition | Restart | Replacement;
+/** These hosts boot with a changed disk, and do not recover without an operator. */
+export interface DiskChange {
+  /** A restore is from a backup that omits the state directory, as the manual demands. */
+  readonly kind: 'new machine ids' | 'restore';
+  readonly hosts: readonly number[];
+}
+
+export type Fault = Outage | Partition | Restart | Replacement | DiskChange;
 
 export interface Schedule {
   readonly hosts: number;
@@ -94,7 +101,7 @@ const outageLengths = ['+13h', '+30d'];
 /** The first seed unless CHAOS_SEED is set, and the only one of the system tier. schedule.test.ts says what it must draw. */
 export const defaultSeed = 863;
 
-/** Draws one fault of each kind, in any order. A single host has no partition. */
+/** Draws one fault of each kind, in any order but with the disk changes last. A single host has no partition. */
 export function drawSchedule(seed: number): Schedule {
   const random = new Random(seed);
   const hosts = pick(random, [1, 2, 2, 2, 3, 3]);
@@ -127,12 +134,30 @@ export function drawSchedule(seed: number): Schedule {
     const lengthMs = (losesPower ? aloneMs : 4_000) + random.below(10_000);
     faults.push({ kind: 'partition', inside, outside, losesPower, lengthMs });
   }
+  const ordered = shuffled(faults, random);
+  const hasPodmanRestart = random.chance(0.5);
   return {
     hosts,
     settings,
-    faults: shuffled(faults, random),
-    hasPodmanRestart: random.chance(0.5),
+    faults: [...ordered, ...drawDiskChanges(random, hosts)],
+    hasPodmanRestart,
   };
+}
+
+/** Two hosts get new machine ids, which is a majority. */
+function drawDiskChanges(random: Random, hosts: number): readonly DiskChange[] {
+  return [
+    { kind: 'new machine ids', hosts: shuffled([...Array(hosts).keys()], random).slice(0, 2) },
+    { kind: 'restore', hosts: [random.below(hosts)] },
+  ];
+}
+
+/** Keeps only the faults of these kinds. Throws if the schedule lacks one. */
+export function withOnly(schedule: Schedule, kinds: readonly string[]): Schedule {
+  const drawn: readonly string[] = schedule.faults.map(({ kind }) => kind);
+  const unknown = kinds.find((kind) => !drawn.includes(kind));
+  if (unknown !== undefined) throw new Error(`This seed has no fault "${unknown}", only: ${drawn}`);
+  return { ...schedule, faults: schedule.faults.filter(({ kind }) => kinds.includes(kind)) };
 }
 
 /**

@@ -1,0 +1,32 @@
+// The end of a run: every host runs `down`, without --force and without a confirmation that dead hosts never boot again.
+
+import { together } from '../cluster.ts';
+import { statusOf } from './health.ts';
+import { attempt, type Server, type Site } from './site.ts';
+
+/** Rejects if a host refuses `down`, or keeps a device, a route or a member afterwards. */
+export async function dismantle(site: Site): Promise<void> {
+  await together(site, site.servers.map(removeContainers));
+  for (const server of site.servers) await skipHoldDown(server);
+  for (const server of site.servers) {
+    const { code, stderr } = await attempt(site, server, 'hedgerow down --yes');
+    if (code !== 0) throw new Error(`${server.name} refuses "hedgerow down": ${stderr}`);
+    const left = await server.sh(listLeftovers);
+    if (left !== '') throw new Error(`"hedgerow down" left this on ${server.name}: ${left}`);
+  }
+}
+
+const listLeftovers = `ip route show table all proto 104
+  find /sys/class/net /var/lib/hedgerow -mindepth 1 -maxdepth 1 -name 'hedgerow*'`;
+
+function removeContainers(server: Server): Promise<string> {
+  return server.sh('docker rm -f $(docker ps -aq); podman rm -af');
+}
+
+/** An heir can leave only after the hold-down of a day. A restart with a shorter one stands in for that wait. */
+async function skipHoldDown(server: Server): Promise<void> {
+  const status = await statusOf(server);
+  if (!status?.pools.some(({ holdDownLeftMs }) => holdDownLeftMs !== undefined)) return;
+  await server.sh(`echo 'hold-down: 15s' >>/etc/hedgerow/config.yaml
+    systemctl restart hedgerow; hedgerow status --wait ready`);
+}
