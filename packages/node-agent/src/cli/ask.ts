@@ -1,6 +1,6 @@
 /** Calls to the running agent: printing an answer, and polling until a condition holds. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { type Call, callAgent, type OutputOf } from '../api/index.ts';
 import type { NodeReport } from '../contract/status.ts';
 import { say } from './answer.ts';
@@ -51,15 +51,22 @@ export function badTimeout(text: string): Result<never> {
   return refuse('usage', `--timeout must be a duration, such as 5m, not "${text}".`);
 }
 
+/** Called with the reason each time that a wait goes on. A refusal ends the wait. */
+export type OnWait = (reason: Refusal) => Promise<Result<void>>;
+
 /** Repeats a call while it fails because the agent is restarting: its API is then closed, and its database may be locked. */
 export async function acrossRestart<T>(
   call: () => Promise<Result<T>>,
   timeoutMs: number,
+  onWait?: OnWait,
 ): Promise<Result<T>> {
-  const last = await waitFor(
-    async () => ok(await call()),
-    (answer) => answer.ok || !['agent-down', 'storage-busy'].includes(answer.error.code),
-    timeoutMs,
-  );
+  const look = async (): Promise<Result<Result<T>>> => {
+    const answer = await call();
+    if (answer.ok) return ok(answer);
+    if (!['agent-down', 'storage-busy'].includes(answer.error.code)) return answer;
+    const goesOn = await onWait?.(answer.error);
+    return goesOn?.ok === false ? goesOn : ok(answer);
+  };
+  const last = await waitFor(look, (answer) => answer.ok, timeoutMs);
   return last.ok ? last.value : last;
 }

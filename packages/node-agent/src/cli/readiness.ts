@@ -2,35 +2,53 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../api/index.ts';
 import type { Status } from '../contract/status.ts';
-import { badTimeout, waitFor } from './ask.ts';
+import { badTimeout, type OnWait, waitFor } from './ask.ts';
 import { parseDuration } from './config/index.ts';
 
 /** The most reasons to print for a node that is not ready. There can be one for each peer. */
 const mostReasons = 3;
 
+interface WaitOptions {
+  /**
+   * Ends the wait once the node is removed or quarantined. By default it goes on, because `--rejoin` or an operator can
+   * still make the node ready.
+   */
+  readonly unlessStuck?: boolean;
+  readonly onWait?: OnWait;
+}
+
 /**
- * Waits until the node can allocate, even if its agent does not answer yet. The node's removal ends the wait only with
- * `unlessRemoved`, because an agent with `--rejoin` can still become ready. Codes: `usage`, `timeout`, `forgotten`.
+ * Waits until the node can allocate, even if its agent does not answer yet. Codes: `usage`, `timeout`, those of
+ * `onWait`, and with `unlessStuck`, `forgotten` and `quarantined`.
  */
 export async function waitUntilReady(
   runDir: string,
   timeout: string,
-  { unlessRemoved = false }: { readonly unlessRemoved?: boolean } = {},
+  { unlessStuck = false, onWait }: WaitOptions = {},
 ): Promise<Result<unknown>> {
   const timeoutMs = parseDuration(timeout);
   if (timeoutMs === undefined) return badTimeout(timeout);
   let why = '';
   const look = async (): Promise<Result<boolean>> => {
     const answer = await callAgent(runDir, 'GET /v1/status');
-    why = answer.ok ? reasonOf(answer.value) : answer.error.message;
-    if (!answer.ok) return answer.error.code === 'agent-down' ? ok(false) : answer;
-    if (unlessRemoved && removalOf(answer.value)) return refuse('forgotten', why);
-    // An `isolated` node allocates too.
-    return ok(/^(ready|isolated)$/.test(answer.value.state));
+    const ready = answer.ok ? checkReady(answer.value, unlessStuck) : answer;
+    if (ready.ok) return ok(true);
+    if (!['agent-down', 'not-ready'].includes(ready.error.code)) return ready;
+    why = ready.error.message;
+    const goesOn = await onWait?.(ready.error);
+    return goesOn?.ok === false ? goesOn : ok(false);
   };
   const last = await waitFor(look, (isReady) => isReady, timeoutMs);
   if (!last.ok || last.value) return last;
   return refuse('timeout', `Not ready within ${timeout}. ${why}`);
+}
+
+function checkReady(status: Status, unlessStuck: boolean): Result<void> {
+  if (unlessStuck && removalOf(status)) return refuse('forgotten', reasonOf(status));
+  // An `isolated` node allocates too.
+  if (status.state === 'ready' || status.state === 'isolated') return ok(undefined);
+  const isStuck = unlessStuck && status.state === 'quarantined';
+  return refuse(isStuck ? 'quarantined' : 'not-ready', reasonOf(status));
 }
 
 /** The code of the alarm which says that this node is no longer a member. */

@@ -1,6 +1,6 @@
 /** `hedgerow status`, `map` and `events`: reports on this node and the cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { callAgent, followEvents } from '../../api/index.ts';
 import type { JournalEntry } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
@@ -54,11 +54,18 @@ export const status: CommandSpec = {
     if (!waited.ok) return waited;
     if (watch) return watchStatus(context);
     const look = await askWithNodes(context.config.run, 'GET /v1/status');
-    if (!look.ok) return look;
+    if (!look.ok) return explained(context, look.error);
     const text = context.config.json ? '' : await textOf(context, look.value);
     return say(context, look.value, () => text);
   },
 };
+
+async function explained(context: CommandContext, error: Refusal): Promise<Result<never>> {
+  // Imported on demand, so that the command starts fast while the agent answers.
+  const { explainMissingAgent } = await import('../missingAgent.ts');
+  const { hostToDiagnose } = await import('./up/realHost.ts');
+  return { ok: false, error: explainMissingAgent(error, context.config, hostToDiagnose(context)) };
+}
 
 async function textOf(context: CommandContext, told: Status): Promise<string> {
   const { verbose } = context.command.opts<Flags>();

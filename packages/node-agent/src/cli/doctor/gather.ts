@@ -14,6 +14,7 @@ import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upConfigFile, upDoneFile } from '../config/places.ts';
+import { explainMissingAgent } from '../missingAgent.ts';
 import { type Host, hasService } from '../system/host.ts';
 import { missingModules, neededModules } from '../system/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
@@ -65,7 +66,7 @@ export async function gatherFacts(config: Config, places: CniPlaces, host: Host)
 }
 
 async function gatherNode(config: Config, places: CniPlaces, host: Host): Promise<Facts> {
-  const agent = await askAll(config.run, host);
+  const agent = await askAll(config, host);
   const pools = poolsIn(config.run);
   const known: string[] = [];
   const state = aboutDirectory(config.state, () => {
@@ -132,10 +133,13 @@ function withoutAgent(run: string, host: Host, problem: string): AgentFacts {
   };
 }
 
-async function askAll(run: string, host: Host): Promise<AgentFacts> {
+async function askAll(config: Config, host: Host): Promise<AgentFacts> {
+  const { run } = config;
   const status = await callAgent(run, 'GET /v1/status');
-  if (!status.ok)
-    return { ...withoutAgent(run, host, status.error.message), canAllocate: canAllocate(run) };
+  if (!status.ok) {
+    const { message } = explainMissingAgent(status.error, config, host);
+    return { ...withoutAgent(run, host, message), canAllocate: canAllocate(run) };
+  }
   const nodes = await callAgent(run, 'GET /v1/nodes');
   const unconfirmed = isUnconfirmed(run) ? { unconfirmed: true } : {};
   return { status: status.value, ...unconfirmed, ...(nodes.ok ? { nodes: nodes.value } : {}) };

@@ -6,6 +6,7 @@ import type { PoolReport } from '../../contract/pools.ts';
 import { bridgeName, tunnelDevice } from '../../host/network/index.ts';
 import { rowsOf } from '../../host/network/kernel/runIp.ts';
 import { defaultEngine, defaultSocket } from '../../integrations/docker/places.ts';
+import { fitsPool } from '../../integrations/docker/poolId.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { backendOptions, checkBackend, missingOption } from './dockerFirewall.ts';
 import { reconnectContainers } from './dockerReconnect.ts';
@@ -99,6 +100,8 @@ function networkOfUp(
 
 /** Returns the pools for the networks of `up`, or undefined if the agent does not answer. */
 async function chosenPools(host: Host): Promise<readonly PoolReport[] | undefined> {
+  // `pools` would wait for a stopped agent, which `up` starts only later.
+  if (!(await host.node.isRunning())) return undefined;
   const all = await host.node.pools();
   const chosen = all.ok ? networkPools(all.value) : all;
   return chosen.ok ? chosen.value : undefined;
@@ -113,6 +116,7 @@ async function describe(host: Host, network: Network): Promise<StoredNetwork> {
   return {
     name,
     uses: (pool) => uses(network, pool),
+    fits: (pool) => rangesOf(network).some(({ prefix }) => fitsPool(prefix, pool)),
     removal: `docker network rm ${name}`,
     isInternal: Internal,
     ...(Driver === 'bridge' && {

@@ -54,6 +54,8 @@ export interface LocalNode {
   damagedMember(): Member | undefined;
   hasState(): boolean;
   hasRunSinceBoot(): boolean;
+  /** The cluster of the last agent that ran since the boot. */
+  lastCluster(): string | undefined;
   isRunning(): Promise<boolean>;
   /** The version of the running agent. Undefined if it does not answer. */
   agentVersion(): Promise<string | undefined>;
@@ -75,14 +77,15 @@ export interface LocalNode {
   checkLeave(): Promise<Result<unknown>>;
   /** Makes this node leave the cluster. Code: `alone` if the node knows no other member. */
   leave(durable: { readonly releaseDurable?: number }): Promise<Result<unknown>>;
-  /** Returns when the agent answers, or after the timeout. */
+  /** Returns when the agent answers, when its service has stopped, or after the timeout. */
   waitUntilRunning(): Promise<void>;
-  /** Waits until the node can allocate. Codes: `timeout`, and with `unlessRemoved`, `forgotten`. */
-  waitUntilReady(options?: { readonly unlessRemoved: boolean }): Promise<Result<unknown>>;
+  /** Waits until the node can allocate. Codes: `timeout`, `agent-down`, and with `unlessStuck`, `forgotten` and `quarantined`. */
+  waitUntilReady(options?: { readonly unlessStuck: boolean }): Promise<Result<unknown>>;
   /** Returns when the kernel has the agent's firewall rules and forwarding settings. Code: `install`. */
   waitForForwarding(): Promise<Result<unknown>>;
   /** Removes the routes, tunnel and firewall rules of this cluster from the kernel. */
   removeRouting(cluster: Born['network']): Promise<unknown>;
+  removeRunDirectory(): void;
   /** Removes the run directory, and moves the keys and the state into this directory. */
   archive(directory: string): Result<unknown>;
 }

@@ -24,6 +24,8 @@ export interface UsedRange {
    * True for a route through a router, such as one for all of 10.0.0.0/8. A pool that the user chose may lie inside it.
    */
   readonly isRemote?: boolean;
+  /** The device of a route. */
+  readonly device?: string;
 }
 
 /** Every CIDR in plain text, such as `10.1.0.5-10.1.0.9/24`. Host bits are ignored, as other allocators ignore them. */
@@ -46,6 +48,7 @@ export async function hostRanges(host: Host): Promise<Result<readonly UsedRange[
     .flatMap(({ dst, dev = 'no device', gateway }) =>
       rangesIn(asCidr(dst), `a route on ${dev}`).map((range) => ({
         ...range,
+        device: dev,
         isRemote: gateway !== undefined,
       })),
     )

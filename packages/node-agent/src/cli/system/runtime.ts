@@ -20,6 +20,8 @@ type NetworkLink =
 export interface StoredNetwork {
   readonly name: string;
   uses(pool: Pick<PoolReport, 'name' | 'prefix'>): boolean;
+  /** For a network with its own subnet: false if the driver refuses that subnet for a pool that it overlaps. */
+  fits?(pool: PoolReport): boolean;
   /** The pools that the network uses only while another is full. */
   readonly fallbacks?: readonly string[];
   /** The command that removes this network. */

@@ -52,10 +52,12 @@ async function checkStarted(
 async function untilReady(host: Host, advice = ''): Promise<Result<unknown>> {
   const current = await checkVersion(host);
   if (!current.ok) return current;
-  const ready = await host.node.waitUntilReady({ unlessRemoved: true });
+  const ready = await host.node.waitUntilReady({ unlessStuck: true });
   // An agent that was still starting has not told its version yet.
   if (ready.ok) return checkVersion(host);
   if (ready.error.code === 'forgotten') return removed;
+  // The alarm has the next command.
+  if (ready.error.code === 'quarantined') return ready;
   return refuse(ready.error.code, `${ready.error.message}${advice}`);
 }
 

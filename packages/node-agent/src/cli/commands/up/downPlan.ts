@@ -59,6 +59,7 @@ export function planDown(request: DownRequest, facts: DownFacts): Result<Plan> {
     steps.push(request.force ? abandonStep : leaveStep(request, member, facts));
   }
   if (member) steps.push(retireStep(member));
+  if (facts.hasLostState) steps.push(leftoversStep);
   if (ownPaths.length > 0) {
     steps.push(filesStep(ownPaths.filter((path) => !isNeeded(cni, path))));
     for (const { path, why } of cni.unreadable)
@@ -230,6 +231,23 @@ function retireStep(member: Member): Step {
     },
   };
 }
+
+/** Takes the place of `retireStep` on a host that has lost its state. */
+const leftoversStep: Step = {
+  title: 'Clean up after the former member',
+  detail: ', whose state is missing. Unless it has left, the other hosts must forget it',
+  async run(host) {
+    const silenced = await stopDns(host);
+    if (!silenced.ok) return silenced;
+    const cluster = host.node.lastCluster();
+    if (cluster === undefined) return ok(undefined);
+    await host.node.removeRouting(cluster);
+    removeFirewalldLeftovers(host, cluster);
+    const idle = checkIdle(await host.node.containers());
+    if (idle.ok) host.node.removeRunDirectory();
+    return idle;
+  },
+};
 
 function filesStep(paths: readonly string[]): Step {
   return {

@@ -3,6 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { dnsObstacle } from '../../system/dnsmasq.ts';
 import { type Host, hasService, type Member } from '../../system/host.ts';
 import { type MissingModule, missingModules } from '../../system/kernelModules.ts';
+import { hasLostState } from '../../system/lostState.ts';
 import { gatherNetworks, type NetworkFacts } from '../../system/networks.ts';
 import { ownPaths } from '../../system/ownFiles.ts';
 import { installAdvice } from '../../system/packages.ts';
@@ -38,6 +39,7 @@ interface Attached {
 /** The facts from which `planDown` plans. Those about the node are documented at the methods of `LocalNode`. */
 export interface DownFacts extends NetworkFacts {
   readonly member: Member | undefined;
+  readonly hasLostState: boolean;
   readonly containers: readonly string[];
   /** The containers, running or not, on each network that `down` would remove. */
   readonly attached: readonly Attached[];
@@ -55,7 +57,7 @@ export async function gatherUpFacts(host: Host, skip: readonly string[]): Promis
   const missingPrograms = ['ip', 'nft', 'iptables'].filter((name) => !host.isInstalled(name));
   const settings = gatherSettings(host);
   if (!settings.ok) return settings;
-  const membership = await gatherMembership(host);
+  const membership = await gatherMembership(host, networks.runtimes);
   if (!membership.ok) return membership;
   const needsRanges = !membership.value.hasRun && missingPrograms.length === 0;
   const ranges = needsRanges ? await hostRanges(host) : ok([]);
@@ -91,6 +93,7 @@ export async function gatherDownFacts(
   return ok({
     ...networks,
     member: member.value,
+    hasLostState: member.value === undefined && hasLostState(host),
     containers: isIdle && force ? await liveAddresses(host) : containers,
     attached: attached.value,
     canLeave: mustAsk ? await host.node.checkLeave() : undefined,

@@ -2,9 +2,12 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { initOptions } from '../../config/index.ts';
+import { defaultStateDir } from '../../config/places.ts';
 import type { Host } from '../../system/host.ts';
+import { hasLostState, lostStateText } from '../../system/lostState.ts';
 import { ownPaths } from '../../system/ownFiles.ts';
 import { checkFree, freePool, type UsedRange } from '../../system/ranges.ts';
+import type { Runtime } from '../../system/runtime.ts';
 import { parsePools } from '../init.ts';
 import { abandonedRanges } from './abandon.ts';
 import type { UpRequest } from './request.ts';
@@ -34,10 +37,17 @@ export interface MembershipFacts {
   readonly hasRun: boolean;
   /** Other hosts may still allocate from these pools, whose cluster this host abandoned with `down --force`. */
   readonly abandoned?: readonly UsedRange[];
+  /** Set if this host was a member and has lost its state. It says what to do. */
+  readonly lostState?: string;
+  /** The cluster of a former member whose agent ran since the boot. Its routes and containers may remain. */
+  readonly formerCluster?: string | undefined;
 }
 
 /** Finds out whether this host is a member, and of which cluster. It needs no running agent. Code: `revoked`. */
-export async function gatherMembership(host: Host): Promise<Result<MembershipFacts>> {
+export async function gatherMembership(
+  host: Host,
+  runtimes: readonly Runtime[],
+): Promise<Result<MembershipFacts>> {
   const { node } = host;
   const member = await node.currentMember();
   if (!member.ok) return member;
@@ -46,6 +56,8 @@ export async function gatherMembership(host: Host): Promise<Result<MembershipFac
       state: node.hasState() ? 'left' : 'new',
       hasRun: false,
       abandoned: abandonedRanges(host),
+      formerCluster: node.lastCluster(),
+      ...(wasMember(host, runtimes) && { lostState: lostStateText(host) }),
     });
   const last = await node.lastMember();
   return ok({
@@ -53,6 +65,14 @@ export async function gatherMembership(host: Host): Promise<Result<MembershipFac
     cluster: member.value.network,
     hasRun: ownPaths(host).length > 0 || node.hasRunSinceBoot(),
   });
+}
+
+/** True if a host without a member had one and has not run `down`, also if it was set up without `up`. */
+function wasMember(host: Host, runtimes: readonly Runtime[]): boolean {
+  if (hasLostState(host) || host.node.lastCluster() !== undefined) return true;
+  // Only a member can create a Docker network with the driver. But one can outlast `down`, which leaves its archive.
+  if (host.list(defaultStateDir).some((name) => name.startsWith('down-'))) return false;
+  return runtimes.some(({ id, networks = [] }) => id === 'docker' && networks.length > 0);
 }
 
 /**
@@ -87,7 +107,8 @@ export function planMembership(
         const joined = await joinWith(host, token.text, waitMs);
         if (!joined.ok) return joined;
       }
-      return facts.hasRun ? ok(undefined) : checkStoredPools(host, used);
+      const isKnown = facts.hasRun || facts.formerCluster === cluster;
+      return isKnown ? ok(undefined) : checkStoredPools(host, used);
     },
   };
   return ok({ notices, steps: [step] });
@@ -127,7 +148,7 @@ function checkStoredPools(host: Host, used: readonly UsedRange[]): Result<unknow
 
 function planFounding(
   requested: readonly string[],
-  { state, abandoned = [] }: MembershipFacts,
+  { state, abandoned = [], lostState }: MembershipFacts,
   used: readonly UsedRange[],
 ): Result<Plan> {
   if (state === 'left')
@@ -135,6 +156,7 @@ function planFounding(
       'left',
       'This host has left its cluster. Run "hedgerow up TOKEN" to join one, or "hedgerow down" before you create one.',
     );
+  if (lostState !== undefined) return refuse('state-lost', `${lostState}\nNothing was changed.`);
   let pools = requested;
   if (pools.length === 0) {
     const free = freePool([...used, ...abandoned]);

@@ -15,7 +15,7 @@ type Pools = readonly PoolReport[];
 export function checkStored(host: Host, found: readonly Runtime[], all: Pools): Result<void> {
   const removals = found.flatMap(({ name, stored }) => {
     if (stored === undefined) return [];
-    const pools = all.filter(stored.uses);
+    const pools = all.filter((pool) => stored.uses(pool) && stored.fits?.(pool) !== false);
     const names = pools.map((pool) => pool.name).join(' and ') || 'none of this cluster';
     if (all.length > pools.length) host.tell(`note: the ${name} network keeps its pool: ${names}`);
     return pools.some(serves) ? [] : `"${stored.removal}"`;

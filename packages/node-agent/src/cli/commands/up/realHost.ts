@@ -16,6 +16,7 @@ import { placeFile } from '../../placeFile.ts';
 import { type Content, type Host, searchPath } from '../../system/host.ts';
 import { builtAt } from '../install.ts';
 import type { Caller } from '../types.ts';
+import { watchAgent } from './agentWatch.ts';
 import { realNode } from './realNode.ts';
 
 /**
@@ -23,8 +24,8 @@ import { realNode } from './realNode.ts';
  * run time of each program.
  */
 export function realHost(caller: Caller, timeout: string, programMs = 120_000): Host {
-  return {
-    node: realNode(caller, timeout),
+  const host: Host = {
+    node: realNode(caller, timeout, () => watchAgent(host)),
     tell: caller.io.err,
     exec: (program, ...args) => exec(program, args, programMs),
     callDocker: (path, body) => callEngine(defaultEngine, path, body),
@@ -43,6 +44,7 @@ export function realHost(caller: Caller, timeout: string, programMs = 120_000): 
     write,
     remove: (path) => removeDurably(path),
   };
+  return host;
 }
 
 /** Returns the host for a diagnosis. It does not wait for the agent, and gives up on a runtime that hangs for 30 s. */

@@ -13,7 +13,11 @@ it('archives a member whose database is damaged', async () => {
   const key = createKey();
   writeKey(join(state, 'key'), key);
   writeFileSync(join(state, 'hedgerow.db'), 'garbage'.repeat(1000), { mode: 0o600 });
-  const node = realNode({ config: { state, run: join(state, 'run') } } as Caller, '0s');
+  const node = realNode(
+    { config: { state, run: join(state, 'run') } } as Caller,
+    '0s',
+    () => async () => ok(undefined),
+  );
   expect(node.damagedMember()).toEqual({ member: signerOf(key).member, network: '' });
   must(node.archive(join(state, 'down')));
   expect(readdirSync(join(state, 'down'))).toEqual(['hedgerow.db', 'key']);

@@ -12,7 +12,7 @@ import { checkUnused, damagedState, moveState, openState, setAside } from '../..
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
 import { answers } from '../../../support/sockets.ts';
-import { acrossRestart, waitFor } from '../../ask.ts';
+import { acrossRestart, type OnWait } from '../../ask.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { withDockerNames } from '../../dockerNames.ts';
 import { poolsIn } from '../../doctor/gatherHost.ts';
@@ -26,29 +26,34 @@ import { joinIfNeeded, memberHere } from '../join.ts';
 import type { Caller } from '../types.ts';
 import { waitForForwarding } from './forwardingWait.ts';
 
-/** Returns the `LocalNode` for this machine. `timeout`, such as `2m`, limits each wait for the agent. */
-export function realNode({ config, io }: Caller, timeout: string): LocalNode {
+/**
+ * Returns the `LocalNode` for this machine. `timeout`, such as `2m`, limits each wait for the agent, and `watch` creates
+ * the observer of each.
+ */
+export function realNode({ config, io }: Caller, timeout: string, watch: () => OnWait): LocalNode {
   const { run, state } = config;
-  const isRunning = (): Promise<boolean> => answers(apiSocketPath(run));
   const timeoutMs = parseDuration(timeout) ?? 0;
+  const patiently = <T>(call: () => Promise<Result<T>>): Promise<Result<T>> =>
+    acrossRestart(call, timeoutMs, watch());
   return {
-    currentMember: () => acrossRestart(() => memberHere({ config, io }), timeoutMs),
-    lastMember: () => acrossRestart(() => lastMember(config), timeoutMs),
+    currentMember: () => patiently(() => memberHere({ config, io })),
+    lastMember: () => patiently(() => lastMember(config)),
     damagedMember() {
       const damaged = damagedState(state);
       return damaged && { member: damaged.member, network: earlierCluster(run) ?? '' };
     },
     hasState: () => !checkUnused(state).ok,
     hasRunSinceBoot: () => earlierCluster(run) !== undefined,
-    isRunning,
+    lastCluster: () => earlierCluster(run) || undefined,
+    isRunning: () => answers(apiSocketPath(run)),
     async agentVersion() {
       const status = await callAgent(run, 'GET /v1/status');
       return status.ok ? status.value.version : undefined;
     },
     genesisPools: () => genesisPools(config),
-    pools: () => acrossRestart(() => callAgent(run, 'GET /v1/pools'), timeoutMs),
+    pools: () => patiently(() => callAgent(run, 'GET /v1/pools')),
     async clusterId() {
-      const status = await acrossRestart(() => callAgent(run, 'GET /v1/status'), timeoutMs);
+      const status = await patiently(() => callAgent(run, 'GET /v1/status'));
       return status.ok ? ok(status.value.network) : status;
     },
     async peerCount() {
@@ -67,11 +72,12 @@ export function realNode({ config, io }: Caller, timeout: string): LocalNode {
     checkLeave: () => waitUntilAbleToLeave({ config, io }, 'down', timeoutMs),
     leave: (durable) => leaveCluster({ config, io }, timeout, durable),
     async waitUntilRunning() {
-      await waitFor(async () => ok(await isRunning()), Boolean, timeoutMs);
+      await patiently(() => callAgent(run, 'GET /v1/status'));
     },
-    waitUntilReady: (options) => waitUntilReady(run, timeout, options),
+    waitUntilReady: (options) => waitUntilReady(run, timeout, { ...options, onWait: watch() }),
     waitForForwarding: () => waitForForwarding(run, timeoutMs),
     removeRouting: (cluster) => clearKernel(cluster, poolsIn(run)),
+    removeRunDirectory: () => removeDurably(run, { recursive: true }),
     archive: (directory) => archive(config, directory),
   };
 }

@@ -85,6 +85,7 @@ export class FakeHost implements Host {
     damagedMember: () => undefined,
     hasState: () => this.state.member !== undefined,
     hasRunSinceBoot: () => this.state.hasRouting,
+    lastCluster: () => (this.state.hasRouting ? member.network : undefined),
     isRunning: async () => this.state.agent !== undefined,
     agentVersion: async () => this.state.agent && version,
     genesisPools: () =>
@@ -107,8 +108,11 @@ export class FakeHost implements Host {
     waitUntilReady: async () => this.ask(true),
     waitForForwarding: async () => this.ask(true),
     removeRouting: async () => this.change({ hasRouting: false, routes: [] }),
-    archive: () => {
+    removeRunDirectory: () => {
       for (const name of this.list('/run/hedgerow')) this.remove(`/run/hedgerow/${name}`);
+    },
+    archive: () => {
+      this.node.removeRunDirectory();
       return this.change({ member: undefined }, 'archive');
     },
   };

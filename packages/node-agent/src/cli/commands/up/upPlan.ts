@@ -1,5 +1,6 @@
 /** The plan of `hedgerow up`: a pure function of the request and the facts. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { bridgeName } from '../../../host/network/index.ts';
 import { checkModules } from '../../system/kernelModules.ts';
 import { networkPools } from '../../system/networkPools.ts';
 import { checkFree, type UsedRange } from '../../system/ranges.ts';
@@ -31,7 +32,10 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
   if (!modules.ok) return modules;
   const option = facts.settings.users['forwarding'] ?? settings.value['forwarding'];
   const used = [...cni.networks, ...runtimes].flatMap(({ ranges }) => ranges);
-  const membership = planMembership(request, facts.membership, [...used, ...facts.hostRanges]);
+  const membership = planMembership(request, facts.membership, [
+    ...used,
+    ...foreignRanges(request, facts),
+  ]);
   if (!membership.ok) return membership;
   const usable = runtimes.filter(({ obstacle }) => obstacle === undefined);
   const dns = planDns(settings.value, facts);
@@ -46,6 +50,19 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
       forwardingStep(option, facts.settings),
     ],
   });
+}
+
+/** The ranges of the host that a pool must avoid. Only a new cluster avoids the bridges of Hedgerow's own networks. */
+function foreignRanges(
+  { token }: UpRequest,
+  { hostRanges, runtimes, membership }: UpFacts,
+): readonly UsedRange[] {
+  if (token === undefined && membership.cluster === undefined) return hostRanges;
+  const bridges = runtimes
+    .flatMap(({ networks = [] }) => networks)
+    .flatMap(({ link }) => (link?.type === 'bridge' ? link.bridge : []));
+  const own = new Set([bridgeName, ...bridges]);
+  return hostRanges.filter(({ device }) => device === undefined || !own.has(device));
 }
 
 function warnings({ cni, runtimes }: UpFacts): readonly string[] {
