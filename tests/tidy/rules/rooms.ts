@@ -58,7 +58,7 @@ export const houses: readonly House[] = [
     floors: [
       ['support'],
       ['contract'],
-      ['host', 'identity'],
+      ['host', 'identity', 'wording'],
       ['store', 'transport'],
       ['rundir'],
       ['allocator'],

@@ -8,6 +8,7 @@ import { formerNamesake, notForgotten, refusal } from '@hedgerow/core/internal/d
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
+import { forceCommand, keyLostText } from '../wording/removals.ts';
 import type { Caller, CommandContext } from './commands/types.ts';
 import { runbookPath } from './manual.ts';
 
@@ -17,7 +18,7 @@ export const keyNeeded: string =
 
 /** Says what still works if no copy of the authority key exists. */
 export function keyLost(): string {
-  return `If the key was lost, the cluster continues without the dead host's addresses, and can still add hosts: see ${runbookPath('docs/how-to/membership.md#replace-a-dead-host')}.`;
+  return keyLostText(runbookPath);
 }
 
 /** Returns the path of the authority key, if the state directory has one. */
@@ -25,11 +26,6 @@ export async function storedKeyPath({ config }: Caller): Promise<string | undefi
   const { authorityKeyPath } = await import('../agent/index.ts');
   const path = authorityKeyPath(config.state);
   return existsSync(path) ? path : undefined;
-}
-
-/** Returns the command that force-forgets these members. It needs no flag for a key in the state directory. */
-export function forceCommand(members: readonly string[], isKeyStored: boolean): string {
-  return `hedgerow forget ${members.join(' ')} --unsafe${isKeyStored ? '' : ' --authority-key FILE'}`;
 }
 
 /**

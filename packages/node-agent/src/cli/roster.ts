@@ -2,17 +2,10 @@
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../api/index.ts';
 import type { MemberReport } from '../contract/members.ts';
-import type { Status } from '../contract/status.ts';
 import { printable } from '../support/text.ts';
+import type { Roster } from '../wording/removals.ts';
 
-/** This is the cluster as the local agent sees it. */
-export interface Roster {
-  readonly status: Status;
-  /** These members, including this node, have neither left nor been forgotten. */
-  readonly members: readonly MemberReport[];
-  /** These members have run before, and do not answer. */
-  readonly unreachable: readonly MemberReport[];
-}
+export type { Roster };
 
 /** How often to ask before a member counts as unreachable. A busy member may miss a request. */
 const tries = 3;

@@ -56,6 +56,7 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
         role,
         connected: member === state.key.member || shell.state.peers.get(member)?.connected === true,
         isGone: registers.isGone(member),
+        dial: members.get(member)?.dial ?? [],
         ...(by === undefined ? {} : { by, byName: nameOf(by) }),
         ...(set === undefined ? {} : { guardians: guardiansIn(set) }),
       },

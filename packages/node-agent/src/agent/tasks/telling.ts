@@ -4,6 +4,7 @@ import type { EventEmitter } from 'node:events';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentEvents } from '../../contract/agent.ts';
 import type { Status } from '../../contract/status.ts';
+import { withKnownHosts } from '../../wording/unansweredHosts.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { givesAddresses, readinessOf } from '../status/readiness.ts';
@@ -37,7 +38,8 @@ export function createTelling(parts: Parts): Tasks['telling'] {
     const status = statusOf(parts, among);
     parts.runDirectory.setReadiness(readinessOf(parts, status));
     emit(status);
-    parts.journal.look(status, parts.env.nowMs, among);
+    const waiting = withKnownHosts(status.waiting, parts.env.replica.members);
+    parts.journal.look({ ...status, waiting }, parts.env.nowMs, among);
     delayMs = Math.max(tellDelayMs, (performance.now() - startMs) / tellingShare);
   }
   return {

@@ -15,9 +15,9 @@ import type { PoolPlan, PoolRemainder, PoolReport } from '../../contract/pools.t
 import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
+import { pinLines } from '../../wording/pins.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
-import { pinLines } from '../text/pinsText.ts';
 import { table } from '../text/terminal.ts';
 import { containerText } from './addresses.ts';
 import type { CommandContext, CommandSpec } from './types.ts';

@@ -2,18 +2,13 @@
  * The opening of `hedgerow status`: what is wrong, and what to do next. A destructive command never appears without its
  * condition and its risk.
  */
-import {
-  causesAndEffects,
-  effectText,
-  nextCommand,
-  riskOf,
-  warningText,
-} from '@hedgerow/core/internal/diagnostics';
+import { nextCommand, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
 import { type Notice, noticesOf } from '../../contract/notices.ts';
 import type { NodeReport, RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import { explainWaiting, waitingText } from '../../wording/conditions.ts';
+import { furtherSteps, harmlessSteps } from '../../wording/outageSteps.ts';
 import { isRoutine } from '../leaveProgress.ts';
 import { type Tone, tint } from './terminal.ts';
-import { withHostLines } from './unansweredHosts.ts';
 
 /** The most alarms to list for one code and, without `--verbose`, the most waiting entries for one cause. */
 const maxAlike = 3;
@@ -61,13 +56,10 @@ function everything({ waiting, recovery = [] }: Status): readonly Paragraph[] {
 }
 
 function causeAndNextStep(status: StatusWithNodes): readonly Paragraph[] {
-  const { causes, effects } = causesAndEffects(status);
-  const sentences = [...new Set(effects.map(effectText))];
-  const effect = `  ${sentences.join(' ')} Details: hedgerow status --verbose`;
-  const lines = waitingLines(withHostLines(causes, status.nodes ?? []), maxAlike);
+  const { causes, effect } = explainWaiting(status, status.nodes ?? []);
   return [
-    [causes.some(isFault) ? 'cause' : 'waiting', 'doubtful', lines],
-    ['effect', 'doubtful', effects.length === 0 ? [] : [effect]],
+    [causes.some(isFault) ? 'cause' : 'waiting', 'doubtful', waitingLines(causes, maxAlike)],
+    ['effect', 'doubtful', effect === '' ? [] : [`  ${effect} Details: hedgerow status --verbose`]],
     ['next', 'doubtful', nextLines(status, causes)],
   ];
 }
@@ -81,14 +73,8 @@ function nextLines(
   { alarms, recovery = [] }: Status,
   causes: Status['waiting'],
 ): readonly string[] {
-  // Show only the harmless steps if this node may be the one that is cut off. Removing members is then safe only as
-  // part of the whole recovery plan.
-  if (recovery.some(({ action }) => action === 'check-others')) {
-    const harmless = recovery.filter(({ risk }) => risk === undefined);
-    const rest =
-      '  If that fails, read all recovery steps and their risks: hedgerow status --verbose';
-    return [...recoveryLines(harmless), rest];
-  }
+  const harmless = harmlessSteps(recovery);
+  if (harmless !== undefined) return [...recoveryLines(harmless), `  ${furtherSteps}`];
   // Add no general advice to a recovery plan or an alarm, which have their own steps.
   if (recovery.length > 0 || alarms.length > 0) return recoveryLines(recovery);
   const [command] = causes.filter(isFault).flatMap((each) => nextCommand(each) ?? []);
@@ -113,10 +99,7 @@ function waitingLines(waiting: Status['waiting'], most: number): readonly string
   const shown = [...groups.values()].flatMap((alike) => alike.slice(0, most));
   const left = waiting.length - shown.length;
   return [
-    ...shown.flatMap((each) => [
-      `  - ${each.pool === undefined ? '' : `${each.pool}: `}${each.message}`,
-      ...riskLines(riskOf('waiting', each)),
-    ]),
+    ...shown.flatMap((each) => [`  - ${waitingText(each)}`, ...riskLines(riskOf('waiting', each))]),
     ...(left > 0 ? [`    ${left} more like these: hedgerow status --json lists all`] : []),
     ...runbookLines(waiting.filter(isFault)),
   ];

@@ -22,10 +22,10 @@ import {
   shortId,
   timeText,
 } from '../../support/text.ts';
+import { pinsText } from '../../wording/pins.ts';
 import { healthText } from './healthText.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
-import { pinsText } from './pinsText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
 import { type Screen, type Tone, table, tint } from './terminal.ts';
 

@@ -5,7 +5,7 @@
 import { ok, type Result } from '@hedgerow/core';
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import type { NodeAlarm } from '../../contract/status.ts';
-import { printable } from '../../support/text.ts';
+import { alarmSummary } from '../../wording/conditions.ts';
 import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
 import type { AlarmsByNode } from './alarms.ts';
 
@@ -19,8 +19,8 @@ const component = 'hedgerow-controller';
 const repeatMs = 600_000;
 /** The most Event series (one per node and alarm code) that one report writes. The others follow in later reports. */
 const maxWrites = 20;
-/** The most characters of an alarm's text in an Event. With title and runbook, it must fit the API's limit of 1,024. */
-const maxDetail = 750;
+/** The most characters of an Event's message. The API accepts 1,024. */
+const maxMessage = 1000;
 
 /**
  * The fields of a Kubernetes Event (core/v1) that the controller reads. See
@@ -107,7 +107,7 @@ function messagesOf(
       const series = known.get(key) ?? { node, code, message: undefined, writtenMs: never };
       known.set(key, series);
       const ofCode = all.filter((each) => codeOf(each) === code);
-      messages.set(series, warningText(code, ofCode));
+      messages.set(series, alarmSummary(code, ofCode, maxMessage));
     }
   }
   return messages;
@@ -119,14 +119,6 @@ function messagesOf(
  */
 function codeOf({ code }: NodeAlarm): string {
   return adviceFor('alarm', code) === undefined ? 'alarm' : code;
-}
-
-function warningText(code: string, [first, ...others]: readonly NodeAlarm[]): string {
-  const { title = 'The agent reports an alarm', runbook = 'docs/reference/diagnostics.md' } =
-    adviceFor('alarm', code) ?? {};
-  const detail = printable(first?.message ?? '').slice(0, maxDetail);
-  const more = others.length === 0 ? '' : ` (and ${others.length} more in \`hedgerow status\`)`;
-  return `${title}: ${detail}${more}. See ${runbook}`;
 }
 
 /**

@@ -5,8 +5,8 @@
 import { join } from 'node:path';
 import type { Result } from '@hedgerow/core';
 import { contains, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { forceCommand } from '../../../wording/removals.ts';
 import { defaultStateDir } from '../../config/places.ts';
-import { forceCommand } from '../../forgetAdvice.ts';
 import type { Host, Member } from '../../system/host.ts';
 import { rangesIn, type UsedRange } from '../../system/ranges.ts';
 

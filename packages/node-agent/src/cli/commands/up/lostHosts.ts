@@ -1,11 +1,12 @@
 /** Tells the user of `up` how to remove the hosts that do not answer. */
 import { followsFromOutage } from '../../../support/outage.ts';
 import { listed, nameOrId } from '../../../support/text.ts';
+import { outageActions } from '../../../wording/outageSteps.ts';
+import { forceCommand } from '../../../wording/removals.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import type { Diagnosed } from '../../doctor/findings.ts';
-import { forceCommand, keyLost, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
-import { outageActions } from '../../outageSteps.ts';
-import { removalsOf } from '../../removals.ts';
+import { keyLost, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
+import { removalsOf } from '../../outageSteps.ts';
 import type { Roster } from '../../roster.ts';
 import type { Caller } from '../types.ts';
 

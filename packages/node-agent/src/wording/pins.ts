@@ -1,6 +1,6 @@
-/** The text on the blocks that forgotten members pin, for `status` and `pool ls`. */
-import type { PinStatus } from '../../contract/status.ts';
-import { listed, shortId } from '../../support/text.ts';
+/** The text on the blocks that forgotten members pin, for `status`, `pool ls` and the live map. */
+import type { PinStatus } from '../contract/status.ts';
+import { listed, shortId } from '../support/text.ts';
 
 /** The most blocks to list for one member. */
 const maxListed = 4;

@@ -1,18 +1,19 @@
-/** Shortens the failed connections in `hedgerow status` to one line for each host that does not answer. */
-import type { NodeReport, Status } from '../../contract/status.ts';
-import { hostText, isUnanswered } from '../../support/outage.ts';
-import { nameOrId } from '../../support/text.ts';
+/** Shortens the failed connections of a status to one line for each host that does not answer. */
+import type { MemberReport } from '../contract/members.ts';
+import type { Status } from '../contract/status.ts';
+import { hostText, isUnanswered } from '../support/outage.ts';
+import { nameOrId } from '../support/text.ts';
 
 type Entry = Status['waiting'][number];
 
+/** A member, with the addresses that it advertises. */
+export type Host = Pick<MemberReport, 'member' | 'name' | 'dial'>;
+
 /** Rewords the unanswered dials of known hosts, and omits the entries that repeat them. Other entries are unchanged. */
-export function withHostLines(
-  entries: readonly Entry[],
-  nodes: readonly Pick<NodeReport, 'member' | 'name' | 'dial'>[],
-): readonly Entry[] {
+export function withHostLines(entries: readonly Entry[], nodes: readonly Host[]): readonly Entry[] {
   const targets = new Set(entries.filter(isUnanswered).map(targetOf));
   const hosts = nodes.filter(({ member }) => targets.has(member));
-  const addresses = new Set(hosts.flatMap(({ dial }) => dial.map(withoutId)));
+  const addresses = new Set(hosts.flatMap(({ dial = [] }) => dial.map(withoutId)));
   return entries.flatMap((entry) => {
     if (!isUnanswered(entry)) return entry;
     // With a single missing host, it is far more likely that the host is off than that all addresses have changed.
@@ -28,6 +29,19 @@ export function withHostLines(
         : 'it does not answer. Check that it is on and has this address';
     return { ...entry, message: `no connection to ${hostText(nameOrId(host), host.dial)}: ${why}` };
   });
+}
+
+/** Like `withHostLines`, for the agent, which can look up a member by its id. */
+export function withKnownHosts(
+  entries: readonly Entry[],
+  members: ReadonlyMap<string, Omit<Host, 'member'>>,
+): readonly Entry[] {
+  const targets = new Set(entries.filter(isUnanswered).map(targetOf));
+  const hosts = [...targets].flatMap((member) => {
+    const known = members.get(member);
+    return known === undefined ? [] : { ...known, member };
+  });
+  return withHostLines(entries, hosts);
 }
 
 function targetOf({ args }: Entry): string {

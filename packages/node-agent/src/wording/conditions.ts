@@ -1,0 +1,40 @@
+/** Words a node's alarms and waiting entries for the commands, the log, the live map and Kubernetes Events. */
+import {
+  adviceFor,
+  causesAndEffects,
+  effectText,
+  riskOf,
+} from '@hedgerow/core/internal/diagnostics';
+import type { NodeAlarm, Status } from '../contract/status.ts';
+import { printable } from '../support/text.ts';
+import { type Host, withHostLines } from './unansweredHosts.ts';
+
+/** The waiting entries that no other condition explains, and short sentences on what follows from them, or ''. */
+export function explainWaiting(
+  status: Pick<Status, 'alarms' | 'waiting'>,
+  hosts: readonly Host[],
+): { readonly causes: Status['waiting']; readonly effect: string } {
+  const { causes, effects } = causesAndEffects(status);
+  const sentences = new Set(effects.map(effectText));
+  return { causes: withHostLines(causes, hosts), effect: [...sentences].join(' ') };
+}
+
+/** The message of a waiting entry, after the name of its pool. */
+export function waitingText({ pool, message }: Status['waiting'][number]): string {
+  return pool === undefined ? message : `${pool}: ${message}`;
+}
+
+/** One paragraph on the alarms with one code. To fit `maxLength`, it shortens the message, and never the risk. */
+export function alarmSummary(
+  code: string,
+  [first, ...others]: readonly NodeAlarm[],
+  maxLength: number,
+): string {
+  const { title = 'The agent reports an alarm', runbook = 'docs/reference/diagnostics.md' } =
+    adviceFor('alarm', code) ?? {};
+  const more = others.length === 0 ? '' : ` (and ${others.length} more in \`hedgerow status\`)`;
+  const risk = riskOf('alarm', { code });
+  const ending = `${more}.${risk === undefined ? '' : ` Risk: ${risk}`} See ${runbook}`;
+  const opening = `${title}: ${printable(first?.message ?? '')}`;
+  return opening.slice(0, maxLength - ending.length) + ending;
+}

@@ -1,0 +1,140 @@
+/**
+ * The steps to show while hosts do not answer. The agent's recovery plan proposes a removal only after minutes, and
+ * knows nothing of this host's key file, so these steps choose the command themselves.
+ */
+import type { MemberReport } from '../contract/members.ts';
+import type { RecoveryStatus, Status } from '../contract/status.ts';
+import { isUnanswered } from '../support/outage.ts';
+import { listed, printable } from '../support/text.ts';
+import {
+  forceCommand,
+  keyLostText,
+  mostHosts,
+  type Removals,
+  type Roster,
+  wordFor,
+} from './removals.ts';
+
+/** What the steps depend on, apart from the state of the cluster. */
+interface Reader {
+  /** True if this host's state directory has the authority key. */
+  readonly isKeyStored: boolean;
+  readonly isVerbose?: boolean;
+  /** Finds a page of the manual on the reader's machine. */
+  readonly locate?: (page: string) => string;
+}
+
+/** The recovery steps that only concern hosts that do not answer. */
+export const outageActions: ReadonlySet<string> = new Set([
+  'check-others',
+  'reconnect',
+  'forget',
+  'force-forget',
+]);
+
+/**
+ * Returns the steps to print. If missing hosts are the only fault, those are two: start them, or remove them. With
+ * `isVerbose`, or if several hosts need a force-forget, the agent's whole plan stays, and gains the removal if it has none.
+ */
+export function outageSteps(
+  roster: Roster,
+  removals: Removals,
+  reader: Reader,
+): readonly RecoveryStatus[] {
+  const { recovery: plan = [] } = roster.status;
+  const removal = removalStep(roster, removals, reader);
+  if (removal === undefined) return plan;
+  const start = startStep(roster);
+  // A host that misses several others is likely to be the one that is cut off, so it needs the plan's checks.
+  const needsChecks = removal.action === 'force-forget' && removal.members.length > 1;
+  if (needsChecks && plan.length === 0) return [start];
+  // The plan can remove more than the hosts that do not answer, such as a forgotten one that still owns addresses.
+  const isCovered = plan.every(({ members }) =>
+    members.every((id) => removal.members.includes(id)),
+  );
+  if (plan.length === 0 || (isCovered && !reader.isVerbose && !needsChecks))
+    return [start, removal];
+  return plan.some(({ commands }) => commands.length > 0) ? plan : [...plan, removal];
+}
+
+/** True if some hosts do not answer, and this host has no other fault. */
+export function isOutage({ alarms, waiting, recovery = [] }: Status): boolean {
+  const failed = waiting.filter(({ code }) => code === 'connection');
+  if (alarms.length > 0 || failed.length === 0 || !failed.every(isUnanswered)) return false;
+  return recovery.every(({ action }) => outageActions.has(action));
+}
+
+/** The members, and those that do not answer. Undefined if all answer, or if this host has another fault. */
+export function outageRoster(status: Status, all: readonly MemberReport[]): Roster | undefined {
+  if (!isOutage(status)) return undefined;
+  const members = printable(all).filter(({ isGone }) => !isGone);
+  const targets = new Set(status.waiting.filter(isUnanswered).map(({ args }) => args?.['target']));
+  const unreachable = members.filter(({ member }) => targets.has(member));
+  if (unreachable.length === 0 || unreachable.length > mostHosts) return undefined;
+  return { status, members, unreachable };
+}
+
+function hostsOf({ members, unreachable }: Roster): string {
+  return listed(unreachable.map(({ member }) => wordFor(members, member)));
+}
+
+function startStep(roster: Roster): RecoveryStatus {
+  return {
+    action: 'reconnect',
+    members: roster.unreachable.map(({ member }) => member),
+    summary: `Start ${hostsOf(roster)}, or repair the network. The hosts then reconnect automatically.`,
+    commands: [],
+  };
+}
+
+/** The step that removes the missing hosts. Undefined unless one kind of `forget` removes exactly those. */
+function removalStep(
+  roster: Roster,
+  { plain, forced, operator }: Removals,
+  { isKeyStored, locate }: Reader,
+): RecoveryStatus | undefined {
+  const { members, unreachable } = roster;
+  const ids = unreachable.map(({ member }) => member);
+  const isOne = ids.length === 1;
+  const subject = isOne ? hostsOf(roster) : 'a host';
+  const risk = `If ${subject} still runs, two containers can get the same address.`;
+  if (plain.length === ids.length) {
+    const place =
+      operator === undefined ? '' : ` Run this on ${wordFor(members, operator.member)}.`;
+    return {
+      action: 'forget',
+      members: ids,
+      summary: `Only if ${subject} is permanently off, remove it.${place}`,
+      risk: `${risk} Power it off first.`,
+      commands: plain,
+    };
+  }
+  if (plain.length > 0 || forced.length !== ids.length) return undefined;
+  const condition = isOne
+    ? `Only if ${subject} is permanently off, remove it.`
+    : `Only if all of ${listed(forced, mostHosts)} are permanently off, remove them together.`;
+  const key = isKeyStored ? '' : ' FILE is your saved copy of authority.key, from the first host.';
+  const withoutKey = isOne && !isKeyStored ? ` ${keyLostText(locate)}` : '';
+  return {
+    action: 'force-forget',
+    members: ids,
+    summary: `${condition}${key}${withoutKey}`,
+    risk: `This cannot be undone. ${risk} Check on that machine, because this host may be the one that is cut off.`,
+    commands: [forceCommand(forced, isKeyStored)],
+  };
+}
+
+/** Follows the steps that `harmlessSteps` returns. */
+export const furtherSteps =
+  'If that fails, read all recovery steps and their risks: hedgerow status --verbose';
+
+/**
+ * The steps to show instead of the plan if this host may be the one that is cut off, and otherwise undefined. Removing
+ * members is then safe only as part of the whole plan.
+ */
+export function harmlessSteps(
+  plan: readonly RecoveryStatus[],
+): readonly RecoveryStatus[] | undefined {
+  if (!plan.some(({ action }) => action === 'check-others')) return undefined;
+  return plan.filter(({ risk }) => risk === undefined);
+}
