@@ -272,7 +272,7 @@ it('shrinks from three replicas to one', { timeout: 200_000 }, async () => {
   expect(must(await c.release('laptop'))).toEqual(laptop);
 });
 
-it('has every error code in the guide', () => {
-  const guide = readFileSync(new URL('../../docs/how-to/library.md', import.meta.url), 'utf8');
-  expect(Object.keys(errorCodes).filter((code) => !guide.includes(`\`${code}\``))).toEqual([]);
+it('has every error code in the reference', () => {
+  const page = readFileSync(new URL('../../docs/reference/library.md', import.meta.url), 'utf8');
+  expect(Object.keys(errorCodes).filter((code) => !page.includes(`\`${code}\``))).toEqual([]);
 });

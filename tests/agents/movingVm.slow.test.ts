@@ -1,4 +1,4 @@
-// The moving VM of docs/how-to/pools.md, with real agents and the real plugin.
+// The moving VM of docs/reference/pools.md, with real agents and the real plugin.
 import { must } from '@hedgerow/core';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterEach, expect, it } from 'vitest';
@@ -12,7 +12,7 @@ import { until } from '../support/until.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-const page = openPage('how-to/pools.md');
+const page = openPage('reference/pools.md');
 const wordsAfter = (text: string): readonly string[] => page.after(text).trim().split(' ').slice(1);
 const { ipam } = JSON.parse(page.file('vms.json'));
 const add = (node: TestNode, pod: string, waitMs = 20_000) =>

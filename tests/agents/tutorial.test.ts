@@ -1,4 +1,4 @@
-// Runs docs/getting-started.md in one shell, as a reader does.
+// Runs docs/how-to/lab.md in one shell, as a reader does.
 
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
@@ -24,10 +24,7 @@ it('the tutorial leads to three nodes, and to addresses that outlive an agent', 
 }, async () => {
   const cleanup = createCleanup();
   try {
-    // tests/packages/up.system.test.ts runs the blocks with real containers.
-    const blocks = openPage('getting-started.md')
-      .untyped()
-      .filter((block) => !block.includes('--network hedgerow'));
+    const blocks = openPage('how-to/lab.md').untyped();
     // `timeout` signals the whole process group, so no agent is left behind.
     const shell = ['bash', '-euo', 'pipefail', '-c', await scriptOf(blocks), checkout];
     const { stdout } = await mustRun('timeout', [`${limitSeconds}`, ...shell], {

@@ -1,4 +1,4 @@
-// containerd as docs/how-to/cni-runtimes.md sets it up: pods by CRI, as Kubernetes has them, and containers by ctr.
+// containerd as docs/reference/cni-networks.md sets it up: pods by CRI, as Kubernetes has them, and containers by ctr.
 
 import { expect, it } from 'vitest';
 import { createCtr } from './containerd.ts';

@@ -1,4 +1,4 @@
-// containerd on a private host, with the configuration of docs/how-to/cni-runtimes.md and its own directories; and `ctr`,
+// containerd on a private host, with the configuration of docs/reference/cni-networks.md and its own directories; and `ctr`,
 // which comes with it, as a caller.
 
 import { spawn } from 'node:child_process';

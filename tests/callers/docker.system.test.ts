@@ -1,4 +1,4 @@
-// Docker as docs/how-to/docker.md sets it up, on hosts that share their pools.
+// Docker as docs/reference/docker.md sets it up, on hosts that share their pools.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';

@@ -1,4 +1,4 @@
-// Hosts on one link, each with an agent, a driver and a dockerd of its own, set up as docs/how-to/docker.md says.
+// Hosts on one link, each with an agent, a driver and a dockerd of its own, set up as docs/reference/docker.md says.
 
 import { mkdirSync } from 'node:fs';
 import { request } from 'node:http';
@@ -16,8 +16,8 @@ import { openPage, type Page, poolsOn } from './docPage.ts';
 import { type Service, startService } from './service.ts';
 import { layRootfs } from './setting.ts';
 
-/** docs/how-to/docker.md. */
-export const page: Page = openPage('how-to/docker.md');
+/** docs/reference/docker.md. */
+export const page: Page = openPage('reference/docker.md');
 
 /** A suite of Debian whose Docker is newer than that of Debian 12: forky has 28 or later, trixie has 26. */
 export type Suite = 'forky' | 'trixie';

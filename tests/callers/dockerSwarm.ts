@@ -1,4 +1,4 @@
-// A Swarm of hosts of tests, and the same service on two networks: of ours as docs/how-to/docker.md has it, and with Docker's own allocator.
+// A Swarm of hosts of tests, and the same service on two networks: of ours as docs/reference/docker.md has it, and with Docker's own allocator.
 
 import { type DockerHost, page } from './dockerHost.ts';
 

@@ -125,7 +125,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     await end(one);
     expect((await heldBy(setting)).map(({ address }) => address)).toEqual([second, third].sort());
 
-    await type(page.after('and restores the file:'));
+    await type(openPage('reference/migration.md').after('and restores the file:'));
     const again = await network(conf);
     const four = await container('four');
     const fourth = addressOf(await again.add(four));

@@ -1,4 +1,4 @@
-// The standard plugins bridge, ptp and macvlan, each with the configuration of docs/how-to/cni-runtimes.md.
+// The standard plugins bridge, ptp and macvlan, each with the configuration of docs/reference/cni-networks.md.
 
 import { expect, it } from 'vitest';
 import { letPass } from '../support/timePasses.ts';

@@ -11,25 +11,26 @@ import { openPage } from './docPage.ts';
 import { createOldCluster, type Machine, networkText, oldClusterNeeds } from './oldCluster.ts';
 
 const page = openPage('how-to/migrate.md');
+const reference = openPage('reference/migration.md');
 const scripts = {
-  begin: page.after('On the first node, run:'),
+  begin: page.after('On the first host, run:'),
   review: page.after('review the plan:'),
   hostLocal: page.after('`old.conflist.before-hedgerow`:'),
-  whereabouts: page.after('save the current allocations and import:'),
-  docker: page.after('import the network:'),
-  dockerAgain: page.after('remove the network and import again:'),
+  whereabouts: reference.after('save the current allocations and import:'),
+  docker: reference.after('import the network:'),
+  dockerAgain: reference.after('remove the network and import again:'),
   end: page.after('lift the fence on an operator:'),
-  undoHostLocal: page.after('and restores the file:'),
-  undoWhereabouts: page.after('apply the restored file:'),
-  undoDocker: page.after('releases the imported addresses:'),
+  undoHostLocal: reference.after('and restores the file:'),
+  undoWhereabouts: reference.after('apply the restored file:'),
+  undoDocker: reference.after('releases the imported addresses:'),
 };
 const cleanup = createCleanup();
 afterAll(() => cleanup.run());
 const slow = { timeout: 600_000 };
 const binaries = [...oldClusterNeeds, 'bridge'];
 
-it('the tests below type every command of the page', () => {
-  expect(page.untyped()).toEqual([]);
+it('the tests below type every command of both pages', () => {
+  expect([...page.untyped(), ...reference.untyped()]).toEqual([]);
 });
 
 async function must(machine: Machine, script: string): Promise<string> {

@@ -1,4 +1,4 @@
-// Nomad with two clients, as docs/how-to/nomad.md sets it up.
+// Nomad with two clients, as docs/reference/nomad.md sets it up.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';

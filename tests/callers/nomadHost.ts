@@ -1,4 +1,4 @@
-// Nomad clients on one link, each with an agent, set up as docs/how-to/nomad.md says. The first also runs the server.
+// Nomad clients on one link, each with an agent, set up as docs/reference/nomad.md says. The first also runs the server.
 
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -13,8 +13,8 @@ import { openPage, type Page } from './docPage.ts';
 import { startService } from './service.ts';
 import { type Held, installPlugins } from './setting.ts';
 
-/** docs/how-to/nomad.md. */
-export const page: Page = openPage('how-to/nomad.md');
+/** docs/reference/nomad.md. */
+export const page: Page = openPage('reference/nomad.md');
 
 /** A host with a Nomad client. */
 export interface NomadHost {

@@ -1,4 +1,4 @@
-// What docs/how-to/cni-runtimes.md shows is what the tests of callers run.
+// What docs/reference/cni-networks.md shows is what the tests of callers run.
 
 import { errorCode } from '@hedgerow/cni';
 import { expect, it } from 'vitest';

@@ -1,9 +1,9 @@
-// docs/how-to/cni-runtimes.md: the tests write the files that it tells its readers to write, so that the page cannot tell them anything that
+// docs/reference/cni-networks.md: the tests write the files that it tells its readers to write, so that the page cannot tell them anything that
 // does not work.
 
 import { openPage, poolsOn } from './docPage.ts';
 
-const page = openPage('how-to/cni-runtimes.md');
+const page = openPage('reference/cni-networks.md');
 
 /** A network configuration list, as far as tests look into it. */
 export interface NetworkList {

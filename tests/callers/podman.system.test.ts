@@ -1,4 +1,4 @@
-// Podman as docs/how-to/cni-runtimes.md sets it up.
+// Podman as docs/reference/cni-networks.md sets it up.
 
 import { expect, it } from 'vitest';
 import type { Ran } from '../support/run.ts';

@@ -1,4 +1,4 @@
-// Podman with its CNI backend. Its settings are those of docs/how-to/cni-runtimes.md, and a few more that let it run where
+// Podman with its CNI backend. Its settings are those of docs/reference/cni-networks.md, and a few more that let it run where
 // there is neither systemd nor a kernel file system of its own: they concern storage and logs only.
 
 import type { PrivateHost } from '../support/privateHost.ts';

@@ -1,4 +1,4 @@
-// Podman 5 as docs/how-to/podman.md sets it up, on two hosts. Debian 13's packages are fetched the first time.
+// Podman 5 as docs/reference/podman.md sets it up, on two hosts. Debian 13's packages are fetched the first time.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';

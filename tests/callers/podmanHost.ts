@@ -1,4 +1,4 @@
-// Hosts on one link, each with a Debian 13, its Podman 5 and an agent, set up as docs/how-to/podman.md says.
+// Hosts on one link, each with a Debian 13, its Podman 5 and an agent, set up as docs/reference/podman.md says.
 
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -13,8 +13,8 @@ import { openPage, type Page, poolsOn } from './docPage.ts';
 import { preparePodman } from './podman.ts';
 import { type Held, layRootfs } from './setting.ts';
 
-/** docs/how-to/podman.md. */
-export const page: Page = openPage('how-to/podman.md');
+/** docs/reference/podman.md. */
+export const page: Page = openPage('reference/podman.md');
 
 /** See the head of this file. */
 export interface PodmanHost {

@@ -1,5 +1,5 @@
 // What every test with a real caller starts from: a private host with a node of ours on it, whose plugin is
-// installed beside the standard ones as docs/how-to/cni-runtimes.md says, and busybox for containers to consist of.
+// installed beside the standard ones as docs/reference/cni-networks.md says, and busybox for containers to consist of.
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// `routes: export` with FRR on one host, and BIRD on two others and their router. The hosts use the configuration of how-to/host-networking.md.
+// `routes: export` with FRR on one host, and BIRD on two others and their router. The hosts use the configuration of reference/host-networking.md.
 
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -58,7 +58,7 @@ describe.skipIf(blocked)('routes: export', () => {
   beforeAll(async () => {
     cluster = await createRoutedCluster(cleanup, 'export');
     [a, b, c] = cluster.members;
-    const page = openPage('how-to/host-networking.md');
+    const page = openPage('reference/host-networking.md');
     const config = (path: string, subnet: number) =>
       page.file(path).replace('192.0.2.1', `198.18.${subnet}.1`);
     startBird(a.host, config('/etc/bird/bird.conf', 1));

@@ -13,7 +13,7 @@ const page = 'docs/how-to/pools.md';
 const binaries = ['nsenter', 'ip', 'ping', 'bridge', hedgerow];
 
 function block(start: string): readonly string[] {
-  const commands = blocksOn(page).map(commandsOf);
+  const commands = [page, 'docs/reference/pools.md'].flatMap(blocksOn).map(commandsOf);
   return commands.find(([first]) => first?.startsWith(start)) ?? [`echo no "${start}"; false`];
 }
 

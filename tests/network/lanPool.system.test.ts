@@ -1,4 +1,4 @@
-// A pool that is the network of the hosts themselves, as docs/how-to/cni-runtimes.md advises it for macvlan, beside one that is routed.
+// A pool that is the network of the hosts themselves, as docs/reference/cni-networks.md advises it for macvlan, beside one that is routed.
 
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';

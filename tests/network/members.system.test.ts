@@ -10,7 +10,8 @@ import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './typedHost.ts';
 
-const page = 'docs/how-to/membership.md';
+const page = 'docs/reference/membership.md';
+const guide = 'docs/how-to/membership.md';
 const pools = 'docs/how-to/pools.md';
 const compromised = 'docs/runbooks/compromised-node-or-key.md';
 const lostQuorum = 'docs/runbooks/lost-quorum.md';
@@ -117,7 +118,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
       // A token for one member names its new key, so the old state goes before it is made.
       await birch.type('mv /var/lib/hedgerow /var/lib/hedgerow.old');
       const create = 'hedgerow token create --role operator --for';
-      await join(birch, alder, line(create, await idOf(birch)));
+      await join(birch, alder, line(create, await idOf(birch), guide));
     });
 
     it('finds the other again after all addresses changed', async () => {

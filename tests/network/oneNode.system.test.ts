@@ -9,7 +9,7 @@ import { until } from '../support/until.ts';
 import { blocksOn, commandsOf } from '../tidy/fencedBlocks.ts';
 import { createTypedHost, lastLine, type TypedHost } from './typedHost.ts';
 
-const membership = 'docs/how-to/membership.md';
+const membership = 'docs/reference/membership.md';
 const monitoring = 'docs/how-to/monitoring.md';
 const security = 'docs/explanation/security.md';
 const compromised = 'docs/runbooks/compromised-node-or-key.md';
@@ -108,7 +108,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('commands for o
     expect(await authorities()).toEqual([values.NEW]);
 
     const [createSecond = '', createThird = '', ...add] = block(
-      membership,
+      'docs/how-to/membership.md',
       'hedgerow authority create',
     );
     values.SECOND = await keyOf(createSecond);

@@ -1,4 +1,4 @@
-// docs/how-to/cni-runtimes.md, docs/how-to/membership.md and runbooks, typed as they stand: three hosts on one link, with the
+// docs/reference/cni-networks.md, docs/how-to/membership.md and runbooks, typed as they stand: three hosts on one link, with the
 // paths that programs are built with, Debian's plugins, and nothing arranged but shorter times.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -14,7 +14,7 @@ import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './ty
 
 const binaries = [...needed, 'ping', 'npm', 'ptp', 'bridge', 'macvlan'];
 const config = 'heartbeat: 1s\nreclaim-delay: 6s\nrest: 10s\n';
-const cni = 'docs/how-to/cni-runtimes.md';
+const cni = 'docs/reference/cni-networks.md';
 const operations = 'docs/how-to/membership.md';
 const deadNode = 'docs/runbooks/dead-node.md';
 const returning = 'docs/runbooks/returning-node.md';

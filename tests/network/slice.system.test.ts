@@ -9,8 +9,8 @@ import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './typedHost.ts';
 
-const path = 'docs/how-to/pools.md';
-const page = openPage('how-to/pools.md');
+const path = 'docs/reference/pools.md';
+const page = openPage('reference/pools.md');
 const line = (start: string): string =>
   pageLine(path, `$ ${start}`).slice(2).replace('FILE', '/var/lib/hedgerow/authority.key');
 

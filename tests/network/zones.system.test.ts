@@ -1,5 +1,5 @@
 // Two racks with a LAN and a pool each, behind a router. All hosts have one macvlan network. The tests build on each other.
-// They run the commands under "Give each rack its own pool" in docs/how-to/pools.md.
+// They run the commands under "Give each rack its own pool" in docs/reference/pools.md.
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Status } from '@hedgerow/node-agent';
@@ -27,7 +27,7 @@ interface Member {
 }
 
 const subnets = { rack1: '192.0.2', rack2: '198.51.100' };
-const page = readFileSync(new URL('../../docs/how-to/pools.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/reference/pools.md', import.meta.url), 'utf8');
 const additions = [...page.matchAll(/^hedgerow (pool add rack.*)$/gm)].map(([, line = '']) =>
   line.split(' '),
 );

@@ -30,7 +30,7 @@ function examplesOf(page: string): readonly string[] {
 }
 
 const [example = '', ...laterExamples] = examplesOf('docs/how-to/library.md');
-const unitTest = laterExamples.find((block) => block.includes('node:test')) ?? '';
+const [unitTest = ''] = examplesOf('docs/reference/library.md');
 
 it('runs the first example of the guide, which founds only on request and keeps its address', async () => {
   expect(example.trim().split('\n').length).toBeLessThanOrEqual(10);
@@ -45,7 +45,7 @@ it('runs the first example of the guide, which founds only on request and keeps 
 });
 
 it.each([
-  ['library', laterExamples.filter((block) => block !== unitTest)],
+  ['library', laterExamples],
   ['invitations', examplesOf('docs/how-to/invitations.md')],
 ])('runs the replicas of the %s guide, which print what the comments say', async (name, blocks) => {
   const [folder, program] = [join(project, name), blocks.join('')];
@@ -56,12 +56,12 @@ it.each([
   expect(stderr).toBe('');
 });
 
-it("passes the guide's unit test beside the fake timers of Node", async () => {
+it("passes the manual's unit test beside the fake timers of Node", async () => {
   writeFileSync(join(project, 'unit.mjs'), unitTest);
   expect((await node('--test', 'unit.mjs')).stdout).toContain('pass 1');
 });
 
-it("passes the guide's unit test beside the fake timers of Vitest", async () => {
+it("passes the manual's unit test beside the fake timers of Vitest", async () => {
   const program = unitTest
     .replace("import { test } from 'node:test';", '')
     .replace('t.mock.timers.enable', 'vi.useFakeTimers')

@@ -1,5 +1,5 @@
 // `hedgerow up` and `down` from the Debian package, on three bare hosts behind a router that drops container addresses.
-// The tests share the hosts, in order. They run the quick start of README.md and the start of docs/getting-started.md,
+// The tests share the hosts, in order. They run the quick start of README.md and docs/getting-started.md,
 // and check the sample output of `up`, `status` and `doctor` in the docs. The last test has a host of its own.
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -138,9 +138,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
   });
 
   it('prints what the docs show for up, status and doctor', async () => {
-    expectSample(first, openPage('how-to/install.md'), '(the token is shortened):');
+    expectSample(first, tutorial, '(the token is shortened):');
     for (const [command, page] of [
-      ['hedgerow status', 'how-to/monitoring.md'],
+      ['hedgerow status', 'getting-started.md'],
       ['hedgerow doctor', 'reference/doctor.md'],
     ] as const) {
       // The second host's usage and addresses reach the first with a delay.

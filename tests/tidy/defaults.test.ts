@@ -43,7 +43,7 @@ const block = 2 ** constant('pool/blockSize.ts largeBlockBits');
 
 /** By page and by the start of a table row: values that the rest of the row states, in this order. */
 const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>> = {
-  'how-to/pools.md': {
+  'reference/pools.md': {
     '`range=': ['pool/ranges.ts maxRanges'],
     '`exclude=': ['pool/exclusions.ts maxExcluded'],
     '`zone=': ['pool/zones.ts maxZones'],
@@ -55,7 +55,7 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     '`reserve-blocks=': [tuning.reserveBlocks],
     'about 4,096': [block],
   },
-  'how-to/membership.md': {
+  'reference/membership.md': {
     '`--heartbeat`': [tuning.heartbeatMs],
     '`--reclaim-delay`': [tuning.reclaimMs],
     '`--hold-down`': [tuning.forgetRestMs, minHoldDown],

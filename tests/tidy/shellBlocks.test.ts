@@ -59,7 +59,7 @@ it.each([
     'is not a test that names',
   ],
 ])('judges %j', (text, problem) => {
-  expect(blocksIn('docs/getting-started.md', text).map(problemOf)).toEqual([
+  expect(blocksIn('docs/how-to/lab.md', text).map(problemOf)).toEqual([
     problem === undefined ? undefined : expect.stringContaining(problem),
   ]);
 });
