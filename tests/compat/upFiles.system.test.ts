@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { inlineChains } from '../support/iptables.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, thisBuild } from '../support/testNode.ts';
 import { unpackTree } from './storedTree.ts';
@@ -59,23 +60,22 @@ describe.skipIf(isSkipped)('the files of a release with forwarding.sh', () => {
     const { stdout } = await withFiles(
       name,
       `
-      rules() { (iptables-save; ip6tables-save) | grep '^-A'; }
+      rules() { (iptables-save; ip6tables-save) | grep '^[-*]'; }
       taken() { while rules | grep 'comment hedgerow ' >&2; do sleep 0.2; done; }
       iptables -I FORWARD -p sctp -j DROP; iptables -A FORWARD -j REJECT
       rules; echo; ${startAgent}
       taken; rules; echo
       sh /etc/hedgerow/forwarding.sh; taken; rules; echo`,
     );
-    const [before, ...after] = stdout
-      .replace(/comment hedgerow\S*/g, '')
-      .trim()
-      .split('\n\n');
-    expect(before).toContain('MASQUERADE');
-    const isolation = /^-A FORWARD -d \S+ -o hedgerow\+ .* -j DROP\n/gm;
-    expect(after.map((rules) => rules.match(isolation)?.length)).toEqual([2, 2]);
+    const [before = [], ...after] = stdout.trim().split('\n\n').map(inlineChains);
+    expect(before.join()).toContain('MASQUERADE');
+    const isIsolation = (rule: string): boolean => rule.endsWith('-o hedgerow+ -j DROP');
+    expect(after.map((rules) => rules.filter(isIsolation).length)).toEqual([2, 2]);
     // For IPv6, the agent's rule marks the packets that its nftables table masquerades.
-    const expected = before?.replace(/(::.* -j) MASQUERADE/g, '$1 MARK --set-xmark 0x2000/0x2000');
-    expect(after.map((rules) => rules.replace(isolation, ''))).toEqual([expected, expected]);
+    const expected = before.map((rule) =>
+      rule.replace(/(::.* -j) MASQUERADE/, '$1 MARK --set-xmark 0x2000/0x2000'),
+    );
+    for (const rules of after) expect(rules.filter((rule) => !isIsolation(rule))).toEqual(expected);
   });
 
   it('stay in charge if the script is edited', async () => {

@@ -95,7 +95,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
       await expect.poll(() => sh(listing), patience).toContain(expected);
     });
 
-    test("rewrites its rules where they stood among the user's", async () => {
+    test("restores a jump where it stood among the user's rules", async () => {
       await sh('iptables -w -I FORWARD -p sctp -j DROP; iptables -w -A FORWARD -j REJECT');
       const before = await sh('iptables -w -S FORWARD');
       await sh('iptables -w -D FORWARD 3');
@@ -107,7 +107,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
       await a.agent.stop();
       expect(await run('doctor --json')).toContain('the kernel has');
       await sh('iptables -w -t nat -F');
-      expect(await run('doctor --json')).toMatch(/iptables -t nat -A POSTROUTING .*MASQUERADE/);
+      expect(await run('doctor --json')).toMatch(/iptables -t nat -A hedgerow\w+-nat .*MASQUERADE/);
     });
 
     test("leave removes all of it, and keeps the user's rules", async () => {

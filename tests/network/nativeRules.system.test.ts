@@ -1,5 +1,7 @@
-// The agent's firewall code against real iptables and nft, beside rules that only nft understands and after a saved ruleset.
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+// The agent's firewall code against real iptables and nft, beside rules that only nft understands and after a saved ruleset,
+// an upgrade or a downgrade.
+import { createRequire } from 'node:module';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import {
   checkSavedRulesets,
   unloadableRulesets,
@@ -15,14 +17,16 @@ import {
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
+import { inlineChains } from '../support/iptables.ts';
 import { addNamespace, type Namespace } from '../support/namespaces.ts';
+import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 
-function stateOf(prefix: string): KernelState {
+function stateOf(prefix: string, desired = desiredState): KernelState {
   const pools = testPools(`a=${prefix}`, 'b=10.8.0.0/16', 'six=fd00:9::/64');
-  return desiredState(testInputs({ pools, options: { ...testInputs().options, dns: 'on' } }));
+  return desired(testInputs({ pools, options: { ...testInputs().options, dns: 'on' } }));
 }
 
 const [first, grown] = [stateOf('10.0.0.0/16'), stateOf('10.0.0.0/15')];
@@ -31,13 +35,15 @@ const empty = emptyState(
   grown.pools.map((prefix) => ({ prefix })),
 );
 
-/** Some of these resemble the agent's rules. */
+/** Some of these resemble or equal the agent's rules. */
 const usersRules = `for program in iptables ip6tables; do
     $program -N DOCKER-USER; $program -N other; $program -t nat -N other
     $program -A FORWARD -j DOCKER-USER; $program -A FORWARD -j REJECT; $program -A INPUT -j other
     for chain in 'nat -A POSTROUTING' 'nat -A OUTPUT' 'raw -A PREROUTING' 'mangle -A FORWARD'; do $program -t $chain -p sctp; done
   done
   iptables -I FORWARD 2 -s 10.0.3.0/24 -m comment --comment mine -j ACCEPT
+  iptables -I FORWARD 2 -s 10.0.0.0/16 -j ACCEPT
+  iptables -I FORWARD 2 -s 10.8.0.0/16 -d 10.8.0.0/16 -m comment --comment mine -j ACCEPT
   iptables -I FORWARD 2 -d 10.0.0.0/16 -o eth7 -p sctp -j DROP`;
 
 const oldMatch = `-m comment --comment hedgerowabcdef-first-0 -p udp --dport 53 -m string --algo kmp --icase --hex-string '|08|hedgerow|08|internal|00|'`;
@@ -52,6 +58,8 @@ const shared = [
   'nat OUTPUT',
   'raw PREROUTING',
 ];
+/** 0.4.0, the last release that wrote its rules into the shared chains. */
+const release = 'eb43d63f';
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables'] };
 
 describe.skipIf(requires(needs))('the firewall rules', { timeout: 120_000 }, () => {
@@ -67,12 +75,22 @@ describe.skipIf(requires(needs))('the firewall rules', { timeout: 120_000 }, () 
   const sh = (script: string): Promise<string> => shellIn(host, script);
   const round = (state: KernelState): Promise<Outcome> =>
     applyState(state, kernel, ({ scope }) => scope === 'firewall');
-  const chains = (): Promise<string> =>
-    sh(
-      `nft -s '${['ip', 'ip6'].flatMap((ip) => shared.map((chain) => `list chain ${ip} ${chain}`)).join("'; nft -s '")}'`,
-    ).then((text) => text.replace(/ +/g, ' '));
+  /** Lists the shared chains and the agent's. */
+  async function chains(): Promise<string> {
+    const ruleset = (await sh('nft -s list ruleset ip; nft -s list ruleset ip6')).replace(
+      / +/g,
+      ' ',
+    );
+    const listed = ruleset.split(/^table /m).flatMap((text) => {
+      const [family, table] = text.split(' ');
+      return [...text.matchAll(/^\tchain (\S+) .*?^\t}/gms)]
+        .filter(([, name]) => name?.startsWith('hedgerow') || shared.includes(`${table} ${name}`))
+        .map(([chain]) => `${family} ${table}${chain}`);
+    });
+    return listed.sort().join('\n');
+  }
 
-  /** Applies the state, checks that a second round writes nothing, and returns the shared chains. */
+  /** Applies the state, checks that a second round writes nothing, and returns the chains. */
   async function settle(state: KernelState): Promise<string> {
     expect((await round(state)).failures).toEqual({});
     expect(await round(state)).toEqual({ failures: {}, written: {}, refusedRoutes: [] });
@@ -123,6 +141,61 @@ describe.skipIf(requires(needs))('the firewall rules', { timeout: 120_000 }, () 
     const expected = await settle(first);
     await sh(`${rulesOfRelease030}; iptables-save >${file}; iptables-restore ${file}`);
     expect(await settle(first)).toBe(expected);
+  });
+
+  describe.skipIf(requires({ release }))('of 0.4.0', () => {
+    let old: { applyState: typeof applyState; desiredState: typeof desiredState };
+    const save = (): Promise<string> => sh('iptables-save; ip6tables-save');
+    beforeAll(async () => {
+      const { tree } = await releaseBuild(release);
+      old = createRequire(import.meta.url)(`${tree}/packages/node-agent/dist/host/routes/index.js`);
+    }, 1_200_000);
+
+    async function oldRound(): Promise<void> {
+      const state = stateOf('10.0.0.0/16', old.desiredState);
+      const { failures } = await old.applyState(state, kernel, ({ scope }) => scope === 'firewall');
+      expect(failures).toEqual({});
+    }
+
+    it('move into chains without a gap, and return after a downgrade', async () => {
+      await oldRound();
+      await sh('iptables -I FORWARD 2 -p gre -j DROP; iptables -A DOCKER-USER -p gre -j DROP');
+      const before = await save();
+      const afterEachWrite: (readonly string[])[] = [];
+      const run: KernelAccess['run'] = async (program, args, input) => {
+        const output = await kernel.run(program, args, input);
+        if (!program.endsWith('-save')) afterEachWrite.push(inlineChains(await save()));
+        return output;
+      };
+      await applyState(first, { ...kernel, run }, ({ name }) => name.endsWith('firewall rules'));
+      expect(afterEachWrite).toEqual([inlineChains(before), inlineChains(before)]);
+      expect(await save()).not.toMatch(/^-A [A-Z].*hedgerow.* -j [A-Z]/m);
+      const upgraded = await settle(first);
+      await oldRound();
+      expect((await save()).match(/^-A.*/gm)).toEqual(before.match(/^-A.*/gm));
+      expect(await settle(first)).toBe(upgraded);
+    });
+
+    it('are replaced where a native rule hides their comments', async () => {
+      for (const place of shared) await sh(`nft 'insert rule ip ${place} ct mark 0x7 accept'`);
+      // Release 0.4.0 would delete this rule of the user.
+      await sh('iptables -D FORWARD 4');
+      const expected = await settle(first);
+      await round(empty);
+      await oldRound();
+      expect(await settle(first)).toBe(expected);
+    });
+
+    it('stay behind the jumps as copies from a ruleset that nft saved', async () => {
+      await oldRound();
+      await sh(`nft list ruleset >${file}; nft flush ruleset; nft -f ${file}`);
+      const before = await chains();
+      const upgraded = await settle(first);
+      expect(upgraded).toMatch(/jump \w+-pools\s+ip saddr 10.0.0.0\/16 ip daddr 10.0.0.0/);
+      expect(upgraded).toMatch(/jump \w+-forward\s+ip saddr .* accept\s+.* ct status dnat/);
+      expect(upgraded).toMatch(/jump \w+-nat\s+ip saddr 10.0.0.0.* masquerade/);
+      expect(await settle(empty)).toBe(before);
+    });
   });
 
   it("of 0.3.0 spoil a saved ruleset, which doctor's command repairs", async () => {

@@ -1,12 +1,15 @@
 // Routes by host-gw in a real kernel, inside namespaces of their own.
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { type KernelAccess, thisKernel } from '../../packages/node-agent/src/host/network/kernel/access.ts';
+import {
+  type KernelAccess,
+  thisKernel,
+} from '../../packages/node-agent/src/host/network/kernel/access.ts';
+import type { RouteProblem } from '../../packages/node-agent/src/host/network/kernel/repair.ts';
+import { runIp } from '../../packages/node-agent/src/host/network/kernel/runIp.ts';
 import type { DesiredRoutes } from '../../packages/node-agent/src/host/network/routes/desired.ts';
 import { routeProtocol } from '../../packages/node-agent/src/host/network/routes/kernel.ts';
-import type { RouteProblem } from '../../packages/node-agent/src/host/network/kernel/repair.ts';
 import { planRoutes } from '../../packages/node-agent/src/host/network/routes/routes.ts';
-import { runIp } from '../../packages/node-agent/src/host/network/kernel/runIp.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan, type Host, ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';

@@ -3,14 +3,7 @@
 // Each package is downloaded and unpacked once. Roots consist of hard links to its files, so a further root takes seconds.
 
 import { createHash } from 'node:crypto';
-import {
-  existsSync,
-  mkdirSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { reopenApt } from '../../scripts/setup/apt.mjs';
 import { cache } from '../../scripts/setup/paths.mjs';

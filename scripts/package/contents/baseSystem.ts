@@ -1,8 +1,16 @@
 // The least of a system in which Hedgerow runs, made of Debian's files: a C library, a shell for the launcher, the `ip`
-// that writes routes, and `nft` for --preserve-source.
+// that writes routes, and `nft` and iptables for the firewall.
 
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  symlinkSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Failure } from '../../setup/progress.mjs';
 import { fetchNode } from '../../setup/tools.mjs';
@@ -16,6 +24,8 @@ const programs: Readonly<Record<string, string>> = {
   'bin/ip': 'usr/bin/ip',
   'sbin/bridge': 'usr/bin/bridge',
   'usr/sbin/nft': 'usr/bin/nft',
+  'usr/sbin/xtables-legacy-multi': 'usr/bin/xtables-legacy-multi',
+  'usr/sbin/xtables-nft-multi': 'usr/bin/xtables-nft-multi',
 };
 
 /** Standard plugins that a network of Kubernetes needs; hosts that lack them get them from the image. */
@@ -35,8 +45,9 @@ export async function layBaseSystem(root: string, target: Target): Promise<reado
   const started = Object.keys(programs).map((path) => join(debian.root, path));
   for (const [from, to] of Object.entries(programs)) put(join(debian.root, from), to, 0o755);
   symlinkSync('dash', join(root, 'bin', 'sh'));
+  const extensions = layIptables(root, debian, target);
   const node = join(await fetchNode('linux', target.arch, ''), 'bin', 'node');
-  for (const [name, path] of librariesOf([node, ...started], debian, target))
+  for (const [name, path] of librariesOf([node, ...started, ...extensions], debian, target))
     put(path, `lib/${target.triplet}/${name}`, 0o755);
   put(join(debian.root, 'lib', target.triplet, loaderName(target)), target.loader.slice(1), 0o755);
   for (const folder of ['dev', 'etc', 'proc', 'run', 'sys', 'tmp', 'var/cache', 'var/lib'])
@@ -50,6 +61,22 @@ export async function layBaseSystem(root: string, target: Target): Promise<reado
   for (const name of readdirSync(texts))
     put(join(texts, name), `usr/share/common-licenses/${name}`, 0o644);
   return parts;
+}
+
+/**
+ * Lays the commands of both iptables backends and their extensions, and returns the extensions' files. There is no
+ * plain `iptables`, which makes the agent look for the backends that the host uses.
+ */
+function layIptables(root: string, debian: DebianFiles, { triplet }: Target): readonly string[] {
+  for (const backend of ['legacy', 'nft'])
+    for (const program of [`iptables-${backend}`, `ip6tables-${backend}`])
+      for (const command of [program, `${program}-save`, `${program}-restore`])
+        symlinkSync(`xtables-${backend}-multi`, join(root, 'usr/bin', command));
+  // Listing the rules of other programs can need any extension.
+  const folder = join('usr/lib', triplet, 'xtables');
+  const from = join(debian.root, folder);
+  cpSync(from, join(root, folder), { recursive: true, verbatimSymlinks: true });
+  return readdirSync(from).map((name) => join(from, name));
 }
 
 /** Lays the standard plugins beside ours, where `hedgerow install` finds them, and gives what they are made of. */

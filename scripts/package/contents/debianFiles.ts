@@ -1,5 +1,5 @@
 // Files of Debian that go along: the two libraries of its compiler that Node needs, and for the image a C library, a shell, the
-// `ip` that writes routes, `nft`, and the standard CNI plugins. Fetched once for each processor.
+// `ip` that writes routes, `nft`, iptables, and the standard CNI plugins. Fetched once for each processor.
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -15,7 +15,7 @@ import type { Part } from './parts.ts';
 /** Packages whose files Node needs beside a C library. */
 export const runtimePackages: readonly string[] = ['libgcc-s1', 'libstdc++6'];
 
-/** Packages of the image. The libraries after `iproute2` and `nftables` are what `ip` and `nft` are linked with. */
+/** Packages of the image. The libraries after `iproute2`, `nftables` and `iptables` are what those are linked with. */
 const imagePackages: readonly string[] = [
   'libc6',
   'dash',
@@ -35,6 +35,11 @@ const imagePackages: readonly string[] = [
   'libnftnl11',
   'libtinfo6',
   'libxtables12',
+  'iptables',
+  'libip4tc2',
+  'libip6tc2',
+  'libnetfilter-conntrack3',
+  'libnfnetlink0',
 ];
 
 /** Packages of one release of Debian. */

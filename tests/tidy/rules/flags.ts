@@ -5,8 +5,7 @@ import { type child, nodes, packageSources, problem, type Rule } from '../source
 const LIBRARY =
   /^packages\/(core\/src\/(?!(testing|diagnostics)\/)|node-agent\/src\/(?!(api|cli|integrations\/(docker|import|release623671a|restart))\/|contract\/advice))/;
 /** These build the command lines of firewall-cmd, iptables, nft and systemctl. */
-const CALLERS =
-  /\/host\/network\/(firewall\/.+|kernel\/nftables)\.ts$/;
+const CALLERS = /\/host\/network\/(firewall\/.+|kernel\/nftables)\.ts$/;
 const FLAG = /(^|[\s(])--[a-z]/;
 
 /** The command line puts its flags in place of the names that programs use. */

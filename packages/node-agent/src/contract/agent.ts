@@ -56,10 +56,11 @@ export interface AgentOptions {
   /** `on`: exempt traffic between routed pools from masquerading, with nftables. `off`: remove those rules. Default: change nothing. */
   readonly preserveSource?: 'on' | 'off';
   /**
-   * `on`: turn on IP forwarding, let routed pools through iptables, and masquerade their outbound traffic. `off`: remove those rules.
+   * `on`: turn on IP forwarding, let routed pools through iptables, and masquerade their outbound traffic.
+   * `accept`: only let packets from and to routed pools through iptables. `off`: remove those rules.
    * Default: change nothing, unless `hedgerow up` of 0.2.0 set up this node and its script is unedited.
    */
-  readonly forwarding?: 'on' | 'off';
+  readonly forwarding?: 'on' | 'accept' | 'off';
   /**
    * With `on`, the agent exchanges the DNS names of containers with other members, and adds iptables rules that divert
    * queries for `hedgerow.internal` to `hedgerow dns`. With `off`, it removes those rules. By default, containers have

@@ -6,13 +6,6 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
 import type { TunnelStatus } from '../../contract/status.ts';
-import type { KernelAccess } from '../../host/network/kernel/access.ts';
-import {
-  agreedFamily,
-  configuredEndpoints,
-  configuredSource,
-  preferAdvertised,
-} from '../../host/network/tunnel/endpoint.ts';
 import {
   createNextHops,
   type HostNetwork,
@@ -20,8 +13,15 @@ import {
   routeModeOf,
   thisKernel,
 } from '../../host/network/index.ts';
+import type { KernelAccess } from '../../host/network/kernel/access.ts';
 import type { NextHops } from '../../host/network/routes/nextHop.ts';
 import { endpointsInKernel } from '../../host/network/tunnel/device.ts';
+import {
+  agreedFamily,
+  configuredEndpoints,
+  configuredSource,
+  preferAdvertised,
+} from '../../host/network/tunnel/endpoint.ts';
 import {
   type HostInterfaces,
   hostInterfaces,

@@ -68,14 +68,15 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
     'holdDownProbe',
     'pinBlocks',
     'preserveSource',
-    'forwarding',
     'dns',
   ] as const) {
     const mode = options[name] ?? 'off';
     if (mode !== 'on' && mode !== 'off')
       return refuse('bad-option', `${name} is "${mode}", but must be on or off.`);
   }
-  const { stateDir, runDir } = options;
+  const { forwarding = 'off', stateDir, runDir } = options;
+  if (!['on', 'accept', 'off'].includes(forwarding))
+    return refuse('bad-option', `forwarding is "${forwarding}", but must be on, accept or off.`);
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
 }

@@ -258,8 +258,8 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'forwarding',
-    ...types.onOff,
-    help: 'on or off: turn on IP forwarding, let routed pools through the firewall, and masquerade their outbound traffic; needs iptables',
+    ...types.forwarding,
+    help: 'on, accept or off: turn on IP forwarding, let routed pools through the firewall, and masquerade their outbound traffic; accept only lets packets from and to them through; needs iptables',
     otherwise: 'leave the firewall alone',
     field: 'forwarding',
     agent: 'forwarding',

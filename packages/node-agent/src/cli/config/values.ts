@@ -133,6 +133,10 @@ export const onOff: ValueType<'on' | 'off'> = {
   ...single('mode', z.enum(['on', 'off'])),
   spelling: onOrOff,
 };
+export const forwarding: ValueType<'on' | 'accept' | 'off'> = {
+  ...single('mode', z.enum(['on', 'accept', 'off'])),
+  spelling: onOrOff,
+};
 export const logLevel: ValueType<LogLevel> = {
   ...single('level', z.enum(['debug', 'info', 'warn', 'error', 'silent'])),
   spelling: (text) =>

@@ -6,11 +6,11 @@ import { dnsTable, withDns } from './firewall/dnsRules.ts';
 import { desiredForwarding } from './firewall/forwarding.ts';
 import { containerBridges, withIsolation } from './firewall/isolation.ts';
 import { masqueradeTable } from './firewall/masquerade.ts';
-import { routeModeOf } from './modes/all.ts';
-import { noRouting } from './modes/none.ts';
 import { poolFilter } from './firewall/poolFilter.ts';
 import { sourceTables } from './firewall/preserveSources.ts';
 import { clampTable } from './firewall/segmentClamp.ts';
+import { routeModeOf } from './modes/all.ts';
+import { noRouting } from './modes/none.ts';
 import type { KernelInputs, KernelState } from './state.ts';
 import { tunnelDevice } from './tunnel/device.ts';
 

@@ -1,17 +1,13 @@
-export { type KernelAccess, thisKernel } from './kernel/access.ts';
-export { bridgeName, withDriverBridges } from './routes/bridges.ts';
-export { isPodBridge, onlyRouted, routeProblems } from './routes/desired.ts';
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
 export { dnsPort, dnsTable, unloadableRule } from './firewall/dnsRules.ts';
-export { type Route, tableOf } from './routes/kernel.ts';
+export { awaitingDocker } from './firewall/sysctls.ts';
+export { type ScriptState, scriptFile, scriptState } from './firewall/upScript.ts';
+export { type KernelAccess, thisKernel } from './kernel/access.ts';
+export { nftArguments } from './kernel/nftables.ts';
+export type { RouteProblem } from './kernel/repair.ts';
+export { runIp } from './kernel/runIp.ts';
 export { KernelLoop } from './loop.ts';
 export { modeOfUp, routeModeOf } from './modes/all.ts';
-export { type Neighbourhood, neighbourhood, withNewest } from './routes/neighbourhood.ts';
-export { areSame, defaultHops, type HostNetwork, hostNetworks, hostRoutes } from './routes/networks.ts';
-export { createNextHops } from './routes/nextHop.ts';
-export { nftArguments } from './kernel/nftables.ts';
-export { matchesOwnership, overlapWarnings } from './routes/overlaps.ts';
-export { createPresence } from './routes/presence.ts';
 export { kernelDifferences, publishedState, publishState } from './published.ts';
 export {
   applyState,
@@ -23,11 +19,21 @@ export {
   type PartName,
   repairedParts,
 } from './reconcile.ts';
-export type { RouteProblem } from './kernel/repair.ts';
-export { runIp } from './kernel/runIp.ts';
-export type { KernelInputs, KernelState } from './state.ts';
+export { bridgeName, withDriverBridges } from './routes/bridges.ts';
+export { isPodBridge, onlyRouted, routeProblems } from './routes/desired.ts';
+export { type Route, tableOf } from './routes/kernel.ts';
+export { type Neighbourhood, neighbourhood, withNewest } from './routes/neighbourhood.ts';
+export {
+  areSame,
+  defaultHops,
+  type HostNetwork,
+  hostNetworks,
+  hostRoutes,
+} from './routes/networks.ts';
+export { createNextHops } from './routes/nextHop.ts';
+export { matchesOwnership, overlapWarnings } from './routes/overlaps.ts';
+export { createPresence } from './routes/presence.ts';
 export { strayWarnings } from './routes/strays.ts';
-export { awaitingDocker } from './firewall/sysctls.ts';
 export { isTakeover } from './routes/takeover.ts';
+export type { KernelInputs, KernelState } from './state.ts';
 export { throughTunnel, tunnelDevice } from './tunnel/device.ts';
-export { type ScriptState, scriptFile, scriptState } from './firewall/upScript.ts';

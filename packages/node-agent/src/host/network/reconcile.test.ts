@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { desiredState, emptyState } from './desiredState.ts';
+import { planSysctls } from './firewall/sysctls.ts';
 import { applyState, differencesFrom, repairedParts } from './reconcile.ts';
 import type { KernelInputs } from './state.ts';
-import { planSysctls } from './firewall/sysctls.ts';
 import { FakeKernel, testInputs, testPools } from './testKernel.ts';
 
 const device = 'hedgerowabcdef';
@@ -17,8 +17,7 @@ const apply = (changes?: Partial<KernelInputs>) =>
   applyState(desiredState(testInputs(changes)), kernel);
 const contents = ({ links, rows, tables, chains } = kernel) =>
   structuredClone({ links, rows, tables, chains });
-const chain = (name: string) =>
-  kernel.chains.get(name)?.map((rule) => rule.replace(/^-m comment --comment \S+ /, ''));
+const chain = (name: string) => kernel.rulesFrom(name);
 
 test.each(['none', 'host-gw', 'vxlan', 'export'] as const)(
   '%s settles, also after another mode, and the empty state leaves nothing',
@@ -52,6 +51,10 @@ test.each<[string, () => unknown]>([
   ['nftables rules', () => kernel.tables.delete('hedgerow_abcdef0123456789')],
   ['nftables rules', () => kernel.tables.delete(`${device}_mss`)],
   ['IPv4 firewall rules', () => kernel.chains.get('nat POSTROUTING')?.shift()],
+  ['IPv4 firewall rules', () => kernel.chains.get(`nat ${device}-nat`)?.reverse()],
+  ['IPv4 firewall rules', () => kernel.chains.get(`filter ${device}-pools`)?.push('-j DROP')],
+  ['IPv4 firewall rules', () => kernel.chains.get('filter FORWARD')?.reverse()],
+  ['IPv4 firewall rules', () => kernel.chains.get('filter FORWARD')?.push(`-j ${device}-pools`)],
   ['forwarding settings', () => kernel.files.set(ipForward, '0')],
 ])('damage to the %s is reported and repaired (%#)', async (part, damage) => {
   const state = desiredState(testInputs({ pools }));
@@ -114,17 +117,17 @@ describe('the tunnel', () => {
 });
 
 describe('the firewall', () => {
-  const replies = '-m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT';
   /** FORWARD with rules of the user before, between and after ours. */
-  const forward = (pool: string, comment = '') => [
+  const forward = (pool: string, comment = '', states = ['RELATED,ESTABLISHED', 'DNAT']) => [
     '-p tcp -j DROP',
     `-s ${pool} -d ${pool}${comment} -j ACCEPT`,
     '-p udp -j DROP',
     `-s ${pool}${comment} -j ACCEPT`,
-    `-d ${pool}${comment} ${replies}`,
+    ...states.map((state) => `-d ${pool}${comment} -m conntrack --ctstate ${state} -j ACCEPT`),
     '-j REJECT',
   ];
-  const ofScript = () => forward('10.0.0.0/16', ' -m comment --comment hedgerow');
+  const ofScript = () =>
+    forward('10.0.0.0/16', ' -m comment --comment hedgerow', ['RELATED,ESTABLISHED,DNAT']);
 
   test('is not even read unless something asks for it', async () => {
     await apply({ options: { routes: 'host-gw' } });
@@ -148,7 +151,7 @@ describe('the firewall', () => {
     kernel.chains.set('filter FORWARD', ofScript());
     await apply(upgraded);
     expect(chain('filter FORWARD')).toEqual(forward('10.0.0.0/16'));
-    expect(kernel.writes.filter((write) => write.endsWith('*filter'))).toHaveLength(1);
+    expect(kernel.writes.filter((write) => write === 'iptables-restore')).toHaveLength(1);
     const grown = { ...upgraded, pools: testPools('a=10.0.0.0/15') };
     await apply(grown);
     // The script runs again when Docker starts.
@@ -160,7 +163,7 @@ describe('the firewall', () => {
   test('yields to an edited script once that has run', async () => {
     await apply({ options: {}, script: 'unedited' });
     await apply({ options: {}, script: 'edited' });
-    expect(chain('filter FORWARD')).toHaveLength(3);
+    expect(chain('filter FORWARD')).toHaveLength(4);
     kernel.chains.get('filter FORWARD')?.push(...ofScript());
     await apply({ options: {}, script: 'edited' });
     expect(chain('filter FORWARD')).toEqual(ofScript());
@@ -187,6 +190,36 @@ describe('the firewall', () => {
       '-s 10.0.0.0/16 -d 10.0.0.0/16 -j ACCEPT',
       '-j RETURN',
     ]);
+  });
+
+  test('with accept, only opens the end of FORWARD, also after it was on', async () => {
+    const options = { routes: 'host-gw', forwarding: 'accept' } as const;
+    kernel.chains.set('filter FORWARD', ['-j KUBE-FORWARD', '-j REJECT']);
+    await apply({ options: { ...options, forwarding: 'on' } });
+    kernel.files.set(ipForward, '0');
+    expect((await apply({ options })).failures).toEqual({});
+    expect(chain('filter FORWARD')).toEqual([
+      '-j KUBE-FORWARD',
+      '-s 10.0.0.0/16 -j ACCEPT',
+      '-d 10.0.0.0/16 -j ACCEPT',
+      '-j REJECT',
+    ]);
+    expect([...chain('nat POSTROUTING'), ...chain('raw PREROUTING')]).toEqual([]);
+    expect(kernel.tables.size).toBe(0);
+    expect(kernel.readFile(ipForward)).toBe('0');
+  });
+
+  test('only empties a chain to which a rule of the user leads', async () => {
+    await apply();
+    kernel.chains.get('filter FORWARD')?.push(`-i wg0 -j ${device}-forward`);
+    await apply({ options: { forwarding: 'off' } });
+    expect(chain('filter FORWARD')).toEqual([`-i wg0 -j ${device}-forward`]);
+    expect(kernel.chains.get(`filter ${device}-forward`)).toEqual([]);
+  });
+
+  test('says that iptables is missing', async () => {
+    kernel.missing.add('iptables-save').add('iptables-nft-save');
+    expect((await apply()).failures['IPv4 firewall rules']).toBe('iptables-save: not installed');
   });
 
   test('adds nothing to a table that neither iptables nor nft can list', async () => {

@@ -2,17 +2,17 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from '@hedgerow/core/pool';
-import { type KernelAccess, thisKernel } from './kernel/access.ts';
-import { planBlackholes } from './routes/blackholes.ts';
 import { emptyState } from './desiredState.ts';
 import { planFirewalld } from './firewall/firewalld/plan.ts';
 import { planFirewall } from './firewall/iptables/plan.ts';
+import { planSysctls } from './firewall/sysctls.ts';
+import { type KernelAccess, thisKernel } from './kernel/access.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
 import { planTables } from './kernel/nftables.ts';
 import type { Repair, RouteProblem } from './kernel/repair.ts';
+import { planBlackholes } from './routes/blackholes.ts';
 import { planRoutes } from './routes/routes.ts';
 import type { KernelState } from './state.ts';
-import { planSysctls } from './firewall/sysctls.ts';
 import { planDevice, planPeers } from './tunnel/device.ts';
 
 /** The parts of the kernel's network state, as messages name them. */

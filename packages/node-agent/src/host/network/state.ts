@@ -6,27 +6,18 @@ import type { Fence } from '@hedgerow/core/internal/fence';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AgentOptions } from '../../contract/agent.ts';
+import type { FirewallRule } from './firewall/iptables/chains.ts';
+import type { ScriptState } from './firewall/upScript.ts';
+import type { NftTable } from './kernel/nftables.ts';
 import type { Blackholes } from './routes/blackholes.ts';
 import type { DesiredRoutes, HopTo } from './routes/desired.ts';
 import type { Route } from './routes/kernel.ts';
-import type { Place } from './firewall/iptables/comments.ts';
 import type { DefaultHop, HostNetwork, HostRoute } from './routes/networks.ts';
-import type { NftTable } from './kernel/nftables.ts';
 import type { TunnelSettings } from './tunnel/device.ts';
-import type { ScriptState } from './firewall/upScript.ts';
 import type { InterfaceAddress } from './tunnel/vpn.ts';
 
-/** One iptables rule. Rules with the same chain and `place` are written in the order of their list. */
-export interface FirewallRule {
-  readonly family: 4 | 6;
-  readonly table: 'filter' | 'nat' | 'raw';
-  readonly chain: string;
-  readonly place: Place;
-  /** Matches and target, as `iptables-restore` reads them. */
-  readonly text: string;
-  /** If set, the rule is skipped on a host that lacks its chain. */
-  readonly isOptional?: true;
-}
+/** What identifies a cluster's rules: its id, and the prefixes of its pools. */
+export type Cluster = Pick<KernelState, 'network' | 'pools'>;
 
 /** The rules that iptables and firewalld should have. */
 export interface Firewall {

@@ -66,6 +66,16 @@ export class FakeKernel implements KernelAccess {
     this.files.set(path, text);
   }
 
+  /** Returns the rules that a packet meets in a shared chain and in the agent's chains, without the agent's comments. */
+  rulesFrom(key: string): readonly string[] {
+    const [table] = key.split(' ');
+    return (this.chains.get(key) ?? [])
+      .map((rule) => rule.replace(/^-m comment --comment \S+ /, ''))
+      .flatMap((rule) =>
+        rule.startsWith('-j hedgerow') ? this.rulesFrom(`${table} ${rule.slice(3)}`) : rule,
+      );
+  }
+
   /** Deletes an interface, with its neighbour entries, forwarding entries and routes. */
   deleteLink(name: string): void {
     this.links.delete(name);
@@ -151,16 +161,25 @@ export class FakeKernel implements KernelAccess {
     return lines.join('\n');
   }
 
-  #restore([table = '', ...lines]: readonly string[]): string | undefined {
-    this.writes.push(`iptables-restore ${table}`);
-    for (const line of lines.slice(0, -1)) {
-      const [, verb, chain, number, rule = ''] = /^-(.) (\S+) (?:(\d+) )?(.*)/.exec(line) ?? [];
-      const rules = this.chains.get(`${table.slice(1)} ${chain}`);
-      if (rules === undefined || (verb === 'D' && !rules.includes(rule))) return undefined;
-      if (verb === 'D') rules.splice(rules.indexOf(rule), 1);
-      else rules.splice(verb === 'A' ? rules.length : Number(number) - 1, 0, rule);
+  #restore(lines: readonly string[]): string | undefined {
+    this.writes.push('iptables-restore');
+    let table = '';
+    for (const line of lines) {
+      if (line.startsWith('*')) table = line.slice(1);
+      else if (line.startsWith(':')) this.chains.set(`${table} ${line.slice(1).split(' ')[0]}`, []);
+      else if (line !== 'COMMIT' && !this.#changeChain(table, line)) return undefined;
     }
     return '';
+  }
+
+  #changeChain(table: string, line: string): boolean {
+    const [, verb, chain, number, rule = ''] = /^-(.) (\S+) ?(?:(\d+) )?(.*)/.exec(line) ?? [];
+    const rules = this.chains.get(`${table} ${chain}`);
+    if (rules === undefined || (verb === 'D' && !rules.includes(rule))) return false;
+    if (verb === 'X') return rules.length === 0 && this.chains.delete(`${table} ${chain}`);
+    if (verb === 'D') rules.splice(rules.indexOf(rule), 1);
+    else rules.splice(verb === 'A' ? rules.length : Number(number) - 1, 0, rule);
+    return true;
   }
 }
 

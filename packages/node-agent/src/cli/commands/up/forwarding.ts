@@ -33,12 +33,9 @@ export function forwardingStep(option: unknown, { script }: SettingsFacts): Step
   // Keep the firewall script of release 0.2.0 if the option `forwarding` is unset. The agent then manages forwarding
   // only because that script exists.
   const isRetiring = option !== undefined && script === 'unedited';
-  const isOff = truthOf(String(option)) === false;
-  const rules = isOff
-    ? ''
-    : ', let containers through the firewall, and masquerade their outbound traffic';
+  const { title, rules } = describeForwarding(option);
   return {
-    title: isOff ? 'Leave forwarding and the firewall to you' : 'Turn on forwarding',
+    title,
     detail: `${rules}${isRetiring ? `. Remove ${scriptFile} and its unit` : ''}`,
     async run(host) {
       const written = await host.node.waitForForwarding();
@@ -47,6 +44,20 @@ export function forwardingStep(option: unknown, { script }: SettingsFacts): Step
       if (!marked.ok) return marked;
       return isRetiring ? retireScript(host) : marked;
     },
+  };
+}
+
+function describeForwarding(option: unknown): { readonly title: string; readonly rules: string } {
+  if (truthOf(String(option)) === false)
+    return { title: 'Leave forwarding and the firewall to you', rules: '' };
+  if (option === 'accept')
+    return {
+      title: 'Let containers through iptables',
+      rules: ', and leave IP forwarding and masquerading to you',
+    };
+  return {
+    title: 'Turn on forwarding',
+    rules: ', let containers through the firewall, and masquerade their outbound traffic',
   };
 }
 

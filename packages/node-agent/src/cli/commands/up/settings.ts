@@ -2,7 +2,12 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { stringify } from 'yaml';
-import { modeOfUp, type ScriptState, scriptFile, scriptState } from '../../../host/network/index.ts';
+import {
+  modeOfUp,
+  type ScriptState,
+  scriptFile,
+  scriptState,
+} from '../../../host/network/index.ts';
 import { commonOptions, daemonOptions, nodeOptions, variableOf } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/places.ts';
 import { camelCase } from '../../options.ts';

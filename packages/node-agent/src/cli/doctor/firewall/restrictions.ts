@@ -35,7 +35,8 @@ export function restrictions(
 }
 
 function isRestriction(chain: string, { action, conditions, text }: Rule, pool: Prefix): boolean {
-  if (action !== 'drop' || /--comment "?hedgerow/.test(text ?? '')) return false;
+  const isOwn = /^hedgerow[\da-f]{6}-/.test(chain) || /--comment "?hedgerow/.test(text ?? '');
+  if (action !== 'drop' || isOwn) return false;
   if (conditions.some((each) => matchOf(each, pool) === 'no')) return false;
   const namesPool = conditions.some(
     (each) => typeof each !== 'string' && !each.not && matchOf(each, pool) === 'yes',

@@ -77,6 +77,7 @@ function canDrop(chain: ForwardChain, pool: string, towards: 'members' | 'outsid
   if (firewalldCommand(chain, pool)) return fateOf(chain, prefix) !== 'accepted';
   const own = [...chain.rules, ...(chain.chains.get('DOCKER-USER') ?? [])];
   if (own.some(({ action }) => action === 'drop')) return true;
+  if (restrictions(chain, prefix).length > 0) return true;
   return (
     fateOf(chain, towards === 'members' ? prefix : outsidePrefix[prefix.family]) !== 'accepted'
   );

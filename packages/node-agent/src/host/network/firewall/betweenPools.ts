@@ -7,11 +7,11 @@
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../../support/addresses.ts';
-import { bridgeName, userBridges } from '../routes/bridges.ts';
 import type { NftTable } from '../kernel/nftables.ts';
-import { addressIn } from './poolFilter.ts';
+import { bridgeName, userBridges } from '../routes/bridges.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
+import { addressIn } from './poolFilter.ts';
 
 type Chain = NftTable['chains'][number];
 

@@ -22,7 +22,7 @@ it('puts its rules ahead of a final REJECT, and removes them with its table', as
   const kernel = createKernel();
   kernel.chains.set('filter INPUT', ['-j REJECT']);
   const targets = (chain: string) =>
-    kernel.chains.get(chain)?.map((rule) => /-j (\w+)/.exec(rule)?.[1]);
+    kernel.rulesFrom(chain).map((rule) => /-j (\w+)/.exec(rule)?.[1]);
   expect((await applyState(stateWith('on'), kernel)).failures).toEqual({});
   expect(targets('filter INPUT')).toEqual(['ACCEPT', 'DROP', 'DROP', 'REJECT']);
   expect(kernel.tables.has('hedgerowabcdef_dns')).toBe(true);
@@ -40,5 +40,5 @@ it('still masquerades if the kernel cannot redirect', async () => {
       : run(program, args, input);
   const { failures } = await applyState(stateWith('on'), kernel);
   expect(failures['DNS rules']).toContain('no redirect');
-  expect(kernel.chains.get('nat POSTROUTING')?.join()).toContain('MASQUERADE');
+  expect(kernel.rulesFrom('nat POSTROUTING').join()).toContain('MASQUERADE');
 });

@@ -7,9 +7,10 @@
  */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import type { NftTable } from '../kernel/nftables.ts';
-import { addressIn } from './poolFilter.ts';
-import type { FirewallRule, KernelInputs, KernelState } from '../state.ts';
+import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
+import type { FirewallRule } from './iptables/chains.ts';
+import { addressIn } from './poolFilter.ts';
 
 /** dnsmasq listens on this port. */
 export const dnsPort = 4753;
@@ -81,7 +82,7 @@ export const unloadableRule: RegExp =
  * These rules let only diverted DNS queries reach dnsmasq. firewalld needs no rule, because it accepts redirected
  * packets itself.
  */
-export const dnsInputRules: readonly string[] = [
+const dnsInputRules: readonly string[] = [
   `-p udp --dport ${dnsPort} -m conntrack --ctstate DNAT -j ACCEPT`,
   `-p udp --dport ${dnsPort} -m conntrack ! --ctstate ESTABLISHED -j DROP`,
   `-p tcp --dport ${dnsPort} -m conntrack ! --ctstate ESTABLISHED -j DROP`,
@@ -104,6 +105,5 @@ export function withDns(
 }
 
 function inputRulesOf(family: 4 | 6): readonly FirewallRule[] {
-  const where = { family, table: 'filter', chain: 'INPUT', place: 'first' } as const;
-  return dnsInputRules.map((text) => ({ ...where, text }));
+  return dnsInputRules.map((text) => ({ family, chain: 'input', text }));
 }

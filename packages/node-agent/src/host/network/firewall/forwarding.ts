@@ -1,11 +1,12 @@
 /**
- * Computes the rules for `forwarding: on`, without I/O. They make the host forward the traffic of routed pools, and
- * masquerade traffic from the pools to other networks.
+ * Computes the rules for the option `forwarding`, without I/O. They make the host forward the traffic of routed pools
+ * and, with `on`, masquerade traffic from the pools to other networks.
  */
 import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../../support/addresses.ts';
+import type { KernelOptions, KernelState } from '../state.ts';
+import type { ChainId, FirewallRule } from './iptables/chains.ts';
 import { masqueradeTarget } from './masquerade.ts';
-import type { FirewallRule, KernelOptions, KernelState } from '../state.ts';
 import type { ScriptState } from './upScript.ts';
 
 /**
@@ -23,6 +24,10 @@ export function desiredForwarding(
   if (option === undefined && script === 'edited')
     return { firewall: { rules: [], sources: [], scriptRules: 'await' }, forwarded: [] };
   const routed = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
+  if (option === 'accept') {
+    const rules = routed.flatMap(acceptingRules);
+    return { firewall: { rules, sources: [], scriptRules: 'keep' }, forwarded: [] };
+  }
   return {
     firewall: {
       rules: routed.flatMap((pool) => rulesOf(pool, routed)),
@@ -33,19 +38,14 @@ export function desiredForwarding(
   };
 }
 
-const forwardFirst = { table: 'filter', chain: 'FORWARD', place: 'first' } as const;
-const forwardLast = { ...forwardFirst, place: 'last' } as const;
-const sourceNat = { table: 'nat', chain: 'POSTROUTING', place: 'last' } as const;
 /**
- * Places a rule in the chain DOCKER-USER. Whenever Docker starts, it puts its chains ahead of our rules in FORWARD,
- * beginning with DOCKER-USER.
+ * Returns the rules that exempt a pool from the policy of FORWARD. They come last, so kube-proxy and network policies
+ * decide first. They accept any source, because a pod is also reached from other nodes, as for a NodePort or a webhook.
  */
-const dockerUser = { ...forwardFirst, chain: 'DOCKER-USER', isOptional: true } as const;
-/**
- * Places a rule in the raw table, where Docker 28 drops packets from untrusted interfaces, such as those of another
- * runtime's containers.
- */
-const dockerRaw = { table: 'raw', chain: 'PREROUTING', place: 'first', isOptional: true } as const;
+function acceptingRules(pool: string): readonly FirewallRule[] {
+  const texts = [`-s ${pool} -j ACCEPT`, `-d ${pool} -j ACCEPT`];
+  return texts.map((text) => ({ family: familyOf(pool), chain: 'forward', text }));
+}
 
 /**
  * Returns the firewall rules for one pool. Traffic between pools is accepted first. Other traffic is accepted last, so
@@ -53,22 +53,21 @@ const dockerRaw = { table: 'raw', chain: 'PREROUTING', place: 'first', isOptiona
  */
 function rulesOf(pool: string, all: readonly string[]): readonly FirewallRule[] {
   const family = familyOf(pool);
+  const rule = (chain: ChainId, text: string): FirewallRule => ({ family, chain, text });
   const betweenPools = all
     .filter((peer) => familyOf(peer) === family)
     .flatMap((peer) => {
-      const chains = [forwardFirst, dockerUser, dockerRaw, ...(peer === pool ? [] : [sourceNat])];
-      return chains.map((chain) => ({ ...chain, text: `-s ${pool} -d ${peer} -j ACCEPT` }));
+      const chains: ChainId[] = ['pools', 'docker', 'raw'];
+      if (peer !== pool) chains.push('nat');
+      return chains.map((chain) => rule(chain, `-s ${pool} -d ${peer} -j ACCEPT`));
     });
+  const outbound = `-s ${pool} ! -d ${pool} -m addrtype --dst-type UNICAST`;
   return [
     ...betweenPools,
-    { ...forwardLast, text: `-s ${pool} -j ACCEPT` },
-    {
-      ...forwardLast,
-      text: `-d ${pool} -m conntrack --ctstate RELATED,ESTABLISHED,DNAT -j ACCEPT`,
-    },
-    {
-      ...sourceNat,
-      text: `-s ${pool} ! -d ${pool} -m addrtype --dst-type UNICAST ${masqueradeTarget[family]}`,
-    },
-  ].map((rule) => ({ ...rule, family }));
+    rule('forward', `-s ${pool} -j ACCEPT`),
+    // These are two rules, because nft saves only the DNAT of a match that has other states too.
+    rule('forward', `-d ${pool} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`),
+    rule('forward', `-d ${pool} -m conntrack --ctstate DNAT -j ACCEPT`),
+    rule('nat', `${outbound} ${masqueradeTarget[family]}`),
+  ];
 }

@@ -18,8 +18,9 @@ import { familyOf, validAddresses } from '../../../support/addresses.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
 import { bridgeName, userBridges } from '../routes/bridges.ts';
 import { isPodBridge } from '../routes/desired.ts';
+import type { KernelInputs, KernelState } from '../state.ts';
+import type { FirewallRule } from './iptables/chains.ts';
 import { poolFilter } from './poolFilter.ts';
-import type { FirewallRule, KernelInputs, KernelState } from '../state.ts';
 
 /**
  * Adds the rules that keep other networks out of the pools, if the agent manages the firewall in this desired state.
@@ -106,6 +107,6 @@ function finalDrops(prefix: string, { networks }: KernelInputs): readonly Firewa
   const bridges = userBridges(networks).filter((each) => overlaps(each.prefix, prefixOf(prefix)));
   return ['hedgerow+', ...bridges.map(({ device }) => device)].map((device) => {
     const text = `-d ${prefix} -o ${device} -j DROP`;
-    return { family: familyOf(prefix), table: 'filter', chain: 'FORWARD', place: 'last', text };
+    return { family: familyOf(prefix), chain: 'forward', text };
   });
 }

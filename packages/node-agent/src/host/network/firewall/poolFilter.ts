@@ -3,8 +3,8 @@
  * can override a drop in this separate table.
  */
 import { familyOf } from '../../../support/addresses.ts';
-import { bridgeName } from '../routes/bridges.ts';
 import type { NftTable } from '../kernel/nftables.ts';
+import { bridgeName } from '../routes/bridges.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
 
 interface Isolation {

@@ -5,8 +5,8 @@ import { within } from '@hedgerow/core/internal/fence';
 import { defaultExportTable } from '../../../contract/routing.ts';
 import { isPodBridge, onlyRouted } from '../routes/desired.ts';
 import type { Route } from '../routes/kernel.ts';
-import type { KernelInputs } from '../state.ts';
 import { routableView } from '../routes/takeover.ts';
+import type { KernelInputs } from '../state.ts';
 import type { RouteMode } from './mode.ts';
 
 /**

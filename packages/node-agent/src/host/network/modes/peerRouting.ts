@@ -2,8 +2,8 @@
 import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import { type Blackholes, blackholeTable } from '../routes/blackholes.ts';
 import { desiredRoutes, onlyRouted, type TunnelRouter } from '../routes/desired.ts';
-import type { KernelInputs, RoutingState } from '../state.ts';
 import { routableView } from '../routes/takeover.ts';
+import type { KernelInputs, RoutingState } from '../state.ts';
 
 /** Routes to the space of other members, and blackholes for this node's. */
 export function peerRouting(inputs: KernelInputs, tunnel?: TunnelRouter): RoutingState {

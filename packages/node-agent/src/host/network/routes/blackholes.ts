@@ -7,8 +7,8 @@
  */
 import { covers, prefixOf } from '@hedgerow/core/address';
 import { type KernelAccess, showRows } from '../kernel/access.ts';
-import { routeProtocol } from './kernel.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
+import { routeProtocol } from './kernel.ts';
 
 /** The routing table for blackhole routes in all route modes except `export`. */
 export const blackholeTable = 4710;

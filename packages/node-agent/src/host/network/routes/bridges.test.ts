@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { prefixOf } from '@hedgerow/core/address';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { writeDurably } from '../../../support/disk.ts';
-import { dockerSubnetsPath, withDriverBridges } from './bridges.ts';
 import { desiredState } from '../desiredState.ts';
 import type { KernelState } from '../state.ts';
 import { testInputs, testPools } from '../testKernel.ts';
+import { dockerSubnetsPath, withDriverBridges } from './bridges.ts';
 
 const unnamed = 'br-0123456789ab';
 let stateDir: string;

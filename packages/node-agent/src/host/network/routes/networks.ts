@@ -9,8 +9,8 @@ import {
   parsePrefix,
 } from '@hedgerow/core/address';
 import { validAddresses } from '../../../support/addresses.ts';
-import { routeProtocol } from './kernel.ts';
 import { type RunIp, readIp, rowsOf } from '../kernel/runIp.ts';
+import { routeProtocol } from './kernel.ts';
 
 /** An interface's address with the network around it. */
 export interface HostNetwork {

@@ -4,6 +4,7 @@
  */
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { KernelAccess } from '../kernel/access.ts';
+import type { Repair, RouteProblem } from '../kernel/repair.ts';
 import type { DesiredRoutes } from './desired.ts';
 import {
   batchLine,
@@ -13,7 +14,6 @@ import {
   type RouteChange,
   tableOf,
 } from './kernel.ts';
-import type { Repair, RouteProblem } from '../kernel/repair.ts';
 
 /**
  * Plans the repair of Hedgerow's routes into these pools. It deletes no route to a prefix whose owner has not announced

@@ -4,9 +4,9 @@
  */
 import { createHash } from 'node:crypto';
 import { type KernelAccess, showRows } from '../kernel/access.ts';
-import type { Route } from '../routes/kernel.ts';
 import { planTables } from '../kernel/nftables.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
+import type { Route } from '../routes/kernel.ts';
 
 /** The settings of a cluster's VXLAN device. */
 export interface TunnelSettings {

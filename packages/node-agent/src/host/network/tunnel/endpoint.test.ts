@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { desiredState } from '../desiredState.ts';
-import { announcedEndpoints } from './endpoint.ts';
 import { testInputs } from '../testKernel.ts';
+import { announcedEndpoints } from './endpoint.ts';
 
 const [uplink, other] = ['192.0.2.1', '100.64.0.1'];
 const advertise = [`/ip4/${other}/tcp/4710`];

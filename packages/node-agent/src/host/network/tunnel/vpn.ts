@@ -10,9 +10,9 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import { familyOf, validAddresses } from '../../../support/addresses.ts';
-import { hostPlaces } from '../routes/networks.ts';
 import type { NftTable } from '../kernel/nftables.ts';
 import { type RunIp, rowsOf } from '../kernel/runIp.ts';
+import { hostPlaces } from '../routes/networks.ts';
 import { tunnelId } from './device.ts';
 
 /** An address of this host, with its interface and the network around it. */

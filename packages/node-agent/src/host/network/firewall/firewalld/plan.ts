@@ -7,8 +7,8 @@
 import { parseCidr } from '@hedgerow/core/address';
 import { familyOf } from '../../../../support/addresses.ts';
 import type { KernelAccess } from '../../kernel/access.ts';
-import type { Cluster } from '../iptables/tables.ts';
 import type { Repair } from '../../kernel/repair.ts';
+import type { Cluster } from '../../state.ts';
 import { tunnelDevice } from '../../tunnel/device.ts';
 import { command, permanently } from './command.ts';
 import { createObject } from './create.ts';

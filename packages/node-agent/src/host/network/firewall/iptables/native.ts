@@ -14,7 +14,7 @@ export interface NativeRule {
 
 /** The replacements that turn nft's syntax into that of iptables, in order. */
 const translations: readonly (readonly [RegExp, string])[] = [
-  [/ counter( packets \d+ bytes \d+)?| comment "[^"]*"/g, ''],
+  [/ counter( packets \d+ bytes \d+)?| xt(?: match "?|_)comment"?| comment "[^"]*"/g, ''],
   [/ (?:meta l4proto|ip protocol) (\w+)(?= \1 dport)/, ''],
   [/ (tcp|udp) dport/, ' -p $1 --dport'],
   [/ ip6? ([sd])addr != /g, ' ! -$1 '],
@@ -24,8 +24,6 @@ const translations: readonly (readonly [RegExp, string])[] = [
   [/\*"/g, '+"'],
   [/ ([io])ifname "(\S+)"/g, ' -$1 $2'],
   [/^( -o \S+)( -d \S+)/, '$2$1'],
-  // nft omits the other states of a match that includes DNAT.
-  [/^( -d \S+) ct status dnat/, '$1 -m conntrack --ctstate RELATED,ESTABLISHED,DNAT'],
   [/ ct status dnat/, ' -m conntrack --ctstate DNAT'],
   [/ ct state !=? established/, ' -m conntrack ! --ctstate ESTABLISHED'],
   [/ ct state \S*established\S*/, ' -m conntrack --ctstate ESTABLISHED'],

@@ -1,173 +1,134 @@
 /**
- * Keeps this cluster's rules in the host's iptables chains. They cannot have an nftables table of their own, because an
- * accept in one table does not override a drop in another, such as Docker's.
- *
- * A new rule takes the position of the rule that it replaces. So a rule that the user puts ahead of ours stays ahead,
- * and no two programs compete for the top of a chain.
+ * Keeps this cluster's iptables chains, and the jumps to them. Their rules cannot have an nftables table of their own,
+ * because an accept in one table does not override a drop in another, such as Docker's.
  */
-/// <reference lib="es2024.collection" />
-
 import { familyOf } from '../../../../support/addresses.ts';
 import { type KernelAccess, notInstalled, outputOf } from '../../kernel/access.ts';
-import { commentOf, type Place, placeByComment, withComment } from './comments.ts';
+import type { Repair } from '../../kernel/repair.ts';
+import type { Cluster, Firewall } from '../../state.ts';
+import { placeOfScriptRule } from '../upScript.ts';
+import { type Backend, backendsInUse, defaultBackend } from './backends.ts';
+import { type OwnChain, ownChains, tableNames } from './chains.ts';
+import { type Change, tableChanges } from './changes.ts';
+import type { Listing } from './listing.ts';
 import { listMixed } from './mixed.ts';
 import { nativeName } from './native.ts';
+import { olderRulesIn } from './olderRules.ts';
 import { needsNft, parseSaved } from './saved.ts';
-import { type Cluster, type ListedRule, ownChains, programOf } from './tables.ts';
-import type { Repair } from '../../kernel/repair.ts';
-import { type Chains, type Positions, positionsIn } from './rulePositions.ts';
-import type { Firewall, FirewallRule } from '../../state.ts';
-import { placeOfScriptRule } from '../upScript.ts';
+
+/** What one address family should have. */
+interface Goal extends Cluster, Pick<Firewall, 'scriptRules'> {
+  readonly chains: readonly OwnChain[];
+  /** True if the family has neither rules nor pools, so that the kernel need not support it. */
+  readonly isUnused: boolean;
+}
 
 /**
- * Plans the repair of the iptables rules of one address family. Each table changes in one transaction, so that no
- * packet sees a partial change. Where nft must delete the old rules, the new ones are added first.
+ * Plans the repair of the iptables rules of one address family, as one call of `iptables-restore` for each backend. A
+ * table changes in one transaction, so that no packet sees a partial change. Where nft must delete rules, their
+ * replacements are added first.
  */
 export async function planFirewall(
   kernel: KernelAccess,
-  cluster: Cluster,
+  { network, pools }: Cluster,
   { rules, scriptRules, coversBothFamilies }: Firewall,
   family: 4 | 6,
 ): Promise<readonly Repair[]> {
-  const program = programOf(family);
   const wanted = rules.filter((rule) => rule.family === family);
-  const isUnused = wanted.length === 0 && !cluster.pools.some((pool) => familyOf(pool) === family);
+  const isUnused = wanted.length === 0 && !pools.some((pool) => familyOf(pool) === family);
   if (isUnused && !coversBothFamilies) return [];
-  const saved = await kernel.run(`${program}-save`, []);
-  const isMixed = needsNft(saved);
-  if (isUnused && saved.status !== 0 && !isMixed) return [];
-  if (saved.status === notInstalled && wanted.length === 0) return [];
-  const tables = isMixed
-    ? await listMixed(kernel, cluster, family)
-    : parseSaved(outputOf(`${program}-save`, saved));
-  const isScripts = ({ text }: ListedRule): boolean =>
-    placeOfScriptRule(text, cluster.pools) !== undefined;
-  const everyRule = [...tables.values()].flatMap((chains) => [...chains.values()].flat());
-  if (scriptRules === 'await' && !everyRule.some(isScripts)) return [];
+  const goal: Goal = { network, pools, scriptRules, isUnused, chains: ownChains(network, wanted) };
+  const base = defaultBackend(kernel, family);
+  const ofDefault = await planBackend(base, goal);
+  if (ofDefault !== undefined) return ofDefault;
   const repairs: Repair[] = [];
-  for (const table of Object.keys(ownChains)) {
-    const listed = tables.get(table) ?? new Map<string, readonly ListedRule[]>();
-    const chains: Chains = new Map(
-      [...listed].map(([name, all]) => [name, all.map(({ text }) => text)]),
-    );
-    const own = wanted.filter((rule) => rule.table === table);
-    const byChain = Map.groupBy(own, ({ chain }) => chain);
-    for (const [chain, all] of byChain) {
-      if (chains.has(chain) || !all.every(({ isOptional }) => isOptional)) continue;
-      if (!(await hasUnusedChain(kernel, program, table, chain))) byChain.delete(chain);
-    }
-    const changes = [...new Set([...chains.keys(), ...byChain.keys()])].flatMap((chain) => {
-      const present = (listed.get(chain) ?? []).map((rule) => classify(rule, cluster, scriptRules));
-      const ahead = positionsIn({
-        name: chain,
-        others: present.filter(({ owner }) => owner === 'other').map(({ text }) => text),
-        current: { first: othersAhead(present, 'first'), last: othersAhead(present, 'last') },
-        table: chains,
-        pools: cluster.pools,
-      });
-      return chainChanges(cluster.network, chain, present, byChain.get(chain) ?? [], ahead);
-    });
-    if (changes.length > 0) repairs.push(transaction(kernel, family, table, changes));
+  for (const backend of await backendsInUse(base)) {
+    const planned = await planBackend(backend, goal);
+    if (planned !== undefined) repairs.push(...planned);
+    else if (wanted.length > 0) throw new Error(`${base.program}-save: not installed`);
   }
   return repairs;
 }
 
-/**
- * True if this built-in chain exists. It needs its own query, because `iptables-save` omits a table that was never
- * used.
- */
-async function hasUnusedChain(
-  kernel: KernelAccess,
-  program: string,
-  table: string,
-  chain: string,
+/** Resolves to undefined if the backend is not installed. */
+async function planBackend(backend: Backend, goal: Goal): Promise<readonly Repair[] | undefined> {
+  const used = goal.chains.filter(({ rules }) => rules.length > 0);
+  // kube-proxy's nat table can be huge and changes often. With only the rules of `forwarding: accept`, skip it while
+  // the filter table is right: every other setting leaves its traces there too.
+  if (used.length === 1 && used[0]?.parent === 'FORWARD') {
+    const repairs = await planTables(backend, goal, 'filter');
+    if (repairs === undefined || repairs.length === 0) return repairs;
+  }
+  return planTables(backend, goal);
+}
+
+/** Compares all tables, or `only` one. Resolves to undefined if the backend is not installed. */
+async function planTables(
+  backend: Backend,
+  goal: Goal,
+  only?: string,
+): Promise<readonly Repair[] | undefined> {
+  const tables = only ? [only] : tableNames;
+  const save = `${backend.program}-save`;
+  const saved = await backend.kernel.run(save, only ? ['-t', only] : []);
+  if (saved.status === notInstalled) return undefined;
+  const isMixed = needsNft(saved);
+  if (goal.isUnused && saved.status !== 0 && !isMixed) return [];
+  const listing = isMixed
+    ? await listMixed(backend, tables, goal.chains)
+    : parseSaved(outputOf(save, saved));
+  if (goal.scriptRules === 'await' && !hasScriptRules(listing, goal.pools)) return [];
+  const chains: OwnChain[] = [];
+  for (const chain of goal.chains)
+    chains.push((await isOmitted(backend, listing, chain)) ? { ...chain, rules: [] } : chain);
+  const olderPlace = olderRulesIn(listing, goal, chains, goal.scriptRules);
+  const byTable = new Map<string, readonly Change[]>();
+  for (const table of tables) {
+    const own = chains.filter((chain) => chain.table === table);
+    const listed = listing.get(table) ?? new Map();
+    const changes = tableChanges({ ...goal, listed, own, olderPlace });
+    if (changes.length > 0) byTable.set(table, changes);
+  }
+  return byTable.size === 0 ? [] : [repairOf(backend, byTable)];
+}
+
+function hasScriptRules(listing: Listing, pools: readonly string[]): boolean {
+  const rules = [...listing.values()].flatMap((chains) => [...chains.values()].flat());
+  return rules.some(({ text }) => placeOfScriptRule(text, pools) !== undefined);
+}
+
+/** True for an optional chain with rules whose parent the host lacks. */
+async function isOmitted(
+  { kernel, program }: Backend,
+  listing: Listing,
+  { table, parent, rules, isOptional }: OwnChain,
 ): Promise<boolean> {
-  if (!['PREROUTING', 'INPUT', 'FORWARD', 'OUTPUT', 'POSTROUTING'].includes(chain)) return false;
-  return (await kernel.run(program, ['-w', '-t', table, '-S', chain])).status === 0;
+  if (!isOptional || rules.length === 0 || listing.get(table)?.has(parent)) return false;
+  if (!['PREROUTING', 'INPUT', 'FORWARD', 'OUTPUT', 'POSTROUTING'].includes(parent)) return true;
+  // A built-in chain needs its own query, because the listing omits a table that was never used.
+  return (await kernel.run(program, ['-w', '-t', table, '-S', parent])).status !== 0;
 }
 
-interface PresentRule extends ListedRule {
-  readonly owner: 'agent' | 'obsolete' | 'other';
-  readonly place?: string | undefined;
-}
-
-/** A line for `iptables-restore`, or a rule that nft deletes. */
-type Change = string | { readonly chain: string; readonly handle: number };
-
-function classify(
-  rule: ListedRule,
-  { network, pools }: Cluster,
-  scriptRules: Firewall['scriptRules'],
-): PresentRule {
-  const own = placeByComment(network, rule.text);
-  if (own !== undefined) return { ...rule, owner: 'agent', place: own };
-  const ofScript = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
-  const place = rule.obsolete ?? ofScript;
-  return { ...rule, owner: place === undefined ? 'other' : 'obsolete', place };
-}
-
-/**
- * Returns the changes for one iptables chain. If any of our rules differs, all are rewritten, because order matters.
- */
-function chainChanges(
-  network: string,
-  chain: string,
-  present: readonly PresentRule[],
-  rules: readonly FirewallRule[],
-  ahead: Positions,
-): readonly Change[] {
-  const wanted = ['first', 'last'].flatMap((place) => rules.filter((rule) => rule.place === place));
-  const own = present.filter(({ owner }) => owner === 'agent');
-  const deletion = ({ text, handle }: PresentRule): Change =>
-    handle === undefined ? `-D ${chain} ${text}` : { chain, handle };
-  const obsolete = present.filter(({ owner }) => owner === 'obsolete').map(deletion);
-  const isInPlace = (rule: FirewallRule, at: number): boolean =>
-    own[at]?.text.includes(commentOf(network, rule)) === true &&
-    othersAhead(present, rule.place) === ahead[rule.place];
-  if (own.length === wanted.length && wanted.every(isInPlace)) return obsolete;
-  // The rules that nft deletes still count when iptables inserts the new ones.
-  const otherNumbers = present
-    .filter(({ owner, handle }) => owner === 'other' || handle !== undefined)
-    .flatMap(({ owner }, at) => (owner === 'other' ? at + 1 : []));
-  const additions = wanted.map((rule, at) => {
-    const isAtEnd = rule.place === 'last' && ahead.last === otherNumbers.length;
-    const behind = otherNumbers[ahead[rule.place] - 1] ?? 0;
-    const command = isAtEnd ? `-A ${chain}` : `-I ${chain} ${behind + at + 1}`;
-    return `${command} ${withComment(network, rule)}`;
-  });
-  return [...obsolete, ...own.map(deletion), ...additions];
-}
-
-/**
- * Counts the rules of other programs that precede our group of rules `place`. Undefined if the chain lacks that group.
- */
-function othersAhead(present: readonly PresentRule[], place: Place): number | undefined {
-  const at = present.findIndex((rule) => rule.place === place);
-  return at < 0 ? undefined : present.slice(0, at).filter(({ owner }) => owner === 'other').length;
-}
-
-function transaction(
-  kernel: KernelAccess,
-  family: 4 | 6,
-  table: string,
-  changes: readonly Change[],
+function repairOf(
+  { kernel, family, program }: Backend,
+  byTable: ReadonlyMap<string, readonly Change[]>,
 ): Repair {
-  const program = programOf(family);
+  const shown: string[] = [];
+  const deletions: string[] = [];
+  let input = '';
+  for (const [table, changes] of byTable) {
+    const lines = changes.filter((change) => typeof change === 'string');
+    if (lines.length > 0) input += [`*${table}`, ...lines, 'COMMIT', ''].join('\n');
+    for (const line of lines)
+      shown.push(`${program} -t ${table} ${line.replace(/^:(\S+).*/, '-F $1')}`);
+    for (const { kind, path } of changes.filter((change) => typeof change !== 'string'))
+      deletions.push(`delete ${kind} ${nativeName(family, table)} ${path}`);
+  }
   const restore = `${program}-restore`;
-  const lines = changes.filter((change) => typeof change === 'string');
-  const deletions = changes
-    .filter((change) => typeof change !== 'string')
-    .map(
-      ({ chain, handle }) => `delete rule ${nativeName(family, table)} ${chain} handle ${handle}`,
-    );
-  const input = [`*${table}`, ...lines, 'COMMIT', ''].join('\n');
   return {
-    changes: [
-      ...lines.map((line) => `${program} -t ${table} ${line}`),
-      ...deletions.map((deletion) => `nft ${deletion}`),
-    ],
+    changes: [...shown, ...deletions.map((deletion) => `nft ${deletion}`)],
     async apply() {
-      if (lines.length > 0)
+      if (input !== '')
         outputOf(restore, await kernel.run(restore, ['--noflush', '--wait'], input));
       if (deletions.length > 0) outputOf('nft', await kernel.run('nft', [deletions.join('; ')]));
     },

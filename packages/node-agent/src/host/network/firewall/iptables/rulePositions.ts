@@ -1,13 +1,14 @@
 /**
- * Decides where our iptables rules stand among those of other programs. A rule that rejects everything at the end of a chain is a default,
- * like the chain's policy, so our rules go ahead of it. A rule that drops certain packets is a decision, which keeps its effect.
+ * Decides where the jumps to our chains stand among the rules of other programs. A rule that rejects everything at the end of a chain is a default,
+ * like the chain's policy, so our jumps go ahead of it. A rule that drops certain packets is a decision, which keeps its effect.
  */
 import { covers, parsePrefix, prefixOf } from '@hedgerow/core/address';
+import { withoutComment } from './listing.ts';
 
 /** The rules of one table by chain, without `-A CHAIN`. */
-export type Chains = ReadonlyMap<string, readonly string[]>;
+type Chains = ReadonlyMap<string, readonly string[]>;
 
-/** How many rules of other programs precede each of our two groups of rules. */
+/** How many rules of other programs precede each of our two jumps. */
 export interface Positions {
   readonly first: number;
   readonly last: number;
@@ -17,14 +18,14 @@ interface ChainFacts {
   readonly name: string;
   /** The rules of other programs in this chain. */
   readonly others: readonly string[];
-  /** Where our two groups of rules are now. A position is undefined if the chain has no rule of that group. */
+  /** Where our two jumps are now. A position is undefined if the chain lacks that jump. */
   readonly current: Readonly<Record<keyof Positions, number | undefined>>;
   readonly table: Chains;
   readonly pools: readonly string[];
 }
 
 /**
- * Decides where our rules go in an iptables chain. They keep their positions, unless they would bypass `DOCKER-USER`,
+ * Decides where our jumps go in an iptables chain. They keep their positions, unless they would bypass `DOCKER-USER`,
  * or come after a rule that rejects all remaining packets.
  */
 export function positionsIn({ name, others, current, table, pools }: ChainFacts): Positions {
@@ -42,10 +43,6 @@ export function positionsIn({ name, others, current, table, pools }: ChainFacts)
     reached.indexOf('-j DOCKER-USER') + 1,
   );
   return { first, last: Math.max(first, Math.min(current.last ?? end, end)) };
-}
-
-function withoutComment(rule: string): string {
-  return rule.replace(/-m comment --comment ("(\\.|[^"\\])*"|\S+) /, '');
 }
 
 /** Finds the first rule that hands new connections back to Docker, which may drop them. */

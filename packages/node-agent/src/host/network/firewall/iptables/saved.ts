@@ -1,6 +1,6 @@
 /** Reads the output of `iptables-save`, and knows when rules that were written with nft make it unreliable. */
 import type { IpOutput } from '../../kernel/runIp.ts';
-import type { ListedRule, Listing } from './tables.ts';
+import type { ListedRule, Listing } from './listing.ts';
 
 /** True if `iptables-save` has failed on a rule of nft, omitted a table for one, or may have misread one. */
 export function needsNft({ status, stdout, stderr }: IpOutput): boolean {

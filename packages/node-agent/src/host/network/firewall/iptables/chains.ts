@@ -1,0 +1,76 @@
+/** Names the iptables chains of a cluster. Each holds only the agent's rules, and one rule in a shared chain jumps to it. */
+import { hash } from 'node:crypto';
+import { tunnelDevice } from '../../tunnel/device.ts';
+
+/** Where a jump stands among the rules of other programs. `positionsIn` has the details. */
+export type Place = 'first' | 'last';
+
+/** The end of the name of one of the agent's chains. iptables leaves room for 13 characters. */
+export type ChainId = 'input' | 'pools' | 'forward' | 'docker' | 'nat' | 'raw';
+
+/** The tables, in the order in which they are written. One that the kernel refuses stops only those after it. */
+export const tableNames = ['filter', 'nat', 'raw'] as const;
+
+/** How packets reach one of the agent's chains. */
+interface Hook {
+  readonly table: (typeof tableNames)[number];
+  /** The shared chain that has the jump. */
+  readonly parent: string;
+  readonly place: Place;
+  /** If set, the chain is omitted on a host that lacks its parent. */
+  readonly isOptional?: true;
+}
+
+/** Chains with the same parent are listed in the order of their jumps. */
+const hooks: Readonly<Record<ChainId, Hook>> = {
+  input: { table: 'filter', parent: 'INPUT', place: 'first' },
+  pools: { table: 'filter', parent: 'FORWARD', place: 'first' },
+  forward: { table: 'filter', parent: 'FORWARD', place: 'last' },
+  // Whenever Docker starts, it puts its chains ahead of ours in FORWARD, beginning with DOCKER-USER.
+  docker: { table: 'filter', parent: 'DOCKER-USER', place: 'first', isOptional: true },
+  nat: { table: 'nat', parent: 'POSTROUTING', place: 'last' },
+  // Here Docker 28 drops packets from untrusted interfaces, such as those of another runtime's containers.
+  raw: { table: 'raw', parent: 'PREROUTING', place: 'first', isOptional: true },
+};
+
+/** One iptables rule. The rules of a chain are written in the order of their list. */
+export interface FirewallRule {
+  readonly family: 4 | 6;
+  readonly chain: ChainId;
+  /** Matches and target, as `iptables-restore` reads them. */
+  readonly text: string;
+}
+
+/** One of the agent's chains as it should be. Without rules, it is removed. */
+export interface OwnChain extends Hook {
+  readonly name: string;
+  readonly rules: readonly string[];
+}
+
+/** Sorts the rules of one family into the cluster's chains. Returns all chains, including those without rules. */
+export function ownChains(network: string, rules: readonly FirewallRule[]): readonly OwnChain[] {
+  return Object.entries(hooks).map(([id, hook]) => ({
+    ...hook,
+    name: `${tunnelDevice(network)}-${id}`,
+    rules: rules.filter(({ chain }) => chain === id).map(({ text }) => text),
+  }));
+}
+
+/**
+ * Returns the comment of a rule or jump. Versions of iptables print one rule differently, so the agent compares the
+ * digest in the comment. Release 0.4.0 knows this format: after a downgrade, it replaces each jump with its own rules.
+ */
+export function commentOf(network: string, place: Place, text: string): string {
+  return `${tunnelDevice(network)}-${place}-${hash('sha256', text).slice(0, 8)}`;
+}
+
+/** Returns the rule with its comment, as iptables takes it. */
+export function withComment(network: string, place: Place, text: string): string {
+  return `-m comment --comment ${commentOf(network, place, text)} ${text}`;
+}
+
+/** Returns the place in a listed rule's comment, or undefined if it has no comment of this cluster. */
+export function placeByComment(network: string, text: string): Place | undefined {
+  const [, cluster, place] = /--comment "?(\w+)-(first|last)-/.exec(text) ?? [];
+  return cluster === tunnelDevice(network) ? (place as Place) : undefined;
+}

@@ -1,0 +1,131 @@
+/**
+ * Computes the changes to one iptables table. Pure.
+ *
+ * A jump keeps its position, or takes that of the older rules that it replaces. So a rule that the user puts ahead of
+ * ours stays ahead, and no two programs compete for the top of a chain.
+ */
+import type { Cluster } from '../../state.ts';
+import { commentOf, type OwnChain, type Place, placeByComment, withComment } from './chains.ts';
+import { type ListedRule, type ListedTable, withoutComment } from './listing.ts';
+import { type OlderPlace, positionOfCopies } from './olderRules.ts';
+import { type Positions, positionsIn } from './rulePositions.ts';
+
+/** A line for `iptables-restore`, or a rule or chain that nft deletes afterwards. */
+export type Change = string | { readonly kind: 'rule' | 'chain'; readonly path: string };
+
+interface TableFacts extends Cluster {
+  readonly listed: ListedTable;
+  /** The agent's chains in this table. */
+  readonly own: readonly OwnChain[];
+  readonly olderPlace: OlderPlace;
+}
+
+/** A rule in a shared chain. */
+interface SharedRule extends ListedRule {
+  readonly kind: 'jump' | 'older' | 'foreign';
+  readonly place: Place | undefined;
+}
+
+/** Returns the changes in the order in which to apply them: a chain exists whenever a rule jumps to it. */
+export function tableChanges(facts: TableFacts): readonly Change[] {
+  const { listed, own } = facts;
+  const shared = new Set([...listed.keys(), ...own.map(({ parent }) => parent)]);
+  for (const { name } of own) shared.delete(name);
+  const jumps = [...shared].flatMap((parent) => jumpChanges(facts, parent));
+  const needsNft = jumps.some((change) => typeof change !== 'string');
+  const removals = own
+    .filter((chain) => chain.rules.length === 0 && isRemovable(listed, chain))
+    .map(({ name }): Change => (needsNft ? { kind: 'chain', path: name } : `-X ${name}`));
+  return [...own.flatMap((chain) => contentChanges(facts, chain)), ...jumps, ...removals];
+}
+
+/** Rewrites a chain that differs. Declaring a chain creates it, or empties it. */
+function contentChanges(
+  { network, listed }: TableFacts,
+  { name, place, rules }: OwnChain,
+): readonly Change[] {
+  const present = listed.get(name) ?? [];
+  const isPresent = (text: string, at: number): boolean =>
+    present[at]?.text.includes(commentOf(network, place, text)) === true;
+  if (present.length === rules.length && rules.every(isPresent)) return [];
+  const additions = rules.map((text) => `-A ${name} ${withComment(network, place, text)}`);
+  return [`:${name} - [0:0]`, ...additions];
+}
+
+/** The kernel refuses to delete a chain to which a rule of the user leads. Such a chain is only emptied. */
+function isRemovable(listed: ListedTable, chain: OwnChain): boolean {
+  if (!listed.has(chain.name)) return false;
+  return [...listed].every(([parent, rules]) =>
+    rules.every((rule) => !rule.text.endsWith(` ${chain.name}`) || isJump(chain, parent, rule)),
+  );
+}
+
+/** A jump is known by its target, which survives every way to save and load the rules. */
+function isJump(chain: OwnChain, parent: string, { text }: ListedRule): boolean {
+  return chain.parent === parent && withoutComment(text) === `-j ${chain.name}`;
+}
+
+function classify({ own, olderPlace }: TableFacts, parent: string, rule: ListedRule): SharedRule {
+  const target = own.find((chain) => isJump(chain, parent, rule));
+  if (target) return { ...rule, kind: 'jump', place: target.place };
+  const place = olderPlace(rule);
+  return { ...rule, kind: place === undefined ? 'foreign' : 'older', place };
+}
+
+/** Gives a shared chain one jump to each chain with rules, and deletes the rules of older releases. */
+function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
+  const { network, listed, own } = facts;
+  const present = (listed.get(parent) ?? []).map((rule) => classify(facts, parent, rule));
+  const wanted = own.filter((chain) => chain.parent === parent && chain.rules.length > 0);
+  const deletion = ({ text, handle }: ListedRule): Change =>
+    handle === undefined
+      ? `-D ${parent} ${text}`
+      : { kind: 'rule', path: `${parent} handle ${handle}` };
+  const jumps = present.filter(({ kind }) => kind === 'jump');
+  const older = present.filter(({ kind }) => kind === 'older');
+  if (wanted.length === 0) return [...older, ...jumps].map(deletion);
+  const ahead = wantedPositions(facts, parent, present);
+  const isInPlace = ({ place }: OwnChain, at: number): boolean => {
+    const jump = jumps[at];
+    if (jump?.place !== place) return false;
+    const hasComment = jump.hidesComment || placeByComment(network, jump.text) === place;
+    return hasComment && foreignAhead(present, 'jump', place) === ahead[place];
+  };
+  if (jumps.length === wanted.length && wanted.every(isInPlace)) return older.map(deletion);
+  // The rules that nft deletes still count when iptables inserts the new ones.
+  const foreignNumbers = present
+    .filter(({ kind, handle }) => kind === 'foreign' || handle !== undefined)
+    .flatMap(({ kind }, at) => (kind === 'foreign' ? at + 1 : []));
+  const additions = wanted.map(({ name, place }, at) => {
+    const isAtEnd = place === 'last' && ahead.last === foreignNumbers.length;
+    const behind = foreignNumbers[ahead[place] - 1] ?? 0;
+    const command = isAtEnd ? `-A ${parent}` : `-I ${parent} ${behind + at + 1}`;
+    return `${command} ${withComment(network, place, `-j ${name}`)}`;
+  });
+  return [...older.map(deletion), ...jumps.map(deletion), ...additions];
+}
+
+function wantedPositions(
+  { listed, pools }: TableFacts,
+  name: string,
+  present: readonly SharedRule[],
+): Positions {
+  const others = present.filter(({ kind }) => kind === 'foreign').map(({ text }) => text);
+  const positionOf = (place: Place): number | undefined =>
+    foreignAhead(present, 'jump', place) ??
+    foreignAhead(present, 'older', place) ??
+    positionOfCopies(others, place);
+  const current = { first: positionOf('first'), last: positionOf('last') };
+  const table = new Map([...listed].map(([chain, all]) => [chain, all.map(({ text }) => text)]));
+  return positionsIn({ name, others, current, table, pools });
+}
+
+/** Counts the rules of other programs ahead of our first rule of this kind and place. Undefined if there is no such rule. */
+function foreignAhead(
+  present: readonly SharedRule[],
+  kind: SharedRule['kind'],
+  place: Place,
+): number | undefined {
+  const at = present.findIndex((rule) => rule.kind === kind && rule.place === place);
+  return at < 0 ? undefined : present.slice(0, at).filter((rule) => rule.kind === 'foreign').length;
+}

@@ -1,0 +1,80 @@
+/**
+ * Releases up to 0.4.0 wrote their rules directly into the shared chains. This module finds them for an upgrade. A rule
+ * without a comment is never among them, because it may be the user's. Pure.
+ */
+import type { Cluster, Firewall } from '../../state.ts';
+import { placeOfScriptRule } from '../upScript.ts';
+import { type OwnChain, type Place, placeByComment } from './chains.ts';
+import type { ListedRule, Listing } from './listing.ts';
+
+/** Returns the place of a rule in a shared chain if an older release wrote it. */
+export type OlderPlace = (rule: ListedRule) => Place | undefined;
+
+/** Release 0.3.0 diverted DNS queries in these chains. */
+export const olderParents: readonly string[] = ['PREROUTING', 'OUTPUT'];
+
+/** Such a rule, as `listNative` gives it. */
+const diversion: RegExp =
+  /--dport 53 xt match "?string"?( xt target "?(CT|REDIRECT)| redirect to :4753|$)/;
+
+/** Returns the function that recognizes the older rules in this listing. */
+export function olderRulesIn(
+  listing: Listing,
+  { network, pools }: Cluster,
+  own: readonly OwnChain[],
+  scriptRules: Firewall['scriptRules'],
+): OlderPlace {
+  const hidden = withHiddenComments(listing, network, own);
+  return (rule) => {
+    if (rule.hidesComment) return diversion.test(rule.text) ? 'first' : hidden.get(rule);
+    const ofScript = scriptRules === 'replace' ? placeOfScriptRule(rule.text, pools) : undefined;
+    return ofScript ?? placeByComment(network, rule.text);
+  };
+}
+
+/**
+ * A native rule in a shared chain can hide the comments in that chain. There, the older rules are a run that equals
+ * the whole chain that replaces it. They count only if the host has the rest of the cluster's older rules too.
+ */
+function withHiddenComments(
+  listing: Listing,
+  network: string,
+  own: readonly OwnChain[],
+): ReadonlyMap<ListedRule, Place> {
+  const found = new Map<ListedRule, Place>();
+  for (const { table, parent, name, place, rules, isOptional } of own) {
+    if (rules.length === 0) continue;
+    const listed = listing.get(table)?.get(parent) ?? [];
+    if (listed.some(({ text }) => text.endsWith(`-j ${name}`))) return new Map();
+    if (listed.some(({ text }) => placeByComment(network, text) === place)) continue;
+    const hidden = listed.filter(({ hidesComment }) => hidesComment);
+    // One rule served both replies and DNAT, and nft shows only its DNAT.
+    const run = rules.filter((text) => !text.includes('RELATED,ESTABLISHED'));
+    const start = hidden.findLastIndex((_, from) =>
+      run.every((text, at) => hidden[from + at]?.text === text),
+    );
+    if (start < 0 && isOptional) continue;
+    if (start < 0) return new Map();
+    for (const rule of hidden.slice(start, start + run.length)) found.set(rule, place);
+  }
+  return found;
+}
+
+/**
+ * A ruleset that nft saved under an older release has inexact copies of its rules, without comments. They stay, but
+ * would drop replies. Returns how many of a chain's rules precede the copies, so that the jump can go just ahead of them.
+ */
+export function positionOfCopies(rules: readonly string[], place: Place): number | undefined {
+  const last = rules.findIndex((rule, at) => {
+    const pair = `${rule} ${rules[at + 1]}`;
+    const isForwarding = /^-s (\S+) -j ACCEPT -d \1 -m conntrack --ctstate DNAT -j ACCEPT$/.test(
+      pair,
+    );
+    return isForwarding || /^-s (\S+) ! -d \1 -m addrtype --dst-type UNICAST -j MA/.test(rule);
+  });
+  if (last < 0) return undefined;
+  if (place === 'last') return last;
+  const [, pool] = rules[last]?.split(' ') ?? [];
+  const first = rules.lastIndexOf(`-s ${pool} -d ${pool} -j ACCEPT`, last);
+  return first < 0 ? undefined : first;
+}
