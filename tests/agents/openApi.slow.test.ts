@@ -156,6 +156,8 @@ it('every route answers as the document says', async () => {
   await cluster.stop('cedar');
   await call('POST /v1/forget', { member: 'cedar' });
   await call('GET /v1/forget', { member: 'cedar' });
+  await call('POST /v1/drains', { draining: [], deleted: [] });
+  await call('GET /v1/drains');
   await call('POST /v1/members/leave', { member: 'birch' });
   await call('POST /v1/leave');
   await call('GET /v1/leave');

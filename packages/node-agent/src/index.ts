@@ -45,6 +45,7 @@ export type {
   Unsafe,
 } from './contract/departures.ts';
 export type { DisputeReport, DisputesReport, RulingPlan } from './contract/disputes.ts';
+export type { DrainedMember, DrainReport, DrainRequest } from './contract/drains.ts';
 export type {
   DurableAllocation,
   DurableEvent,

@@ -247,6 +247,15 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
     blocks: [{ record: '0123456789abcdef', leftMs: 86_400_000 }],
   } as const),
   pins: fc.constant({ type: 'pins', id: 'ab'.repeat(32), members: 'cd'.repeat(32) } as const),
+  drains: fc.constant({
+    type: 'drains',
+    order: { sequence: 1, draining: ['a'], deleted: ['b'], by: 'c', signature: new Uint8Array(64) },
+    leftMs: 1,
+  } as const),
+  cooldowns: fc.constant({
+    type: 'cooldowns',
+    blocks: [{ pool: 'p', prefix: '10.0.0.0/26', leftMs: 1 }],
+  } as const),
   pinsStored: fc.constant({ type: 'pinsStored', id: 'ab'.repeat(32) } as const),
   handOut: fc.constant({ type: 'handOut', pool: 'default', block: '10.0.0.0/26' } as const),
   stillUsed: fc.constant({ type: 'stillUsed', pool: 'default', prefix: '10.0.0.0/26' } as const),

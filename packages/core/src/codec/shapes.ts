@@ -13,6 +13,7 @@ import type {
   RefusalReason,
 } from '../cluster/contract/index.ts';
 import {
+  maxCooldowns,
   maxCounted,
   maxDisowned,
   maxHoldDowns,
@@ -20,6 +21,7 @@ import {
   maxSurveyExcluded,
 } from '../cluster/contract/index.ts';
 import { digestLength, toHex } from '../crypto/index.ts';
+import { maxDrained } from '../entries/drainOrder.ts';
 import type { MembershipEntry } from '../entries/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
@@ -266,6 +268,21 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   }),
   z.strictObject({ type: z.literal('pins'), id: hash, members: hash }),
   z.strictObject({ type: z.literal('pinsStored'), id: hash }),
+  z.strictObject({
+    type: z.literal('drains'),
+    order: z.strictObject({
+      sequence: counter,
+      draining: z.array(member).max(maxDrained),
+      deleted: z.array(member).max(maxDrained),
+      by: member,
+      signature,
+    }),
+    leftMs: counter,
+  }),
+  z.strictObject({
+    type: z.literal('cooldowns'),
+    blocks: z.array(z.strictObject({ pool, prefix, leftMs: counter })).max(maxCooldowns),
+  }),
   z.strictObject({ type: z.literal('errand'), owner: member, errand }),
   z.strictObject({ type: z.literal('errandDone'), owner: member, result }),
   z.strictObject({

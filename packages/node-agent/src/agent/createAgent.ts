@@ -22,6 +22,7 @@ import { type Start, startOf } from './setup/start.ts';
 import { announceAddresses } from './tasks/announcing.ts';
 import { watchCopies } from './tasks/copies.ts';
 import { serveNames } from './tasks/dns.ts';
+import { followDrain } from './tasks/draining.ts';
 import { settleDurable } from './tasks/durable.ts';
 import { greet, runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
@@ -97,6 +98,7 @@ export function createTasks(parts: Parts): Tasks {
     kernel,
     telling,
     copies: watchCopies(parts),
+    draining: followDrain(parts),
     hints: createOwnerHints(parts),
     lan,
     names: watchNames(parts),
@@ -146,6 +148,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     { start: boot },
     // The following tasks need a reducer that has started.
     tasks.copies,
+    tasks.draining,
     tasks.dns,
     tasks.host,
     tasks.announcing,

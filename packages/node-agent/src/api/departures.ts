@@ -23,7 +23,12 @@ const forget = z.strictObject({
   now: z.boolean().optional(),
   releaseDurable,
   /** For a force-forget: an authority's orders for this member and for the others that were lost with it. */
-  unsafe: z.strictObject({ orders: z.array(giveUpOrder).min(1).max(256) }).optional(),
+  unsafe: z
+    .strictObject({
+      orders: z.array(giveUpOrder).min(1).max(256),
+      allDestroyed: z.boolean().optional(),
+    })
+    .optional(),
   /** An authority's signed order. Required unless this node is an operator. */
   order: z.strictObject({ by: text, signature: base64 }).optional(),
 });
@@ -40,7 +45,12 @@ function signed<T extends { readonly signature: string }>(
 interface ForgetRequest extends LeaveOptions {
   readonly member: string;
   readonly now?: boolean | undefined;
-  readonly unsafe?: { readonly orders: readonly Encoded<GiveUpOrder>[] } | undefined;
+  readonly unsafe?:
+    | {
+        readonly orders: readonly Encoded<GiveUpOrder>[];
+        readonly allDestroyed?: boolean | undefined;
+      }
+    | undefined;
   readonly order?: Encoded<Order> | undefined;
 }
 
@@ -71,7 +81,7 @@ export const departures: Handlers<DepartureRoutes> = {
     run: (agent, { member, unsafe, order, ...options }) =>
       agent.forget(member, {
         ...options,
-        unsafe: unsafe && { orders: unsafe.orders.map(signed) },
+        unsafe: unsafe && { ...unsafe, orders: unsafe.orders.map(signed) },
         order: order && signed(order),
       }),
   },

@@ -104,6 +104,13 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
   ['GET /v1/leave', undefined, 'leaving', []],
   ['POST /v1/leave', undefined, 'leave', [{}]],
   ['POST /v1/leave', {}, 'leave', [{}]],
+  ['GET /v1/drains', {}, 'drains', []],
+  [
+    'POST /v1/drains',
+    { draining: ['a'], deleted: [] },
+    'orderDrains',
+    [{ draining: ['a'], deleted: [] }],
+  ],
   ['POST /v1/members/leave', { member: 'birch' }, 'orderLeave', ['birch', undefined]],
   ['GET /v1/tokens', undefined, 'tokens', []],
   ['POST /v1/tokens/revoke', { id: '12D3t' }, 'revokeToken', ['12D3t']],

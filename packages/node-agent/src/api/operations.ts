@@ -3,6 +3,7 @@ import { type CheckpointRoutes, checkpoints } from './checkpoints.ts';
 import { type ClusterViewRoutes, clusterView } from './clusterView.ts';
 import { type DepartureRoutes, departures } from './departures.ts';
 import { type DisputeRoutes, disputes } from './disputes.ts';
+import { type DrainRoutes, drains } from './drains.ts';
 import { type DurableRoutes, durable } from './durable.ts';
 import { type DurableFileRoutes, durableFiles } from './durableFiles.ts';
 import { type JournalRoutes, journal } from './journal.ts';
@@ -27,7 +28,8 @@ export interface Routes
     MigrationRoutes,
     DisputeRoutes,
     CheckpointRoutes,
-    DepartureRoutes {}
+    DepartureRoutes,
+    DrainRoutes {}
 
 /** What each route answers. `npm run api` generates `responses.json` from this type. */
 export type Responses = { readonly [Name in keyof Routes]: Routes[Name]['output'] };
@@ -47,4 +49,5 @@ export const operations: readonly Operation[] = operationsOf({
   ...disputes,
   ...checkpoints,
   ...departures,
+  ...drains,
 });

@@ -177,6 +177,8 @@ export const testAgent: AgentHandle = {
   },
   leave: () => ok({ state: 'leaving', waiting: [] }),
   leaving: () => ({ state: 'leaving', waiting: status.waiting }),
+  orderDrains: () => ok({ draining: [], deleted: [] }),
+  drains: () => ({ draining: [], deleted: [] }),
   orderLeave: async (member) =>
     member === 'self' ? refuse('self', 'that is us') : ok({ ...birch, member }),
   createToken: (given: TokenWish | number = {}, prepared?: Prepared) => {

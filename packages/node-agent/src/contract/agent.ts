@@ -10,6 +10,7 @@ import type { CheckpointMethods } from './checkpoints.ts';
 import type { ClusterViewMethods } from './clusterView.ts';
 import type { DepartureMethods } from './departures.ts';
 import type { DisputeMethods } from './disputes.ts';
+import type { DrainMethods } from './drains.ts';
 import type { DurableEvent, DurableMethods, DurableUpdateMethods } from './durable.ts';
 import type { DurableFileMethods } from './durableFiles.ts';
 import type { JournalEntry } from './journal.ts';
@@ -157,6 +158,7 @@ export interface Agent
     MigrationMethods,
     DisputeMethods,
     CheckpointMethods,
+    DrainMethods,
     DepartureMethods {
   readonly member: MemberId;
   readonly network: NetworkId;

@@ -75,6 +75,8 @@ export interface LeaveReport {
 export interface Unsafe {
   /** Orders signed by an authority that name this node as the heir: one for the member, and one for each member lost with it. */
   readonly orders: readonly GiveUpOrder[];
+  /** With `now`, confirms that the machines of all departed members are off too. Space that came from them then skips the hold-down. */
+  readonly allDestroyed?: boolean | undefined;
 }
 
 /** The options of `Agent.leave`. */

@@ -33,6 +33,7 @@ export function absentRunDirectory(
     problems: () => unserved().map((pool) => waiting('run-directory', 'absent', { pool })),
     onNames: nothing,
     poll: nothing,
+    countUsage: nothing,
     stop: nothing,
     addresses: () => [],
     listAddresses: async () => [],

@@ -40,7 +40,7 @@ export interface BlockRef {
   readonly request?: number;
   /** True if the block has just left the reserve, so no container has an address in it, even after a wipe. */
   readonly isNew?: boolean;
-  /** True if the block's single address is moving to another node with its sticky name, and so needs no cooldown. */
+  /** True if the block is withdrawn without waiting for its cooldown: it moves with a sticky name, or this node drains. */
   readonly skipsCooldown?: boolean;
   /** Set if the block is closed for the handover of a VM's address. */
   readonly handover?: HandoverRole;
@@ -49,10 +49,12 @@ export interface BlockRef {
 /**
  * The result of a step on a block.
  * - `waiting`: not done yet, so repeat the call. `cooldownMs` is set if only the cooldown remains.
+ * - `withdrawn`: `cooldownMs` is the part of the cooldown that was skipped.
  * - `wiped`: containers may use addresses that look free. `lost` says what was removed from outside.
  */
 export type BlockOutcome =
-  | { readonly kind: 'published' | 'closed' | 'withdrawn' }
+  | { readonly kind: 'published' | 'closed' }
+  | { readonly kind: 'withdrawn'; readonly cooldownMs?: number }
   | { readonly kind: 'wiped'; readonly lost: Lost }
   | { readonly kind: 'waiting'; readonly reason: string; readonly cooldownMs?: number };
 
@@ -169,17 +171,19 @@ export function closeStep(context: BlockContext, block: BlockRef): BlockOutcome 
 /** Advances the withdrawal of a block. Repeat it while it returns `waiting`. */
 export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place, notes } = context;
-  const restMs = block.skipsCooldown ? 0 : (context.poolRests.get(block.pool) ?? context.restMs);
+  const restMs = context.poolRests.get(block.pool) ?? context.restMs;
   const isOut = notes.get(block.pool, block.prefix) === 'removed';
   const stopped = moveAside(context, block, isOut ? 'removed' : 'draining');
   if (stopped !== undefined) return stopped;
   const prefix = prefixOf(block.prefix);
   const drained = drainedState(files, place, block.pool, prefix, restMs, context.wallMs());
   if (drained.kind === 'busy') return waiting(`addresses still in use: ${drained.taken}`);
-  if (drained.kind === 'resting')
+  if (drained.kind === 'resting' && !block.skipsCooldown)
     return { kind: 'waiting', reason: 'in cooldown', cooldownMs: drained.leftMs };
   if (drained.kind === 'failed') return failed('inspect the block', drained.error);
-  return noted(context, block, 'removed') ?? remove(context, block);
+  const outcome = noted(context, block, 'removed') ?? remove(context, block);
+  const isEarly = outcome.kind === 'withdrawn' && drained.kind === 'resting';
+  return isEarly ? { kind: 'withdrawn', cooldownMs: drained.leftMs } : outcome;
 }
 
 /** Removes a block that was seen empty, unless a missing marker shows that it is empty because of a wipe. */

@@ -228,7 +228,14 @@ function tell(
 ): void {
   const { kind } = outcome;
   if (kind === 'wiped') emit({ type: kind, pool, prefix, lost: outcome.lost });
-  if (kind === 'published' || kind === 'withdrawn') emit({ type: kind, pool, prefix });
+  if (kind === 'published') emit({ type: kind, pool, prefix });
+  if (kind === 'withdrawn')
+    emit({
+      type: kind,
+      pool,
+      prefix,
+      ...(outcome.cooldownMs && { cooldownMs: outcome.cooldownMs }),
+    });
 }
 
 function step(context: BlockContext, block: Kept, wasWithdrawn: boolean): BlockOutcome {

@@ -120,6 +120,8 @@ export interface RunDirectory extends RunAddresses {
   onNames(look: () => void): void;
   /** Reads the run directory now, instead of at the next periodic poll. */
   poll(): void;
+  /** Counts the addresses in use now, which is a small part of a poll. */
+  countUsage(): void;
   /** Stops watching. `why` is the reason that plugins report from now on; by default, that the agent is stopped. */
   stop(why?: string): void;
 }
@@ -199,6 +201,7 @@ function start(
     loss: lossOf(options, context, keeper, upkeep),
     problems: () => [...keeper.problems(), ...fileProblems(context, heartbeat), ...uncleaned],
     poll,
+    countUsage: keeper.poll,
     onNames(listener) {
       onNames = listener;
     },

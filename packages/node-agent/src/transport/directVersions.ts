@@ -176,8 +176,14 @@ export const version11: DirectVersion = {
   decode: decodeReleased,
 };
 
-/** True for a message that only version 14 can express: it is about clones or pins. */
+/** True for a message about drains, which version 14 cannot express. */
+function isAfterVersion14({ type }: Message): boolean {
+  return type === 'drains' || type === 'cooldowns';
+}
+
+/** True for a message that version 13 cannot express: it is about clones, pins or drains. */
 function isAfterVersion13(message: Message): boolean {
+  if (isAfterVersion14(message)) return true;
   if (message.type === 'grant') return message.rest === true;
   if (writes(message, (change) => change.kind === 'grant' && change.rest === true)) return true;
   return message.type === 'disowned' || message.type === 'pins' || message.type === 'pinsStored';
@@ -204,7 +210,7 @@ const version13: DirectVersion = {
 /** The direct protocol of 0.4.0. */
 const version14: DirectVersion = {
   version: 14,
-  encode: (message) => encodeMessage(message),
+  encode: (message) => (isAfterVersion14(message) ? undefined : encodeMessage(message)),
   decode: decodeMessage,
 };
 

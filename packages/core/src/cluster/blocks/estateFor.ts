@@ -39,6 +39,16 @@ const forbidden = removing(
     ),
 );
 
+/** Filters out blocks that have left a draining node before the end of their cooldown. */
+const cooling = removing(
+  (state) => stateOf(state).cooldowns,
+  (state) =>
+    [...(stateOf(state).cooldowns?.values() ?? [])].map(({ pool, prefix }) => [
+      pool,
+      prefixOf(prefix),
+    ]),
+);
+
 /** Filters out blocks in which no address is allocated automatically. */
 const unusable = removing(
   (state) => state.pools,
@@ -90,7 +100,16 @@ function blocksFilledBy(pool: Pool, taken: readonly Prefix[]): readonly Prefix[]
   return [...whole, ...filled.map(({ block }) => block)];
 }
 
-type Purpose = 'own' | 'openNamed' | 'open' | 'transfer' | 'grantNamed' | 'count' | 'grant';
+type Purpose =
+  | 'own'
+  | 'openNamed'
+  | 'open'
+  | 'transfer'
+  | 'transferCooled'
+  | 'grantSoon'
+  | 'grantNamed'
+  | 'count'
+  | 'grant';
 
 /** For each purpose, the filters that remove the space which may not be used for it. */
 const leftOut: Readonly<Record<Purpose, readonly Filter[]>> = {
@@ -99,15 +118,19 @@ const leftOut: Readonly<Record<Purpose, readonly Filter[]>> = {
   /** The space that this node may open for a requested address. */
   openNamed: [uncertain, forbidden],
   /** The space that this node may open for any container. */
-  open: [uncertain, forbidden, unusable, kept],
+  open: [uncertain, forbidden, unusable, kept, cooling],
   /** The space that this node may pass on even if containers cannot use it, as it does when it leaves. */
   transfer: [held, uncertain, unpublished],
+  /** The same, for a recipient that cannot be told of cooldowns. */
+  transferCooled: [held, uncertain, unpublished, cooling],
   /** The space that this node may grant to a member that requests a specific block. */
   grantNamed: [held, uncertain, unpublished, forbidden],
   /** The space that this node counts when it reports its free addresses. This includes sticky addresses. */
   count: [held, uncertain, unpublished, forbidden, unusable],
   /** The space that this node may grant to a member that requests any free space. */
-  grant: [held, uncertain, unpublished, forbidden, unusable, fenced, kept],
+  grant: [held, uncertain, unpublished, forbidden, unusable, fenced, kept, cooling],
+  /** The same, once the cooldowns have ended. */
+  grantSoon: [held, uncertain, unpublished, forbidden, unusable, fenced, kept],
 };
 
 /** The part of an estate that may be used for a purpose. The default is the estate that the register decided last. */

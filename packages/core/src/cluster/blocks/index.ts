@@ -4,6 +4,14 @@
  * Never: open a block without the proof of a durable write, unless it is an offline block.
  */
 
+export {
+  beginCooldown,
+  cooldownsDue,
+  cooldownsWakeMs,
+  onCooldowns,
+  passOnCooldowns,
+  remindOfCooldowns,
+} from './cooldowns.ts';
 export { closeContradicted, watchDisputes } from './disputes.ts';
 export {
   hasDurable,

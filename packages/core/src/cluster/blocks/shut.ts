@@ -7,7 +7,7 @@
  * 3. `leaving`: this node is leaving. The same, but it then returns to the reserve, to be granted.
  * 4. `spare`: this node has enough free addresses without it, or another node needs it more. It is withdrawn if it is
  *   empty, and stays open if a container gets an address first.
- * 5. `moved`: the same for a sticky address that moves to another node, but without the cooldown.
+ * 5. `moved`: the same without the cooldown, for a sticky address that moves to another node, or on a draining node.
  *
  * Closing comes before withdrawing, because withdrawal alone leaves a block that is in use open.
  */

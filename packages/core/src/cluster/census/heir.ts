@@ -58,7 +58,7 @@ type GiveUp = Extract<Input, { type: 'giveUp' }>;
 const mostAsked = 64;
 
 /** An operator force-forgets members: checks the conditions, and starts the census. */
-export function onGiveUp(turn: Turn, { orders, now, releaseDurable }: GiveUp): void {
+export function onGiveUp(turn: Turn, { orders, now, allDestroyed, releaseDurable }: GiveUp): void {
   const named = [...new Set(orders.map(({ member }) => member))].sort();
   // An operator may repeat the command after it timed out. The running census then continues.
   const { taken } = turn.state.censuses;
@@ -76,7 +76,7 @@ export function onGiveUp(turn: Turn, { orders, now, releaseDurable }: GiveUp): v
   const owners = named.filter(
     (each) => !registers.isGone(each) || registers.isOverridden(each) || hasLeftovers(turn, each),
   );
-  startCensus(turn, { named, owners, orders, now });
+  startCensus(turn, { named, owners, orders, now, allDestroyed });
 }
 
 function durableProblem(
@@ -93,7 +93,7 @@ function durableProblem(
 /** Starts a census. `named` are the members for which the outcome is reported. */
 export function startCensus(
   turn: Turn,
-  begun: Pick<Census, 'named' | 'owners' | 'orders' | 'now'>,
+  begun: Pick<Census, 'named' | 'owners' | 'orders' | 'now' | 'allDestroyed'>,
 ): void {
   const { state, env } = turn;
   sliceOf(state, 'census').censuses.taken = {

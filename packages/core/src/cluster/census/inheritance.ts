@@ -52,7 +52,8 @@ interface Part {
  * Splits inherited records into register writes, and separates records that need a hold-down from the others.
  *
  * `now` waives the hold-down, except for space that the force-forgotten member had itself reclaimed. No member can tell
- * any more whether that space was still in hold-down. Nor does it waive the pins of other members. A
+ * any more whether that space was still in hold-down, which only `allDestroyed` makes irrelevant. Nor does it
+ * waive the pins of other members. A
  * `durable=only` pool has no containers, and so needs no hold-down.
  */
 function inWrites(turn: Turn, records: readonly SignedRecord[], now: boolean): readonly Part[] {
@@ -61,9 +62,12 @@ function inWrites(turn: Turn, records: readonly SignedRecord[], now: boolean): r
     pinsOfOthers(turn, pool, state.censuses.taken?.named).some((pin) =>
       overlaps(pin, prefixOf(prefix)),
     );
+  const mayHaveRested = (body: RecordBody): boolean =>
+    !state.censuses.taken?.allDestroyed &&
+    env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim';
   const rests = ({ body }: SignedRecord): boolean =>
     !env.replica.pools.current.get(body.pool)?.durable &&
-    (!now || env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim' || isPinned(body));
+    (!now || mayHaveRested(body) || isPinned(body));
   const parts: Part[] = [];
   const cut = (some: readonly SignedRecord[], more: Omit<Part, 'records'>): void => {
     for (let at = 0; at < some.length; at += recordsPerWrite) {

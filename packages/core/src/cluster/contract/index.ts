@@ -13,6 +13,7 @@ export {
   type HandoverStep,
   type KeptAddition,
   maxChanges,
+  maxCooldowns,
   maxCounted,
   maxDisowned,
   maxHoldDowns,

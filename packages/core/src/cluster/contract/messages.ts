@@ -4,6 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { VmAddress, VmQuestion } from '../../claims/messages/vmLookups.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
+import type { DrainOrder } from '../../entries/drainOrder.ts';
 import type { MembershipEntry } from '../../entries/index.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { RecordId, SignedRecord } from '../../entries/types.ts';
@@ -298,6 +299,13 @@ export type Message =
   | { readonly type: 'pins'; readonly id: RecordId; readonly members: string }
   /** Answers `pins`: that statement is the receiver's latest, it is on the sender's disk, and both know the same members. */
   | { readonly type: 'pinsStored'; readonly id: RecordId }
+  /** The latest drain order that the sender knows, which lapses after `leftMs`. Any member may forward it. */
+  | { readonly type: 'drains'; readonly order: DrainOrder; readonly leftMs: number }
+  /** The remaining cooldowns of blocks that a draining node has withdrawn, and that the receiver may come to own. */
+  | {
+      readonly type: 'cooldowns';
+      readonly blocks: readonly (Piece & { readonly leftMs: number })[];
+    }
   /**
    * A request about the register of `owner`, forwarded to one of its guardians by a member that is not one. Safe to
    * repeat.
@@ -452,6 +460,9 @@ export const maxChanges = 256;
 
 /** The limit on pieces, and on members, in one census answer, so that it fits into a message. */
 export const maxCounted = 2048;
+
+/** The most blocks whose cooldowns a node tracks, and that one `cooldowns` message lists. */
+export const maxCooldowns = 4096;
 
 /** The most blocks that one `holdDown` message lists. */
 export const maxHoldDowns = 1024;

@@ -7,6 +7,7 @@ import type { BlockStock } from '../../claims/allocation/stock.ts';
 import type { VmQuestion } from '../../claims/messages/vmLookups.ts';
 import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
+import type { DrainLists } from '../../entries/drainOrder.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type {
   ClusterEntry,
@@ -199,6 +200,8 @@ export type Input =
       /** The number of durable addresses that the operator agreed to release. */
       readonly releaseDurable?: number | undefined;
       readonly now: boolean;
+      /** With `now`: the machines of all departed members are off too, so no space needs a hold-down for them. */
+      readonly allDestroyed?: boolean | undefined;
       readonly orders: readonly [GiveUpOrder, ...(readonly GiveUpOrder[])];
     }
   /**
@@ -211,6 +214,8 @@ export type Input =
    * the end.
    */
   | { readonly type: 'leave' }
+  /** Issues or renews the drain order. This input is not a stable API: programs call `Agent.orderDrains`. */
+  | ({ readonly type: 'orderDrains' } & DrainLists)
   /** A `persist` effect is durable. Each is answered by either this input or `persistFailed`. */
   | { readonly type: 'persisted'; readonly write: number }
   /** A `persist` effect failed and left the database as it was. The reducer will try again. */
@@ -292,6 +297,8 @@ export type Input =
   /** A withdrawn block has left the run directory, after it became empty and its cooldown ended. */
   | {
       readonly type: 'withdrawn';
+      /** What remained of the cooldown, if the request had `skipsCooldown`. */
+      readonly cooldownMs?: number;
       readonly pool: string;
       readonly prefix: Cidr;
       readonly request?: number;
@@ -357,6 +364,8 @@ export type ClusterEvent =
       readonly heir?: MemberId;
       readonly message: string;
     }
+  /** This node has begun or stopped to drain. */
+  | { readonly type: 'draining'; readonly isDraining: boolean }
   /** The leave is complete: this node owns no space and guards no register, so the agent may stop. */
   | { readonly type: 'left' };
 
@@ -443,7 +452,7 @@ export type Effect =
   /**
    * Moves a block to draining/, waits out its cooldown, and removes it. Safe to repeat. Answered by `withdrawn`, or by
    * `published` if the block came into use meanwhile and stays open. `skipsCooldown`: its one address moves with its
-   * sticky name, and needs no cooldown.
+   * sticky name and needs no cooldown, or this node drains and the block's next owner waits instead.
    */
   | {
       readonly type: 'withdrawBlock';

@@ -13,7 +13,14 @@ import type { Pool } from '../../pool/types.ts';
 import { countInZones, servesZone } from '../../pool/zones.ts';
 import { capacityOf, freeCommitted, usableShares } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
-import { answerMs, isInReach, livingMembers, ownersOf } from '../members/index.ts';
+import {
+  activeMembers,
+  answerMs,
+  isDeleted,
+  isDraining,
+  isInReach,
+  ownersOf,
+} from '../members/index.ts';
 import { mayWriteOwn, readOwn } from '../register/index.ts';
 import { firstLookEndsMs } from '../replication/index.ts';
 import {
@@ -113,18 +120,20 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
 /**
  * The prefix length to request: the fair share, which is the usable blocks divided by the member count, and at least
  * one block. It does not depend on what the node owns. Smaller requests would fragment the pool, and each fragment
- * costs one record per transfer. A node requests more if its waiting ADDs need more.
+ * costs one record per transfer. A node requests more if its waiting ADDs need more, and a draining node requests
+ * only that.
  */
 function wantedLength(turn: Turn, pool: Pool): number {
   const { zones } = turn.env.replica;
-  const served = pool.zone ? countInZones(pool.zone, zones) : livingMembers(turn).length;
-  const members = Math.max(2, served, ownersOf(turn, pool.name).length);
+  const served = pool.zone ? countInZones(pool.zone, zones) : activeMembers(turn).length;
+  const owners = ownersOf(turn, pool.name).filter((owner) => !isDeleted(turn.state, owner));
+  const members = Math.max(2, served, owners.length);
   const usableLength =
     pool.blockLength - Math.ceil(Math.log2(Math.max(1, capacityOf(pool).blocks)));
   const fair = usableLength + Math.ceil(Math.log2(members));
   const backlog = backlogOf(turn.state, pool.name, turn.env.nowMs);
   const enough = Math.max(usableLength, pool.blockLength - Math.ceil(Math.log2(backlog)));
-  return Math.min(enough, fair);
+  return isDraining(turn.state) ? enough : Math.min(enough, fair);
 }
 
 function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
@@ -190,7 +199,10 @@ function pickDonor(
   const { registers } = env.replica;
   const all = ownersOf(turn, pool.name);
   const far = (member: MemberId): boolean =>
-    member !== state.member && !registers.isGone(member) && mayAsk(member);
+    member !== state.member &&
+    !registers.isGone(member) &&
+    !isDeleted(state, member) &&
+    mayAsk(member);
   const shares = usableShares(env.replica.view, pool);
   const plenty = 2n * sizeOf({ ...prefixOf(pool.prefix), length: round.length });
   const hasPlenty = (member: MemberId): boolean => (shares.get(member) ?? 0n) >= plenty;

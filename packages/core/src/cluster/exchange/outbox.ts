@@ -7,6 +7,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { boundOf } from '../../estate/durableTransfer.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
 import { promiseOf } from '../../estate/promises.ts';
+import { passOnCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
 import { isPublished, isSigned, isWhole, receiveUpdate } from '../replication/index.ts';
@@ -28,6 +29,7 @@ type Ack = Extract<Message, { type: 'ack' }>;
 export function sendGrant(turn: Turn, _: Durable, grant: Extract<Change, { kind: 'grant' }>): void {
   beginPauses(turn, grant.to);
   watchOldestGrant(turn, grant.to);
+  passOnCooldowns(turn, grant.to, grant.record.body);
   send(turn, grant.to, grantMessage(turn, grant));
 }
 
@@ -56,6 +58,7 @@ export function resendTo(turn: Turn, to: MemberId, after: number): void {
     const { counter, record, to: whom } = entry;
     if (whom !== to || counter <= after) continue;
     if (record.body.kind === 'grant') {
+      passOnCooldowns(turn, to, record.body);
       send(turn, to, grantMessage(turn, entry));
     } else if (!isSent) {
       send(turn, to, { type: 'collect', owner: turn.state.member });

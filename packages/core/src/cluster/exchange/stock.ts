@@ -10,7 +10,7 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { estateFor, isClosable, isHeld, sizeIn } from '../blocks/index.ts';
+import { cooldownsWakeMs, estateFor, isClosable, isHeld, sizeIn } from '../blocks/index.ts';
 import { type BlockStock, type Message, maxOffers, type Stock } from '../contract/index.ts';
 import { canTake } from '../register/index.ts';
 import {
@@ -69,7 +69,8 @@ export function stockOf(
       0n,
     );
   const offered = mayGrant ? count(spare, 'reserve') : 0n;
-  const waiting = count(estate, 'resting') + count(usable, 'reserve') - offered;
+  const cooling = mayGrant ? count(estateFor(turn, 'grantSoon'), 'reserve') - offered : 0n;
+  const waiting = count(estate, 'resting') + count(usable, 'reserve') - offered - cooling;
   // These holdings cannot be offered yet: the guardians have decided their acceptance, but this node has not stored
   // their records.
   const unstored = estate.holdings.filter(
@@ -87,11 +88,26 @@ export function stockOf(
     .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
   return {
     ...counts,
+    ...(cooling > 0n && withCoolingReserve(turn, pool, counts, cooling)),
     moving: bounded(arriving + opening + BigInt(counts.moving)),
     reserve: mayGrant ? blocksFor(spare, pool, excluded, maxOffers) : [],
     idle: idle.slice(0, maxOffers),
     held: bounded(waiting + BigInt(counts.held)),
     owned: bounded(owned),
+  };
+}
+
+/** Adds the reserve addresses whose cooldown has come from a draining node to those of the open blocks. */
+function withCoolingReserve(
+  { state, env }: Turn,
+  { name }: Pool,
+  inBlocks: Pick<Stock, 'cooling' | 'cooldownMs'>,
+  inReserve: bigint,
+): Pick<Stock, 'cooling' | 'cooldownMs'> {
+  const leftMs = Math.max(1, Math.ceil(cooldownsWakeMs(state, name) - env.nowMs));
+  return {
+    cooling: bounded(inReserve + BigInt(inBlocks.cooling)),
+    cooldownMs: inBlocks.cooling > 0 ? Math.min(inBlocks.cooldownMs, leftMs) : leftMs,
   };
 }
 

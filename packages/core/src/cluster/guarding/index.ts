@@ -15,6 +15,7 @@ export {
   onAsk,
   takeUp,
 } from './acceptors.ts';
+export { isVacated, mayMoveForDrain } from './drained.ts';
 export { endangeredDurable, knownDurable } from './durable.ts';
 export { saysHeard } from './endsHeard.ts';
 export {

@@ -20,9 +20,10 @@ import {
   quorumOf,
   silentHeartbeats,
 } from '../../register/index.ts';
-import { contactWith, isMissedFor, missedMs, silentMs } from '../members/index.ts';
+import { contactWith, isDeleted, isMissedFor, missedMs, silentMs } from '../members/index.ts';
 import { isSigned } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
+import { isVacated, mayMoveForDrain } from './drained.ts';
 import { changesOf } from './endsHeard.ts';
 
 /** The most reserve blocks that a guardian may reclaim in one write without waiting for the reclaim delay. */
@@ -37,11 +38,18 @@ export function isOutOfPlace(
 ): boolean {
   if (ask.type !== 'accept' || from === ask.owner) return false;
   const next = ask.body.kind === 'keep' ? undefined : ask.body.step?.next;
-  if (next && !isAnyLost(turn, kept) && !isSubstitution(turn, kept.record.set, next)) return true;
+  if (next && !mayMove(turn, kept, next)) return true;
   // A record with an invalid signature can never be published, so the space that it transfers would be lost.
   const isLost = (record: SignedRecord): boolean => !isSigned(turn, record);
   return changesOf(ask.body).some(
     (change) => !isInPlace(turn, kept.record, change) || recordsOf(change).some(isLost),
+  );
+}
+
+function mayMove(turn: Turn, kept: AcceptorState<Estate, Change>, next: GuardianSet): boolean {
+  const { owner, set } = kept.record;
+  return (
+    isAnyLost(turn, kept) || isSubstitution(turn, set, next) || mayMoveForDrain(turn, owner, set)
   );
 }
 
@@ -74,19 +82,21 @@ function mayTakeBlocks(
   return readsPartialReclaims(turn, owner, set) && contactWith(turn, owner) === 'absent';
 }
 
-type Guarded = Pick<AcceptorState<Estate, Change>['record'], 'owner' | 'set'>;
+type Guarded = Pick<AcceptorState<Estate, Change>['record'], 'owner' | 'set' | 'accepted'>;
 
 function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
-  const { owner } = guarded;
+  const { owner, accepted } = guarded;
   const { state, env } = turn;
   switch (change.kind) {
     case 'reclaim':
       if (change.isPartial) return mayTakeBlocks(turn, guarded, change.records);
+      if (isDeleted(state, owner)) return true;
       // Vote only if this node too has had no contact with the owner for the reclaim delay. Unlike the proposer, a
       // voter need not reach most of its peers. Voters have other peers, so that condition could block the reclaim
       // forever.
       return silentMs(turn, owner) >= state.tuning.reclaimMs;
     case 'seal':
+      if (!change.now && accepted && isVacated(turn, accepted.cell.value)) return true;
       return isOrdered(
         state.network,
         { admissions: env.replica.admissions, verify: env.verify },

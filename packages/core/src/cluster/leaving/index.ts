@@ -1,7 +1,10 @@
 /**
- * Owns: the steps by which this node leaves the cluster.
- * May call: blocks, fences, guarding, members, proposing, register, writes.
- * Notifies: the agent, with the event `left`.
+ * Owns: the steps by which this node leaves the cluster, and the drain order, which starts their reversible part.
+ * May call: blocks, exchange, fences, guarding, members, peering, proposing, recovery, register, writes.
+ * Notifies: the agent, with the events `left` and `draining`.
  * Never: finish while another member needs this node as a guardian.
  */
+export { drainPeerLost, drainsDue, drainsWakeMs } from './drain.ts';
+export { onDrains, orderDrains, reviewDrains, tellDrains } from './drainOrder.ts';
+export { drainSpaceDue } from './drainSpace.ts';
 export { beginLeaving, leaveDue } from './leave.ts';

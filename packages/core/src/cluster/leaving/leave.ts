@@ -1,9 +1,3 @@
-/**
- * Leaving the cluster, in order: blocks are withdrawn as they become empty; the reserve is granted to other members;
- * the register is sealed; and the node stays until it no longer guards any register.
- */
-import { bitsOf, formatPrefix, prefixOf, sizeOf, supernet } from '../../address/index.ts';
-import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { wholeReserve } from '../../estate/index.ts';
 import { mayReceive } from '../../fence/index.ts';
@@ -13,13 +7,14 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import { estateFor, hasBlocks, shutAll } from '../blocks/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { keptNow, publishProof } from '../guarding/index.ts';
-import { isReachable, livingMembers, seemsAlive } from '../members/index.ts';
+import { isOneStaying, isReachable, livingMembers, seemsAlive } from '../members/index.ts';
 import { isBusy } from '../proposing/index.ts';
 import { guardedFrom, openBorn, readOwn } from '../register/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { passOnDurable } from './durable.ts';
 import { passOnPinned } from './pinned.ts';
+import { adjacentOwner, grantToOneOf } from './recipient.ts';
 
 /**
  * How long a leaving node waits for its open blocks to return to the reserve before it grants the reserve. Example: it
@@ -73,13 +68,12 @@ function isAboutToBeGuarded(turn: Turn): boolean {
   const inReach = livingMembers(turn).filter(
     (member) => member === state.member || state.peers.get(member)?.connected,
   );
-  return kept < guardedFrom && inReach.length >= guardedFrom;
+  return kept < guardedFrom && inReach.length >= guardedFrom && !isOneStaying(state);
 }
 
 /**
  * Grants the reserve in as few prefixes as possible, except space that containers of an earlier member on this machine
- * use. Each prefix goes to the owner of the adjacent space, so that the two can coalesce, or else to a member with a
- * small share. Arbitrary recipients would unbalance and fragment the pool, and each fragment costs a record.
+ * use.
  */
 function handOver(turn: Turn): boolean {
   const { state, env } = turn;
@@ -92,13 +86,10 @@ function handOver(turn: Turn): boolean {
     wholeReserve(estate, pool).map((prefix) => ({ pool, prefix })),
   );
   for (const { pool, prefix } of given) {
-    const beside = env.replica.view.lookup(pool, besideOf(prefixOf(prefix)))?.owner;
+    const beside = adjacentOwner(turn, { pool, prefix });
     if (beside !== undefined && isComing(turn, beside)) continue;
     const able = recipientsOf(turn, pool, heirs);
-    if (able.length === 0) continue;
-    const to = able.find((heir) => heir === beside) ?? poorer(turn, pool, able);
-    const { length } = prefixOf(prefix);
-    intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix });
+    if (able.length > 0) grantToOneOf(turn, { pool, prefix }, able);
   }
   return given.length > 0;
 }
@@ -136,29 +127,6 @@ function isComing(turn: Turn, member: MemberId): boolean {
     send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
   }
   return true;
-}
-
-/**
- * Draws two of `heirs`, which must not be empty, and returns the one with the smaller share of the pool. Always
- * choosing the smallest owner would fail if it is leaving too and has not said so: three such members would pass the
- * same prefixes around forever.
- */
-function poorer({ env }: Turn, pool: string, heirs: readonly MemberId[]): MemberId {
-  const shares = env.replica.view.shares(pool);
-  const drawn = (): MemberId => heirs[Math.floor(env.random() * heirs.length)] as MemberId;
-  const [one, other] = [drawn(), drawn()];
-  return (shares.get(one) ?? 0n) < (shares.get(other) ?? 0n) ? one : other;
-}
-
-/**
- * The adjacent address in a prefix's sibling, the other half of its supernet: 10.0.2.255 for 10.0.3.0/24, and not
- * 10.0.4.0.
- */
-function besideOf(prefix: Prefix): Cidr {
-  const whole = supernet(prefix) ?? prefix;
-  const isFirst = whole.value === prefix.value;
-  const value = isFirst ? prefix.value + sizeOf(prefix) : prefix.value - 1n;
-  return formatPrefix({ ...prefix, value, length: bitsOf(prefix.family) });
 }
 
 /**

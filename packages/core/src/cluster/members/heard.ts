@@ -156,7 +156,7 @@ function hearsMost({ state, env }: Turn, but: MemberId): boolean {
   let others = 0;
   let heard = 0;
   for (const member of state.stayConnectedTo?.keys() ?? livingMembers({ state, env })) {
-    if (member === but || member === state.member) continue;
+    if (member === but || member === state.member || state.drains?.deleted.has(member)) continue;
     others += 1;
     if (state.peers.get(member)?.connected === true) heard += 1;
   }

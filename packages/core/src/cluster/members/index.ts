@@ -4,6 +4,15 @@
  * Never: conclude from silence that an address is free.
  */
 export { announce, onAnnounce, onMembership } from './announce.ts';
+export {
+  activeMembers,
+  hasDrains,
+  isAway,
+  isDeleted,
+  isDraining,
+  isOneStaying,
+  isOutgoing,
+} from './drained.ts';
 export { durableDueMs, isDurableInheritable } from './durable.ts';
 export {
   answerMs,

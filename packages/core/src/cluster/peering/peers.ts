@@ -16,7 +16,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { isGuardian } from '../../register/index.ts';
 import { keptNow } from '../guarding/index.ts';
-import { livingMembers, missedMs } from '../members/index.ts';
+import { activeMembers, missedMs } from '../members/index.ts';
 import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 
 /** A randomly chosen peer ("neighbour") is replaced if this node cannot reach it within this time. Milliseconds. */
@@ -49,7 +49,7 @@ export function peersDue(turn: Turn): void {
   // Iterate over all members only if a neighbour must be drawn: in a mass join, this function runs once per new member.
   const isComplete = wasLarge && staying.length >= state.tuning.neighbours;
   if (!isComplete || env.nowMs >= state.renewAtMs) {
-    const living = livingMembers(turn);
+    const living = activeMembers(turn);
     const isLarge = living.length > (wasLarge ? meshUpTo * shrunk : meshUpTo);
     if (!isLarge) return stayConnectedToAll(turn);
     own.neighbours = drawNeighbours(turn, living, needed, staying);

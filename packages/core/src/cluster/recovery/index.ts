@@ -4,6 +4,7 @@
  * Notifies: the agent, with the event `forgotten`.
  * Never: take space without a decision of its owner's guardians.
  */
+export { watchAway } from './away.ts';
 export { dropRecovery, dropRetired, guardiansKnown, longestPauseMs } from './cases.ts';
 export { confirmationsDue, heldDownFor, noteConfirmation } from './confirming.ts';
 export { publishedTakeBacks } from './endGrants.ts';

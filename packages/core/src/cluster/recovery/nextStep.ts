@@ -9,6 +9,7 @@
  * 4. Transfers to this node are accepted here, and then dropped from the outbox.
  * 5. The owner's grants to other silent members are completed or taken back.
  * 6. Guardians that are themselves departed or silent are replaced.
+ * 7. The register of a deleted owner without an open block is sealed.
  */
 
 import type { MemberId } from '../../crypto/types.ts';
@@ -24,6 +25,7 @@ import { inheritHoldDown } from '../guarding/index.ts';
 import { isDurableInheritable, isOwnSealed, isSilent } from '../members/index.ts';
 import { canTake, replacement, substitution } from '../register/index.ts';
 import { estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
+import { maySealVacated, mayTakeFromDeleted } from './away.ts';
 import { longestPauseMs, type NextStep } from './cases.ts';
 import { endGrants } from './endGrants.ts';
 import {
@@ -70,7 +72,8 @@ export function nextStep(
   if (own !== undefined && (next === undefined || next.kind === 'wait')) return own;
   return (
     next ??
-    untilTaken(turn, recovery, value) ?? { kind: 'done', ...heirOf(turn, recovery, decided) }
+    untilTaken(turn, recovery, value) ??
+    sealVacated(turn, recovery, value) ?? { kind: 'done', ...heirOf(turn, recovery, decided) }
   );
 }
 
@@ -92,7 +95,7 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
   const isForget = recovery.kind === 'forget';
   const isSilentOne = recovery.kind === 'reclaim' && isSilent(turn, recovery.owner);
   const mayReclaim = isSilentOne && canTake(state) && !isOwnSealed(turn);
-  if (!isForget && !mayReclaim) return undefined;
+  if (!isForget && !mayReclaim && !mayTakeFromDeleted(turn, recovery.owner)) return undefined;
   const problem = isForget ? sealProblem(turn, recovery) : undefined;
   if (problem !== undefined) return { kind: 'refused', reason: problem };
   const first = isForget ? askAllFirst(turn, recovery) : undefined;
@@ -125,6 +128,24 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
     return { kind: 'refused', reason: forgetRefusal('heir-full', args) };
   }
   return { kind: 'write', changes: [change] };
+}
+
+/** Returns the step that removes a deleted member that has no container. Its blocks in hold-down stay in hold-down. */
+function sealVacated(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
+  const { state, env } = turn;
+  if (!maySealVacated(turn, estate) || sealProblem(turn, recovery) !== undefined) return undefined;
+  const first = askAllFirst(turn, recovery);
+  if (first !== undefined) return first;
+  const bodies = reclaimBodies(estate, state.network, state.member, 'seal');
+  inheritHoldDown(turn, estate, bodies);
+  const seal: Change = {
+    kind: 'seal',
+    to: state.member,
+    counter: (estate.out[state.member] ?? 0) + 1,
+    records: bodies.map((body) => signRecord(env.signer, body)),
+    ...ownStamp(turn),
+  };
+  return { kind: 'write', changes: [seal] };
 }
 
 /** True if the durable addresses fit both the sealed register's outbox and this node's register. */

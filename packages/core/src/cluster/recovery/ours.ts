@@ -14,7 +14,7 @@ import {
   silentHeartbeats,
 } from '../../register/index.ts';
 import { isPublishing, publishProof } from '../guarding/index.ts';
-import { isOwnSealed, silentMs } from '../members/index.ts';
+import { isAway, isOwnSealed, silentMs } from '../members/index.ts';
 import { isInSet } from '../replication/index.ts';
 import { estateOf, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isAcknowledging } from '../writes/index.ts';
@@ -35,7 +35,7 @@ export interface Read {
 export function isBack(turn: Turn, owner: MemberId): boolean {
   const { heartbeatMs } = turn.state.tuning;
   const isHeard = silentMs(turn, owner) < silentHeartbeats * heartbeatMs;
-  return isHeard && !turn.env.replica.registers.isGone(owner);
+  return isHeard && !isAway(turn, owner) && !turn.env.replica.registers.isGone(owner);
 }
 
 /** Records which grants the owner has accepted. Those from this node are published, and dropped from its outbox. */

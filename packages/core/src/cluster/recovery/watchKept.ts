@@ -15,6 +15,7 @@ import type { Input } from '../contract/index.ts';
 import { isGivenUp, keptNow, passOnHoldDown } from '../guarding/index.ts';
 import {
   hasSynchronized,
+  isDeleted,
   isInReach,
   isOwnSealed,
   isReachable,
@@ -85,7 +86,8 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   // A seal counts even without a published proof, since the heir may have died first. Silence cannot be relied on here:
   // the owner may still run in quarantine, and send occasional messages.
   const isGone = registers.isGone(owner) || estate.sealed === true;
-  const isLost = isGone || isSilent(turn, owner) || isLongDead(turn, owner);
+  const isLost =
+    isGone || isSilent(turn, owner) || isLongDead(turn, owner) || isDeleted(state, owner);
   const isQuiet = silentMs(turn, owner) >= silentHeartbeats * state.tuning.heartbeatMs;
   if (!isLost && !isQuiet) return;
   callGuardians(turn, owner);

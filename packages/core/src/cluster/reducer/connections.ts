@@ -3,9 +3,11 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { acknowledgedCounter } from '../../estate/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
+import { remindOfCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { donorGone, endPause, resendNow } from '../exchange/index.ts';
 import { latestKept, onOwnerLost } from '../guarding/index.ts';
+import { drainPeerLost, tellDrains } from '../leaving/index.ts';
 import { connected, disconnected, estranged, isReachable, knownMembers } from '../members/index.ts';
 import { compareNames } from '../names/index.ts';
 import { forgetsMayWork } from '../recovery/index.ts';
@@ -150,6 +152,7 @@ export function onDisconnected(turn: Turn, member: MemberId, isSilent = false): 
   onOwnerLost(turn, member);
   dropFirstStart(turn, member);
   donorGone(turn, member);
+  drainPeerLost(turn, member);
 }
 
 /**
@@ -169,6 +172,8 @@ export function onHello(turn: Turn, from: MemberId, message: Hello): void {
   if (message.asks) greet(turn, from);
   learnCounters(turn, from, message);
   learnCopied(turn, from, message);
+  tellDrains(turn, from);
+  remindOfCooldowns(turn, from);
   // In a small cluster, a joining node need not wait for its first sync. It still waits if a peer is already sending
   // its replicated set, which may be large.
   if (message.isSmall && turn.state.diffFrom === undefined) endNew(turn);

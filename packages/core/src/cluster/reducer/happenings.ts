@@ -3,6 +3,7 @@
 import { closeContradicted, recount, watchDisputes } from '../blocks/index.ts';
 import { retryWaiting } from '../exchange/index.ts';
 import { answerEarly } from '../guarding/index.ts';
+import { reviewDrains } from '../leaving/index.ts';
 import { peersChanged } from '../peering/index.ts';
 import {
   learnGiven,
@@ -54,6 +55,7 @@ export function hear(turn: Turn, happening: Happening): void {
       return answerEarly(turn, happening.owner);
     case 'members':
       judgeConnections(turn);
+      reviewDrains(turn);
       // The best choice of guardians may have changed, and deferred grants may be acceptable now.
       membersChanged(turn);
       zonesDue(turn);

@@ -21,7 +21,7 @@ import {
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { waitingForHandovers } from '../handover/index.ts';
-import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
+import { isDraining, isReachable, type Knowledge, livingMembers } from '../members/index.ts';
 import { hearers, heldDownFor } from '../recovery/index.ts';
 import {
   awaitedByCopy,
@@ -268,7 +268,8 @@ function waitingForSpace(
   const isLow =
     state.wanted.has(name) || latest !== undefined || free < watermarksOf(state, pool).lowFree;
   const isShort =
-    capacityOf(pool).blocks > 0 && (getsOnDemand(state, name) ? isHindered(state, latest) : isLow);
+    capacityOf(pool).blocks > 0 &&
+    (getsOnDemand(state, name) || isDraining(state) ? isHindered(state, latest) : isLow);
   // Report nothing while enough addresses are free. An empty reserve alone is harmless, and normal in a small pool.
   if (!isShort) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))

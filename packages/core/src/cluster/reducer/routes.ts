@@ -2,7 +2,9 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import {
+  cooldownsDue,
   endWiped,
+  onCooldowns,
   onDurable,
   onProbed,
   onWithheld,
@@ -41,7 +43,7 @@ import {
   onStillUsed,
 } from '../guarding/index.ts';
 import { onHandover } from '../handover/index.ts';
-import { beginLeaving } from '../leaving/index.ts';
+import { beginLeaving, drainsDue, onDrains, orderDrains } from '../leaving/index.ts';
 import { heard, onAnnounce, onMembership } from '../members/index.ts';
 import { onFindVm, onKeptRefused, onNames, onVmFound } from '../names/index.ts';
 import {
@@ -169,6 +171,8 @@ function onHostInput(turn: Turn, input: Input): void {
       // Ignore the result of a hold-down probe while this node has no quorum. An unanswered probe may then mean that
       // this node is cut off.
       return canTake(turn.state) ? onProbed(turn, input) : undefined;
+    case 'orderDrains':
+      return orderDrains(turn, input);
     case 'lossAccepted':
       return endWiped(turn);
   }
@@ -271,11 +275,13 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
   }
 }
 
-type PinMessage = Extract<Message, { type: 'pins' | 'pinsStored' }>;
+type OtherMessage = Extract<Message, { type: 'pins' | 'pinsStored' | 'drains' | 'cooldowns' }>;
 
-function onOtherMessage(turn: Turn, from: MemberId, message: PinMessage | NameMessage): void {
+function onOtherMessage(turn: Turn, from: MemberId, message: OtherMessage | NameMessage): void {
   if (message.type === 'pins') onPins(turn, from, message);
   else if (message.type === 'pinsStored') onPinsStored(turn, from, message.id);
+  else if (message.type === 'drains') onDrains(turn, from, message);
+  else if (message.type === 'cooldowns') onCooldowns(turn, message);
   else onNameMessage(turn, from, message);
 }
 
@@ -338,6 +344,8 @@ function onExchange(
 }
 
 function onTick(turn: Turn): void {
+  cooldownsDue(turn);
+  drainsDue(turn);
   registersDue(turn);
   const { booted, startedAtMs, tuning } = turn.state;
   compareDue(turn);

@@ -19,7 +19,7 @@ import type { Effect, Env, Input } from '../contract/index.ts';
 import { addWanted, endDeferral, retryWaiting } from '../exchange/index.ts';
 import { fencesDue } from '../fences/index.ts';
 import { handoversDue } from '../handover/index.ts';
-import { leaveDue } from '../leaving/index.ts';
+import { drainSpaceDue, leaveDue } from '../leaving/index.ts';
 import { announce } from '../members/index.ts';
 import { namesDue } from '../names/index.ts';
 import { peersDue } from '../peering/index.ts';
@@ -232,6 +232,7 @@ function upkeep(turn: Turn): void {
   else smallPoolsDue(turn);
   requestsDue(turn);
   leaveDue(turn);
+  drainSpaceDue(turn);
 }
 
 // This section handles the revocation of this node by an authority.

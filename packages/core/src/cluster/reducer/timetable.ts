@@ -1,6 +1,6 @@
 /** The periodic work on registers, and the time of the next tick. */
 
-import { openingMs, restsDue } from '../blocks/index.ts';
+import { cooldownsWakeMs, openingMs, restsDue } from '../blocks/index.ts';
 import { censusWakeMs, takeLeftovers } from '../census/index.ts';
 import { checkpointsBeat, checkpointsWakeMs } from '../checkpoints/index.ts';
 import type { Env } from '../contract/index.ts';
@@ -19,6 +19,7 @@ import {
   tellStillUsed,
 } from '../guarding/index.ts';
 import { handoversWakeMs } from '../handover/index.ts';
+import { drainsWakeMs } from '../leaving/index.ts';
 import { dropPastPeers, durableDueMs } from '../members/index.ts';
 import { namesWakeMs } from '../names/index.ts';
 import { peersChanged } from '../peering/index.ts';
@@ -85,6 +86,7 @@ function registersWakeMs(state: State, nowMs: number): number {
   const { proposing, isSetStale, moveAtMs, lookAtMs } = state.register;
   let atMs = Math.min(state.heartbeatAtMs, proposing?.timeoutAtMs ?? Number.POSITIVE_INFINITY);
   atMs = Math.min(atMs, censusWakeMs(state), checkpointsWakeMs(state));
+  atMs = Math.min(atMs, drainsWakeMs(state, nowMs), cooldownsWakeMs(state));
   for (const { dueMs } of state.seeds.values()) atMs = Math.min(atMs, dueMs);
   if (!state.booted || state.quarantined) return atMs;
   const lookMs = Math.max(moveAtMs, isSetStale ? 0 : lookAtMs);

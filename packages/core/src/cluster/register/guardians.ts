@@ -10,13 +10,14 @@ import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { largeSet, largeSetFrom, smallSet } from '../../register/guardians.ts';
 import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishing } from '../guarding/index.ts';
-import { hasSynchronized, livingMembers } from '../members/index.ts';
+import { hasSynchronized, isDeleted, isOutgoing } from '../members/index.ts';
 import { hurry, isBusy } from '../proposing/index.ts';
 import { isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 import { hasAbstaining } from './abstaining.ts';
 import { isKeptAlone } from './inReach.ts';
 import { isLongLost, noteReplaced, unreachableGuardians } from './lost.ts';
 import { moveOwn } from './own.ts';
+import { needsGuardians } from './unguarded.ts';
 import { areConnected, comeMs, guardedFrom, isUnguarded, wantedGuardians } from './wanted.ts';
 
 /** Marks the choice of guardians as stale, after members joined, departed or changed. */
@@ -85,7 +86,7 @@ function wantedChange(
   const isSame = sameSet({ ...current, members }, current) && !hasAbstaining(turn, current);
   if (members.length === 0 || isSame) return undefined;
   const shrinks = members.length < guardedFrom && current.members.length >= guardedFrom;
-  return shrinks && livingMembers(turn).length >= guardedFrom ? undefined : members;
+  return shrinks && needsGuardians(turn) ? undefined : members;
 }
 
 /**
@@ -121,7 +122,10 @@ function areInOffice(turn: Turn, set: GuardianSet): boolean {
   const { members } = turn.env.replica;
   const { relieved } = turn.state.register;
   const isThere = ({ member, store }: Guardian): boolean =>
-    member !== relieved && members.get(member)?.store === store && !isLongLost(turn, member);
+    member !== relieved &&
+    members.get(member)?.store === store &&
+    !isLongLost(turn, member) &&
+    !isOutgoing(turn.state, member);
   return set.members.length >= smallSet && set.members.every(isThere) && !hasAbstaining(turn, set);
 }
 
@@ -163,7 +167,9 @@ function stillAwaited({ state, env }: Turn): readonly Guardian[] | undefined {
   const { drawn, lookAtMs } = state.register;
   const { registers } = env.replica;
   const isOver = drawn.length === 0 || env.nowMs >= lookAtMs || !isLargeCluster(state);
-  return isOver || drawn.some(({ member }) => registers.isGone(member)) ? undefined : drawn;
+  const isUnfit = ({ member }: Guardian): boolean =>
+    registers.isGone(member) || isDeleted(state, member);
+  return isOver || drawn.some(isUnfit) ? undefined : drawn;
 }
 
 /** True if the guardians should be reconsidered: the membership changed, or drawn guardians did not connect in time. */

@@ -59,6 +59,7 @@ export {
   awaitsConfirmation,
   boot,
   bootWhenReady,
+  confirmIfOthersDeleted,
   isConfirmed,
   learnCounters,
   learnProof,

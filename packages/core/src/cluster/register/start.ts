@@ -20,7 +20,7 @@ import {
 } from '../blocks/index.ts';
 import type { Input, Message } from '../contract/index.ts';
 import { feedAll, onSign, takeUp } from '../guarding/index.ts';
-import { livingMembers } from '../members/index.ts';
+import { connectedPeers, isDeleted, livingMembers } from '../members/index.ts';
 import { planSync } from '../replication/index.ts';
 import { type Durable, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
@@ -163,6 +163,23 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
  */
 export function requireConfirmation({ state }: Turn): void {
   if (!state.booted && isKeptAlone(state)) sliceOf(state, 'register').needsConfirmation = true;
+}
+
+/**
+ * Waives the confirmation of the register if all other members are deleted, and this node is the only guardian of each.
+ * None of them can confirm it, and none has changed its own register without this node.
+ */
+export function confirmIfOthersDeleted(turn: Turn): void {
+  const { state, env } = turn;
+  if (!awaitsConfirmation(state) || state.register.doubtedBy.size > 0) return;
+  // A connected peer confirms or contradicts this start itself.
+  if (connectedPeers(turn).length > 0 || state.strangers.size > 0) return;
+  const isKeptOnlyHere = (owner: MemberId): boolean =>
+    env.replica.registers.latest(owner)?.members.every(({ member }) => member === state.member) ===
+    true;
+  const others = othersOf(turn);
+  if (others.length > 0 && others.every((each) => isDeleted(state, each) && isKeptOnlyHere(each)))
+    sliceOf(state, 'register').needsConfirmation = false;
 }
 
 /** Waives the confirmation of the register, because this node is force-forgetting all members that could give it. */

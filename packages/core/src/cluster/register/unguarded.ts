@@ -7,9 +7,11 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import {
+  activeMembers,
+  isDeleted,
+  isOneStaying,
   isReachable,
   type Knowledge,
-  livingMembers,
   type Moment,
   missedMs,
 } from '../members/index.ts';
@@ -24,15 +26,19 @@ const patienceMs = 3_000;
 /** True if this node stores its register alone although it knows three members or more. */
 export function lacksGuardians(known: Knowledge): boolean {
   const kept = known.state.register.proposing?.proposer.set.members.length ?? 1;
-  return kept < guardedFrom && knowsEnoughMembers(known);
+  return kept < guardedFrom && needsGuardians(known);
 }
 
-/** True if `livingMembers` would list at least `guardedFrom`. It stops counting there, because every status report asks. */
-function knowsEnoughMembers({ state, env }: Knowledge): boolean {
+/**
+ * True if `activeMembers` would list at least `guardedFrom`, unless all but one of them drain. It stops counting there,
+ * because every status report asks.
+ */
+export function needsGuardians({ state, env }: Knowledge): boolean {
+  if (isOneStaying(state)) return false;
   const { present, admissions } = env.replica;
   const living = new Set([state.member]);
   for (const member of present.keys()) {
-    if (admissions.isAdmitted(member)) living.add(member);
+    if (admissions.isAdmitted(member) && !isDeleted(state, member)) living.add(member);
     if (living.size >= guardedFrom) return true;
   }
   return false;
@@ -44,7 +50,7 @@ function knowsEnoughMembers({ state, env }: Knowledge): boolean {
  */
 export function guardiansWaitMs(node: Knowledge & Moment): number {
   if (!lacksGuardians(node)) return 0;
-  const members = livingMembers(node);
+  const members = activeMembers(node);
   const absent = members.filter((member) => !isReachable(node.state, member));
   const lacking = guardedFrom - (members.length - absent.length);
   if (lacking <= 0) return Number.POSITIVE_INFINITY;
@@ -62,7 +68,7 @@ export function missingGuardians(known: Knowledge): readonly MemberId[] {
   const { state } = known;
   if (!state.booted || state.quarantined || state.isLeaving || !lacksGuardians(known)) return [];
   // In a large cluster, a member is missing only if it was dialled without success.
-  return livingMembers(known).filter(
+  return activeMembers(known).filter(
     (member) => !isReachable(state, member) && (!isLargeCluster(state) || state.called.has(member)),
   );
 }

@@ -4,10 +4,15 @@ import { toHex, utf8 } from '../../crypto/index.ts';
 import type { MemberId, Signer } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { memoized, once } from '../../memoized.ts';
-import { fillGuardians, smallSet } from '../../register/guardians.ts';
+import { fillGuardians, largeSet, smallSet } from '../../register/guardians.ts';
 import { type Candidate, chooseGuardians, quorumOf, sameSet } from '../../register/index.ts';
+import { mayMoveForDrain } from '../guarding/index.ts';
 import {
+  activeMembers,
   connectedPeers,
+  hasDrains,
+  isDraining,
+  isOutgoing,
   isOwnSealed,
   isReachable,
   livingMembers,
@@ -19,6 +24,7 @@ import {
 import { isLargeCluster, longestPause, send, sliceOf, type Turn } from '../state/index.ts';
 import { willing } from './abstaining.ts';
 import { isLongLost, isLongMissed, isUnreachable, notFlapping } from './lost.ts';
+import { amongFewStaying } from './staying.ts';
 
 /** The cluster size from which guardians store a register, instead of its owner alone. */
 export const guardedFrom = 3;
@@ -59,20 +65,24 @@ export function wantedGuardians(
   const mayCome = (member: MemberId): boolean =>
     !isConnectedOnly && (mayAnswer(turn, member) || (isNew && silentMs(turn, member) < comeMs));
   const candidates: Candidate[] = [];
-  for (const member of isOwn ? lookedAt(turn, also) : livingMembers(turn)) {
+  for (const member of isOwn ? lookedAt(turn, also) : activeMembers(turn)) {
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
     if (member === state.member && !isOwn && isOwnSealed(turn)) continue;
     const keeps = inOffice.some((each) => each.member === member);
     const lives =
       isReachable(state, member) || (keeps ? !isLongMissed(turn, member) : mayCome(member));
     const candidate = lives && !lost.includes(member) ? candidateOf(turn, member) : undefined;
-    // A joining node accepts overloaded members too: it has no space until it has guardians.
-    if (candidate && (keeps || isNew || !hasEnough(turn, candidate))) candidates.push(candidate);
+    if (candidate) candidates.push(candidate);
+  }
+  const staying = candidates.filter(({ member }) => !isDraining(state, member));
+  // A joining node accepts overloaded members too: it has no space until it has guardians.
+  const light = isNew ? staying : notOverloaded(turn, staying, inOffice);
+  const fit = isOwn ? fitForOwn(turn, light, lost.length > 0 ? smallSet : guardedFrom) : light;
+  if (hasDrains(state) && fit.length < guardedFrom) {
+    const draining = candidates.filter(({ member }) => isDraining(state, member));
+    return amongFewStaying(turn, owner, { staying: fit, draining }, inOffice);
   }
   // Prefer the current guardians, because the random choice differs from node to node and after every join.
-  const fit = isOwn
-    ? fitForOwn(turn, candidates, lost.length > 0 ? smallSet : guardedFrom)
-    : candidates;
   return chooseGuardians(fit, owner, seatsOf(turn, owner), preferred);
 }
 
@@ -144,13 +154,14 @@ const draws = 64;
  * sample.
  */
 function lookedAt(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId> {
-  const living = livingMembers(turn);
+  const living = activeMembers(turn);
   if (living.length <= draws) return living;
+  const staying = living.filter((member) => !isDraining(turn.state, member));
   const looked = new Set(preferred);
   for (const member of looked) if (!living.includes(member)) looked.delete(member);
   looked.add(turn.state.member);
   for (let draw = 0; draw < draws; draw += 1)
-    looked.add(living[Math.floor(turn.env.random() * living.length)] as MemberId);
+    looked.add(staying[Math.floor(turn.env.random() * staying.length)] ?? turn.state.member);
   return looked;
 }
 
@@ -164,7 +175,7 @@ function lookedAt(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId
 /** A guardian of more registers than this is overloaded. It is four times the average of six. */
 const mostKept = 24;
 
-/** Randomly picks at most one overloaded guardian of this node to be replaced. */
+/** Randomly picks at most one overloaded guardian of this node to be replaced. During a drain, all may be overloaded. */
 export function relieve(turn: Turn): void {
   const { state, env } = turn;
   const set = state.register.proposing?.proposer.set.members ?? [];
@@ -173,14 +184,25 @@ export function relieve(turn: Turn): void {
     const isTooMany = kept > mostKept && each.member !== state.member;
     return isTooMany && env.random() < (kept - mostKept) / kept;
   });
-  sliceOf(state, 'register').register.relieved = isLargeCluster(state)
-    ? tooMany?.member
-    : undefined;
+  sliceOf(state, 'register').register.relieved =
+    isLargeCluster(state) && !hasDrains(state) ? tooMany?.member : undefined;
 }
 
 /** True if a guardian should get no more registers. Never in a small cluster, which may have no alternative. */
 function hasEnough({ state, env }: Turn, guardian: Guardian): boolean {
   return isLargeCluster(state) && env.replica.registers.keptBy(guardian) >= mostKept;
+}
+
+/** The candidates that are in office or not overloaded. During a drain, all of them if too few would remain. */
+function notOverloaded(
+  turn: Turn,
+  all: readonly Candidate[],
+  inOffice: readonly Guardian[],
+): readonly Candidate[] {
+  const light = all.filter(
+    (each) => inOffice.some(({ member }) => member === each.member) || !hasEnough(turn, each),
+  );
+  return hasDrains(turn.state) && light.length <= largeSet ? all : light;
 }
 
 /** The candidates without the overloaded guardian that `relieve` picked, if at least `least` remain. */
@@ -236,6 +258,7 @@ function substitutes(
     member !== owner &&
     !set.members.some((each) => each.member === member) &&
     state.peers.get(member)?.isLeaving !== true &&
+    !isOutgoing(state, member) &&
     (isReachable(state, member) || mayAnswer(turn, member));
   const free = livingMembers(turn)
     .filter(isFree)
@@ -250,7 +273,7 @@ function substitutes(
 
 /**
  * Chooses a new, possibly smaller set of guardians once a guardian has departed or was unreachable for the reclaim
- * delay. Returns undefined if there is no such guardian, or if too few other members are connected.
+ * delay, or for a drain. Returns undefined if there is no such reason, or if too few other members are connected.
  */
 export function replacement(
   turn: Turn,
@@ -259,8 +282,9 @@ export function replacement(
 ): readonly Guardian[] | undefined {
   const isLost = ({ member }: Guardian): boolean =>
     member !== turn.state.member && isLongLost(turn, member);
-  if (!set.members.some(isLost)) return undefined;
+  if (!set.members.some(isLost) && !mayMoveForDrain(turn, owner, set)) return undefined;
   const members = wantedGuardians(turn, owner, set.members);
-  if (members.length < guardedFrom || sameSet({ ...set, members }, set)) return undefined;
+  const least = hasDrains(turn.state) ? 1 : guardedFrom;
+  if (members.length < least || sameSet({ ...set, members }, set)) return undefined;
   return areConnected(turn, members) ? members : undefined;
 }

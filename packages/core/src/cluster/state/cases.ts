@@ -100,6 +100,8 @@ export interface Census {
   readonly orders: readonly GiveUpOrder[];
   /** `--now`: skip the hold-down. */
   readonly now: boolean;
+  /** With `now`: the machines of all earlier members are off too. */
+  readonly allDestroyed?: boolean | undefined;
   readonly deadlineMs: number;
   /** When members that have not answered are asked again. */
   nextAtMs: number;

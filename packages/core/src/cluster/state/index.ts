@@ -24,6 +24,7 @@ export {
   type Offered,
   type Report,
 } from './checkpoints.ts';
+export type { Cooldown, Drains } from './drains.ts';
 export type { Handovers, Standing } from './handovers.ts';
 export { isAwaitedHere, isKept, type Names, type VmLookup } from './names.ts';
 export {

@@ -15,7 +15,7 @@ import type { PoolsByName } from '../../membership/pools.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { AcceptorState, Ask, Rules, Seed, Seen } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import type { Alarm, Input, Piece } from '../contract/index.ts';
+import type { Alarm, Input, Message, Piece } from '../contract/index.ts';
 import type {
   AddressRequest,
   Censuses,
@@ -26,6 +26,7 @@ import type {
 } from './cases.ts';
 import type { Checkpoints, CheckpointWork } from './checkpoints.ts';
 import type { Clones, Copied } from './copies.ts';
+import type { Cooldown, Drains } from './drains.ts';
 import type { Handovers } from './handovers.ts';
 import type { Names } from './names.ts';
 import type {
@@ -71,6 +72,16 @@ export interface Slices extends PublicSlices {
     /** The number of the latest request to the run directory, by `blockKey`, until the block is withdrawn. */
     readonly blockRequests: Map<string, number>;
     nextBlockRequest: number;
+    /** The cooldowns that travel with their blocks, by `blockKey`. Replaced at each change. */
+    cooldowns?: ReadonlyMap<string, Cooldown>;
+  };
+  readonly leaving: PublicSlices['leaving'] & {
+    /** It is absent until this start learns of a drain order. */
+    drains?: Drains;
+    /** A drain order whose signer this node does not know as an operator yet, as before its first sync. */
+    unverifiedDrains?:
+      | { readonly from: MemberId; readonly message: Extract<Message, { type: 'drains' }> }
+      | undefined;
   };
   readonly register: PublicSlices['register'] & {
     readonly clones: Clones;

@@ -12,6 +12,7 @@ import type { Estate } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { estateFor, hasDurable, openAgain } from '../blocks/index.ts';
 import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
+import { isDraining } from '../members/index.ts';
 import {
   blockKey,
   estateOf,
@@ -147,6 +148,11 @@ function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
     if (isOutsideZone(state, name)) return [];
     const count = offlineCount(state, name);
     const ofPool = kept.filter(({ pool }) => pool === name);
+    // A draining node keeps only the offline blocks that containers still use.
+    if (isDraining(state))
+      return ofPool
+        .filter(({ prefix }) => state.blocks.get(blockKey(name, prefix))?.used !== 0)
+        .slice(0, count);
     if (ofPool.length >= count) return ofPool.slice(0, count);
     const others = [...state.blocks.values()]
       .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)

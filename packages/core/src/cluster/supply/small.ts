@@ -9,6 +9,7 @@ import type { Pool } from '../../pool/types.ts';
 import { countInZones } from '../../pool/zones.ts';
 import { capacityOf } from '../blocks/index.ts';
 import { isScarce } from '../exchange/index.ts';
+import { isDraining } from '../members/index.ts';
 import { isOutsideZone, sliceOf, type Turn } from '../state/index.ts';
 
 /** All members together keep at most this share of a small pool open as spares, or one block each. */
@@ -18,8 +19,9 @@ const spareShare = 1 / 4;
 export function smallPoolsDue({ state, env }: Turn): void {
   const { present, zones } = env.replica;
   const { small } = sliceOf(state, 'supply');
+  const active = present.size - (state.drains?.deleted.size ?? 0);
   for (const pool of state.pools.values()) {
-    const members = Math.max(1, pool.zone ? countInZones(pool.zone, zones) : present.size);
+    const members = Math.max(1, pool.zone ? countInZones(pool.zone, zones) : active);
     const { blocks, addresses } = capacityOf(pool);
     const spares = Math.max(1, Math.floor((addresses * spareShare) / members));
     const isDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
@@ -30,13 +32,14 @@ export function smallPoolsDue({ state, env }: Turn): void {
 }
 
 /**
- * Decides whether this node counts as ready without a block of the pool. In a small or scarce pool, a node gets a block
- * only for a waiting container. It must then count as ready, because Kubernetes would otherwise start no container on
+ * Decides whether this node counts as ready without a block of the pool. In a small or scarce pool, or while it drains, a
+ * node gets a block only for a waiting container.
+ * It must then count as ready, because Kubernetes would otherwise start no container on
  * it. A joining node first makes one round of requests for space.
  */
 export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   const { onDemand } = sliceOf(state, 'supply');
-  if (isOutsideZone(state, pool.name)) return void onDemand.add(pool.name);
+  if (isOutsideZone(state, pool.name) || isDraining(state)) return void onDemand.add(pool.name);
   const { round, answers = [] } = state.demands.get(pool.name) ?? {};
   const wasRefused = round === undefined && [...answers.values()].some(({ isDry }) => isDry);
   if (capacityOf(pool).blocks === 0 || isScarce(state, pool.name, env.nowMs))

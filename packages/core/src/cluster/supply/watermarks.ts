@@ -14,6 +14,7 @@ import { prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
+  beginCooldown,
   capacityOf,
   closeUnlisted,
   estateFor,
@@ -34,6 +35,7 @@ import {
   leastBatch,
   postponeRefill,
 } from '../exchange/index.ts';
+import { isDraining } from '../members/index.ts';
 import {
   backlogOf,
   blockKey,
@@ -76,6 +78,8 @@ function ensureSpace(turn: Turn, pool: Pool): void {
     return forgetAnswers(turn, pool.name);
   }
   if (capacityOf(pool).blocks === 0) return forgetAnswers(turn, pool.name);
+  // A draining node gets a block only for a waiting container.
+  if (isDraining(state) && !state.wanted.has(pool.name)) return forgetAnswers(turn, pool.name);
   if (isCommitting(state, pool.name)) return;
   const spare = estateFor(turn, 'open');
   const excluded = excludedOf(state, pool.name, env.nowMs);
@@ -183,6 +187,9 @@ export function withdrawDue(turn: Turn): void {
 /** Handles a block's removal from the run directory. If this node owns the block, it returns to the reserve. */
 export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn' }>): void {
   const isOwn = noteWithdrawn(turn, input.pool, input.prefix);
+  // An address that is kept for a name needs no cooldown.
+  const { cooldownMs = 0 } = isKept(turn.state, input.pool, input.prefix) ? {} : input;
+  if (isOwn && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);
   if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
   keepPromise(turn, input, isOwn);
 }

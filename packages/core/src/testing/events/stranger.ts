@@ -47,6 +47,12 @@ const aboutNames = {
 
 const aboutPins = {
   pins: { type: 'pins', id: zeros, members: zeros },
+  drains: {
+    type: 'drains',
+    order: { sequence: 1, draining: ['a'], deleted: ['b'], by: 'c', signature: new Uint8Array(64) },
+    leftMs: 1,
+  },
+  cooldowns: { type: 'cooldowns', blocks: [{ pool: 'p', prefix: '10.0.0.0/26', leftMs: 1 }] },
   pinsStored: { type: 'pinsStored', id: zeros },
 } as const;
 

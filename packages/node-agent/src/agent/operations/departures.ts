@@ -355,7 +355,7 @@ function giveUp(
   parts: DepartureNeeds,
   member: MemberId,
   now: boolean,
-  { orders }: Unsafe,
+  { orders, allDestroyed }: Unsafe,
   releaseDurable?: number,
 ): Result<void> {
   const own = orders.find((order) => order.member === member);
@@ -367,7 +367,13 @@ function giveUp(
   }
   for (const each of orders) parts.departures.forgets.set(each.member, undefined);
   const others = orders.filter((order) => order !== own);
-  parts.shell.dispatch({ type: 'giveUp', orders: [own, ...others], now, releaseDurable });
+  parts.shell.dispatch({
+    type: 'giveUp',
+    orders: [own, ...others],
+    now,
+    allDestroyed: allDestroyed === true,
+    releaseDurable,
+  });
   return ok(undefined);
 }
 

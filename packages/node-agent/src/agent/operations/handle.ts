@@ -11,6 +11,7 @@ import { checkpointMethods } from './checkpoints.ts';
 import { clusterViewMethods } from './clusterView.ts';
 import { departureMethods } from './departures.ts';
 import { disputeMethods } from './disputes.ts';
+import { drainMethods } from './drains.ts';
 import { durableMethods } from './durable.ts';
 import { withPoolChoice } from './durableChoice.ts';
 import { durableFileMethods } from './durableFiles.ts';
@@ -50,6 +51,7 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     ...migrationMethods(binding),
     ...disputeMethods(binding),
     ...checkpointMethods(binding),
+    ...drainMethods(binding),
     ...departureMethods(binding, parts.tasks),
     untilReady: async (options = {}) => {
       const given = checkOptions(options, { signal: 'an AbortSignal?' });

@@ -6,6 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { isDraining } from '@hedgerow/core/internal/drains';
 import {
   type NameBinding,
   type NameChange,
@@ -171,7 +172,8 @@ export class SharedNames {
   refresh(): void {
     if (this.#ports === undefined || durablePools(this.#node).length === 0) return;
     this.#viewedMs = this.#node.env.nowMs;
-    this.#log.setView(nameLogView(this.#node, this.#isLeaving));
+    const givesUpVote = this.#isLeaving || isDraining(this.#node.shell.state);
+    this.#log.setView(nameLogView(this.#node, givesUpVote));
     this.#timer ??= this.#timers.every(tickMs, () => this.#guarded(() => this.#tick()));
     this.#flushSoon();
   }

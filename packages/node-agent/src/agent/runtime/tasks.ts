@@ -11,6 +11,10 @@ export interface Task {
 
 /** The tasks that other code reads or calls. */
 export interface Tasks {
+  readonly draining: Task & {
+    /** Call it when this node begins or stops to drain. */
+    changed(isDraining: boolean): void;
+  };
   readonly copies: Task & {
     /** Stores what the reducer knows about clones, and retries until that succeeds. */
     store(record: CloneRecord): void;

@@ -36,7 +36,16 @@ type Needs = DepartureNeeds &
 /** The other tasks that effects call. */
 type Callees = Pick<
   Tasks,
-  'copies' | 'durable' | 'hints' | 'host' | 'kernel' | 'lan' | 'names' | 'strays' | 'telling'
+  | 'copies'
+  | 'draining'
+  | 'durable'
+  | 'hints'
+  | 'host'
+  | 'kernel'
+  | 'lan'
+  | 'names'
+  | 'strays'
+  | 'telling'
 >;
 
 const unpublishedFence =
@@ -201,6 +210,8 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       return tasks.copies.store(event.record);
     case 'forgotten':
       return onForgotten(parts, event);
+    case 'draining':
+      return tasks.draining.changed(event.isDraining);
     case 'left':
       return onLeft(parts);
     default:

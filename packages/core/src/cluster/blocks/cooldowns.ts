@@ -1,0 +1,105 @@
+/**
+ * Cooldowns that travel with their blocks. A draining node cannot wait for a cooldown, because its machine may be off by
+ * then. It tells the members that may get the block, and they neither open nor offer it until the time is over.
+ *
+ * Cooldowns are kept in memory only. Safety never depends on them.
+ */
+import { overlaps, prefixOf } from '../../address/index.ts';
+import { defaultRestMs } from '../../book/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { overlapping } from '../../estate/index.ts';
+import { type Message, maxCooldowns, type Piece } from '../contract/index.ts';
+import {
+  blockKey,
+  type Cooldown,
+  estateOf,
+  type State,
+  send,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
+
+/** Records the cooldown of a block that this node has withdrawn, and tells its guardians, which may reclaim the block. */
+export function beginCooldown(turn: Turn, { pool, prefix }: Piece, leftMs: number): void {
+  const { state, env } = turn;
+  const cooldown = { pool, prefix, untilMs: env.nowMs + leftMs };
+  remember(state, [cooldown]);
+  for (const { member } of estateOf(state).guardians.members)
+    if (member !== state.member) tell(turn, member, [cooldown]);
+}
+
+/** Tells the recipient of a grant of the cooldowns in it. Call it before sending the grant. */
+export function passOnCooldowns(turn: Turn, to: MemberId, granted: Piece): void {
+  const inside = cooldownsOf(turn.state).filter(
+    ({ pool, prefix }) =>
+      pool === granted.pool && overlaps(prefixOf(prefix), prefixOf(granted.prefix)),
+  );
+  tell(turn, to, inside);
+}
+
+/** Tells a peer that has sent `hello` of the cooldowns in its own space, because its agent may have restarted. */
+export function remindOfCooldowns(turn: Turn, to: MemberId): void {
+  const { view } = turn.env.replica;
+  const owned = cooldownsOf(turn.state).filter(
+    ({ pool, prefix }) => view.lookup(pool, prefix)?.owner === to,
+  );
+  tell(turn, to, owned);
+}
+
+/**
+ * Records the cooldowns that a peer reports. One in space that this node already has must have begun before this start,
+ * or a Byzantine member could keep that space unusable.
+ */
+export function onCooldowns(
+  { state, env }: Turn,
+  { blocks }: Extract<Message, { type: 'cooldowns' }>,
+): void {
+  const { holdings } = estateOf(state);
+  const valid = blocks.flatMap(({ pool, prefix, leftMs }) => {
+    const { blockLength, restMs = defaultRestMs } = state.pools.get(pool) ?? {};
+    if (prefixOf(prefix).length !== blockLength) return [];
+    const isOwn = overlapping(holdings, pool, prefixOf(prefix)).length > 0;
+    const untilMs = Math.min(env.nowMs + leftMs, (isOwn ? state.startedAtMs : env.nowMs) + restMs);
+    return untilMs > env.nowMs ? [{ pool, prefix, untilMs }] : [];
+  });
+  remember(state, valid);
+}
+
+/** Drops the cooldowns that have ended. */
+export function cooldownsDue({ state, env }: Turn): void {
+  if (cooldownsWakeMs(state) > env.nowMs) return;
+  const running = [...(state.cooldowns ?? [])].filter(([, { untilMs }]) => untilMs > env.nowMs);
+  sliceOf(state, 'blocks').cooldowns = new Map(running);
+}
+
+/** When the next cooldown ends, in one pool or in all. */
+export function cooldownsWakeMs({ cooldowns }: State, only?: string): number {
+  let atMs = Number.POSITIVE_INFINITY;
+  for (const { pool, untilMs } of cooldowns?.values() ?? [])
+    if (only === undefined || pool === only) atMs = Math.min(atMs, untilMs);
+  return atMs;
+}
+
+function cooldownsOf({ cooldowns }: State): readonly Cooldown[] {
+  return [...(cooldowns?.values() ?? [])];
+}
+
+function remember(state: State, added: readonly Cooldown[]): void {
+  const all = new Map(state.cooldowns);
+  for (const each of added) {
+    const key = blockKey(each.pool, each.prefix);
+    if (all.size < maxCooldowns && each.untilMs > (all.get(key)?.untilMs ?? 0)) all.set(key, each);
+  }
+  sliceOf(state, 'blocks').cooldowns = all;
+}
+
+function tell(turn: Turn, to: MemberId, cooldowns: readonly Cooldown[]): void {
+  const blocks = cooldowns
+    .map(({ pool, prefix, untilMs }) => ({
+      pool,
+      prefix,
+      leftMs: Math.ceil(untilMs - turn.env.nowMs),
+    }))
+    .filter(({ leftMs }) => leftMs > 0);
+  if (blocks.length > 0) send(turn, to, { type: 'cooldowns', blocks });
+}

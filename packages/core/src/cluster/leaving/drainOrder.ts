@@ -1,0 +1,112 @@
+/**
+ * Issues, verifies and spreads the drain order. Each node forwards a newer order to all its peers, and tells every peer
+ * that connects.
+ *
+ * Guarantee: nothing is stored, so a drain ends by itself when its order is no longer renewed.
+ */
+import type { MemberId } from '../../crypto/types.ts';
+import {
+  type DrainLists,
+  type DrainOrder,
+  isDrainOrdered,
+  signDrainOrder,
+} from '../../entries/drainOrder.ts';
+import type { Message } from '../contract/index.ts';
+import { connectedPeers } from '../members/index.ts';
+import { send, sliceOf, type Turn } from '../state/index.ts';
+import { applyDrains } from './drain.ts';
+
+type Notice = Extract<Message, { type: 'drains' }>;
+
+/** An order lapses after this time. That outlasts a move of its issuer to another node. Milliseconds. */
+const lifeMs = 900_000;
+/** An unchanged order is issued again after this time. Milliseconds. */
+const renewMs = 60_000;
+
+/** Issues an order with these lists, unless the current one has them and is recent. */
+export function orderDrains(turn: Turn, lists: DrainLists): void {
+  const { state, env } = turn;
+  if (!env.replica.admissions.mayOrder(state.member)) return;
+  const draining = [...new Set(lists.draining)].sort();
+  const deleted = [...new Set(lists.deleted)].sort();
+  const { order, lapsesAtMs = 0 } = state.drains ?? {};
+  const isSame =
+    draining.join() === (order?.draining.join() ?? '') &&
+    deleted.join() === (order?.deleted.join() ?? '');
+  const needsRenewal =
+    draining.length + deleted.length > 0 && lapsesAtMs - env.nowMs <= lifeMs - renewMs;
+  if (isSame && !needsRenewal) return;
+  // The clock usually outbids orders that this node has not seen. If not, a peer replies with the newer one.
+  const sequence = Math.max((validOrder(turn)?.sequence ?? 0) + 1, Math.floor(env.wallMs ?? 0));
+  if (!Number.isSafeInteger(sequence)) return;
+  adopt(turn, signDrainOrder(state.network, env.signer, { sequence, draining, deleted }), lifeMs);
+}
+
+/** Adopts a peer's order if it is newer than this node's, and replies with this node's if it is older. */
+export function onDrains(turn: Turn, from: MemberId, message: Notice): void {
+  const { state, env } = turn;
+  const own = sliceOf(state, 'leaving');
+  const { order, leftMs } = message;
+  const known = validOrder(turn);
+  if (known === undefined || isNewer(order, known)) {
+    const { admissions } = env.replica;
+    if (!admissions.mayOrder(order.by)) own.unverifiedDrains = { from, message };
+    if (isDrainOrdered(state.network, { admissions, verify: env.verify }, order))
+      adopt(turn, order, Math.min(leftMs, lifeMs));
+  } else if (isNewer(known, order)) sendOrder(turn, from);
+  own.drains?.aware.add(from);
+}
+
+/** Tells a peer that has sent `hello` of the order in force. */
+export function tellDrains(turn: Turn, to: MemberId): void {
+  const { drains } = turn.state;
+  if (drains !== undefined && turn.env.nowMs < drains.lapsesAtMs) sendOrder(turn, to);
+}
+
+/** Evaluates the order again, because members have joined or departed, or their roles have changed. */
+export function reviewDrains(turn: Turn): void {
+  const own = sliceOf(turn.state, 'leaving');
+  const waiting = own.unverifiedDrains;
+  own.unverifiedDrains = undefined;
+  if (waiting !== undefined) onDrains(turn, waiting.from, waiting.message);
+  applyDrains(turn);
+}
+
+/** The latest order, unless its signer has lost the right to give orders. */
+function validOrder({ state, env }: Turn): DrainOrder | undefined {
+  const order = state.drains?.order;
+  return order && env.replica.admissions.mayOrder(order.by) ? order : undefined;
+}
+
+function isNewer(one: DrainOrder, other: DrainOrder): boolean {
+  return one.sequence === other.sequence ? one.by > other.by : one.sequence > other.sequence;
+}
+
+function adopt(turn: Turn, order: DrainOrder, leftMs: number): void {
+  const own = sliceOf(turn.state, 'leaving');
+  const lapsesAtMs = turn.env.nowMs + leftMs;
+  own.drains ??= {
+    order,
+    lapsesAtMs,
+    listed: new Set(),
+    deleted: new Set(),
+    unresponsive: new Set(),
+    staying: 0,
+    aware: new Set(),
+    lookAtMs: Number.POSITIVE_INFINITY,
+    pauseMs: 0,
+    handOverAtMs: 0,
+  };
+  own.drains.order = order;
+  own.drains.lapsesAtMs = lapsesAtMs;
+  // The peer that sent the order gets it too, which tells it that this node understands drains.
+  for (const peer of connectedPeers(turn)) sendOrder(turn, peer);
+  applyDrains(turn);
+}
+
+function sendOrder(turn: Turn, to: MemberId): void {
+  const { drains } = turn.state;
+  if (drains === undefined) return;
+  const leftMs = Math.max(0, Math.floor(drains.lapsesAtMs - turn.env.nowMs));
+  send(turn, to, { type: 'drains', order: drains.order, leftMs });
+}

@@ -1,0 +1,92 @@
+/**
+ * A draining node withdraws each block as it becomes empty, and grants its reserve to members that stay.
+ *
+ * Guarantees: a block in use stays open, so containers still start; the space moves by ordinary grants, so a wrong or
+ * outdated order cannot duplicate an address.
+ */
+import type { MemberId } from '../../crypto/types.ts';
+import { mayTrade, wholeReserve } from '../../estate/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import { servesZone } from '../../pool/zones.ts';
+import { isHalfFull } from '../../replica/limits.ts';
+import { estateFor, hasDurable, shut } from '../blocks/index.ts';
+import { graceMs, isStalled, whyNotReady } from '../exchange/index.ts';
+import { connectedPeers, contactWith, isDraining } from '../members/index.ts';
+import { canTake } from '../register/index.ts';
+import {
+  estateOf,
+  isAwaitedHere,
+  isMarkedOffline,
+  mayOpen,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
+import { isOnItsWay } from '../writes/index.ts';
+import { grantToOneOf } from './recipient.ts';
+
+/** A block that has not been used yet stays open for this long, because a container may have requested it. Milliseconds. */
+const leastOpenMs = 1_000;
+/** How long to wait for the answers of possible recipients to a test message. Milliseconds. */
+const answerMs = 50;
+/** The most grants in one register write. */
+const maxBatch = 64;
+
+/** Takes the next step of handing over this node's unused space, if it drains. */
+export function drainSpaceDue(turn: Turn): void {
+  const { state, env } = turn;
+  if (!isDraining(state) || state.isLeaving || !mayOpen(state) || state.quarantined) return;
+  // Without a quorum, this node could not open a block again for a container.
+  if (!canTake(state)) return;
+  withdrawEmpty(turn);
+  if (isHalfFull(env.replica.published(state.member))) return;
+  if (isOnItsWay(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
+  // The space of a `durable=only` pool has no blocks, and moves only when its owner departs.
+  for (const pool of state.pools.values()) if (!pool.durable) grantReserve(turn, pool);
+}
+
+function withdrawEmpty(turn: Turn): void {
+  const { state, env } = turn;
+  for (const block of state.blocks.values()) {
+    const { pool, prefix, phase, emptySinceMs, openedAtMs } = block;
+    if (phase !== 'open' || emptySinceMs === undefined || hasDurable(state, block)) continue;
+    if (isMarkedOffline(state, pool, prefix) || isAwaitedHere(state, pool, prefix)) continue;
+    const wasUsed = emptySinceMs > openedAtMs;
+    const dueMs = wasUsed ? emptySinceMs : openedAtMs + (block.isAwaited ? graceMs : leastOpenMs);
+    if (env.nowMs < dueMs) retryAt(turn, dueMs);
+    else shut(turn, 'moved', pool, prefix);
+  }
+}
+
+function grantReserve(turn: Turn, pool: Pool): void {
+  const { state, env } = turn;
+  if (wholeReserve(estateFor(turn, 'transfer'), pool.name).length === 0) return;
+  // A grant cannot be cancelled, so it goes only to a member that answers now.
+  const possible = connectedPeers(turn).filter((member) => mayGet(turn, pool, member));
+  const present = possible.filter((member) => contactWith(turn, member) === 'present');
+  if (possible.some((member) => contactWith(turn, member) === 'probing'))
+    retryAt(turn, env.nowMs + answerMs);
+  if (present.length === 0) return;
+  // An agent of release 0.4.0 or earlier gets a block only after its cooldown.
+  const aware = present.filter((member) => state.drains?.aware.has(member));
+  const estate = estateFor(turn, aware.length > 0 ? 'transfer' : 'transferCooled');
+  for (const prefix of wholeReserve(estate, pool.name)) {
+    if (state.queue.length >= maxBatch) return;
+    grantToOneOf(turn, { pool: pool.name, prefix }, aware.length > 0 ? aware : present);
+  }
+}
+
+/** True for a member that stays, serves the pool's zones, and accepts this node's grants. */
+function mayGet(turn: Turn, pool: Pool, member: MemberId): boolean {
+  const { state, env } = turn;
+  const known = env.replica.present.get(member);
+  if (known === undefined || !servesZone(pool, known.zone)) return false;
+  if (isDraining(state, member) || state.peers.get(member)?.isLeaving) return false;
+  if (!mayTrade(estateOf(state), member) || isStalled(turn, member)) return false;
+  return whyNotReady(turn, member, pool.name) === undefined;
+}
+
+function retryAt({ state, env }: Turn, atMs: number): void {
+  const { drains } = sliceOf(state, 'leaving');
+  if (drains === undefined) return;
+  if (drains.handOverAtMs <= env.nowMs || atMs < drains.handOverAtMs) drains.handOverAtMs = atMs;
+}

@@ -1,0 +1,43 @@
+/** What the drain order says about each member. It decides where seats and space go, never who owns an address. */
+import type { MemberId } from '../../crypto/types.ts';
+import { type NodeState, stateOf } from '../state/index.ts';
+import { isReachable, type Knowledge, livingMembers, type Moment, seemsAlive } from './heard.ts';
+
+/** True while a drain order names any current member. */
+export function hasDrains(state: NodeState): boolean {
+  return (stateOf(state).drains?.listed.size ?? 0) > 0;
+}
+
+/** True if the member should hand over its seats and space. No member drains unless another one stays. */
+export function isDraining(state: NodeState, member: MemberId = state.member): boolean {
+  const { drains } = stateOf(state);
+  return drains !== undefined && drains.staying > 0 && drains.listed.has(member);
+}
+
+/** True if the member is reported as deleted, and does not answer this node. */
+export function isDeleted(state: NodeState, member: MemberId): boolean {
+  const { drains } = stateOf(state);
+  if (!drains?.deleted.has(member)) return false;
+  return !isReachable(state, member) || drains.unresponsive.has(member);
+}
+
+/** True if the member should guard no register, because it drains or is deleted. */
+export function isOutgoing(state: NodeState, member: MemberId): boolean {
+  return isDraining(state, member) || isDeleted(state, member);
+}
+
+/** True during a drain if this node cannot reach the member. Its guardians then move its register without delay. */
+export function isAway(turn: Moment, member: MemberId): boolean {
+  return hasDrains(turn.state) && (isDeleted(turn.state, member) || !seemsAlive(turn, member));
+}
+
+/** The current members, without the deleted ones. A census or a vote must count `livingMembers` instead. */
+export function activeMembers(known: Knowledge): readonly MemberId[] {
+  const living = livingMembers(known);
+  return hasDrains(known.state) ? living.filter((each) => !isDeleted(known.state, each)) : living;
+}
+
+/** True if all members but one drain or are deleted. That member then stores every register. */
+export function isOneStaying(state: NodeState): boolean {
+  return hasDrains(state) && stateOf(state).drains?.staying === 1;
+}

@@ -1,0 +1,83 @@
+/**
+ * During a drain, guardians work on the register of an unreachable member without the usual delays. They replace its
+ * outgoing guardians. If it is deleted, they also finish its grants, reclaim its reserve, and seal its register if it
+ * has no open block.
+ */
+import type { MemberId } from '../../crypto/types.ts';
+import type { Estate, GuardianSet } from '../../estate/index.ts';
+import { isVacated, keptNow } from '../guarding/index.ts';
+import {
+  isAway,
+  isDeleted,
+  isDraining,
+  isInReach,
+  isMissedFor,
+  isOwnSealed,
+  mayLive,
+} from '../members/index.ts';
+import { canTake, replacement } from '../register/index.ts';
+import { estateOf, send, sliceOf, type Turn } from '../state/index.ts';
+import { startRecovery } from './cases.ts';
+
+/** Each guardian starts this much later than the one before it, so that they do not outbid each other. Milliseconds. */
+const turnMs = 300;
+
+/** Opens a recovery case for each unreachable member whose register needs one. */
+export function watchAway(turn: Turn): void {
+  const { state, env } = turn;
+  if (!state.booted || state.quarantined) return;
+  for (const owner of state.keptEpochs.keys()) {
+    const { set, accepted, abstains } = keptNow(turn, owner)?.record ?? {};
+    if (!set || !accepted || abstains !== undefined) continue;
+    const estate = accepted.cell.value;
+    const isGone = env.replica.registers.isGone(owner);
+    if (!isAway(turn, owner) || (isGone && estate.outbox.length === 0)) continue;
+    if (isDeleted(state, owner)) deliverOutbox(turn, estate);
+    const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
+    const mayTake = (hasReserve && mayTakeFromDeleted(turn, owner)) || maySealVacated(turn, estate);
+    if (mayTake || replacement(turn, owner, set) !== undefined) startInTurn(turn, owner, set);
+  }
+  for (const { to } of estateOf(state).outbox) lookUpDeleted(turn, to);
+}
+
+/** True if the owner is deleted, and this node is a suitable heir. */
+export function mayTakeFromDeleted(turn: Turn, owner: MemberId): boolean {
+  const { state } = turn;
+  return isDeleted(state, owner) && !isDraining(state) && canTake(state) && !isOwnSealed(turn);
+}
+
+/** True if this node may seal a deleted member's register. It waits a heartbeat, because the agent may only be restarting. */
+export function maySealVacated(turn: Turn, estate: Estate): boolean {
+  const { member: owner, sealed } = estate;
+  if (sealed || !mayTakeFromDeleted(turn, owner) || !isVacated(turn, estate)) return false;
+  return isMissedFor(turn, owner, 1) && !mayLive(turn, owner);
+}
+
+function deliverOutbox(turn: Turn, { member: owner, outbox }: Estate): void {
+  for (const to of new Set(outbox.map((entry) => entry.to))) {
+    if (to === turn.state.member) startRecovery(turn, owner, 'collect');
+    else if (isDeleted(turn.state, to)) lookUpDeleted(turn, to);
+    else if (isInReach(turn, to)) send(turn, to, { type: 'collect', owner });
+  }
+}
+
+/** Reads which grants a deleted member has accepted. It may have been switched off before it could publish them. */
+function lookUpDeleted(turn: Turn, member: MemberId): void {
+  const { state } = turn;
+  if (isDeleted(state, member) && !state.accepted.has(member))
+    startRecovery(turn, member, 'lookUp');
+}
+
+function startInTurn(turn: Turn, owner: MemberId, { members }: GuardianSet): void {
+  const { state, env } = turn;
+  const place = members
+    .filter(
+      ({ member }) => member === state.member || (member !== owner && !isDeleted(state, member)),
+    )
+    .findIndex(({ member }) => member === state.member);
+  const delayMs = place * turnMs;
+  startRecovery(turn, owner, 'settle', { delayMs });
+  const recovery = sliceOf(state, 'recovery').recoveries.get(owner);
+  if (recovery?.nextAtMs !== undefined)
+    recovery.nextAtMs = Math.min(recovery.nextAtMs, env.nowMs + delayMs);
+}

@@ -1,0 +1,39 @@
+/** An operator's signed list of the members that drain, and of those whose machines are reported as deleted. */
+import { encode } from 'cborg';
+import type { MemberId, NetworkId, Signer } from '../crypto/types.ts';
+import type { Order, OrderTrust } from './order.ts';
+
+/** The most members in each list of a drain order, so that it fits into a message. */
+export const maxDrained = 4096;
+
+/** The members that a drain order names. This type is not a stable API. */
+export interface DrainLists {
+  readonly draining: readonly MemberId[];
+  readonly deleted: readonly MemberId[];
+}
+
+/** A drain order, which replaces every order with a lower `sequence`. This type is not a stable API. */
+export interface DrainOrder extends DrainLists, Order {
+  readonly sequence: number;
+}
+
+type Body = Omit<DrainOrder, keyof Order>;
+
+function signingBytes(network: NetworkId, { sequence, draining, deleted }: Body): Uint8Array {
+  return encode(['hedgerow/drain-order/1', network, sequence, draining, deleted]);
+}
+
+/** Signs a drain order. Members follow it only if the signer is an operator or an authority. */
+export function signDrainOrder(network: NetworkId, signer: Signer, body: Body): DrainOrder {
+  return { ...body, by: signer.member, signature: signer.sign(signingBytes(network, body)) };
+}
+
+/** True if a current operator or authority signed this drain order. */
+export function isDrainOrdered(
+  network: NetworkId,
+  { admissions, verify }: OrderTrust,
+  order: DrainOrder,
+): boolean {
+  if (!admissions.mayOrder(order.by)) return false;
+  return verify(order.by, signingBytes(network, order), order.signature);
+}

@@ -1,0 +1,23 @@
+/** Does the agent's part of a drain. The reducer hands over the space and the guardian seats. */
+import type { Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
+import { every } from './schedule.ts';
+
+/** How often a draining node counts its addresses. Its machine may be off a second after its last container has ended. */
+const countEveryMs = 100;
+
+/** Creates the task, which is idle until this node drains. */
+export function followDrain(
+  parts: Pick<Parts, 'log' | 'runDirectory' | 'sharedNames'>,
+): Tasks['draining'] {
+  const timer = every(countEveryMs, () => parts.runDirectory.countUsage());
+  return {
+    changed(isDraining) {
+      parts.log.info({}, isDraining ? 'this node drains' : 'this node no longer drains');
+      parts.sharedNames.refresh();
+      if (isDraining) timer.start();
+      else timer.stop();
+    },
+    stop: timer.stop,
+  };
+}

@@ -1,0 +1,30 @@
+/** Operations that order drains, and report their progress. */
+import { ok } from '@hedgerow/core';
+import { maxDrained } from '@hedgerow/core/internal/drains';
+import * as z from 'zod';
+import type { DrainReport, DrainRequest } from '../contract/drains.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+
+const members = z.array(z.string().min(1).max(64)).max(maxDrained);
+
+/** The routes for drains. */
+export interface DrainRoutes {
+  'GET /v1/drains': Route<Nothing, DrainReport>;
+  'POST /v1/drains': Route<DrainRequest, DrainReport>;
+}
+
+/** The handlers of the routes for drains. */
+export const drains: Handlers<DrainRoutes> = {
+  'GET /v1/drains': {
+    id: 'getDrains',
+    summary: 'What the draining and deleted members still guard and own',
+    input: nothing,
+    run: (agent) => ok(agent.drains()),
+  },
+  'POST /v1/drains': {
+    id: 'orderDrains',
+    summary: 'Name all draining and deleted members, as an operator; repeat it, or it lapses',
+    input: z.strictObject({ draining: members, deleted: members }),
+    run: (agent, request) => agent.orderDrains(request),
+  },
+};
