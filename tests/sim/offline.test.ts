@@ -47,7 +47,7 @@ it.each([1, 2, 3])('fits offline blocks to the containers of %i nodes that reboo
 });
 
 it.each([2, 3])(
-  'one of %i nodes boots alone, keeps a static block closed, and says why',
+  'one of %i nodes boots alone, keeps an unused static block closed, and says why',
   (nodes) => {
     const block = '10.96.3.0/26';
     const pools = [
@@ -82,7 +82,7 @@ it.each([2, 3])(
   },
 );
 
-it('adds an offline block if all previous addresses lie outside those that it has', () => {
+it('adds an offline block if a container runs outside those that it has', () => {
   const pools = [
     { name: 'default', prefix: '10.96.0.0/20', blockLength: 26, subnet: 'pool' },
   ] as const;

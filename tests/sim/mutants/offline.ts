@@ -97,8 +97,8 @@ export const offline: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/blocks/shut.ts',
-        search: "block?.phase !== 'open' || isMarkedOffline(state, pool, prefix)",
-        replace: "block?.phase !== 'open'",
+        search: '!isMarkedOffline(turn.state, pool, prefix) && ',
+        replace: '',
       },
       {
         file: 'cluster/exchange/stock.ts',
@@ -112,7 +112,7 @@ export const offline: readonly Mutant[] = [
     'offlineWithdrawn',
     'an offline block is withdrawn when it stays empty',
     'cluster/supply/watermarks.ts',
-    'if (isMarkedOffline(state, pool.name, block.prefix)) continue;',
+    'if (isMarkedOffline(state, pool.name, block.prefix) && !isStatic(state, block)) continue;',
     '',
   ),
   {

@@ -131,6 +131,7 @@ function pinnedThroughHeirs(all: Testing): string | undefined {
   lose(all, edge);
   const first = heirOf(cluster, block);
   if (first === undefined) return cluster.violation?.message ?? 'no heir has the pinned block';
+  if (first.state?.rests.size !== 0) return 'a timer runs for the pinned block';
   first.isLeaving = true;
   first.take({ type: 'leave' });
   wait(cluster, 5 * minute);
@@ -216,7 +217,54 @@ function pinnedBesideOlder(all: Testing): string | undefined {
   return cluster.nodes.some((node) => pinsOf(node).length > 0) ? 'a node pins a block' : undefined;
 }
 
+/** A node adds an offline block that it cannot pin, because its peer's answers are lost. It then boots alone. */
+function pinnedInPart(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 2);
+  edge.offlineBlocks = 2;
+  const take = edge.take.bind(edge);
+  edge.take = (input) => {
+    if (input.type !== 'message' || input.message.type !== 'pinsStored') take(input);
+  };
+  edge.crash('crash', false);
+  edge.start();
+  wait(cluster, 2 * minute);
+  if (edge.disk.offline?.blocks.length !== 2 || pinsOf(edge).length !== 1)
+    return 'the situation does not come about: no offline block lacks a pin';
+  const count = bootAlone(edge, 0);
+  return cluster.violation?.message ?? (count > 0 ? undefined : 'no container starts');
+}
+
+/** One peer is off. The other runs from a copied state directory, and so does not vote. */
+function pinnedBesideCopy(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 3);
+  const copied = at(cluster, 1);
+  for (const node of cluster.nodes) {
+    node.crash('reboot', true);
+    node.containers.reboot();
+  }
+  copied.disk.isCopied = true;
+  for (const node of [copied, edge]) node.start();
+  wait(cluster, 3 * minute);
+  if (edge.state?.booted || !edge.state?.peers.get(copied.member)?.connected)
+    return 'the situation does not come about: the peer votes, or is not connected';
+  const count = started(edge, 2);
+  return cluster.violation?.message ?? (count === 2 ? undefined : 'no container starts');
+}
+
+/** `--now` is refused, because the node runs. It dies later, and another node forgets it without `--now`. */
+function pinnedAfterRefusedNow(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all, 5);
+  cluster.tried.add('forget');
+  all.tellForget(at(cluster, 1), edge.member, true);
+  wait(cluster, 5 * minute);
+  lose(all, edge);
+  return cluster.violation?.message;
+}
+
 export const pinnedSites = {
+  pinnedInPart,
+  pinnedBesideCopy,
+  pinnedAfterRefusedNow,
   pinnedAndForgotten,
   pinnedInPair,
   pinnedAlone,

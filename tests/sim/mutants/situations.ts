@@ -7,6 +7,7 @@ import { copying } from './copying.ts';
 import { deadEnds } from './deadEnds.ts';
 import { deciding } from './deciding.ts';
 import { edgeSites } from './edgeSites.ts';
+import { fixedAddresses } from './fixedAddresses.ts';
 import { following } from './following.ts';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
@@ -213,6 +214,7 @@ export const situations = {
   censusBeforeDrop,
   ...edgeSites,
   ...pinnedSites,
+  ...fixedAddresses,
   ...holdDowns,
   probeAnswered,
   ...following,

@@ -26,6 +26,7 @@ export function clusterOf(
     ClusterOptions,
     | 'spare'
     | 'offlineBlocks'
+    | 'fitsOfflineBlocks'
     | 'pinsBlocks'
     | 'featureLevels'
     | 'checkpoints'

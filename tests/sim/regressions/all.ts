@@ -4,6 +4,7 @@ import { grants } from './grants.ts';
 import { leaving } from './leaving.ts';
 import { nameLog } from './nameLog.ts';
 import { names } from './names.ts';
+import { pins } from './pins.ts';
 import { recovery } from './recovery.ts';
 import { registers } from './registers.ts';
 import type { Regression } from './regression.ts';
@@ -14,6 +15,7 @@ export const regressions: readonly Regression[] = [
   ...registers,
   ...recovery,
   ...leaving,
+  ...pins,
   ...census,
   ...checkpoints,
   ...names,

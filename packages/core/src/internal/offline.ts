@@ -1,5 +1,5 @@
 /** Offline blocks, for the agent and for tests. */
-export { departedPins } from '../cluster/blocks/index.ts';
+export { departedPins, isStatic } from '../cluster/blocks/index.ts';
 export {
   awaitedByPins,
   isServingOffline,

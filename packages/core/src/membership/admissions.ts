@@ -128,6 +128,12 @@ export class Admissions {
     return this.standing(writer)?.role === 'operator';
   }
 
+  /** Like `mayOrder`, but also true for a revoked operator and a former authority. */
+  couldOrder(writer: MemberId): boolean {
+    if (this.mayOrder(writer) || this.#authorities.ever.has(writer)) return true;
+    return this.#former.standing(writer)?.role === 'operator';
+  }
+
   /** All members, sorted. */
   members(): readonly MemberId[] {
     const named = new Set([...this.#founders, ...this.#admissions.keys()]);

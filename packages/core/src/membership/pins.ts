@@ -50,7 +50,7 @@ export interface Confirmation {
 
 /** What `Pins` needs to know about the members. */
 interface Standing {
-  readonly admissions: Pick<Admissions, 'mayOrder' | 'wasAdmitted'>;
+  readonly admissions: Pick<Admissions, 'couldOrder' | 'wasAdmitted'>;
   readonly registers: {
     isGone(member: MemberId): boolean;
     readonly overridden: ReadonlyMap<MemberId, { readonly heir: MemberId }>;
@@ -149,13 +149,16 @@ export class Pins {
     );
   }
 
-  /** The confirmations that count: their member has departed, and an operator ordered that. */
+  /**
+   * The confirmations that count: their member has departed, and an operator ordered that. They outlast that operator's
+   * revocation, because other members may use the blocks by then.
+   */
   confirmations(): readonly Confirmation[] {
     const { admissions, registers } = this.#standing;
     return this.#confirmations.filter(
       ({ member, order, signer }) =>
         registers.isGone(member) &&
-        ((order !== undefined && admissions.mayOrder(order.by)) ||
+        ((order !== undefined && admissions.couldOrder(order.by)) ||
           registers.overridden.get(member)?.heir === signer),
     );
   }

@@ -25,6 +25,7 @@ export { allowedFor, estateFor } from './estateFor.ts';
 export { onWithheld, recount } from './excluded.ts';
 export { heldDue } from './held.ts';
 export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
+export { isMovable, isStatic, stayingOffline } from './movable.ts';
 export {
   freeCommitted,
   hasOpen,
@@ -56,6 +57,7 @@ export { rulingsDue } from './rulings.ts';
 export { borrow, giveBack, keepBorrowed, lend, reopenShared } from './shared.ts';
 export {
   isClosable,
+  isClosableOnRequest,
   isHeld,
   isServing,
   shut,

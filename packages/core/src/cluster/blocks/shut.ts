@@ -100,9 +100,14 @@ const leastOpenMs = 500;
  * True if this open block, provided that it is empty, may be closed and granted for a container on another node. Even
  * this node's last open block can qualify.
  */
-export function isClosable({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
+export function isClosable(turn: Turn, pool: string, prefix: Cidr): boolean {
+  return !isMarkedOffline(turn.state, pool, prefix) && isClosableOnRequest(turn, pool, prefix);
+}
+
+/** Like `isClosable`, but also true for an offline block. The caller checks that it is movable. */
+export function isClosableOnRequest({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = state.blocks.get(blockKey(pool, prefix));
-  if (block?.phase !== 'open' || isMarkedOffline(state, pool, prefix)) return false;
+  if (block?.phase !== 'open') return false;
   if (isKept(state, pool, prefix) || isHeld(state, pool, prefix)) return false;
   return env.nowMs - block.openedAtMs >= leastOpenMs;
 }

@@ -16,7 +16,8 @@ import {
 import type { Pool } from '../../pool/types.ts';
 import {
   estateFor,
-  isClosable,
+  isClosableOnRequest,
+  isMovable,
   noteRequestedInHoldDown,
   shutEmpty,
   yieldKept,
@@ -156,7 +157,7 @@ function judgeOpen(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock):
   const block = state.blocks.get(blockKey(name, prefix));
   const { used = 0, cooldownMs = 0 } = seen ?? { used: block?.used };
   if (used > 0) return { why: grantRefusal('no-reserve', 'in-use', {}) };
-  if (isMarkedOffline(state, name, prefix))
+  if (isMarkedOffline(state, name, prefix) && !isMovable(state, { pool: name, prefix }))
     return { why: grantRefusal('no-reserve', 'offline', {}) };
   const moving = grantRefusal('no-reserve', 'moving', {});
   if (isKept(state, name, prefix)) {
@@ -165,7 +166,7 @@ function judgeOpen(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock):
     return { why: moving };
   }
   const isClosing = block?.phase === 'withdrawing';
-  const closes = isClosing || isClosable(turn, name, prefix);
+  const closes = isClosing || isClosableOnRequest(turn, name, prefix);
   if (cooldownMs === 0) return closes ? { closes } : { why: moving };
   // A single-address block in cooldown stays open for its owner. A larger block closes now, because automatic
   // allocations could otherwise keep it in use forever.

@@ -10,6 +10,7 @@ import { encode } from 'cborg';
 import { fromHex, toHex } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
+import { silentHeartbeats } from '../../register/index.ts';
 import { quarantine } from '../blocks/index.ts';
 import {
   type CloneRecord,
@@ -54,6 +55,17 @@ export function noteRival({ state }: Turn, start: string): void {
   const { rivals, lineage } = sliceOf(state, 'register').clones;
   if (start === '' || lineage.includes(start) || rivals.has(start)) return;
   if (rivals.size < maxDisowned) rivals.set(start, false);
+}
+
+/** Notes that a peer is in contact with another start of this node. */
+export function noteRivalReport({ state, env }: Turn): void {
+  sliceOf(state, 'register').clones.rivalReportedAtMs = env.nowMs;
+}
+
+/** True while such a report is recent. By then, a guardian has either repeated it or lost contact with that start. */
+export function hasRival({ state, env }: Turn): boolean {
+  const { rivalReportedAtMs = Number.NEGATIVE_INFINITY } = state.clones;
+  return env.nowMs - rivalReportedAtMs < silentHeartbeats * state.tuning.heartbeatMs;
 }
 
 /** Makes room for further reports of other starts. Call it once per heartbeat. */

@@ -7,7 +7,7 @@ import { alarm } from '../../diagnostics/index.ts';
 import { isServing } from '../blocks/index.ts';
 import { feedAll, ownHoldDown } from '../guarding/index.ts';
 import { raise, send, sliceOf, type Turn } from '../state/index.ts';
-import { noteRival } from './clones.ts';
+import { noteRival, noteRivalReport } from './clones.ts';
 import { isKeptAlone } from './inReach.ts';
 
 /** Sends the heartbeat when it is due, and counts one interval of silence for every member that this node guards. */
@@ -48,6 +48,7 @@ export function onHeartbeatReply(turn: Turn, from: MemberId, bootNonce: string):
     ({ member }) => member === from,
   );
   if (!isGuardian && !isKeptAlone(state)) return;
+  noteRivalReport(turn);
   if (bootNonce === state.bootNonce || state.nonces.includes(bootNonce)) return;
   noteRival(turn, bootNonce);
   raise(turn, '', alarm('clone', 'seen-by-guardian', { member: from, start: bootNonce }));

@@ -12,6 +12,7 @@ export {
   disownRivals,
   dropFirstStart,
   dropPastRivals,
+  hasRival,
   passesCloneCheck,
 } from './clones.ts';
 export {

@@ -49,6 +49,7 @@ import {
 import { putBack } from '../writes/index.ts';
 import { noteAbstaining, noteUnready } from './abstaining.ts';
 import { adoptDecided, adoptRead } from './adopt.ts';
+import { noteRivalReport } from './clones.ts';
 
 /** A failed reconfiguration is retried after this long. Milliseconds. */
 const movePauseMs = 5_000;
@@ -166,6 +167,7 @@ export function onOwnAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>):
   const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing === undefined || answer.guardian.member !== from) return;
   noteAbstaining(turn, proposing.proposer.set, answer);
+  if (answer.type === 'refused' && answer.because === 'nonce') noteRivalReport(turn);
   onOutcome(turn, proposing, answered(turn, proposing, from, answer));
 }
 

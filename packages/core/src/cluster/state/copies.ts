@@ -10,6 +10,8 @@ export interface Clones {
   lineage: readonly string[];
   /** Other starts with this node's key that were reported recently, and whether this node has disowned each. */
   readonly rivals: Map<string, boolean>;
+  /** When a peer last reported another start with this node's key, which may be an earlier one of this disk. */
+  rivalReportedAtMs?: number;
   /** True once a member has sent `hello` to this start. */
   isGreeted?: boolean;
   /** For each connected member without guardians, the start that sent the first `hello`. */

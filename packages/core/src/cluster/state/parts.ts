@@ -189,7 +189,7 @@ export interface Offline {
    * uptime reaches this value.
    */
   readonly earliestStartMs?: number;
-  /** Since when this start has reached no member that could confirm it. */
+  /** Since when this start has waited for a confirmation, with no quorum or no objection from its peers. */
   cutOffSinceMs?: number | undefined;
   /**
    * The wall-clock time until which plugins may allocate from unconfirmed offline blocks, or 0 if they may not. It is

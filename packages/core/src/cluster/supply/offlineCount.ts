@@ -2,9 +2,9 @@
  * How many offline blocks of a pool a node wants.
  *
  * Guarantee: an automatically chosen ("fitted") number is never below the number of offline blocks recorded on disk,
- * because only an operator's action may remove one from that record.
+ * apart from those that move for a fixed address. Static blocks do not count.
  */
-import { capacityOf } from '../blocks/index.ts';
+import { capacityOf, isStatic, stayingOffline } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
 import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
 
@@ -19,13 +19,15 @@ const smallPoolAddresses = 256;
 /**
  * Returns how many offline blocks this node wants in a pool. That is the configured number, unless `isFitted` makes it
  * an upper limit. The node then adds one block at a time while its containers, with the previous addresses that
- * it remembers for them, would fill those that it has, or while all those addresses lie in other blocks.
+ * it remembers for them, would fill those that it has, or while a container runs in another block.
  */
 export function offlineCount(state: NodeState, name: string): number {
-  const { count = 0, isFitted, stored } = state.offline ?? {};
+  const { count = 0, isFitted } = state.offline ?? {};
   const pool = state.pools.get(name);
   if (!isFitted || pool === undefined) return count;
-  const marked = (stored?.blocks ?? []).filter((block) => block.pool === name);
+  const marked = stayingOffline(state).filter(
+    (block) => block.pool === name && !isStatic(state, block),
+  );
   const { blocks, addresses } = capacityOf(pool);
   // A pool of single-address blocks counts as small, because its addresses must stay free to move between nodes.
   const isSmall =
@@ -43,20 +45,14 @@ export function offlineCount(state: NodeState, name: string): number {
     room += block.usable;
   }
   for (const block of state.blocks.values())
-    if (block.pool === name) room -= Math.max(block.used, block.previous ?? 0);
+    if (block.pool === name && !isStatic(state, block))
+      room -= Math.max(block.used, block.previous ?? 0);
   return marked.length + (room > 0 && !missesContainers(state, name, marked) ? 0 : 1);
 }
 
-/**
- * True if containers have previous addresses, but none in an offline block, so that all would change their address on a
- * node that boots alone. That happens if a new node opens two blocks, and its containers start in the second. One
- * previous address in an offline block is enough, because the blocks of fixed addresses must stay free to move.
- */
+/** True if a container runs outside the offline blocks, so that its address would not return after a boot without peers. */
 function missesContainers(state: NodeState, name: string, marked: readonly Piece[]): boolean {
-  const remembered = [...state.blocks.values()].filter(
-    ({ pool, phase, usable, previous }) =>
-      pool === name && phase === 'open' && usable > 0 && previous,
-  );
-  const isMarked = ({ prefix }: Piece): boolean => marked.some((each) => each.prefix === prefix);
-  return remembered.length > 0 && !remembered.some(isMarked);
+  return [...state.blocks.values()]
+    .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
+    .some(({ prefix, used }) => used > 0 && !marked.some((each) => each.prefix === prefix));
 }

@@ -3,15 +3,16 @@
  *
  * Guarantee: a block is marked only while it is open, and leaves the register's open blocks only after its mark is
  * durably gone. So every marked block is still this node's after any crash, unless an operator moved it. A mark is
- * dropped only as a result of what an operator or a Byzantine member did, because a restored disk brings dropped marks
- * back.
+ * dropped only as a result of what an operator or a Byzantine member did, or so that a fixed address can move
+ * (blocks/movable.ts), because a reverted disk brings dropped marks back.
  */
 
 import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { estateFor, hasDurable, openAgain } from '../blocks/index.ts';
+import { estateFor, hasDurable, isStatic, openAgain, stayingOffline } from '../blocks/index.ts';
 import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
+import { keepPromise } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import {
   blockKey,
@@ -29,6 +30,9 @@ import {
 import { intend } from '../writes/index.ts';
 import { offlineCount } from './offlineCount.ts';
 import { pinnable } from './pinning.ts';
+
+/** The most static offline blocks of one pool. It leaves room for other blocks in a pin statement. */
+const mostStatic = 32;
 
 /**
  * How often the timestamps in the stored record of offline blocks are renewed: every 5 minutes, or 20 times per
@@ -94,7 +98,7 @@ export function release(turn: Turn, block: Piece): void {
 
 /**
  * Reopens or releases the offline blocks that have left the run directory. A block leaves after an operator has
- * accepted its loss in a wipe, or if an earlier start had closed it. A reopened block is empty.
+ * accepted its loss in a wipe, if an earlier start had closed it, or to move. A reopened block is empty.
  */
 function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piece[]): void {
   const { state } = turn;
@@ -106,6 +110,7 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piec
     // off, `kept` still lists its offline blocks.
     if (!state.isLeaving && kept.some((each) => isSame(each, block))) openAgain(turn, block);
     else release(turn, block);
+    if (!isMarkedOffline(state, block.pool, block.prefix)) keepPromise(turn, block, true);
   }
 }
 
@@ -120,7 +125,7 @@ function nextMarks(turn: Turn, { stored }: Offline): OfflineMarks | undefined {
     return { blocks, start, seenAtMs, ...(pinned && !state.isInDoubt && { pinned }) };
   }
   if (!state.booted) return stored && { ...stored, seenAtMs: Math.max(stored.seenAtMs, wallMs) };
-  const blocks = state.isLeaving ? [] : choose(turn, stored?.blocks ?? []);
+  const blocks = state.isLeaving ? [] : choose(turn, stayingOffline(state));
   const confirmed = env.wallMs === undefined ? {} : { confirmedAtMs: wallMs };
   const pinned = pinnable(turn, blocks);
   const pins = pinned.length === 0 ? {} : { pinned };
@@ -137,39 +142,60 @@ function isNews(state: NodeState, stored: OfflineMarks | undefined, next: Offlin
   return next.seenAtMs < stored.seenAtMs || next.seenAtMs - stored.seenAtMs >= renewMs(state);
 }
 
-/** Chooses the offline blocks of each pool: the current ones that still qualify, then other open blocks, those with previous addresses first. */
+/** Chooses the offline blocks of each pool: the current ones that still qualify, then other open blocks, those with containers first. */
 function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const estate = estateOf(state);
   const holdings = estate.holdings.filter(({ use }) => use === 'committed');
   const owned = estateFor(turn, 'own', { ...estate, holdings });
   const kept = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
-  return [...state.pools.keys()].flatMap((name) => {
+  const ordinary = [...state.pools.keys()].flatMap((name) => {
     if (isOutsideZone(state, name)) return [];
     const count = offlineCount(state, name);
-    const ofPool = kept.filter(({ pool }) => pool === name);
-    // A draining node keeps only the offline blocks that containers still use.
-    if (isDraining(state))
-      return ofPool
-        .filter(({ prefix }) => state.blocks.get(blockKey(name, prefix))?.used !== 0)
-        .slice(0, count);
-    if (ofPool.length >= count) return ofPool.slice(0, count);
+    const ofPool = kept.filter((block) => block.pool === name && !isStatic(state, block));
+    if (ofPool.length >= count || isDraining(state)) return ofPool.slice(0, count);
     const others = [...state.blocks.values()]
       .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
       .filter((block) => isOpenIn(owned, block) && !ofPool.some((each) => isSame(each, block)))
-      .sort((a, b) => (b.previous ?? 0) - (a.previous ?? 0))
+      .sort(
+        (a, b) => Math.sign(b.used) - Math.sign(a.used) || (b.previous ?? 0) - (a.previous ?? 0),
+      )
       .map(({ pool, prefix }) => ({ pool, prefix }));
     return [...ofPool, ...others].slice(0, count);
   });
+  const chosen = [...ordinary, ...chooseStatic(turn, marked)];
+  if (!isDraining(state)) return chosen;
+  // A draining node keeps only the offline blocks that containers still use.
+  return chosen.filter(({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.used !== 0);
 }
 
-/**
- * True if all of the block's addresses are excluded or fenced, or if a dispute resolution has taken it out of the run
- * directory.
- */
-function isUnwanted({ state, env }: Turn, { pool, prefix }: Piece): boolean {
-  const block = state.blocks.get(blockKey(pool, prefix));
-  if (block !== undefined) return block.usable === 0;
+/** Chooses the static offline blocks: the current ones, then the others in which a container has a fixed address. */
+function chooseStatic(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
+  const { state } = turn;
+  const { count = 0, isFitted, pins } = state.offline ?? {};
+  if (count === 0 || !(isFitted || pins)) return [];
+  const inUse = [...state.blocks.values()]
+    .filter(({ phase, used, usable }) => phase === 'open' && used > 0 && usable === 0)
+    .filter((block) => !marked.some((each) => isSame(each, block)))
+    .map(({ pool, prefix }) => ({ pool, prefix }));
+  const blocks = [...marked, ...inUse]
+    .filter((block) => isStatic(state, block) && !isYielded(turn, block))
+    .filter((block) => isOpenIn(estateFor(turn, 'openNamed'), block));
+  // Skip sticky pools, because a VM's address must be able to move while it is in use.
+  return [...state.pools.values()]
+    .filter(({ name, disabled, stickyMs }) => !disabled && !stickyMs && !isOutsideZone(state, name))
+    .flatMap(({ name }) => blocks.filter(({ pool }) => pool === name).slice(0, mostStatic));
+}
+
+/** True if the block is yielded, or all of its addresses are excluded or fenced. */
+function isUnwanted(turn: Turn, block: Piece): boolean {
+  const { usable } = turn.state.blocks.get(blockKey(block.pool, block.prefix)) ?? {};
+  return usable === 0 || isYielded(turn, block);
+}
+
+/** True if a dispute resolution has taken the block out of the run directory. */
+function isYielded({ state, env }: Turn, { pool, prefix }: Piece): boolean {
+  if (state.blocks.has(blockKey(pool, prefix))) return false;
   return env.replica.rulings.waiting.some(({ missing }) => missing.includes(state.member));
 }
 

@@ -1,17 +1,26 @@
 /**
  * Lets plugins allocate from offline blocks during a start that cannot confirm what it owns.
  *
- * Guarantee: plugins may use only the offline blocks that are recorded on disk, and only while no quorum is reachable.
+ * Guarantee: plugins may use only the offline blocks that are recorded on disk, and only while no quorum confirms it.
  * They must stop once half the hold-down has passed since the last confirmation, by the wall clock. A start without a
  * confirmation never extends that time. Pinned blocks are exempt from the time limit, and need no clock.
+ * A node that has pins opens no other block, so it may boot even after it was forgotten.
  */
-import { estateFor, openUnconfirmed } from '../blocks/index.ts';
+import { estateFor, isStatic, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
-import { guardiansOf, isIsolated, isKeptAlone, isUnconfirmedCopy } from '../register/index.ts';
+import {
+  awaitsConfirmation,
+  guardiansOf,
+  hasRival,
+  isIsolated,
+  isKeptAlone,
+  isUnconfirmedCopy,
+} from '../register/index.ts';
 import {
   blockKey,
   estateOf,
   isOutsideZone,
+  isSetOutdated,
   type NodeState,
   sliceOf,
   type Turn,
@@ -23,6 +32,8 @@ import { isOpenIn, isSame } from './offlineMarks.ts';
  * can reach them therefore allocates nothing. Milliseconds.
  */
 const patienceMs = 5_000;
+/** The same wait if they are connected but do not vote. It gives a sync the time to reveal a removal. Milliseconds. */
+const connectedPatienceMs = 15_000;
 
 /** The end of offline allocation by the wall clock, or why there is none. */
 export type OfflineTerm =
@@ -55,11 +66,15 @@ export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>
 /** Returns the stored offline blocks that this node may still use, as far as it knows. */
 export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
   const { stored, count = 0 } = state.offline ?? {};
-  if (stored === undefined || state.isLeaving) return [];
+  if (stored === undefined || count === 0 || state.isLeaving) return [];
   const owned = estateFor({ state, env }, 'own');
   const blocks = stored.blocks.filter((block) => isOpenIn(owned, block));
   const served = [...state.pools.keys()].filter((name) => !isOutsideZone(state, name));
-  return served.flatMap((name) => blocks.filter(({ pool }) => pool === name).slice(0, count));
+  return served.flatMap((name) => {
+    const ofPool = blocks.filter(({ pool }) => pool === name);
+    const ordinary = ofPool.filter((block) => !isStatic(state, block)).slice(0, count);
+    return [...ordinary, ...ofPool.filter((block) => isStatic(state, block))];
+  });
 }
 
 /**
@@ -79,7 +94,7 @@ export function offlineUseDue(turn: Turn): void {
   const { state, env } = turn;
   const { offline } = sliceOf(state, 'supply');
   if (offline === undefined) return;
-  if (state.booted || !isCutOff(state)) offline.cutOffSinceMs = undefined;
+  if (state.booted || (!isCutOff(state) && isContested(turn))) offline.cutOffSinceMs = undefined;
   else offline.cutOffSinceMs ??= env.nowMs;
   if (state.booted) {
     offline.untilMs = undefined;
@@ -87,7 +102,8 @@ export function offlineUseDue(turn: Turn): void {
     return;
   }
   const term = offlineTerm(state, env);
-  const hasWaited = env.nowMs - (offline.cutOffSinceMs ?? env.nowMs) >= patienceMs;
+  const waitMs = isCutOff(state) ? patienceMs : connectedPatienceMs;
+  const hasWaited = env.nowMs - (offline.cutOffSinceMs ?? env.nowMs) >= waitMs;
   if (hasWaited && term.state === 'valid' && openMarked(turn)) offline.untilMs = term.untilMs;
   else if (offline.untilMs !== undefined) offline.untilMs = 0;
   if (offline.pins && (hasWaited || offline.hasOpenedPins))
@@ -104,7 +120,17 @@ function openPinned(turn: Turn): boolean {
   );
 }
 
-/** True while no member can confirm this start. */
+/**
+ * True if the connected peers give a reason to doubt this start: they report another start, or know more than its disk.
+ * A missing `hello` is one too, because only the first of two agents with one key receives it.
+ */
+function isContested(turn: Turn): boolean {
+  const { state } = turn;
+  if (state.clones.isGreeted !== true || hasRival(turn)) return true;
+  return state.register.doubtedBy.size > 0 || awaitsConfirmation(state) || isSetOutdated(state);
+}
+
+/** True while too few members are connected to confirm this start. */
 function isCutOff(state: NodeState): boolean {
   if (isKeptAlone(state))
     return state.needsConfirmation && ![...state.peers.values()].some((peer) => peer.connected);
@@ -113,13 +139,17 @@ function isCutOff(state: NodeState): boolean {
 }
 
 /**
- * Opens the offline blocks, and returns true if any is open. Returns false at once if an earlier start left other
+ * Opens the offline blocks, or only the pinned ones if there are any, and returns true if any is open.
+ * Returns false at once if an earlier start left other
  * blocks in the run directory. Opening offline blocks sets the time until which plugins may allocate, and that time
  * would wrongly apply to the other blocks too.
  */
 function openMarked(turn: Turn): boolean {
   const { state, env } = turn;
-  const blocks = offlineBlocksOf(state, env);
+  const { pinned } = state.offline?.stored ?? {};
+  const blocks = offlineBlocksOf(state, env).filter(
+    (block) => pinned === undefined || pinned.some((each) => isSame(each, block)),
+  );
   const keys = new Set(blocks.map(({ pool, prefix }) => blockKey(pool, prefix)));
   const found = (): readonly string[] =>
     [...state.blocks].flatMap(([key, { phase }]) => (phase === 'found' ? [key] : []));

@@ -19,6 +19,7 @@ import {
   closeUnlisted,
   estateFor,
   freeCommitted,
+  isStatic,
   noteOpened,
   noteUse,
   noteWiped,
@@ -173,7 +174,7 @@ export function withdrawDue(turn: Turn): void {
       if (block.emptySinceMs === undefined) continue;
       // From the reserve, the previous addresses of stopped containers could go to those of another node.
       if (block.previous && block.usable > 0) continue;
-      if (isMarkedOffline(state, pool.name, block.prefix)) continue;
+      if (isMarkedOffline(state, pool.name, block.prefix) && !isStatic(state, block)) continue;
       if (isKept(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const rest = free - block.usable;
@@ -191,6 +192,8 @@ export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn
   const { cooldownMs = 0 } = isKept(turn.state, input.pool, input.prefix) ? {} : input;
   if (isOwn && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);
   if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
+  // An offline block is granted only once its mark is gone: see `settleWithdrawn`.
+  if (isOwn && isMarkedOffline(turn.state, input.pool, input.prefix)) return;
   keepPromise(turn, input, isOwn);
 }
 

@@ -1,6 +1,7 @@
 /** All checkers, fresh for one run. */
 import type { Checker } from '../contract/index.ts';
 import { afterTheEnd } from './afterTheEnd.ts';
+import { servedBesidePeers } from './besidePeers.ts';
 import { bounded } from './bounded.ts';
 import { checkpointKeeps, endedStayEnded, notDeceived, oneCheckpoint } from './checkpointsSafe.ts';
 import { coalesced } from './coalesced.ts';
@@ -22,7 +23,7 @@ import { notFenced } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
 import { offlineBounded, offlineKept, offlineServed } from './offline.ts';
 import { ownedOnce } from './ownerCounts.ts';
-import { pinsKept } from './pins.ts';
+import { onlyPinsOpened, pinsKept } from './pins.ts';
 import { notExcluded, withinRanges } from './poolRules.ts';
 import { noStorm, quiet } from './quiet.ts';
 import { reclaimed } from './reclaimed.ts';
@@ -46,6 +47,7 @@ export function allCheckers(): readonly Checker[] {
     offlineKept(),
     offlineBounded(),
     pinsKept(),
+    onlyPinsOpened(),
     keptAnswers(),
     unionLaws(),
     sameViews(),
@@ -67,6 +69,7 @@ export function allCheckers(): readonly Checker[] {
     notCirculating(),
     requestServed(),
     offlineServed(),
+    servedBesidePeers(),
     namesKnown(),
     reclaimed(),
     movedToZone(),

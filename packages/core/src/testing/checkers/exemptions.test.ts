@@ -138,7 +138,7 @@ it.each([
     taken.stepped(one, { type: 'start' } as never);
     taken.changed(other, estateOf(other), { ...estateOf(other), sealed: true, holdings: [] });
     taken.changed(one, estateOf(one), withBlock('resting'));
-    const heir = { cluster, replica: { registers: { isGone: () => true } } };
+    const heir = { cluster, forgotten: [], replica: { registers: { isGone: () => true } } };
     const orders = [{ member: staged[named].member }];
     taken.stepped(heir as never, { type: 'giveUp', orders, now } as never);
     const violation = taken.changed(one, withBlock('resting'), withBlock('reserve'));
@@ -165,7 +165,7 @@ it.each([
     const taken = new TakenBlocks();
     taken.stepped(one, { type: 'start' } as never);
     taken.changed(one, before, withBlock('resting'));
-    const heir = { cluster, replica: { registers: { isGone: () => true } } };
+    const heir = { cluster, forgotten: [], replica: { registers: { isGone: () => true } } };
     taken.stepped(heir as never, { type: 'forget', member: named, now: true } as never);
     const violation = taken.changed(one, withBlock('resting'), withBlock('reserve'));
     expect(violation !== undefined).toBe(isEarly);

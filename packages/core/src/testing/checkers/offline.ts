@@ -1,6 +1,6 @@
 // The invariants of offline blocks.
 
-import { allowedFor } from '../../cluster/blocks/index.ts';
+import { allowedFor, isStatic } from '../../cluster/blocks/index.ts';
 import { areBlocksConfirmed, phaseOf } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
@@ -107,7 +107,7 @@ export function offlineServed(): Checker {
 /**
  * True if the node may open its offline blocks: its disk has pins or a valid confirmation, and nothing else forbids allocation.
  */
-function isEntitled(node: Machine, state: NodeState): boolean {
+export function isEntitled(node: Machine, state: NodeState): boolean {
   const { blocks = [], pinned = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
   if (node.disk.isCopied) return false;
@@ -115,8 +115,9 @@ function isEntitled(node: Machine, state: NodeState): boolean {
   if (isIsolated(state)) return false;
   if (state.offline?.count === 0 || blocks.length === 0) return false;
   if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
-  if (blocks.every(({ pool }) => isOutside(node, pool))) return false;
-  if (state.offline?.pins && pinned.length === blocks.length) return true;
+  const opened = pinned.length > 0 ? pinned : blocks;
+  if (opened.every(({ pool }) => isOutside(node, pool))) return false;
+  if (state.offline?.pins && pinned.length > 0) return true;
   if (confirmedAtMs === undefined || (node.wallErrorMs ?? 0) < 0) return false;
   const wallMs = wallMsOf(node);
   const isInTime = wallMs >= seenAtMs && wallMs < confirmedAtMs + state.tuning.forgetRestMs / 2;
@@ -136,7 +137,7 @@ function lackOf(node: Machine): string | undefined {
     return `${name} has not renewed the confirmation of its offline blocks`;
   const { holdings } = allowedFor('automatic', state, disk.register.estate);
   for (const pool of state.pools.keys()) {
-    const count = blocks.filter((block) => block.pool === pool).length;
+    const count = blocks.filter((block) => block.pool === pool && !isStatic(state, block)).length;
     const configured = state.offline.isFitted ? offlineCount(state, pool) : offlineBlocks;
     const wanted = isOutside(node, pool) || state.pools.get(pool)?.durable ? 0 : configured;
     const what = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;

@@ -2,6 +2,7 @@
 import type { Input } from '../../cluster/contract/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings } from '../truth/index.ts';
+import { NowCommands } from './nowCommands.ts';
 
 /** The numbers of the blocks that a machine's disk pins. */
 export function pinsOnDisk({ cluster, disk }: Machine): readonly number[] {
@@ -12,13 +13,10 @@ export function pinsOnDisk({ cluster, disk }: Machine): readonly number[] {
 
 /** Tracks which pins bind the cluster. It reads disks and operators' commands, and no statement. */
 export class PinsInForce {
-  /** The members for which an operator gave `--now`. */
-  private readonly ended = new Set<string>();
+  private readonly ended = new NowCommands();
 
-  stepped(_node: Machine, input: Input): void {
-    if (input.type === 'forget' && input.now) this.ended.add(input.member);
-    if (input.type === 'giveUp' && input.now)
-      for (const order of input.orders) this.ended.add(order.member);
+  stepped(node: Machine, input: Input): void {
+    this.ended.stepped(node, input);
   }
 
   /** A member that runs on two machines has none, because either may end the pins of the other. */
@@ -27,6 +25,26 @@ export class PinsInForce {
     if (disk.offline?.pinned === undefined || this.ended.has(member)) return [];
     return cluster.nodesOf(member).length > 1 || cluster.liars.has(member) ? [] : pinsOnDisk(node);
   }
+}
+
+/** Checks each allocation between a machine's boot and the confirmation of its start. */
+export function onlyPinsOpened(): Checker {
+  const pinsAtBoot = new Map<Machine, readonly number[]>();
+  return {
+    invariant: 'S24',
+    says: 'a node that has pins allocates from no other block until its start is confirmed',
+    stepped(node, input) {
+      if (input.type === 'start' && input.found?.length === 0)
+        pinsAtBoot.set(node, pinsOnDisk(node));
+      else if (input.type === 'start' || node.state?.booted) pinsAtBoot.delete(node);
+      return undefined;
+    },
+    claimed(node, address) {
+      const pins = pinsAtBoot.get(node) ?? [];
+      if (pins.length === 0 || pins.includes(address >> 8)) return undefined;
+      return `${node.name} allocates ${node.cluster.space.textOf(address)} outside its pinned blocks`;
+    },
+  };
 }
 
 /** Checks each change of a register against the pins on the disks of all other members, dead or alive. */

@@ -4,7 +4,7 @@
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
-import { allowedFor } from '../../cluster/blocks/index.ts';
+import { allowedFor, isMovable } from '../../cluster/blocks/index.ts';
 import { blockKey, estateOf, isMarkedOffline } from '../../cluster/state/index.ts';
 import { containing, type Estate } from '../../estate/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
@@ -17,7 +17,7 @@ import { isOutside } from './outsideZone.ts';
 
 /**
  * Checks, once the faults have ended, that the block of a requested address arrives if it is available. A block that is
- * in use, in cooldown, in hold-down or offline is not available.
+ * in use, in cooldown, in hold-down or permanently offline is not available.
  */
 export function requestServed(): Checker {
   const waits = new Map<string, { readonly sinceMs: number; readonly lastMs: number }>();
@@ -77,7 +77,9 @@ function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
 
 function isIdle({ run, state, cluster }: Machine, { name }: Pool, block: Cidr): boolean {
   const stock = run.stock?.(name, [], cluster.nowMs).find(({ prefix }) => prefix === block);
-  if (state === undefined || isMarkedOffline(state, name, block)) return false;
+  if (state === undefined) return false;
+  if (isMarkedOffline(state, name, block) && !isMovable(state, { pool: name, prefix: block }))
+    return false;
   return stock?.used === 0 && stock.cooldownMs === 0;
 }
 

@@ -4,6 +4,7 @@ import { isShut } from '../../estate/index.ts';
 import type { Estate, Holding } from '../../estate/types.ts';
 import type { Machine, World } from '../contract/index.ts';
 import { changedHoldings, newEntries } from '../truth/index.ts';
+import { type NowCommand, NowCommands } from './nowCommands.ts';
 
 /** One block that was taken from one member. */
 interface Taken {
@@ -16,6 +17,8 @@ interface Taken {
   /** The members that have had the block in hold-down. */
   readonly heirs: Set<string>;
   isWaived: boolean;
+  /** The later commands that end the hold-down, unless they are refused. */
+  readonly waivers: NowCommand[];
 }
 
 /** Tracks the blocks taken from members during one run, and checks their hold-downs. */
@@ -23,8 +26,7 @@ export class TakenBlocks {
   private all: Taken[] = [];
   /** The taken blocks whose hold-down no heir has ended yet. */
   private readonly held = new Set<Taken>();
-  /** The members for which an operator gave `--now`. */
-  private readonly waived = { forget: new Set<string>(), census: new Set<string>() };
+  private readonly waived = new NowCommands();
   private readonly holdDownMs = new Map<string, number>();
 
   of(block: number): readonly Taken[] {
@@ -33,14 +35,8 @@ export class TakenBlocks {
 
   stepped(node: Machine, input: Input): void {
     const { member, state } = node;
-    if (input.type === 'forget' && input.now) this.waiveLater(node, input.member);
     if (input.type === 'start' && state) this.holdDownMs.set(member, state.tuning.forgetRestMs);
-    if (input.type === 'forget' && input.now) this.waived.forget.add(input.member);
-    if (input.type !== 'giveUp' || !input.now) return;
-    for (const order of input.orders) {
-      this.waiveLater(node, order.member);
-      this.waived.census.add(order.member);
-    }
+    for (const command of this.waived.stepped(node, input)) this.waiveLater(node, command);
   }
 
   /** A register changed. Returns a violation if that ends a hold-down early. */
@@ -58,8 +54,11 @@ export class TakenBlocks {
   }
 
   /** Why the block may be used again. Undefined during its hold-down. */
-  endOf({ nodes, nowMs }: World, { isWaived, atMs, gains, heirs }: Taken): string | undefined {
-    if (isWaived) return 'with --now';
+  endOf(
+    { nodes, nowMs }: World,
+    { isWaived, waivers, atMs, gains, heirs }: Taken,
+  ): string | undefined {
+    if (isWaived || waivers.some(({ isRefused }) => !isRefused)) return 'with --now';
     const lengths = [...this.holdDownMs].flatMap(([member, ms]) =>
       heirs.size === 0 || heirs.has(member) ? [ms] : [],
     );
@@ -77,7 +76,8 @@ export class TakenBlocks {
   }
 
   /** `--now` for a member that has departed ends the hold-down of its blocks, and of its pins with any later heir. */
-  private waiveLater({ cluster, replica }: Machine, member: string): void {
+  private waiveLater({ cluster, replica }: Machine, command: NowCommand): void {
+    const { member } = command;
     if (!replica?.registers.isGone(member)) return;
     const pinned = (replica.pins?.of(member)?.blocks ?? []).map(
       ({ pool, prefix }) => cluster.space.range(pool, prefix).from,
@@ -86,13 +86,13 @@ export class TakenBlocks {
     const wasOnlyListed = ({ by, block, member: listed }: Taken): boolean =>
       by === 'census' && cluster.givenUp.has(member, block) && !cluster.givenUp.has(listed, block);
     for (const each of this.all)
-      each.isWaived ||=
-        each.member === member || wasOnlyListed(each) || pinned.includes(each.block);
+      if (each.member === member || wasOnlyListed(each) || pinned.includes(each.block))
+        each.waivers.push(command);
   }
 
   private sealed({ cluster, member }: Machine, before: Estate, after: Estate): void {
     const { givenUp, registers } = cluster;
-    const isNow = this.waived.forget.has(member);
+    const isNow = this.waived.has(member, 'forget');
     const resting = givenUp.blocksOf(
       newEntries(before, after).flatMap(({ rest, record }) => (rest ? [record.body] : [])),
     );
@@ -116,7 +116,9 @@ export class TakenBlocks {
   }
 
   private inherited({ cluster }: Machine, from: readonly string[], holding: Holding): void {
-    const waived = from.filter((each) => holding.use !== 'resting' && this.waived.census.has(each));
+    const waived = from.filter(
+      (each) => holding.use !== 'resting' && this.waived.has(each, 'census'),
+    );
     // Skip a holding that was not inherited: the same write can also accept an ordinary grant.
     if (holding.use !== 'resting' && waived.length === 0) return;
     for (const block of cluster.givenUp.blocksOf([holding])) {
@@ -165,7 +167,16 @@ export class TakenBlocks {
   ): void {
     const gains = seal?.gains ?? nodes.map(({ clockGainMs }) => clockGainMs?.() ?? 0);
     const atMs = seal?.atMs ?? nowMs;
-    const taken = { member, block, by, atMs, gains, heirs: new Set(seal?.heirs), isWaived };
+    const taken = {
+      member,
+      block,
+      by,
+      atMs,
+      gains,
+      heirs: new Set(seal?.heirs),
+      isWaived,
+      waivers: [],
+    };
     this.all.push(taken);
     this.held.add(taken);
   }

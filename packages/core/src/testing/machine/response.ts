@@ -12,7 +12,7 @@ import { compact } from './replicaMemory.ts';
 const stopMs = 1_000;
 
 /** The time after which a refused `forget` has no more messages in flight, in milliseconds. */
-const overMs = 60_000;
+export const refusalSettlesMs = 60_000;
 
 /**
  * Handles an agent's event: passes alarms to the checkers and pool changes to the plugin. Switches off a node that has
@@ -36,17 +36,25 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
   }
   if (event.type === 'forgotten') {
     node.forgotten.push(event);
-    if (event.outcome === 'refused') cluster.after(overMs, () => withdraw(cluster, event.member));
+    if (event.outcome === 'refused')
+      cluster.after(refusalSettlesMs, () => withdraw(cluster, event.member));
   }
   if (event.type === 'left' && node.isLeaving) switchOff(node, 'left');
 }
 
-/**
- * After a mistaken `forget` was refused, stops excusing violations for that member. Does nothing while a node still has
- * the command running or queued, or a guardian has accepted the seal.
- */
-function withdraw({ nodes, wronglyForgotten }: World, member: string): void {
-  const isUnderWay = nodes.some(
+/** After a mistaken `forget` was refused without any effect, stops excusing violations for that member. */
+function withdraw(cluster: World, member: string): void {
+  if (!isForgetUnderWay(cluster, member)) cluster.wronglyForgotten.delete(member);
+}
+
+/** The outcomes that a machine's agents have reported for `forget` commands, oldest first. */
+export function outcomesOf(node: Machine): InnerMachine['forgotten'] {
+  return (node as InnerMachine).forgotten;
+}
+
+/** True while a node has a `forget` of the member running or queued, or a guardian has accepted the seal. */
+export function isForgetUnderWay({ nodes }: World, member: string): boolean {
+  return nodes.some(
     ({ state, disk, late }) =>
       state?.recoveries.get(member)?.kind === 'forget' ||
       state?.errands.get(member)?.kind === 'forget' ||
@@ -55,7 +63,6 @@ function withdraw({ nodes, wronglyForgotten }: World, member: string): void {
         ({ owner, accepted }) => owner === member && accepted?.cell.value.sealed === true,
       ),
   );
-  if (!isUnderWay) wronglyForgotten.delete(member);
 }
 
 function switchOff(node: Machine, point: string): void {

@@ -5,6 +5,7 @@ import {
   awaitedByPins,
   departedPins,
   isServingOffline,
+  isStatic,
   offlineBlocksOf,
   offlineCount,
   offlineTerm,
@@ -21,12 +22,15 @@ type Sources = Pick<Parts, 'env' | 'shell'>;
 export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
   const { env } = sources;
   const { state } = sources.shell;
-  const wanted = Math.max(0, ...[...state.pools.keys()].map((name) => offlineCount(state, name)));
-  if (wanted === 0) return {};
   const blocks = offlineBlocksOf(state, env);
+  const wantedOf = (name: string): number =>
+    offlineCount(state, name) +
+    blocks.filter((each) => each.pool === name && isStatic(state, each)).length;
+  const wanted = Math.max(0, ...[...state.pools.keys()].map(wantedOf));
+  if (wanted === 0) return {};
   const pinned = pinnedBlocksOf(state, env);
   const term = blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineTerm(state, env);
-  const expires = 'untilMs' in term && pinned.length < blocks.length;
+  const expires = 'untilMs' in term && pinned.length === 0;
   const usable = isServingOffline(state) ? 'in-use' : 'standby';
   return {
     offline: {

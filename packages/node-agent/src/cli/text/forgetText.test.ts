@@ -34,13 +34,19 @@ test('the prompt names the host, what happens to its addresses, and the risk', (
   ]);
 });
 
-test('a later boot is a risk unless every host has pinned blocks', () => {
+test('a later boot is a risk unless a single host has completed its pins', () => {
   for (const text of [forgetPlanText(pinned, false), unsafePlanText([pinned], false, 'alder')])
     expect(text).toMatch(
-      /oak would use after a reboot stay unused until you free them.*If oak still runs, two containers/s,
+      /oak would use after booting alone stay unused until you free them.*If oak still runs or boots again without ever having reached all other hosts, two/s,
     );
   expect(unsafePlanText([pinned, report], false, 'alder')).toContain(
     'If oak or birch still runs or boots again',
+  );
+});
+
+test('a force-forget says that pins do not cover hosts that boot together', () => {
+  expect(unsafePlanText([pinned, { ...pinned, name: 'elm' }], false, 'alder')).toMatch(
+    /If oak or elm still runs or boots again, two.*reach each other, they can use ANY/s,
   );
 });
 

@@ -32,6 +32,9 @@ export function unsafePlanText(
     `This host takes over ${ownedText(reports)}. ${reuseText('ALL of them', reports, now)}`,
     ...reports.flatMap((each) => durableLines(each, false)),
     `${riskText(reports, now)} Check on ${isOne ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
+    ...(isOne
+      ? []
+      : ['If two of them boot and reach each other, they can use ANY of their addresses.']),
     `Remaining hosts: ${remaining}.`,
     'STOP if a host is missing: its addresses could be duplicated too. Wait until "hedgerow member ls" lists it.',
   ].join('\n');
@@ -116,7 +119,7 @@ function reuseText(held: string, reports: readonly ForgetReport[], now: boolean)
   const holdDown = `${held} stay unused for ${time}.`;
   const pinning = reports.filter(hasPins).map(nameOrId);
   if (pinning.length === 0) return holdDown;
-  return `${holdDown} Those that ${pinning.join(' or ')} would use after a reboot stay unused until you free them: "hedgerow status" will list them.`;
+  return `${holdDown} Those that ${pinning.join(' or ')} would use after booting alone stay unused until you free them: "hedgerow status" will list them.`;
 }
 
 function durableLines(report: ForgetReport, areKept: boolean): readonly string[] {
@@ -127,10 +130,18 @@ function durableLines(report: ForgetReport, areKept: boolean): readonly string[]
   ];
 }
 
-/** A later boot is harmless only while pins last: a member without any may have offline blocks that are not pinned. */
 function riskText(reports: readonly ForgetReport[], now: boolean): string {
-  const boots = now || !reports.every(hasPins) ? ' or boots again' : '';
-  return `Risk: This cannot be undone. If ${reports.map(nameOrId).join(' or ')} still runs${boots}, two containers can get the same address.`;
+  const names = reports.map(nameOrId).join(' or ');
+  return `Risk: This cannot be undone. If ${names} still runs or ${riskyBootText(reports, now)}, two containers can get the same address.`;
+}
+
+/**
+ * Says which later boot can duplicate an address. A member's pins protect it only once all others have confirmed them,
+ * which this node cannot know. They do not keep several force-forgotten members from forming a quorum.
+ */
+function riskyBootText(reports: readonly ForgetReport[], now: boolean): string {
+  if (now || reports.length > 1 || !reports.every(hasPins)) return 'boots again';
+  return 'boots again without ever having reached all other hosts';
 }
 
 function hasPins({ pinnedBlocks = 0 }: ForgetReport): boolean {

@@ -1,0 +1,12 @@
+// Pinned blocks beside forgotten nodes, peers that do not vote, and fixed addresses.
+import * as testing from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { fixedAddresses } from './mutants/fixedAddresses.ts';
+import { pinnedSites } from './mutants/pinnedSites.ts';
+
+const { pinnedInPart, pinnedBesideCopy, pinnedAfterRefusedNow, pinnedThroughHeirs } = pinnedSites;
+const pinned = { pinnedInPart, pinnedBesideCopy, pinnedAfterRefusedNow, pinnedThroughHeirs };
+
+it.each(Object.entries({ ...pinned, ...fixedAddresses }))('%s', (_, play) => {
+  expect(play(testing)).toBe(undefined);
+});
