@@ -8,6 +8,10 @@ it('never forgets a host that runs', () => {
   expect(listedCommand(text, known)).toBe('hedgerow forget cedar --wait');
 });
 
+it('skips a command that changes nothing', () => {
+  expect(listedCommand('next\n  hedgerow status --wait ready', known)).toBeUndefined();
+});
+
 it('founds a cluster only on the only host', () => {
   const text = 'Run "hedgerow up" elsewhere, then:\n  hedgerow up TOKEN\nOr:\n  hedgerow init';
   expect(commandInError(text, known)).toBe('hedgerow up TOKEN');

@@ -9,6 +9,8 @@ export interface Knowledge {
 
 const onItsOwnLine = /(?<=^ +)(?:hedgerow|systemctl) [a-z].*/gm;
 const inQuotes = /(?<=["`])(?:hedgerow|systemctl) [^"`]+(?=["`])/g;
+/** These change nothing. Advice that never goes beyond them leaves the cluster unhealthy, which fails the run. */
+const onlyLooks = /^hedgerow (status|doctor|map|\w+ (ls|status))\b/;
 
 /** Returns the first command on a line of its own whose condition holds. */
 export function listedCommand(text: string, known: Knowledge): string | undefined {
@@ -21,6 +23,7 @@ export function commandInError(text: string, known: Knowledge): string | undefin
 }
 
 function applies(command: string, { running, isOnlyHost }: Knowledge): boolean {
+  if (onlyLooks.test(command)) return false;
   const [, verb, ...words] = command.split(' ');
   if (verb === 'forget') return !words.some((word) => running.includes(word));
   if (verb === 'init') return isOnlyHost;
