@@ -104,6 +104,13 @@ test("--verbose prints the commands of the agent's plan unchanged", async () => 
   ]);
 });
 
+test.each(['wrong-identity', 'same-address'])(
+  'the former member of a restored host can be removed at once: %s',
+  async (fault) => {
+    expect(await printed({ count: 3, fault })).toMatch(/Only if h2 is perm.*hedgerow forget h2$/s);
+  },
+);
+
 test('no removal is offered for a host that answers, or beside an alarm', async () => {
   expect(await printed({ fault: 'wrong-key' })).not.toContain('forget h2');
   const alarms = [alarm('revoked', 'revoked', {})];

@@ -25,6 +25,11 @@ export function isUnanswered({ code, cause, args }: Condition): boolean {
   return code === 'connection' && (cause === 'all-moved' || silentFaults.has(args?.['fault']));
 }
 
+/** True for a connection that failed because another member, possibly this one, has the address now. */
+export function isDisplaced({ code, args }: Condition): boolean {
+  return code === 'connection' && ['wrong-identity', 'same-address'].includes(`${args?.['fault']}`);
+}
+
 /** True for a condition that ends when the other hosts answer again. */
 export function followsFromOutage({ code, cause }: Condition): boolean {
   return consequences.has(`${code}/${cause}`);

@@ -40,7 +40,8 @@ const dialFaults: readonly Known<DialFault>[] = [
     shows: /does not match expected|UnexpectedPeerError|expected remote|did not match/i,
     message: (where) =>
       `the agent at ${where} is not the member expected there: another node now has that address. This node ` +
-      'will connect when the member announces its new address.',
+      'will connect when the member announces its new address. If that host was reinstalled or restored, forget ' +
+      'its former member.',
   },
   {
     fault: 'not-admitted',

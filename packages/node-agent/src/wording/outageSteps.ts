@@ -4,7 +4,7 @@
  */
 import type { MemberReport } from '../contract/members.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
-import { isUnanswered } from '../support/outage.ts';
+import { isDisplaced, isUnanswered } from '../support/outage.ts';
 import { listed, printable } from '../support/text.ts';
 import {
   forceCommand,
@@ -57,10 +57,15 @@ export function outageSteps(
   return plan.some(({ commands }) => commands.length > 0) ? plan : [...plan, removal];
 }
 
+/** The former member of a restored host is missing too, although its successor answers at its address. */
+function isMissing(entry: Status['waiting'][number]): boolean {
+  return isUnanswered(entry) || isDisplaced(entry);
+}
+
 /** True if some hosts do not answer, and this host has no other fault. */
 export function isOutage({ alarms, waiting, recovery = [] }: Status): boolean {
   const failed = waiting.filter(({ code }) => code === 'connection');
-  if (alarms.length > 0 || failed.length === 0 || !failed.every(isUnanswered)) return false;
+  if (alarms.length > 0 || failed.length === 0 || !failed.every(isMissing)) return false;
   return recovery.every(({ action }) => outageActions.has(action));
 }
 
@@ -68,7 +73,7 @@ export function isOutage({ alarms, waiting, recovery = [] }: Status): boolean {
 export function outageRoster(status: Status, all: readonly MemberReport[]): Roster | undefined {
   if (!isOutage(status)) return undefined;
   const members = printable(all).filter(({ isGone }) => !isGone);
-  const targets = new Set(status.waiting.filter(isUnanswered).map(({ args }) => args?.['target']));
+  const targets = new Set(status.waiting.filter(isMissing).map(({ args }) => args?.['target']));
   const unreachable = members.filter(({ member }) => targets.has(member));
   if (unreachable.length === 0 || unreachable.length > mostHosts) return undefined;
   return { status, members, unreachable };
