@@ -1,10 +1,15 @@
 // Tests the marker of a state directory on real mounts.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok } from '@hedgerow/core';
 import { must } from '@hedgerow/node-agent';
 import { afterEach, describe, expect, it } from 'vitest';
-import { renewMarker, wasCopied } from '../../packages/node-agent/src/store/marker.ts';
+import {
+  isSameFile,
+  markersIn,
+  renewMarker,
+  wasCopied,
+} from '../../packages/node-agent/src/store/marker.ts';
 import { databasePath } from '../../packages/node-agent/src/store/store.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { mountLossyDisk } from '../support/lossyDisk.ts';
@@ -42,6 +47,26 @@ describe.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))('the marker',
     expect(must(wasCopied(state, notes))).toBe(false);
     await mustRun('cp', ['-a', state, copy]);
     expect(must(wasCopied(copy, notes))).toBe(true);
+  });
+
+  it('may be deleted, but reveals a database that was restored in place', async () => {
+    const state = createHome(cleanup);
+    await mountLossyDisk(cleanup, state);
+    const notes = await marked(state);
+    const newer = await marked(state);
+    await mustRun('find', [state, '-type', 'f', '-empty', '-delete']);
+    expect([notes, newer].map((each) => must(wasCopied(state, each)))).toEqual([true, false]);
+    for (const name of markersIn(state)) rmSync(join(state, name));
+    expect(must(wasCopied(state, newer))).toBe(false);
+  });
+
+  it('may change its birth time only on btrfs', () => {
+    const path = createHome(cleanup);
+    const { ino } = statSync(path, { bigint: true });
+    const [btrfs, ext4] = [0x9123683e, 0xef53];
+    expect(isSameFile(path, `${ino}@1`, btrfs)).toBe(true);
+    expect(isSameFile(path, `${ino}@1`, ext4)).toBe(false);
+    expect(isSameFile(path, `${ino + 1n}@1`, btrfs)).toBe(false);
   });
 
   it('is ignored on an overlay, where a write gives a file a new birth time', async () => {

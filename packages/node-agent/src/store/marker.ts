@@ -1,9 +1,10 @@
 /**
  * Recognizes a state directory that was copied or restored file by file. The database records the inode and birth time
- * of itself and of an empty marker file, which no copy preserves. Each start and stop replaces the marker, so a backup
+ * of itself and of a marker file, which no copy preserves. Each start and stop replaces the marker, so a backup
  * of an earlier run is recognized even if it overwrites the files in place.
  *
- * Guarantee: a crash, a rename, a remount or a change of owner never looks like a copy. Nor does a disk image.
+ * Guarantee: a crash, a rename, a remount, a change of owner or a deleted marker never looks like a copy. Nor does a
+ * disk image.
  */
 import { randomBytes } from 'node:crypto';
 import { statfsSync, statSync } from 'node:fs';
@@ -20,6 +21,12 @@ type Notes = Pick<Store, 'note' | 'putNotes'>;
 /** The note with the marker's file name and the identities of both files, separated by spaces. */
 const markerNote = 'marker';
 const markerName = /^marker\.[0-9a-f]{16}$/;
+
+/** The marker is not empty, so that jobs which delete empty files leave it. */
+const markerText = 'Hedgerow uses this file to recognize a copy of its state directory.\n';
+
+/** The type of btrfs in statfs(2). Before Linux commit 1ef94169db09, a power cut can change the birth time of a synced file. */
+const btrfs = 0x9123683e;
 
 /** File systems whose inodes or birth times can change under an untouched file, by their type in statfs(2). */
 const unstableTypes: ReadonlySet<number> = new Set([
@@ -50,12 +57,19 @@ export function markersIn(directory: string): readonly string[] {
   return namesIn(directory).filter((name) => markerName.test(name));
 }
 
+function identityOf(path: string): string {
+  const { ino, birthtimeNs } = statSync(path, { bigint: true });
+  return `${ino}@${birthtimeNs}`;
+}
+
 function fingerprint(directory: string, name: string): string {
-  const identities = [join(directory, name), databasePath(directory)].map((path) => {
-    const { ino, birthtimeNs } = statSync(path, { bigint: true });
-    return `${ino}@${birthtimeNs}`;
-  });
-  return [name, ...identities].join(' ');
+  return [name, identityOf(join(directory, name)), identityOf(databasePath(directory))].join(' ');
+}
+
+/** True if a file has the recorded identity, as far as a file system of this type keeps it. @internal */
+export function isSameFile(path: string, recorded: string, type: number): boolean {
+  const found = identityOf(path);
+  return type === btrfs ? found.split('@')[0] === recorded.split('@')[0] : found === recorded;
 }
 
 /** True if the files are not those that the database recorded. False if it recorded none. Codes: `storage-...`. */
@@ -63,11 +77,15 @@ export function wasCopied(directory: string, notes: Notes): Result<boolean> {
   const note = notes.note(markerNote);
   if (!note.ok) return note;
   if (note.value === undefined || !isStable(directory)) return ok(false);
-  const [name = ''] = note.value.split(' ');
+  const [name = '', marker = '', database = ''] = note.value.split(' ');
   try {
-    return ok(fingerprint(directory, name) !== note.value);
+    const type = statfsSync(directory).type >>> 0;
+    if (!isSameFile(databasePath(directory), database, type)) return ok(true);
+    // A restore in place leaves some marker, so a directory without any was only cleaned up.
+    if (markersIn(directory).length === 0) return ok(false);
+    return ok(!isSameFile(join(directory, name), marker, type));
   } catch {
-    // The marker is missing, as when only the database was restored.
+    // The directory has another marker, as when only the database was restored.
     return ok(true);
   }
 }
@@ -78,7 +96,7 @@ export function renewMarker(directory: string, notes: Notes): Result<void> {
   const name = `marker.${randomBytes(8).toString('hex')}`;
   try {
     const previous = markersIn(directory);
-    createDurably(join(directory, name), '', 0o600);
+    createDurably(join(directory, name), markerText, 0o600);
     const noted = notes.putNotes({ [markerNote]: fingerprint(directory, name) });
     for (const each of noted.ok ? previous : [name]) removeDurably(join(directory, each));
     return noted;
