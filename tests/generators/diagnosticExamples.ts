@@ -114,6 +114,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     leaving: [{}],
   },
   quorum: {
+    unconfirmed: [{ members: ['birch'] }],
     unreachable: [
       { ...counts, allocation: 'continues', limitMs: 43_200_000 },
       { ...counts, allocation: 'expires', limitMs: 43_200_000 },

@@ -1,5 +1,4 @@
 // Machines that get another id, or a disk from the past, one after the other, in a cluster in which nothing else happens.
-// Each stops keeping the registers that it kept: their owners must hear of it before the next one does.
 
 import { expect, test } from 'vitest';
 import { allCheckers } from '../../packages/core/src/testing/checkers/all.ts';
@@ -12,7 +11,7 @@ const tuning = { heartbeatMs: 10_000, reclaimMs: 5 * minute, reserveBlocks: 1 };
 /** It starts once as a suspect, and then on the word of an operator (`--adopt`). */
 function adopt(node: SimNode): void {
   const { cluster } = node;
-  for (const words of [{ suspicion: 'the machine is another one' }, {}]) {
+  for (const words of [{ suspicion: 'the machine is another one' }, { isAdopted: true }]) {
     node.crash('suspect', false);
     cluster.runUntil(cluster.nowMs + 1_000);
     node.start(words);

@@ -2,9 +2,10 @@
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const clones = 'cluster/register/clones.ts';
+const unconfirmed = 'cluster/register/unconfirmed.ts';
 const copied = 'cluster/register/copied.ts';
 
-/** Each shows in a situation of `copying.ts`. */
+/** Each shows in a situation of `copying.ts` or `edgeSites.ts`. */
 export const copies: readonly Mutant[] = [
   shownIn(
     'cloneOfTwo',
@@ -21,9 +22,9 @@ export const copies: readonly Mutant[] = [
     mutant(
       'cloneForgets',
       'a restart ends the quarantine of a clone',
-      clones,
-      'if (isClone(turn.state)) stopAsClone(turn);',
-      '',
+      unconfirmed,
+      'if (isClone) awaitOperator',
+      'if (false) awaitOperator',
     ),
   ),
   shownIn(
@@ -104,6 +105,66 @@ export const copies: readonly Mutant[] = [
       'cluster/supply/offlineUse.ts',
       'if (isUnconfirmedCopy(state))',
       'if (false)',
+    ),
+  ),
+  shownIn(
+    'twoNewMachineIds',
+    mutant(
+      'movedDiskVotes',
+      'peers confirm a disk whose machine id changed',
+      copied,
+      ' || copied.needsOperator ||',
+      ' ||',
+    ),
+  ),
+  shownIn(
+    'twoNewMachineIds',
+    mutant(
+      'movedDiskDiscardsVotes',
+      'a changed machine id ends the stored votes',
+      clones,
+      '  clones.record = input.clones ?? clones.record;',
+      "  clones.record = input.clones ?? clones.record;\n  if (input.suspicion) feedAll(turn, { type: 'suspect', reason: 'moved' });",
+    ),
+  ),
+  shownIn(
+    'newMachineIdsUnnoticed',
+    mutant(
+      'movedGuardianStays',
+      'owners keep a guardian that awaits an operator',
+      clones,
+      'message.awaitsOperator === true',
+      'false',
+    ),
+  ),
+  shownIn(
+    'newMachineIdCutOff',
+    mutant(
+      'movedDiskLosesOffline',
+      'a changed machine id voids the offline blocks',
+      'cluster/supply/offlineMarks.ts',
+      ' && !isOnlyMoved(state)',
+      '',
+    ),
+  ),
+  shownIn(
+    'doubtedOnce',
+    mutant(
+      'suspicionForgotten',
+      'a disk counts as confirmed once the evidence is gone',
+      unconfirmed,
+      'input.isCopied || isUnconfirmed',
+      'input.isCopied',
+    ),
+  ),
+  shownIn(
+    'adoptedCloneIsOutdated',
+    mutant(
+      'adoptedCloneTrusted',
+      'an adopted clone votes without its peers',
+      clones,
+      'wasClone && {',
+      'false && {',
     ),
   ),
 ];

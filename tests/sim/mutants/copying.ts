@@ -162,6 +162,64 @@ function copyIsCutOff(all: Testing): string | undefined {
   return verdict(cluster, !allocates(node) && 'the override opens no offline block');
 }
 
+function changeMachineId(node: SimNode): void {
+  node.cluster.tried.add('suspect');
+  node.disk.hasOtherMachine = true;
+  restart(node);
+}
+
+/** Two of three machines get other ids, and start before the operator confirms their disks. */
+function twoNewMachineIds(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 7, 3);
+  const [first, movers] = [at(cluster, 0), cluster.nodes.slice(1)];
+  for (const node of movers) changeMachineId(node);
+  restart(first);
+  for (const node of movers) {
+    restart(node, { isAdopted: true });
+    if (!serves(node) || !serves(first)) return verdict(cluster, 'a confirmed disk does not vote');
+  }
+  return verdict(cluster);
+}
+
+/** Two of six machines get other ids, one after the other, and no operator confirms them. */
+function newMachineIdsUnnoticed(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 7, 6);
+  const others = cluster.nodes.slice(2);
+  for (const node of cluster.nodes.slice(0, 2)) changeMachineId(node);
+  for (const node of others) restart(node);
+  return verdict(cluster, !others.every(serves) && 'an unconfirmed guardian is not replaced');
+}
+
+/** A machine with offline blocks gets another id while it reaches no member. */
+function newMachineIdCutOff(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 7, 3, {
+    offlineBlocks: 1,
+    tuning: { ...tuning, forgetRestMs: 60 * minute },
+  });
+  const node = at(cluster, 1);
+  cutOff(cluster, node);
+  node.crash('crash', false);
+  node.containers.reboot();
+  changeMachineId(node);
+  restart(node, { isAdopted: true });
+  return verdict(cluster, !allocates(node) && 'a confirmed disk has lost its offline blocks');
+}
+
+/** A clone is adopted while one of the two other guardians is off. Its original has voted since the copy was made. */
+function adoptedCloneIsOutdated(all: Testing): string | undefined {
+  const { cluster, original, copy } = cloned(all, 3);
+  copy.start();
+  wait(cluster, minute);
+  restart(at(cluster, 0));
+  all.bury(original, 'die');
+  at(cluster, 0).crash('crash', false);
+  restart(copy, { isAdopted: true });
+  restart(copy);
+  if (serves(copy)) return 'an adopted clone starts on its own outdated vote';
+  restart(at(cluster, 0));
+  return verdict(cluster, !serves(copy) && 'an adopted clone does not catch up');
+}
+
 /** By name. */
 export const copying = {
   cloneOfTwo: cloneOutlasts(2),
@@ -178,4 +236,8 @@ export const copying = {
   restoredWithoutWitness: restoredOfThree('off'),
   restoredWithLateWitness: restoredOfThree('late'),
   copyIsCutOff,
+  twoNewMachineIds,
+  newMachineIdsUnnoticed,
+  newMachineIdCutOff,
+  adoptedCloneIsOutdated,
 };

@@ -190,6 +190,17 @@ function doubtedOnce(all: Testing): string | undefined {
   return verdict(cluster, [suspected + started(edge) > 0, 'a suspected copy allocates']);
 }
 
+/** A clone was disowned, so its original may have released the offline blocks. No override brings them back. */
+function disownedWithMarks(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  cluster.tried.add('clone');
+  const copy = cluster.place(edge.signer, edge.disk.copy());
+  copy.start();
+  wait(cluster, minute);
+  reboot(copy, 1_000, { isAdopted: true, isAlone: true });
+  return verdict(cluster, [started(copy) > 0, 'a former clone opens offline blocks']);
+}
+
 /** A forgotten node returns within the time, and is cut off. It has learned of its seal in between. */
 function forgottenAndTold(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
@@ -291,6 +302,7 @@ export const edgeSites = {
   keptThoughScarce,
   keptThoughRequested,
   doubtedOnce,
+  disownedWithMarks,
   forgottenAndTold,
   copyWithMarks,
   downgraded,

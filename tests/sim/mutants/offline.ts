@@ -134,7 +134,7 @@ export const offline: readonly Mutant[] = [
     ],
   },
   one(
-    'doubtedOnce',
+    'disownedWithMarks',
     'offlineDoubtForgotten',
     'a quarantine leaves the confirmation on disk',
     marks,

@@ -181,6 +181,12 @@ export const census: readonly Regression[] = [
     test: ['cluster/census/witness.test.ts', 'publishes a grant that it holds'],
   },
   {
+    name: 'heldGrantNotRelayed',
+    says: 'a holder that does not guard its force-forgotten donor never gets the lost record',
+    patches: [{ file: 'cluster/reducer/timetable.ts', search: 'relayGrants(turn);', replace: '' }],
+    test: ['cluster/census/lostRecords.test.ts', 'gets a lost record'],
+  },
+  {
     name: 'censusBeforeSync',
     says: 'a node that has never synchronized takes the space of members that it does not know',
     patches: [

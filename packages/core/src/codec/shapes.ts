@@ -152,6 +152,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     isSmall: z.exactOptional(z.literal(true)),
     asks: z.exactOptional(z.literal(true)),
     isCopied: z.exactOptional(z.literal(true)),
+    awaitsOperator: z.exactOptional(z.literal(true)),
     disowned: z.exactOptional(disowned),
     checkpoint: z.exactOptional(hash),
   }),

@@ -65,7 +65,10 @@ export interface WaitingArguments {
   };
   storage: { retrying: None };
   /** `limitMs`: how long a node allocates after it last confirmed its blocks. */
-  quorum: { unreachable: Quorum & { readonly allocation: Allocation; readonly limitMs: number } };
+  quorum: {
+    unconfirmed: Members;
+    unreachable: Quorum & { readonly allocation: Allocation; readonly limitMs: number };
+  };
   names: {
     'no-quorum': Members;
     census: Members;
@@ -324,6 +327,8 @@ export const waits: Catalogue<WaitingArguments> = {
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
         `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as not connected`,
+      unconfirmed: ({ members }) =>
+        `no quorum: the machine id of ${names(members)} changed, and a guardian does not vote until an operator confirms its disk. Run \`hedgerow status\` there`,
     },
   },
   names: {

@@ -154,7 +154,9 @@ it('mentions clones and copies only from version 14', () => {
   const hash = '0'.repeat(64);
   const about = { epoch: 0, taken: 0, given: 0 };
   const plain = { type: 'hello', network: `sha256:${hash}`, bootNonce: 'y', hash, about } as const;
-  const full = { ...plain, isCopied: true, disowned } as const;
+  const full = { ...plain, isCopied: true, awaitsOperator: true, disowned } as const;
+  const released = directVersions.find(({ version }) => version === 14);
+  expect(released?.encode(full)).toEqual(released?.encode({ ...plain, isCopied: true, disowned }));
   const [current] = directVersions;
   expect(current.decode(current.encode(full) as Uint8Array)).toEqual({ ok: true, value: full });
   for (const { encode } of directVersions.filter(({ version }) => version < 14)) {

@@ -47,11 +47,18 @@ function inVersion9(message: Message): Message {
   return request;
 }
 
+/** Removes the field `awaitsOperator` from a `hello`, because version 14 lacks it. */
+function inVersion14(message: Message): Message {
+  if (message.type !== 'hello') return message;
+  const { awaitsOperator: _, ...hello } = message;
+  return hello;
+}
+
 /** Removes what a `hello` says about clones and copied state directories, because version 13 lacks those fields. */
 function inVersion13(message: Message): Message {
   if (message.type !== 'hello') return message;
   const { isCopied: _, disowned: __, ...hello } = message;
-  return hello;
+  return inVersion14(hello);
 }
 
 /**
@@ -210,7 +217,8 @@ const version13: DirectVersion = {
 /** The direct protocol of 0.4.0. */
 const version14: DirectVersion = {
   version: 14,
-  encode: (message) => (isAfterVersion14(message) ? undefined : encodeMessage(message)),
+  encode: (message) =>
+    isAfterVersion14(message) ? undefined : encodeMessage(inVersion14(message)),
   decode: decodeMessage,
 };
 

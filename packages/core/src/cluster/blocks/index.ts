@@ -29,11 +29,11 @@ export { isMovable, isStatic, stayingOffline } from './movable.ts';
 export {
   freeCommitted,
   hasOpen,
+  lateAtMs,
   openAgain,
   openAll,
   openBlock,
   openingDue,
-  openingMs,
   openMissing,
   openUnconfirmed,
 } from './open.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { phaseOf } from '../reducer/report.ts';
 import { granted, pieceOf, pool } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
@@ -45,11 +46,29 @@ describe('a block that opens', () => {
 
   it('is not counted on when it takes too long: an earlier life may be draining it', () => {
     const node = poor();
+    bring(node.turn(), 'found', prefix);
     open(node.turn());
     node.clock.nowMs += openingMs - 1;
     expect(does(node, openingDue)).toEqual([`${prefix} opening`]);
     node.clock.nowMs += 1;
     expect(does(node, openingDue)).toEqual([`${prefix} late`]);
+  });
+
+  it('is not joined by further blocks while a slow host is checked', () => {
+    const node = poor();
+    open(node.turn());
+    node.clock.nowMs += 30_000;
+    expect(does(node, openingDue)).toEqual([`${prefix} opening`]);
+  });
+
+  it.each([
+    ['opening', 'joining'],
+    ['late', 'joining'],
+    ['open', 'ready'],
+  ] as const)('and is %s leaves the node %s', (phase, expected) => {
+    const turn = poor().turn();
+    bring(turn, phase, prefix);
+    expect(phaseOf(turn.state, 1)).toBe(expected);
   });
 });
 

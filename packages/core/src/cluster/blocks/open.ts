@@ -6,6 +6,7 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
 import {
+  type BlockState,
   blockKey,
   type Durable,
   estateOf,
@@ -25,6 +26,17 @@ import { isPromised, lend, reopenShared } from './shared.ts';
  * it, and its containers may never end. Milliseconds.
  */
 export const openingMs = 2_000;
+
+/**
+ * Replaces `openingMs` for a block that the run directory did not have. It normally waits only for the check of the
+ * host's addresses, for which any other block would wait too.
+ */
+const creatingMs = 60_000;
+
+/** The time at which an opening block becomes `late`. */
+export function lateAtMs({ openedAtMs, wasAbsent }: Readonly<BlockState>): number {
+  return openedAtMs + (wasAbsent ? creatingMs : openingMs);
+}
 
 /** True if this node has a block of the pool that is open or opening. */
 export function hasOpen({ blocks }: NodeState, { name }: Pool): boolean {
@@ -112,6 +124,7 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
     isAwaited: state.wanted.has(pool.name),
     usable: usableCount(bookPool(pool), prefixOf(prefix), unusableIn(state, pool.name)),
     used: found?.used ?? 0,
+    wasAbsent: found === undefined || found.isPublishing === true,
     isCounted: isNew || found !== undefined,
     emptySinceMs: found === undefined ? env.nowMs : found.emptySinceMs,
   });
@@ -152,11 +165,11 @@ export function openMissing(turn: Turn, durable: Durable): void {
   }
 }
 
-/** Marks blocks that have not opened within `openingMs` as `late`, so that they no longer count as free space. */
+/** Marks blocks that have not opened in time as `late`, so that they no longer count as free space. */
 export function openingDue(turn: Turn): void {
   const { state, env } = turn;
   for (const block of sliceOf(state, 'blocks').blocks.values()) {
-    const isLate = env.nowMs - block.openedAtMs >= openingMs;
+    const isLate = env.nowMs >= lateAtMs(block);
     if (block.phase === 'opening' && isLate) block.phase = 'late';
   }
 }

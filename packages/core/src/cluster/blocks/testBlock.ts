@@ -36,7 +36,8 @@ export function bring(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): void {
     found: () => noteFound(turn, [{ pool: name, prefix, used: 0 }]),
     opening: () => openBlock(turn, stored, pool, prefix, true),
     late: () => {
-      openBlock(turn, stored, pool, prefix, true);
+      ways.found();
+      openBlock(turn, stored, pool, prefix, false);
       const { env } = turn;
       openingDue({ ...turn, env: { ...env, nowMs: env.nowMs + openingMs } });
     },

@@ -12,6 +12,7 @@ export {
   onGiveUp,
   takeLeftovers,
 } from './heir.ts';
+export { onRelayedGrant, relayGrants } from './lostRecords.ts';
 export { canBeForgotten, censusProblem, isCensusRunning, isStranded } from './mayTake.ts';
 export { overruledDue } from './overruled.ts';
 export { countDue, onCensus } from './witness.ts';

@@ -9,7 +9,6 @@
 import { encode } from 'cborg';
 import { sha256Hex } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { recordId } from '../../entries/names.ts';
 import { acknowledgedCounter, heldPrefixes, isShut } from '../../estate/index.ts';
 import { isStuckSigned, signConsent } from '../../register/index.ts';
 import {
@@ -34,6 +33,7 @@ import {
 } from '../state/index.ts';
 import { intend, isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
 import { keptAdditions } from './additions.ts';
+import { publishAccepted } from './lostRecords.ts';
 import { apartMs, areOrdered } from './mayTake.ts';
 
 type Question = Extract<Message, { type: 'census' }>;
@@ -105,20 +105,6 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
   sliceOf(state, 'census').censuses.answered = { ...counting, isAnswered: true };
   const counted = count(turn, counting.of, !isLost);
   return answer(turn, counting.from, isLost ? { ...counted, ...ownWord(turn, stuck) } : counted);
-}
-
-/**
- * Publishes the records of grants that this node accepted from `donor`, from its copy of the donor's register. A node
- * that crashes while it accepts a grant may own the space but lack the record. The donor normally resends the record,
- * which a dead donor cannot do.
- */
-function publishAccepted(turn: Turn, donor: MemberId): void {
-  const outbox = latestKept(turn.state, donor)?.record.accepted?.cell.value.outbox ?? [];
-  const { holdings } = estateOf(turn.state);
-  for (const { record } of outbox) {
-    const id = recordId(record.body);
-    if (holdings.some((each) => each.record === id)) ensureInSet(turn, record);
-  }
 }
 
 /**

@@ -108,6 +108,8 @@ export type Message =
       readonly asks?: true;
       /** The sender's state directory is an unconfirmed copy. A receiver that it guards rewrites its register. */
       readonly isCopied?: true;
+      /** The sender does not vote until an operator confirms its state directory. */
+      readonly awaitsOperator?: true;
       /** The disowned starts of the sender and of the receiver. */
       readonly disowned?: readonly DisownedStart[];
       /** The id of the sender's checkpoint, once it has one. The anti-entropy messages have the same field. */

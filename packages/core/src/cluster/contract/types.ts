@@ -77,6 +77,8 @@ export interface CloneRecord {
   readonly disowned: readonly DisownedStart[];
   /** A start of this state directory was disowned. */
   readonly isClone?: true;
+  /** An earlier start had a reason to doubt this state directory, and neither its peers nor an operator have confirmed it since. */
+  readonly isUnconfirmed?: true;
   /** The start at which an operator last adopted this state directory. Statements about earlier starts do not count. */
   readonly adoptedAt?: string;
 }
@@ -101,7 +103,7 @@ export type Input =
       readonly nonces?: readonly string[];
       /**
        * Why the shell suspects a rollback or a clone, such as a changed machine id. The node quarantines itself and
-       * stops voting.
+       * withholds its votes during this start.
        */
       readonly suspicion?: string;
       /** The boot nonces that this state directory created itself, oldest first. This field is not a stable API. */

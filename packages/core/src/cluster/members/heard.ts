@@ -205,6 +205,11 @@ export function isReachable(state: NodeState, member: MemberId): boolean {
   return member === state.member || state.peers.get(member)?.connected === true;
 }
 
+/** True for a connected member that does not vote until an operator confirms its state directory. */
+export function awaitsOperator(state: NodeState, member: MemberId): boolean {
+  return state.peers.get(member)?.awaitsOperator === true;
+}
+
 // This section sends a member a test message, to see whether it answers right now. A connection does not show that,
 // because a machine that lost power stays connected for many seconds. Nor does silence, because an idle member may send
 // nothing for a minute.

@@ -16,6 +16,7 @@ export {
 export { durableDueMs, isDurableInheritable } from './durable.ts';
 export {
   answerMs,
+  awaitsOperator,
   contactLeftMs,
   contactWith,
   isInReach,
@@ -47,6 +48,7 @@ export {
   inCompanySinceMs,
   leaves,
   meet,
+  noteAwaitsOperator,
   turnedAway,
 } from './meet.ts';
 export { hasSynchronized } from './synchronized.ts';

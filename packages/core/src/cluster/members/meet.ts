@@ -66,6 +66,13 @@ export function disconnected(turn: Turn, member: MemberId, isSilent = false): vo
   if (peer.connected) peer.lostAtMs = turn.env.nowMs;
   peer.connected = false;
   peer.isSilent = isSilent;
+  noteAwaitsOperator(turn, member, false);
+}
+
+/** Records whether a member withholds its votes until an operator confirms its state directory. */
+export function noteAwaitsOperator({ state }: Turn, member: MemberId, awaits: boolean): void {
+  const peer = sliceOf(state, 'members').peers.get(member);
+  if (peer !== undefined && (awaits || peer.awaitsOperator)) peer.awaitsOperator = awaits;
 }
 
 /** Records that a member is leaving, which is irreversible. */

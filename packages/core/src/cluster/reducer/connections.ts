@@ -20,6 +20,7 @@ import {
   learnCopied,
   learnCounters,
   memberBack,
+  needsOperator,
 } from '../register/index.ts';
 import { compareWith, endNew, receiveUpdate } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
@@ -107,6 +108,7 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
     ...(proof === undefined ? {} : { proof }),
     ...(isLargeCluster(state) ? {} : { isSmall: true }),
     ...(isUnconfirmedCopy(state) && !state.isInDoubt && { isCopied: true }),
+    ...(needsOperator(state) && { awaitsOperator: true }),
     ...(disowned.length > 0 && { disowned }),
     ...more,
   });

@@ -21,8 +21,13 @@ import {
   missedMs,
   seemsAlive,
 } from '../members/index.ts';
-import { abstainingOf, awaitsConfirmation, missingGuardians } from '../register/index.ts';
-import { estateOf, isClone, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
+import {
+  abstainingOf,
+  awaitsConfirmation,
+  missingGuardians,
+  needsOperator,
+} from '../register/index.ts';
+import { estateOf, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
 
 /** The state and environment of a node, as they are available between two reducer steps. */
 interface Node {
@@ -53,8 +58,7 @@ function quarantineRemedy({ state, env }: Node): RecoveryAction | undefined {
   if (has('revoked')) return 'replace';
   if (has('forgotten') || env.replica.registers.isGone(state.member)) return 'rejoin';
   if (has('rolled-back') || has('frozen')) return 'replace';
-  const isMoved = causes.some(({ cause }) => cause === 'machine-changed');
-  return isMoved || isClone(state) ? 'adopt' : 'stop-copy';
+  return needsOperator(state) ? 'adopt' : 'stop-copy';
 }
 
 function clusterRemedies(node: Node): readonly Remedy[] {

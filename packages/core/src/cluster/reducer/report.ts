@@ -21,7 +21,13 @@ import {
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { waitingForHandovers } from '../handover/index.ts';
-import { isDraining, isReachable, type Knowledge, livingMembers } from '../members/index.ts';
+import {
+  awaitsOperator,
+  isDraining,
+  isReachable,
+  type Knowledge,
+  livingMembers,
+} from '../members/index.ts';
 import { hearers, heldDownFor } from '../recovery/index.ts';
 import {
   awaitedByCopy,
@@ -33,6 +39,7 @@ import {
 } from '../register/index.ts';
 import {
   type BlockPhase,
+  type BlockState,
   type Demand,
   estateOf,
   isMarkedOffline,
@@ -56,7 +63,8 @@ import { isPassedOver, waitingForStart } from './starting.ts';
 export function phaseOf(state: NodeState, knownMembers: number): Phase {
   if (state.quarantined && !servesOn(state)) return 'quarantined';
   if (state.isLeaving) return 'leaving';
-  if (isServingOffline(state)) return 'isolated';
+  if (isServingOffline(state))
+    return [...state.blocks.values()].some(isOpenOffline) ? 'isolated' : 'joining';
   // A node with the alarm `isolated` reports `joining`, because it allocates nothing until its guardians confirm its
   // register.
   if (isIsolated(state)) return 'joining';
@@ -76,16 +84,21 @@ function servesOn(state: NodeState): boolean {
 }
 
 /**
- * A block in these phases does not make the node ready. One that is `opening` may still wait for the check of the
+ * A block in these phases does not make the node ready. One that is `opening` or `late` may still wait for the check of the
  * host's addresses.
  */
 const unready: ReadonlySet<BlockPhase> = new Set([
   'found',
   'opening',
+  'late',
   'closed',
   'lost',
   'borrowed',
 ]);
+
+function isOpenOffline({ phase, isPublishing }: Readonly<BlockState>): boolean {
+  return phase === 'found' && isPublishing !== true;
+}
 
 function isOurs({ phase }: { readonly phase: BlockPhase }): boolean {
   return !unready.has(phase);
@@ -166,7 +179,10 @@ function waitingForRegister(state: NodeState, env?: Pick<Env, 'replica'>): reado
   if (reachable < quorum && !areGuardiansOutdated) {
     const counts = { quorum, guardians: members.length, reachable };
     const allocation = { allocation: allocationOf(state), limitMs: state.tuning.forgetRestMs / 2 };
-    all.push(waiting('quorum', 'unreachable', { ...counts, ...allocation }));
+    const unconfirmed = members.filter((member) => awaitsOperator(state, member));
+    if (unconfirmed.length > 0)
+      all.push(waiting('quorum', 'unconfirmed', { members: unconfirmed }));
+    else all.push(waiting('quorum', 'unreachable', { ...counts, ...allocation }));
   }
   for (const recovery of state.recoveries.values()) {
     if (recovery.kind === 'forget') all.push(waitingToForget(state, recovery));

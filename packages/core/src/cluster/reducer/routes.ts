@@ -11,7 +11,7 @@ import {
   openingDue,
   startHoldDowns,
 } from '../blocks/index.ts';
-import { answerOwn, onCensus, onCensusAnswer, onGiveUp } from '../census/index.ts';
+import { answerOwn, onCensus, onCensusAnswer, onGiveUp, onRelayedGrant } from '../census/index.ts';
 import {
   hasOtherCheckpoint,
   onCheckpointNotice,
@@ -324,6 +324,7 @@ function onExchange(
         blocks?.find(({ prefix }) => prefix === message.block),
       );
     case 'grant':
+      if (message.record.writer !== from) return onRelayedGrant(turn, message.record);
       return onGrant(turn, from, message);
     case 'refusal':
       onRefusal(turn, from, message);

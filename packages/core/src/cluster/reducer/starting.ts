@@ -3,7 +3,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { waiting } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import type { Waiting } from '../contract/index.ts';
-import { isReachable } from '../members/index.ts';
+import { awaitsOperator, isReachable } from '../members/index.ts';
 import { abstainingOf, awaitsConfirmation, guardiansOf } from '../register/index.ts';
 import { isSetOutdated, type NodeState } from '../state/index.ts';
 import { isServingOffline } from '../supply/index.ts';
@@ -21,7 +21,8 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
         guardians: members.length,
       });
     const voting = members.filter((each) => isReachable(state, each) && !lost.includes(each));
-    if (voting.length < quorum)
+    const unconfirmed = voting.filter((each) => awaitsOperator(state, each));
+    if (voting.length - unconfirmed.length < quorum)
       return waiting('start', isServingOffline(state) ? 'offline' : 'no-quorum', {});
     // Report a wait for guardians only if they include another member. In a cluster that shrank below three members, a
     // node is its own only guardian.

@@ -1,7 +1,7 @@
 /** The periodic work on registers, and the time of the next tick. */
 
-import { cooldownsWakeMs, openingMs, restsDue } from '../blocks/index.ts';
-import { censusWakeMs, takeLeftovers } from '../census/index.ts';
+import { cooldownsWakeMs, lateAtMs, restsDue } from '../blocks/index.ts';
+import { censusWakeMs, relayGrants, takeLeftovers } from '../census/index.ts';
 import { checkpointsBeat, checkpointsWakeMs } from '../checkpoints/index.ts';
 import type { Env } from '../contract/index.ts';
 import {
@@ -64,6 +64,7 @@ export function registersDue(turn: Turn): void {
     dropRetired(turn);
     watchKept(turn);
     takeLeftovers(turn);
+    relayGrants(turn);
     pruneDue(turn);
     lowerTooOld(turn);
     coalesceDue(turn);
@@ -165,8 +166,9 @@ function unguardedWakeMs(state: State, env: Env): number {
 function blocksWakeMs(state: State, env: Env): number {
   let atMs = state.offline?.retryAtMs ?? Number.POSITIVE_INFINITY;
   const { withdrawAfterMs } = state.tuning;
-  for (const { phase, emptySinceMs, openedAtMs } of state.blocks.values()) {
-    if (phase === 'opening') atMs = Math.min(atMs, openedAtMs + openingMs);
+  for (const block of state.blocks.values()) {
+    const { phase, emptySinceMs } = block;
+    if (phase === 'opening') atMs = Math.min(atMs, lateAtMs(block));
     if (phase !== 'open' || emptySinceMs === undefined) continue;
     const dueMs = emptySinceMs + withdrawAfterMs;
     if (dueMs > env.nowMs) atMs = Math.min(atMs, dueMs);

@@ -11,39 +11,25 @@ import { fromHex, toHex } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
-import { quarantine } from '../blocks/index.ts';
-import {
-  type CloneRecord,
-  type DisownedStart,
-  type Input,
-  type Message,
-  maxDisowned,
-} from '../contract/index.ts';
+import { type DisownedStart, type Input, type Message, maxDisowned } from '../contract/index.ts';
 import { feedAll } from '../guarding/index.ts';
-import { connectedPeers } from '../members/index.ts';
+import { connectedPeers, noteAwaitsOperator } from '../members/index.ts';
 import { isClone, send, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptAlone } from './inReach.ts';
+import { awaitOperator, storeRecord } from './unconfirmed.ts';
 
-/** Loads what earlier starts stored about clones. A detected clone stops at once, unless the operator adopts it. */
+/** Loads what earlier starts stored about clones, and applies the operator's adoption. */
 export function startClones(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
   const { clones } = sliceOf(turn.state, 'register');
   const { bootNonce, earlierStarts = [] } = input;
   clones.record = input.clones ?? clones.record;
-  if (input.isAdopted) store(turn, { disowned: clones.record.disowned, adoptedAt: bootNonce });
+  if (input.isAdopted) {
+    const { disowned, isClone: wasClone } = clones.record;
+    // The original of a clone kept voting, so peers must still bring these acceptors up to date.
+    storeRecord(turn, { disowned, adoptedAt: bootNonce, ...(wasClone && { isUnconfirmed: true }) });
+  }
   const starts = [...earlierStarts, bootNonce];
   clones.lineage = starts.slice(Math.max(0, starts.indexOf(clones.record.adoptedAt ?? '')));
-  if (isClone(turn.state)) stopAsClone(turn);
-}
-
-function store(turn: Turn, record: CloneRecord): void {
-  sliceOf(turn.state, 'register').clones.record = record;
-  turn.effects.push({ type: 'event', event: { type: 'clones', record } });
-}
-
-function stopAsClone(turn: Turn): void {
-  // The original keeps voting, so these acceptors are outdated even after an adoption.
-  feedAll(turn, { type: 'suspect', reason: 'this state directory is a clone' });
-  quarantine(turn, '', alarm('clone', 'disowned', {}));
 }
 
 function signingBytes({ state }: Turn, start: string): Uint8Array {
@@ -117,7 +103,7 @@ function remember(turn: Turn, statement: DisownedStart): void {
     ({ member }) => member !== statement.member && !turn.env.replica.registers.isGone(member),
   );
   const latest = [...disownedOf(turn, statement.member), statement].slice(-maxDisowned);
-  store(turn, { ...record, disowned: [...others, ...latest] });
+  storeRecord(turn, { ...record, disowned: [...others, ...latest] });
 }
 
 function isSigned(turn: Turn, { member, start, signature }: DisownedStart): boolean {
@@ -133,8 +119,8 @@ function learnDisowned(turn: Turn, from: MemberId, statement: DisownedStart): vo
   const isNews = member === from && !isDisowned(turn, member, start);
   if (isClone(state) || !(isOwn || isNews) || !isSigned(turn, statement)) return;
   if (isOwn) {
-    store(turn, { ...state.clones.record, isClone: true });
-    return stopAsClone(turn);
+    storeRecord(turn, { ...state.clones.record, isClone: true });
+    return awaitOperator(turn, alarm('clone', 'disowned', {}));
   }
   remember(turn, statement);
   feedAll(turn, { type: 'left', bootNonce: start }, member);
@@ -160,7 +146,11 @@ export function passesCloneCheck(turn: Turn, from: MemberId, message: Message): 
   }
   if (message.type === 'hello' || message.type === 'disowned')
     for (const statement of message.disowned ?? []) learnDisowned(turn, from, statement);
+  // Only a booted agent sends these, so an earlier `hello` that awaited an operator came from its clone.
+  if (message.type === 'heartbeat' || message.type === 'disowned')
+    noteAwaitsOperator(turn, from, false);
   if (message.type === 'hello') {
+    noteAwaitsOperator(turn, from, message.awaitsOperator === true);
     sliceOf(turn.state, 'register').clones.isGreeted = true;
     reportSecondStart(turn, from, message.bootNonce);
   }

@@ -1,5 +1,5 @@
 /**
- * The start from a state directory that was copied, moved or restored, and so may have forgotten votes.
+ * How peers confirm a state directory that may be a copy, and so may have forgotten votes.
  *
  * Guarantees: the node neither boots nor votes until enough peers have sent `hello`. Four or more guardians then outvote
  * what it forgot. Three do not, so in such a register it makes no promise until it has accepted a new ballot, whose value
@@ -7,26 +7,19 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
-import { type Ask, sameBallot, seedBallot } from '../../register/index.ts';
+import { type Ask, sameBallot } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { isGivenUp, keptKey } from '../guarding/index.ts';
 import { type Knowledge, livingMembers } from '../members/index.ts';
 import { mayOpen, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
 import { guardiansOf, isKeptAlone } from './inReach.ts';
 import { readOwn } from './own.ts';
+import { endCopied } from './unconfirmed.ts';
 
 /** Two quorums of this many guardians may share only one of them. */
 const fragileSize = 3;
 
-/** Begins to doubt the acceptors that this start has loaded. */
-export function startCopied({ state }: Turn): void {
-  const ballots = new Map(
-    [...state.acceptors].map(([key, { record }]) => [key, record.accepted?.ballot ?? seedBallot]),
-  );
-  sliceOf(state, 'register').copied = { greeted: new Map(), isGreeted: false, ballots };
-}
-
-/** True until peers have confirmed that this node's copied state directory is current. */
+/** True until peers or an operator have confirmed a state directory that may be a copy. */
 export function isUnconfirmedCopy(state: NodeState): boolean {
   return stateOf(state).copied !== undefined;
 }
@@ -81,7 +74,8 @@ export function awaitedByCopy(node: Knowledge): readonly MemberId[] {
 /** True if this node must not answer a proposer, because its state directory is an unconfirmed copy. */
 export function withholdsVote(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   const { copied, acceptors, member } = turn.state;
-  if (copied === undefined || !('ballot' in ask)) return false;
+  if (copied === undefined) return false;
+  if (!('ballot' in ask)) return copied.needsOperator;
   const key = keptKey(ask.owner, ask.epoch);
   // A register that this node stores alone is confirmed by the counters in `hello`, which it must read first.
   if (acceptors.get(key)?.record.set.members.length === 1) return false;
@@ -113,9 +107,9 @@ export function rewriteDue(turn: Turn): void {
 export function confirmCopy(turn: Turn): boolean {
   const own = sliceOf(turn.state, 'register');
   const { copied } = own;
-  if (copied === undefined || awaitedByCopy(turn).length > 0) return false;
+  if (copied === undefined || copied.needsOperator || awaitedByCopy(turn).length > 0) return false;
   if (copied.isGreeted) {
-    if (own.booted) own.copied = undefined;
+    if (own.booted) endCopied(turn);
     return false;
   }
   copied.isGreeted = true;

@@ -1,7 +1,7 @@
 /** This node's current guardians, and whether a quorum of them is reachable. */
 import type { MemberId } from '../../crypto/types.ts';
 import { quorumOf } from '../../register/index.ts';
-import { isReachable } from '../members/index.ts';
+import { awaitsOperator, isReachable } from '../members/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
 
 /**
@@ -32,7 +32,9 @@ export function guardiansOf(state: NodeState): Guardians {
     latest === undefined || phase?.kind === 'seeding' ? estateOf(state).guardians : latest;
   const members = set.members.map(({ member }) => member);
   if (members.length === 0) return { epoch: 1, members, quorum: 1, reachable: 1 };
-  const reachable = members.filter((member) => isReachable(state, member)).length;
+  const reachable = members.filter(
+    (member) => isReachable(state, member) && !awaitsOperator(state, member),
+  ).length;
   return { epoch: set.epoch, members, quorum: quorumOf(set), reachable };
 }
 

@@ -69,5 +69,6 @@ export {
   start,
   trustAlone,
 } from './start.ts';
+export { isOnlyMoved, needsOperator } from './unconfirmed.ts';
 export { guardiansWaitMs, lacksGuardians, mayAccept, missingGuardians } from './unguarded.ts';
 export { guardedFrom, relieve, replacement, substitution } from './wanted.ts';

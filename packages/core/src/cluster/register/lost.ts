@@ -8,12 +8,12 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
-import { isMissedFor, missedMs, redialMs } from '../members/index.ts';
+import { awaitsOperator, isMissedFor, missedMs, redialMs } from '../members/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
 
-/** True for a member that this node has failed to reach for three heartbeats. */
+/** True for a member that this node has failed to reach for three heartbeats, or whose votes wait for an operator. */
 export function isUnreachable(turn: Turn, member: MemberId): boolean {
-  return isMissedFor(turn, member, silentHeartbeats);
+  return isMissedFor(turn, member, silentHeartbeats) || awaitsOperator(turn.state, member);
 }
 
 /** True for a member that this node has failed to reach for the reclaim delay. */
@@ -39,6 +39,7 @@ export function unreachableGuardians(turn: Turn, set: GuardianSet): readonly Mem
   const members = set.members.map(({ member }) => member);
   const sinceMs = env.nowMs - Math.min(redialMs, state.tuning.heartbeatMs);
   const steady = members.filter((member) => {
+    if (awaitsOperator(state, member)) return false;
     const { connected = false, connectedAtMs = 0 } = state.peers.get(member) ?? {};
     return member === state.member || (connected && connectedAtMs <= sinceMs);
   });

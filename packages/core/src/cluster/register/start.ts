@@ -7,28 +7,27 @@
  * 3. It writes the boot nonce of this start. Once that is stored the node has booted, and opens its blocks.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import {
   learnSeal,
   letGoAtStart,
   noteFound,
   openAll,
-  quarantine,
   shutAll,
   valueChanged,
 } from '../blocks/index.ts';
 import type { Input, Message } from '../contract/index.ts';
-import { feedAll, onSign, takeUp } from '../guarding/index.ts';
+import { onSign, takeUp } from '../guarding/index.ts';
 import { connectedPeers, isDeleted, livingMembers } from '../members/index.ts';
 import { planSync } from '../replication/index.ts';
 import { type Durable, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { startClones } from './clones.ts';
-import { awaitsGreetings, startCopied } from './copied.ts';
+import { awaitsGreetings } from './copied.ts';
 import { contradicts, learnGivenBefore, learnPublished } from './doubts.ts';
 import { isKeptAlone } from './inReach.ts';
 import { endHandOver, openOwn, readOwn } from './own.ts';
+import { endCopied, startCopied } from './unconfirmed.ts';
 
 type Start = Extract<Input, { type: 'start' }>;
 type Hello = Extract<Message, { type: 'hello' }>;
@@ -45,9 +44,8 @@ export function start(turn: Turn, input: Start): void {
   own.nonces = input.nonces ?? [input.register.estate.bootNonce];
   for (const record of input.acceptors ?? []) takeUp(state, record);
   noteFound(turn, input.found ?? []);
-  if (input.suspicion !== undefined) suspect(turn, input.suspicion);
   startClones(turn, input);
-  if (input.isCopied && !input.isAlone) startCopied(turn);
+  startCopied(turn, input);
   valueChanged(turn);
   openOwn(turn);
   learnGivenBefore(turn);
@@ -63,15 +61,6 @@ export function start(turn: Turn, input: Start): void {
 /** The other members, according to this node's replicated set. */
 function othersOf(turn: Turn): readonly MemberId[] {
   return livingMembers(turn).filter((member) => member !== turn.state.member);
-}
-
-/**
- * The agent suspects that this disk is a clone or was rolled back: the node quarantines itself and stops voting as a
- * guardian.
- */
-function suspect(turn: Turn, reason: string): void {
-  feedAll(turn, { type: 'suspect', reason });
-  quarantine(turn, '', alarm('clone', 'machine-changed', { detail: reason }));
 }
 
 /**
@@ -183,9 +172,9 @@ export function confirmIfOthersDeleted(turn: Turn): void {
 }
 
 /** Waives the confirmation of the register, because this node is force-forgetting all members that could give it. */
-export function trustAlone({ state }: Turn): void {
-  sliceOf(state, 'register').copied = undefined;
-  sliceOf(state, 'register').needsConfirmation = false;
+export function trustAlone(turn: Turn): void {
+  endCopied(turn);
+  sliceOf(turn.state, 'register').needsConfirmation = false;
 }
 
 /** Handles a proof that this node's register moved to other guardians or was sealed without its knowledge. */

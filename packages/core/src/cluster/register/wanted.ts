@@ -9,6 +9,7 @@ import { type Candidate, chooseGuardians, quorumOf, sameSet } from '../../regist
 import { mayMoveForDrain } from '../guarding/index.ts';
 import {
   activeMembers,
+  awaitsOperator,
   connectedPeers,
   hasDrains,
   isDraining,
@@ -69,6 +70,7 @@ export function wantedGuardians(
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
     if (member === state.member && !isOwn && isOwnSealed(turn)) continue;
     const keeps = inOffice.some((each) => each.member === member);
+    if (!keeps && awaitsOperator(state, member)) continue;
     const lives =
       isReachable(state, member) || (keeps ? !isLongMissed(turn, member) : mayCome(member));
     const candidate = lives && !lost.includes(member) ? candidateOf(turn, member) : undefined;
@@ -256,6 +258,7 @@ function substitutes(
   const { state, env } = turn;
   const isFree = (member: MemberId): boolean =>
     member !== owner &&
+    !awaitsOperator(state, member) &&
     !set.members.some((each) => each.member === member) &&
     state.peers.get(member)?.isLeaving !== true &&
     !isOutgoing(state, member) &&

@@ -18,8 +18,10 @@ export interface Clones {
   readonly firstStarts: Map<MemberId, string>;
 }
 
-/** The progress of a start whose state directory was copied, moved or restored. */
+/** The progress of a start whose state directory is unconfirmed, because it may be a copy. */
 export interface Copied {
+  /** True if the original may still run. Peers cannot rule that out, so only an operator can confirm the directory. */
+  readonly needsOperator: boolean;
   /** The members that have sent `hello`, and whether each said that its state directory is a copy too. */
   readonly greeted: Map<MemberId, boolean>;
   /** True once enough members have sent `hello`. */

@@ -30,6 +30,7 @@ export { isAwaitedHere, isKept, type Names, type VmLookup } from './names.ts';
 export {
   type Applied,
   type BlockPhase,
+  type BlockState,
   type Decided,
   type Demand,
   type InFlight,

@@ -164,6 +164,8 @@ export interface BlockState {
   emptySinceMs: number | undefined;
   /** An offline block that this start is opening before it has booted. The run directory has not answered yet. */
   isPublishing?: boolean;
+  /** True if the run directory did not have the block when it began to open, so no earlier start was draining it. */
+  readonly wasAbsent?: boolean;
 }
 
 /** This node's offline blocks. */
@@ -264,6 +266,8 @@ export interface Peer {
   probedAtMs?: number;
   /** True if the peer's last connection timed out instead of closing. */
   isSilent?: boolean;
+  /** True while the peer is connected, but does not vote until an operator confirms its state directory. */
+  awaitsOperator?: boolean;
   /** True if the peer has said that it is leaving the cluster. */
   isLeaving: boolean;
 }

@@ -14,6 +14,7 @@ import { estateFor, hasDurable, isStatic, openAgain, stayingOffline } from '../b
 import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
 import { keepPromise } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
+import { isOnlyMoved } from '../register/index.ts';
 import {
   blockKey,
   estateOf,
@@ -118,7 +119,8 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piec
 function nextMarks(turn: Turn, { stored }: Offline): OfflineMarks | undefined {
   const { state, env } = turn;
   const { wallMs = 0 } = env;
-  if (state.isInDoubt || state.register.doubt !== undefined) {
+  // An unconfirmed state directory opens no offline block, so a changed machine id need not void the record.
+  if ((state.isInDoubt && !isOnlyMoved(state)) || state.register.doubt !== undefined) {
     if (stored === undefined) return undefined;
     // Keep the pins after a suspension, because they hold even if this node was forgotten meanwhile.
     const { blocks, start, seenAtMs, pinned } = stored;

@@ -81,7 +81,10 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
   stop: special(hourly(20, 'an agent stops cleanly and starts again')),
   alone: special(hourly(10, 'an agent starts with `--alone`')),
   suspect: special(
-    hourly(4, 'an agent starts with a suspected rollback, and stops acting as a guardian'),
+    hourly(
+      4,
+      'a machine gets another id, and withholds its votes until an operator confirms its disk',
+    ),
   ),
   leaveLive: special(hourly(10, 'an operator makes a node leave while its containers run')),
   linger: special(

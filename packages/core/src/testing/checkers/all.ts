@@ -1,4 +1,5 @@
 /** All checkers, fresh for one run. */
+
 import type { Checker } from '../contract/index.ts';
 import { afterTheEnd } from './afterTheEnd.ts';
 import { servedBesidePeers } from './besidePeers.ts';
@@ -30,6 +31,7 @@ import { reclaimed } from './reclaimed.ts';
 import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
 import { served } from './served.ts';
+import { unconfirmedDisk } from './unconfirmedDisk.ts';
 import { unionLaws } from './unionLaws.ts';
 import { movedToZone, withinZone } from './zones.ts';
 
@@ -38,6 +40,7 @@ export function allCheckers(): readonly Checker[] {
   return [
     liveOnce(),
     afterTheEnd(),
+    unconfirmedDisk(),
     risingVersions(),
     ownedOnce(),
     givenByOwner(),

@@ -6,7 +6,12 @@ import type { Machine } from '../contract/index.ts';
 import { tellForget } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
 import { grown } from '../run/lossFixtures.ts';
-import { hasNoQuorum, OldAllocator } from '../truth/index.ts';
+import {
+  hasNoQuorum,
+  hasVoidAdmission,
+  isMisledByFastClock,
+  OldAllocator,
+} from '../truth/index.ts';
 import type { Cluster } from '../world/index.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
@@ -234,4 +239,19 @@ it.each([
   const fences = new Map([['default', { state: 'ended', fenced: [prefix] }]]);
   Object.assign(one.state ?? {}, { fences, wanted: new Set(['default']) });
   expect(served().settled?.(cluster) !== undefined).toBe(isReported);
+});
+
+it.each([
+  ['excuses a gain that puts the start too early', { earliestStartMs: 900 }, 101, true],
+  ['reports a smaller gain', { earliestStartMs: 900 }, 100, false],
+  ['reports a wall clock that was right at the start', {}, 101, false],
+  ['reports closed pins', { earliestStartMs: 900, stored: { pinned: [{}] } }, 101, false],
+])('L7, with a fast monotonic clock, %s', (_title, offline, gainMs, isExcused) => {
+  const node = { cluster: { excused: new Map() }, state: { offline } } as unknown as Machine;
+  expect(isMisledByFastClock(node, 1_000, gainMs)).toBe(isExcused);
+});
+
+it('does not excuse an unknown node whose sponsor is not retired', () => {
+  const { cluster, one } = stage(2);
+  expect(hasVoidAdmission(cluster.addNode(one), one.member)).toBe(false);
 });

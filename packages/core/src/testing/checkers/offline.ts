@@ -8,7 +8,12 @@ import { offlineCount } from '../../cluster/supply/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
-import { changedHoldings, hasNoQuorum, isNamedInCensus } from '../truth/index.ts';
+import {
+  changedHoldings,
+  hasNoQuorum,
+  isMisledByFastClock,
+  isNamedInCensus,
+} from '../truth/index.ts';
 import { isOutside } from './outsideZone.ts';
 import { pinsOnDisk } from './pins.ts';
 
@@ -110,7 +115,7 @@ export function offlineServed(): Checker {
 export function isEntitled(node: Machine, state: NodeState): boolean {
   const { blocks = [], pinned = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
-  if (node.disk.isCopied) return false;
+  if (node.disk.isCopied || node.disk.clones?.isUnconfirmed) return false;
   // A node stops allocating once it has been without a quorum for `--forget-after`.
   if (isIsolated(state)) return false;
   if (state.offline?.count === 0 || blocks.length === 0) return false;
@@ -121,7 +126,10 @@ export function isEntitled(node: Machine, state: NodeState): boolean {
   if (confirmedAtMs === undefined || (node.wallErrorMs ?? 0) < 0) return false;
   const wallMs = wallMsOf(node);
   const isInTime = wallMs >= seenAtMs && wallMs < confirmedAtMs + state.tuning.forgetRestMs / 2;
-  return isInTime && start === node.disk.register.estate.bootNonce;
+  if (!isInTime || start !== node.disk.register.estate.bootNonce) return false;
+  const { atMs = 0, gainMs = 0 } = node.lastStart ?? {};
+  const startMs = wallMs - (node.cluster.nowMs - atMs);
+  return !isMisledByFastClock(node, startMs, (node.clockGainMs?.() ?? 0) - gainMs);
 }
 
 /**

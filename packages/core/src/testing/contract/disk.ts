@@ -59,6 +59,8 @@ export interface Disk {
   clones?: CloneRecord | undefined;
   /** True if the agent recognizes this disk as copied or restored file by file, until its peers confirm it. */
   isCopied?: boolean;
+  /** True from a change of the machine id until a start adopts this disk. */
+  hasOtherMachine?: boolean;
   /** The rows of the name log. Each write stores a new map. */
   nameLog?: ReadonlyMap<string, string> | undefined;
   /** Every write fails while this is set. */

@@ -89,6 +89,8 @@ export interface Machine {
   offlineBlocks?: number;
   /** @internal The milliseconds that jumps and fast rates have added to its monotonic clock. */
   readonly clockGainMs?: () => number;
+  /** @internal The virtual time of its agent's latest start, and `clockGainMs` at that time. */
+  readonly lastStart?: { readonly atMs: number; readonly gainMs: number };
   /** How far its wall clock is ahead of virtual time, in milliseconds. Default: 0. */
   wallErrorMs?: number;
   /** The feature level that the agent announces at its next start. Default: 0, as in release 0.1.1. */

@@ -1,7 +1,7 @@
 /** Members join and are revoked. */
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
-import { canLose } from '../truth/index.ts';
+import { canLose, hasVoidAdmission, isRetiredIn } from '../truth/index.ts';
 import { fault } from './define.ts';
 import { fewest } from './ends.ts';
 import { nodeAt } from './pick.ts';
@@ -29,7 +29,18 @@ function ask(cluster: World, pick: number, lost: number, lateMs: number): void {
   if (lost > 0 || !mayAdmit(sponsor)) return cluster.after(patienceMs, again);
   cluster.after(lateMs, () => {
     if (!mayAdmit(sponsor)) return again();
-    cluster.addNode(sponsor).start();
+    const node = cluster.addNode(sponsor);
+    node.start();
+    if (isRetiredIn(cluster, sponsor.member)) stopIfRejected(node, sponsor);
+  });
+}
+
+/** Switches off a node that a retired sponsor admitted and that no member accepts, as its operator would. */
+function stopIfRejected(node: Machine, sponsor: Machine): void {
+  node.cluster.after(60_000, () => {
+    if (node.isGone) return;
+    if (hasVoidAdmission(node, sponsor.member)) bury(node, 'advice');
+    else stopIfRejected(node, sponsor);
   });
 }
 

@@ -1,8 +1,7 @@
 /** The ways in which an operator stops and starts an agent. */
 import { featureLevel } from '../../membership/levels.ts';
-import type { FaultEvent, StartWords } from '../contract/index.ts';
-import { canLose } from '../truth/index.ts';
-import { type EventFault, fault } from './define.ts';
+import type { FaultEvent, Machine } from '../contract/index.ts';
+import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** The time that a stopping agent gets to send its last messages, in milliseconds. */
@@ -33,30 +32,36 @@ export const upgrade: FaultEvent = fault('upgrade', (cluster, args) => {
   return `the agent of ${node.name} is stopped for an upgrade`;
 });
 
-function restart(
-  name: EventFault,
-  words: StartWords,
-  says: string,
-  isHarmless: boolean,
-): FaultEvent {
-  return fault(name, (cluster, [pick, downMs = 0]) => {
-    const node = nodeAt(cluster, pick);
-    if (!node.isUp) return undefined;
-    // The restarted node will stop voting, so skip the fault if a register that it guards would lose its quorum.
-    if (!isHarmless && !canLose(cluster, node)) return undefined;
-    node.crash(name, false);
-    cluster.after(downMs, () => node.start(words));
-    return `the agent of ${node.name} restarts ${says}`;
-  });
-}
-
 /** An operator passes `--alone` although other members run. That is harmless, because no disk was rolled back. */
-export const alone: FaultEvent = restart('alone', { isAlone: true }, 'with --alone', true);
+export const alone: FaultEvent = fault('alone', (cluster, [pick, downMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  if (!node.isUp) return undefined;
+  node.crash('alone', false);
+  cluster.after(downMs, () => node.start({ isAlone: true }));
+  return `the agent of ${node.name} restarts with --alone`;
+});
 
-/** The agent restarts, and suspects that its database was rolled back or copied. */
-export const suspect: FaultEvent = restart(
-  'suspect',
-  { suspicion: 'the machine is another one' },
-  'with a suspicion',
-  false,
-);
+/** How long an operator takes to confirm a disk after its machine id has changed, in milliseconds. */
+const unnoticedMs = 180_000;
+
+/** A machine gets another id, even if that costs a quorum. Its agent restarts, and an operator later confirms the disk. */
+export const suspect: FaultEvent = fault('suspect', (cluster, [pick, downMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  if (!node.isUp) return undefined;
+  node.crash('suspect', false);
+  node.disk.hasOtherMachine = true;
+  cluster.after(downMs, () => node.start());
+  cluster.after(downMs + unnoticedMs, () => confirmMove(node));
+  return `the agent of ${node.name} restarts with another machine id`;
+});
+
+/** The operator confirms the disk of a running agent whose machine id changed, unless another machine has its key. */
+export function confirmMove(node: Machine): void {
+  const { cluster, disk, member } = node;
+  if (!disk.hasOtherMachine || node.isGone) return;
+  const hasTwin = cluster.nodesOf(member).some((each) => each !== node && !each.isGone);
+  if (hasTwin || !node.isUp) return cluster.after(10_000, () => confirmMove(node));
+  cluster.say(() => `— the operator confirms the disk of ${node.name}`);
+  node.crash('advice', false);
+  node.start({ isAdopted: true });
+}

@@ -35,6 +35,7 @@ export class SimDisk implements Disk {
   voteMs?: number | undefined;
   clones?: CloneRecord | undefined;
   isCopied?: boolean;
+  hasOtherMachine?: boolean;
   readonly history: Snapshot[] = [];
   /** When the oldest unflushed update arrived. */
   private waitsSinceMs = 0;
@@ -58,7 +59,8 @@ export class SimDisk implements Disk {
 
   startInput(bootNonce: string): Extract<Input, { type: 'start' }> {
     const { attempted: earlierStarts, clones = { disowned: [] }, isCopied = false } = this;
-    const copies = { earlierStarts, clones, isCopied };
+    const moved = this.hasOtherMachine && { suspicion: 'the machine is another one' };
+    const copies = { earlierStarts, clones, isCopied, ...moved };
     const nonces = this.attempt(bootNonce);
     const acceptors = [...this.acceptors.values()];
     const marks = this.offline === undefined ? {} : { offlineMarks: this.offline };

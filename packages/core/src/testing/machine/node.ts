@@ -149,6 +149,9 @@ export class SimNode implements Machine {
   /** @internal */
   readonly clockGainMs?: () => number = () => Clock.gainMs(this.clock, this.cluster.nowMs);
 
+  /** @internal */
+  lastStart?: { readonly atMs: number; readonly gainMs: number };
+
   get state(): NodeState | undefined {
     return this.running?.state;
   }
@@ -161,6 +164,7 @@ export class SimNode implements Machine {
     if (this.isUp || this.isGone) return;
     const { cluster, disk } = this;
     this.life += 1;
+    this.lastStart = { atMs: cluster.nowMs, gainMs: Clock.gainMs(this.clock, cluster.nowMs) };
     const replica = this.memory.open(disk);
     const { genesis, verify } = cluster;
     const { register, storeId: store } = disk;
@@ -172,6 +176,7 @@ export class SimNode implements Machine {
     publishPools(this);
     const found = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
+    if (words.isAdopted) disk.hasOtherMachine = false;
     const input = disk.startInput(`${this.name}-${this.life}`);
     if (words.isAlone) disk.isCopied = false;
     const { isLeaving, offlineBlocks = 0, probesHoldDowns = false } = this;

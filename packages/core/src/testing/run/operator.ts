@@ -145,7 +145,8 @@ function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: 
   for (const copy of copies) bury(copy, 'advice');
   original?.crash('advice', false);
   wait(lookMs);
-  original?.start({ isAdopted: original.disk.clones?.isClone === true });
+  const { clones, hasOtherMachine = false } = original?.disk ?? {};
+  original?.start({ isAdopted: hasOtherMachine || clones?.isClone === true });
 }
 
 /**

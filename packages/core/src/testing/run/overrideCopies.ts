@@ -7,7 +7,7 @@ const patienceMs = 120_000;
 
 /** Restarts each copy that waits for a machine which will not return. Repeats while any copy is unconfirmed. */
 export function overrideCopies(cluster: World): void {
-  if (!cluster.nodes.some(({ disk, isGone }) => disk.isCopied && !isGone)) return;
+  if (!cluster.nodes.some(isUnconfirmed)) return;
   cluster.after(patienceMs, () => {
     for (const node of cluster.nodes.filter(waitsForLostPeer)) {
       cluster.say(() => `— the operator starts the copy on ${node.name} with --alone`);
@@ -16,6 +16,10 @@ export function overrideCopies(cluster: World): void {
     }
     overrideCopies(cluster);
   });
+}
+
+function isUnconfirmed({ disk, isGone }: Machine): boolean {
+  return !isGone && (disk.isCopied === true || disk.clones?.isUnconfirmed === true);
 }
 
 function waitsForLostPeer({ cluster, state, replica, member, isGone }: Machine): boolean {

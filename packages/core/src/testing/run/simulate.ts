@@ -14,7 +14,7 @@ import type {
   Violation,
   World,
 } from '../contract/index.ts';
-import { containerHoldings, waitForAddress } from '../events/index.ts';
+import { confirmMove, containerHoldings, waitForAddress } from '../events/index.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 import { followAdvice } from './operator.ts';
@@ -149,6 +149,7 @@ function withdrawalMs({ nodes }: Cluster): number {
  */
 function finish(cluster: Cluster, most: number, { operator, fillsPools }: ClusterOptions): void {
   cluster.heal();
+  for (const node of cluster.nodes) confirmMove(node);
   overrideCopies(cluster);
   if (operator === 'early') followAdvice(cluster, most);
   if (!cluster.runUntil(cluster.nowMs + reclaimDueMs(cluster) + settleMs, most)) return;

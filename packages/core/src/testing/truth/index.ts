@@ -13,9 +13,11 @@ export {
   hasNoGuardians,
   hasNoQuorum,
   hasShutOut,
+  hasVoidAdmission,
   hearsTooFew,
   isBehindDoubleGrant,
   isKeptByLeavers,
+  isMisledByFastClock,
 } from './limits.ts';
 export { OldAllocator, type OldMachine } from './oldAllocator.ts';
 export { SimRegisters } from './registers.ts';

@@ -8,6 +8,7 @@ import type { RecordBody } from '../../entries/types.ts';
 import { isShut, overlapping } from '../../estate/index.ts';
 import type { OutboxEntry } from '../../estate/types.ts';
 import { guardianKey, quorumOf } from '../../register/quorum.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { Machine, World } from '../contract/index.ts';
 import { isFenced } from './standing.ts';
 
@@ -180,4 +181,31 @@ function counted({ excused }: World, limit: string): true {
 /** The key of a machine's store as a guardian. */
 export function storeOf({ member, disk }: Machine): string {
   return guardianKey({ member, store: disk.storeId });
+}
+
+/** True if the node's sponsor is retired, and no member that knows this has accepted the node. It must join again. */
+export function hasVoidAdmission({ cluster, member }: Machine, sponsor: string): boolean {
+  const knowing = cluster.nodes.flatMap(({ replica, member: other }) =>
+    replica && other !== member && other !== sponsor && isRetired(replica, sponsor)
+      ? [replica]
+      : [],
+  );
+  if (knowing.length === 0 || knowing.some(({ admissions }) => admissions.wasAdmitted(member)))
+    return false;
+  return counted(cluster, 'a node admitted by a retired sponsor');
+}
+
+/**
+ * True if the node started with its wall clock behind, and distrusts the corrected clock only because its monotonic clock
+ * has gained `gainMs` since. `startMs` is the time of the start by the corrected clock.
+ */
+export function isMisledByFastClock(
+  { cluster, state }: Machine,
+  startMs: number,
+  gainMs: number,
+): boolean {
+  const { earliestStartMs, stored } = state?.offline ?? {};
+  if (earliestStartMs === undefined || stored?.pinned !== undefined) return false;
+  if (startMs < earliestStartMs || startMs - gainMs >= earliestStartMs) return false;
+  return counted(cluster, 'L7: a fast monotonic clock after an unset wall clock');
 }

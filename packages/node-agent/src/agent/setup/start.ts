@@ -49,6 +49,7 @@ export function startOf(parts: Parts): Result<Start> {
     parts.log.warn({}, 'this node pins no blocks, because it has `forgetAfterMs` or no hold-down');
   const needed = whyIdIsNeeded(state.store, machine, offline.offlineBlocks);
   if (needed !== undefined && parts.pools.length > 0) noteBlind(parts, 'machine', needed);
+  const isUnconfirmed = parts.isCopied || clones.value.isUnconfirmed || clones.value.isClone;
   return ok({
     type: 'start',
     register,
@@ -63,7 +64,7 @@ export function startOf(parts: Parts): Result<Start> {
     ...(marks.value === undefined ? {} : { offlineMarks: marks.value }),
     probesHoldDowns: options.holdDownProbe !== 'off',
     names: loadNames(state.store),
-    ...(alone && !parts.isCopied ? { isAlone: true } : {}),
+    ...(alone && !(isUnconfirmed && repeated.value.includes('alone')) ? { isAlone: true } : {}),
   });
 }
 

@@ -44,6 +44,7 @@ class Copies {
 
   start(): void {
     const { isCopied, shell, env, reports, log } = this.#parts;
+    if (isUnconfirmedCopy(shell.state) && !shell.state.isInDoubt) this.#isConfirmed = false;
     if (isCopied && livingMembers({ state: shell.state, env }).length === 1) {
       const alone = warning('state-copied', 'no-peers', {});
       reports.copyWarnings = [alone];
@@ -73,14 +74,14 @@ class Copies {
   }
 
   #work(): void {
-    const { state, options, isCopied } = this.#parts;
+    const { state, options } = this.#parts;
     if (this.#unstored && this.#succeeds(storeClones(state.store, this.#unstored)))
       this.#unstored = undefined;
     this.#isConfirmed ||= this.#checkPeers();
     if (this.#isConfirmed)
       this.#isMarked ||= this.#succeeds(renewMarker(options.stateDir, state.store));
     // An override counts as used only once its effect is stored, so that a failed start can be repeated.
-    if (!this.#unstored && (this.#isMarked || isCopied))
+    if (!this.#unstored && (this.#isMarked || !this.#isConfirmed))
       this.#areOverridesStored ||= this.#succeeds(storeOverrides(state.store, options));
     const isDone = !this.#unstored && this.#isMarked && this.#areOverridesStored;
     if (this.#isRunning && !isDone) this.#timer.start();
