@@ -14,7 +14,6 @@ import {
   hedgerow,
   hedgerowIpam,
   networkOf,
-  patienceMs,
   type TestNode,
 } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -102,7 +101,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const call = {
       plugin: hedgerowIpam,
       containerId: 'web',
-      config: networkOf(runDir, { waitMs: patienceMs }),
+      config: networkOf(runDir),
       netns: '/proc/self/ns/net',
     };
     expect((await callCni({ ...call, verb: 'ADD' })).ok).toBe(true);

@@ -5,13 +5,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
-import {
-  createHome,
-  createNode,
-  hedgerowIpam,
-  networkOf,
-  patienceMs,
-} from '../support/testNode.ts';
+import { createHome, createNode, hedgerowIpam, networkOf } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 let cleanup: Cleanup;
@@ -36,7 +30,7 @@ it('a node shows its pods by name and is well; once it has left, its agent has e
   b.start();
   expect(await b.cli('status', '--wait', 'ready')).toMatchObject({ code: 0 });
 
-  const config = networkOf(b.place.runDir, { waitMs: patienceMs });
+  const config = networkOf(b.place.runDir);
   const args = 'IgnoreUnknown=1;K8S_POD_NAMESPACE=default;K8S_POD_NAME=web-1';
   const call = { plugin: hedgerowIpam, containerId: '0123456789abcdef', config, args };
   const address = addressOf(await callCni({ ...call, verb: 'ADD' }));

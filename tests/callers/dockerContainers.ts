@@ -1,7 +1,7 @@
 // Containers of Docker on hosts of tests, and what they and others have there.
 
 import { addressOf, callCni } from '../support/cni.ts';
-import { hedgerowIpam, networkOf, patienceMs } from '../support/testNode.ts';
+import { hedgerowIpam, networkOf } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import type { DockerHost } from './dockerHost.ts';
 import type { Held } from './setting.ts';
@@ -79,7 +79,7 @@ export async function claim(
 ): Promise<string> {
   const answer = await callCni({
     ...{ plugin: hedgerowIpam, verb: 'ADD', containerId: container, prefix: host.enter },
-    config: { ...networkOf(node.place.runDir, { waitMs: patienceMs }), name: network },
+    config: { ...networkOf(node.place.runDir), name: network },
     ...(address === '' ? {} : { args: `IP=${address}` }),
   });
   return addressOf(answer);

@@ -5,7 +5,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
-import { hedgerowIpam, networkOf, patienceMs } from '../support/testNode.ts';
+import { hedgerowIpam, networkOf } from '../support/testNode.ts';
 import { letPass } from '../support/timePasses.ts';
 import { until } from '../support/until.ts';
 import { createNomadHosts, type NomadHost, page } from './nomadHost.ts';
@@ -144,7 +144,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
 
   // Whether an update meets its predecessor's address is a race inside Nomad, so here the address is certainly in use at first.
   it('allocates a fixed address as soon as it is released, within one deployment', async () => {
-    const config = networkOf(first.node.place.runDir, { waitMs: patienceMs });
+    const config = networkOf(first.node.place.runDir);
     const call = { plugin: hedgerowIpam, containerId: 'old', config, prefix: first.host.enter };
     expect(addressOf(await callCni({ ...call, verb: 'ADD', args: `IP=${fixed}` }))).toBe(fixed);
     const failed = until('it fails', async () => (await allocations('db', 'failed'))[0]);

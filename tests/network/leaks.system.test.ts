@@ -15,7 +15,7 @@ import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun, run } from '../support/run.ts';
-import { createHome, hedgerowIpam, networkOf, patienceMs } from '../support/testNode.ts';
+import { createHome, hedgerowIpam, networkOf } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const blocked = requires({
@@ -87,8 +87,7 @@ describe.skipIf(blocked)('addresses of containers that are gone', () => {
   }
 
   async function addTo(container: string, netns: string): Promise<string> {
-    const config = networkOf(runDir, { waitMs: patienceMs });
-    const call = { plugin: hedgerowIpam, containerId: container, config, netns };
+    const call = { plugin: hedgerowIpam, containerId: container, config: networkOf(runDir), netns };
     return addressOf(await callCni({ ...call, verb: 'ADD' }));
   }
 

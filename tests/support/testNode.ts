@@ -27,7 +27,7 @@ export interface Programs {
 export const thisBuild: Programs = { hedgerow, hedgerowIpam };
 
 /** How long an ADD waits for space unless a test says otherwise: longer than a busy machine needs for a grant. */
-export const patienceMs = 20_000;
+const patienceMs = 20_000;
 
 /** A directory for one test, removed by `cleanup`. */
 export function createHome(cleanup: Cleanup): string {
