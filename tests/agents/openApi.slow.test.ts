@@ -29,8 +29,8 @@ import { CheckpointCluster } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
 
-/** Only a Byzantine member can cause the dispute that this route needs. api/operations.test.ts validates a sample answer. */
-const UNREACHED = ['GET /v1/disputes/ruling'];
+/** These routes need a Byzantine member's dispute, and the daemon. api/operations.test.ts validates sample answers. */
+const UNREACHED = ['GET /v1/disputes/ruling', 'POST /v1/disk/confirm'];
 
 const cleanup = createCleanup();
 const cluster = new CheckpointCluster(cleanup);

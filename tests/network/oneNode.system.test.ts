@@ -120,6 +120,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('commands for o
     );
   });
 
+  it('has no disk to confirm', async () => {
+    const [said] = await type(block('docs/runbooks/clone.md', 'hedgerow confirm-disk'));
+    expect(said).toContain('needs no confirmation');
+  });
+
   it('starts with --adopt', async () => {
     await restart(block('docs/runbooks/clone.md', 'hedgerow agent --adopt'));
     expect(JSON.parse((await type(['hedgerow status --json']))[0] ?? '').alarms).toEqual([]);

@@ -73,7 +73,7 @@ it('the plugin does not carry the catalogue', () => {
 
 it('every condition that suggests a destructive command states its risk', () => {
   const destructive =
-    /hedgerow (forget|rejoin|member revoke|checkpoint take|migration release)|accept-loss|--(force|unsafe|adopt|alone)|link delete|route flush/;
+    /hedgerow (forget|rejoin|member revoke|checkpoint take|migration release)|accept-loss|confirm-disk|--(force|unsafe|adopt|alone)|link delete|route flush/;
   const conditions = sections
     .filter(({ heading }) => !heading.startsWith('Refusals'))
     .flatMap(({ entries }) => entries);

@@ -257,7 +257,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'Find the other machine with this state directory, such as a cloned VM or a copied disk.',
       `${stopCopy}.`,
       'Restart the agent of the original to clear the alarm.',
-      'If the other machine is permanently off, run `hedgerow agent --adopt` once instead.',
+      'If the other machine is permanently off, run `hedgerow confirm-disk` instead.',
     ],
     risk: risks.adopt,
     runbook: 'docs/runbooks/clone.md#alarm-clone',
@@ -271,7 +271,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'no-hello': ({ rejoin = joinAnew }) =>
         `a connected member ignores this agent, probably because it is talking to another agent with this node's key. This agent cannot become ready. Stop the copy, ${rejoin}. Do not start it with \`alone\`: that would duplicate addresses`,
       'machine-changed': ({ detail, rejoin = joinAnew }) =>
-        `${detail}: this may be a copy of a running node, so it allocates no new addresses. If the original is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${rejoin}`,
+        `${detail}: this may be a copy of a running node, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, start the agent once with \`adopt\`. Otherwise stop this agent, ${rejoin}`,
     },
   },
   frozen: {

@@ -112,8 +112,8 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   }),
   adopt: () => ({
     summary:
-      'Only if this state directory was moved here and the original machine is permanently off, stop the agent and start it once as follows. If this machine is a copy, follow the steps of the alarm.',
-    commands: ['hedgerow agent --adopt'],
+      'Confirm this disk, but only if no other machine runs with it: the machine id was changed, or the original machine is permanently off. If this machine is a copy, follow the steps of the alarm.',
+    commands: ['hedgerow confirm-disk'],
     risk: 'If the original still runs, both machines allocate the same addresses.',
   }),
   'stop-copy': () => ({

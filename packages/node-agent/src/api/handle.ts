@@ -1,4 +1,5 @@
 /** Defines the agent's methods that the local API exposes, and the paths that its client and server share. */
+import type { Result } from '@hedgerow/core';
 import type { Agent } from '../agent/index.ts';
 
 /** A running agent, without the methods and fields that are reserved for the program that embeds it. */
@@ -16,7 +17,13 @@ export type AgentHandle = Omit<
   | 'release'
   | 'stop'
   | typeof Symbol.asyncDispose
->;
+> & {
+  /** Restarts the node with this override. Only the daemon can do that. */
+  confirmDisk?(override: DiskOverride): Result<Readonly<Record<string, never>>>;
+};
+
+/** The options by which an operator confirms a state directory for one start. */
+export type DiskOverride = 'adopt' | 'alone';
 
 /** Where the API of an agent listens. */
 export function apiSocketPath(runDir: string): string {

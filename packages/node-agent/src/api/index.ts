@@ -10,3 +10,4 @@ export { type AgentHandle, apiSocketPath } from './handle.ts';
 export { type Endpoint, endpointOf, listenOn } from './listen.ts';
 export type { Encoded } from './operation.ts';
 export type { TokenRequest } from './tokens.ts';
+export type { DiskOverride } from './handle.ts';

@@ -76,6 +76,7 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
     ['10.0.0.66', true],
   ],
   ['POST /v1/checkpoint/take', { id: 'ab' }, 'takeCheckpoint', ['ab']],
+  ['POST /v1/disk/confirm', { override: 'adopt' }, 'confirmDisk', ['adopt']],
   ['POST /v1/gc', {}, 'collectGarbage', [undefined]],
   ['POST /v1/gc', { dryRun: true }, 'collectGarbage', [true]],
   ['GET /v1/run-dir/loss', undefined, 'aboutLoss', []],

@@ -2,6 +2,7 @@ import { type AddressRoutes, addresses } from './addresses.ts';
 import { type CheckpointRoutes, checkpoints } from './checkpoints.ts';
 import { type ClusterViewRoutes, clusterView } from './clusterView.ts';
 import { type DepartureRoutes, departures } from './departures.ts';
+import { type DiskRoutes, disk } from './disk.ts';
 import { type DisputeRoutes, disputes } from './disputes.ts';
 import { type DrainRoutes, drains } from './drains.ts';
 import { type DurableRoutes, durable } from './durable.ts';
@@ -28,6 +29,7 @@ export interface Routes
     MigrationRoutes,
     DisputeRoutes,
     CheckpointRoutes,
+    DiskRoutes,
     DepartureRoutes,
     DrainRoutes {}
 
@@ -48,6 +50,7 @@ export const operations: readonly Operation[] = operationsOf({
   ...migrations,
   ...disputes,
   ...checkpoints,
+  ...disk,
   ...departures,
   ...drains,
 });

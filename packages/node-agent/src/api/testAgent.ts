@@ -161,6 +161,7 @@ export const testAgent: AgentHandle = {
     leaks: [],
     swept: { entries: 0, leftovers: 0 },
   }),
+  confirmDisk: () => ok({}),
   aboutLoss: async () => loss,
   acceptLoss: async () => ok(loss),
   aboutForget: (member) =>

@@ -10,7 +10,7 @@ it('options of the library are flags on the command line; other words in backquo
 
 it.each(['alone', 'adopt'])('a start with `%s` is named as a whole command', (option) => {
   expect(inFlags(`start the agent once with \`${option}\`.`)).toBe(
-    `start the agent once with \`hedgerow agent --${option}\`.`,
+    'run `hedgerow confirm-disk`.',
   );
 });
 

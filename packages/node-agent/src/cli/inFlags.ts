@@ -36,7 +36,7 @@ const flags: Readonly<Record<string, string>> = {
 /** Replaces each library option that a message names in backquotes, such as `stateDir`, with its flag. */
 export function inFlags(text: string): string {
   return text
-    .replace(/once with `(adopt|alone)`/g, 'once with `hedgerow agent --$1`')
+    .replace(/start the agent once with `(adopt|alone)`/g, 'run `hedgerow confirm-disk`')
     .replace(/`(\w+)`/g, (word, name: string) => flags[name] ?? word);
 }
 

@@ -1,13 +1,14 @@
 /** `hedgerow agent`: the daemon, in the foreground, until SIGTERM or SIGINT. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent, Log } from '../../agent/index.ts';
-import { apiSocketPath } from '../../api/index.ts';
+import { apiSocketPath, type DiskOverride } from '../../api/index.ts';
 import { nextTurn } from '../../support/turns.ts';
-import { daemonOptions, nodeOptions } from '../config/index.ts';
+import { type Config, daemonOptions, nodeOptions } from '../config/index.ts';
+import { checkOverride } from '../diskOverride.ts';
 import { agentOptions } from '../inFlags.ts';
 import { forgottenEnd, joinAgain, untilFree } from '../joining.ts';
 import { serve } from '../serve.ts';
-import type { CommandContext, CommandSpec } from './types.ts';
+import type { CommandSpec } from './types.ts';
 
 /** How long the API keeps answering after the node has left, so that `hedgerow leave` can read the result. */
 const tellLeftMs = 2000;
@@ -57,20 +58,43 @@ export const agent: CommandSpec = {
     if (!member.ok) return member;
     const log = createLog(config.logLevel);
     await nextTurn();
-    const created = await createAgent({ ...agentOptions(config, log), adopt, alone });
-    return created.ok ? runUntilEnd(context, created.value, log) : created;
+    let words: Words = { adopt, alone };
+    let stopped: Promise<string> | undefined;
+    // Listen for signals only once, so that none is lost while the node restarts.
+    const untilStopped = (): Promise<string> => (stopped ??= io.untilStopped());
+    for (;;) {
+      const created = await createAgent({ ...agentOptions(config, log), ...words });
+      if (!created.ok) return created;
+      const ended = await runUntilEnd(config, untilStopped, created.value, log);
+      if (!ended.ok || ended.value === undefined) return ended;
+      const cleared = await clearOverrides(config.state);
+      if (!cleared.ok) return cleared;
+      words = { [ended.value]: true };
+    }
   },
 };
 
-function stopServiceFirst(socket: string): string {
-  return `Another agent already serves ${socket}. Stop it ("systemctl stop hedgerow"), and repeat this command. While it runs, follow any steps that "hedgerow status" shows. Then press Ctrl-C and start the agent as usual ("systemctl start hedgerow").`;
+/** Lets the next start's override count, even if the previous start had it too. */
+async function clearOverrides(stateDir: string): Promise<Result<void>> {
+  const { openState, storeOverrides } = await import('../../store/index.ts');
+  const state = openState(stateDir);
+  if (!state.ok) return state;
+  const cleared = storeOverrides(state.value.store, {});
+  state.value.store.close();
+  return cleared;
 }
 
+function stopServiceFirst(socket: string): string {
+  return `Another agent already serves ${socket}. Run "hedgerow confirm-disk" instead. Or stop it ("systemctl stop hedgerow"), and repeat this command. While it runs, follow any steps that "hedgerow status" shows. Then press Ctrl-C and start the agent as usual ("systemctl start hedgerow").`;
+}
+
+/** Serves the node until it ends. Returns an override if the operator has confirmed the disk, which needs a new start. */
 async function runUntilEnd(
-  { config, io }: CommandContext,
+  config: Config,
+  untilStopped: () => Promise<string>,
   running: Agent,
   log: Log,
-): Promise<Result<unknown>> {
+): Promise<Result<DiskOverride | undefined>> {
   const failed = new Promise<Error>((resolve) => running.on('failed', resolve));
   // Delay the exit, so that a waiting `hedgerow leave` can read the result.
   const left = new Promise<string>((resolve) =>
@@ -83,17 +107,32 @@ async function runUntilEnd(
     (process as NodeJS.EventEmitter).emit('hedgerow:started');
   });
   const free = untilFree(running, config);
-  const servers = await serve(config, running, log);
+  let restartWith: (override: DiskOverride) => void;
+  const confirmed = new Promise<DiskOverride>((resolve) => {
+    restartWith = resolve;
+  });
+  const daemon = {
+    ...running,
+    confirmDisk(override: DiskOverride) {
+      const allowed = checkOverride(running.status(), override);
+      if (!allowed.ok) return allowed;
+      log.warn({ override }, 'an operator confirmed the disk, so the node restarts');
+      restartWith(override);
+      return ok({});
+    },
+  };
+  const servers = await serve(config, daemon, log);
   if (!servers.ok) {
     await running.stop();
     return servers;
   }
   log.info({ member: running.member, listening: running.listening }, 'running');
-  const reason = await Promise.race([io.untilStopped(), failed, left, free]);
+  const reason = await Promise.race([untilStopped(), failed, left, free, confirmed]);
   log.info({ reason: String(reason) }, 'stopping');
   await Promise.all(servers.value.map((server) => server.close()));
   await running.stop();
   if (reason === 'forgotten') return forgottenEnd;
+  if (reason === 'adopt' || reason === 'alone') return ok(reason);
   if (typeof reason === 'string') return ok(undefined);
   return refuse('failed', `The agent stopped after an internal failure: ${reason.message}`);
 }

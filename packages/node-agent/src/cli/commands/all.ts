@@ -22,6 +22,7 @@ import { names } from './names.ts';
 import { podmanRestart } from './podmanRestart.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';
 import { poolCommands } from './pools.ts';
+import { confirmDisk } from './confirmDisk.ts';
 import { acceptLoss } from './runDir.ts';
 import { events, map, status } from './status.ts';
 import { tokenCommands } from './tokens.ts';
@@ -43,7 +44,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
   ],
   'Members and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],
   'Migrate from another allocator': [...importCommands, import623671a, ...migrationCommands],
-  'Investigate and recover': [events, acceptLoss, ...checkpointCommands, ...disputeCommands],
+  'Investigate and recover': [events, confirmDisk, acceptLoss, ...checkpointCommands, ...disputeCommands],
   'Set up without "up"': [init, join, ...installCommands],
   'Services, which systemd or Kubernetes runs': [
     agent,

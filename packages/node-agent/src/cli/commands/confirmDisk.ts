@@ -1,0 +1,60 @@
+// `hedgerow confirm-disk`: the operator confirms a state directory that the agent takes for a copy.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { callAgent, type DiskOverride } from '../../api/index.ts';
+import { confirm, say } from '../answer.ts';
+import { overrideFor } from '../diskOverride.ts';
+import type { CommandSpec } from './types.ts';
+
+/** How long the command waits for the restarted node to answer, and how often it asks. Milliseconds. */
+const [restartMs, pollMs] = [120_000, 250];
+
+const questions: Readonly<Record<DiskOverride, string>> = {
+  adopt: [
+    'This state directory may be a copy from another machine. You confirm that no other machine runs with it, or ever will.',
+    'If one does, both allocate the same addresses.',
+  ].join('\n'),
+  alone: [
+    'Other members must confirm that this state directory is current, so start them if you can.',
+    'You confirm that they cannot, and that this is the latest and only copy. An older copy allocates addresses that are in use.',
+  ].join('\n'),
+};
+
+/** `hedgerow confirm-disk` asks for confirmation, and has the running agent restart its node with the override. */
+export const confirmDisk: CommandSpec = {
+  usage: 'confirm-disk',
+  help: "confirm that this is the only copy of the node's state, after a move or a new machine id",
+  setUp: (command) => {
+    command.option('--yes', 'do not ask for confirmation');
+  },
+  async run(context) {
+    const { command, config, io } = context;
+    const status = await callAgent(config.run, 'GET /v1/status');
+    if (!status.ok) return status;
+    const needed = overrideFor(status.value);
+    if (!needed.ok) return needed;
+    const override = needed.value;
+    if (override === undefined)
+      return say(context, { confirmed: false }, () => 'This disk needs no confirmation; nothing was changed.');
+    io.err(questions[override]);
+    if (!command.opts<{ yes?: boolean }>().yes) {
+      const meant = await confirm(io, 'confirm-disk');
+      if (!meant.ok) return meant;
+    }
+    const confirmed = await callAgent(config.run, 'POST /v1/disk/confirm', { override });
+    if (!confirmed.ok) return confirmed;
+    const restarted = await untilRestarted(config.run);
+    if (!restarted.ok) return restarted;
+    return say(context, { confirmed: true }, () => 'The disk is confirmed, and the node has restarted. Check it with "hedgerow status".');
+  },
+};
+
+/** Waits until the API answers again. The agent closes it as soon as it has accepted the confirmation. */
+async function untilRestarted(runDir: string): Promise<Result<void>> {
+  const untilMs = performance.now() + restartMs;
+  while (performance.now() < untilMs) {
+    await sleep(pollMs);
+    if ((await callAgent(runDir, 'GET /v1/status')).ok) return ok(undefined);
+  }
+  return refuse('timeout', 'The agent has not restarted after the confirmation. Read its log: "journalctl -u hedgerow".');
+}

@@ -1,0 +1,33 @@
+/** Decides what a confirmation of the disk overrides. One confirmation overrides only the check that stops the node now. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { DiskOverride } from '../api/index.ts';
+import type { Status } from '../contract/status.ts';
+
+/** The causes of the waiting code `start` for which the node needs its peers to confirm its disk. */
+const needsPeers: ReadonlySet<string> = new Set(['copied', 'confirmation', 'doubted', 'suspended']);
+
+/** The override that this node waits for, if any. Code: `quarantined`, if a confirmation is unsafe or cannot help. */
+export function overrideFor(status: Status): Result<DiskOverride | undefined> {
+  const { alarms, waiting, notices = [], recovery = [] } = status;
+  if (recovery.some(({ action }) => action === 'adopt')) return ok('adopt');
+  const obstacle = alarms.find(({ code }) =>
+    ['clone', 'forgotten', 'revoked', 'rolled-back', 'frozen'].includes(code),
+  );
+  if (obstacle !== undefined)
+    return refuse('quarantined', `Cannot confirm this disk: ${obstacle.message}`);
+  const waits =
+    waiting.some(({ code, cause = '' }) => code === 'start' && needsPeers.has(cause)) ||
+    notices.some(({ code, cause }) => code === 'state-copied' && cause === 'unconfirmed');
+  return ok(waits ? 'alone' : undefined);
+}
+
+/** Refuses an override that the node does not wait for. Codes: `quarantined`, `not-confirmed`. */
+export function checkOverride(status: Status, override: DiskOverride): Result<void> {
+  const needed = overrideFor(status);
+  if (!needed.ok) return needed;
+  if (needed.value === override) return ok(undefined);
+  return refuse(
+    'not-confirmed',
+    'This node does not wait for that confirmation. Nothing was changed. Run "hedgerow status".',
+  );
+}
