@@ -107,6 +107,19 @@ it('keeps the pins of a forgotten host, which boots with any clock, until an ope
   expect(within(pinned, freed).length).toBeGreaterThan(12);
 }, 120_000);
 
+it('reports no hold-down timer for pinned blocks, because `leave` would wait for it', async () => {
+  const { hub, peer, edge, pinned } = await site();
+  await forget(hub, edge);
+  const pools = () => [hub, peer].flatMap((agent) => agent.status().pools);
+  await until('the heir has the pinned blocks', () =>
+    pools().some(({ holdings }) => holdings.some(({ prefix }) => prefix === pinned[0])),
+  );
+  await until('no timer is left', () =>
+    pools().every((pool) => pool.holdDownLeftMs === undefined && !pool.holdDownExtended),
+  );
+  expect(hub.status().pins?.[0]?.blocks).toHaveLength(2);
+}, 60_000);
+
 it('gives a command that ends the hold-down after a new host has taken the name', async () => {
   const home = createHome(cleanup);
   const hubOptions = { ...quickOptions(home, 'hub'), tuning: { ...quick, heartbeatMs: 300 } };

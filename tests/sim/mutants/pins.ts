@@ -85,8 +85,8 @@ export const pins: readonly Mutant[] = [
     'unpinnedOpened',
     'a node that has pins opens its other offline blocks too',
     'cluster/supply/offlineUse.ts',
-    'pinned === undefined || pinned.some(',
-    'true || pinned.some(',
+    'pinned === undefined || pinned.some((each) => isSame(each, block))',
+    'true',
   ),
   one(
     'pinnedBesideCopy',

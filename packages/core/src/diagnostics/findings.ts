@@ -256,7 +256,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
           'run "hedgerow up --pin-blocks on", or set that option in config.yaml. The value off hides this advice',
       }),
       awaited: ({ awaited }) => ({
-        message: `this host can boot alone only for a limited time, until it gets a confirmation from ${awaited.join(', ')}`,
+        message: `this host can boot alone only for a limited time or with some of its addresses, until it gets a confirmation from ${awaited.join(', ')}`,
         remedy: 'start Hedgerow there, and upgrade it if it is older than here',
       }),
     },

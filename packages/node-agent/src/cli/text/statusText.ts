@@ -240,7 +240,8 @@ function offlineText({ offline, pools }: Status, isVerbose: boolean): readonly s
     return isVerbose ? [name, `${prefixes.length} ${target}`, list] : [name, list || 'none'];
   });
   const { pinAwaits = [] } = offline;
-  const waits = `\n  the time limit ends once this host gets a confirmation from ${listed(pinAwaits, maxListed)}: start Hedgerow there, or upgrade it`;
+  const effect = offline.pinned?.length ? 'the others become usable' : 'the time limit ends';
+  const waits = `\n  ${effect} once this host gets a confirmation from ${listed(pinAwaits, maxListed)}: start Hedgerow there, or upgrade it`;
   const term = offline.pinned?.length ? pinnedText(offline, isVerbose) : termText(offline);
   const title = isVerbose ? 'offline blocks' : 'offline addresses';
   return [`${title}  ${term}\n${table(rows)}${pinAwaits.length > 0 ? waits : ''}`];
@@ -251,7 +252,7 @@ const startedAlone = 'this host started alone and can use them';
 function pinnedText({ state, blocks, pinned = [] }: OfflineStatus, isVerbose: boolean): string {
   const use = state === 'in-use' ? startedAlone : 'usable after a reboot';
   const isPartial = pinned.length < blocks.length;
-  if (!isVerbose) return `${use}, ${isPartial ? 'some ' : ''}with no time limit`;
+  if (!isVerbose) return `${isPartial ? 'some of these: ' : ''}${use}, with no time limit`;
   const which = isPartial ? `${pinned.length} of ${blocks.length} ` : '';
   return `${which}pinned: ${use}, with no time limit`;
 }
