@@ -61,7 +61,7 @@ try {
     closed.push(await shareOf(agent, first));
     const page = await browser.newPage();
     await page.goto(url);
-    await page.locator('.map').first().waitFor();
+    await page.locator('.hosts').first().waitFor();
     open.push(await shareOf(agent, first));
     await page.close();
   }

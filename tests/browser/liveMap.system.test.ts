@@ -1,4 +1,4 @@
-// The live map of a real agent in Chromium: what an operator does there, by keys and without a network beside loopback.
+// The address view of the live map of a real agent in Chromium: what an operator does there, by keys and without a network beside loopback.
 // UPDATE_IMAGES=1 also takes the pictures that the documentation shows.
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -83,6 +83,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       page.setDefaultTimeout(patienceMs);
       page.on('pageerror', (error) => errors.push(error.message));
       await page.goto(url);
+      await page.getByRole('button', { name: 'Addresses', exact: true }).click();
     }, patienceMs);
     afterAll(() => cleanup.run());
 
@@ -187,22 +188,17 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       await last.stop();
       await page.locator('.unheard', { hasText: 'elm' }).waitFor();
       await page.locator('.members tr', { hasText: 'elm' }).getByText('unreachable').waitFor();
-      const { steps, runbook } = waits.connection;
-      const shown = await page.locator('.unheard li').allTextContents();
-      expect(shown).toEqual(steps.map((step) => step.replaceAll('`', '')));
-      expect(await page.locator('.unheard').textContent()).toContain(runbook);
+      expect(await page.locator('.unheard').textContent()).toContain(waits.connection.runbook);
       await page.locator('.members tr', { hasText: 'elm' }).getByText('unknown').waitFor();
       await page.locator('.totals p', { hasText: 'elm did not reply' }).waitFor();
       await page.keyboard.press('Escape');
-      await takePicture('live-map-light', 'light');
-      await takePicture('live-map-dark', 'dark');
     });
 
     it('without a quorum is not ready, and shows the steps of status', async () => {
       for (const each of peers.slice(1, -1)) await each.stop();
       await page.locator('.state', { hasText: 'no quorum' }).waitFor();
       await page.locator('.recovery li', { hasText: 'Check from another machine' }).waitFor();
-      expect(await page.locator('.state.ready, .unheard li').count()).toBe(0);
+      expect(await page.locator('.state.ready').count()).toBe(0);
       expect(await page.locator('.notices').textContent()).not.toContain('hedgerow forget');
     });
 
@@ -210,7 +206,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       const notices = Object.fromEntries(
         Object.keys(alarms).map((code) => [code, { kind: 'alarm', code, message: code }]),
       );
-      const start = { pools: {}, members: {}, pieces: {}, blocks: {}, notices };
+      const start = { pools: {}, durablePools: {}, pins: {}, members: {}, pieces: {}, blocks: {}, notices };
       const past = { start, startMs: Date.now(), nowMs: Date.now(), changes: [] };
       const body = `event: past\ndata: ${JSON.stringify(past)}\n\n`;
       const other = await browser.newPage();
@@ -219,9 +215,10 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
         route.fulfill({ contentType: 'text/event-stream', body }),
       );
       await other.goto(page.url());
-      for (const [code, { title, steps, runbook }] of Object.entries(alarms)) {
+      for (const [code, { title, steps, risk, runbook }] of Object.entries(alarms)) {
         const alarm = other.locator('.alarm', { hasText: `Alarm ${code}: ${title}` });
         expect(await alarm.locator('.more').textContent()).toBe(`Runbook: ${runbook}`);
+        expect(await alarm.locator('.risk').count()).toBe(risk === undefined ? 0 : 1);
         const shown = await alarm.locator('li').allTextContents();
         expect(shown).toEqual(steps.map((step) => step.replaceAll('`', '')));
       }

@@ -1,7 +1,13 @@
 /** The root component: holds the selection and the displayed time, and lays out the panels. */
-import type { Prefix } from '@hedgerow/core/address';
+import { type Prefix, prefixOf } from '@hedgerow/core/address';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
+import type { ClusterAddress } from '../src/contract/clusterView.ts';
+import { withLength } from '../src/support/addresses.ts';
+import { HostsView } from './hosts/hostsView.tsx';
+import { useListing } from './hosts/useListing.ts';
+import { Pins } from './panels/pins.tsx';
+import { DurablePool } from './view/durablePool.tsx';
 import type { Feed } from './feed/feed.ts';
 import { assignColours, type Colours } from './map/colours.ts';
 import { withOthers } from './map/others.ts';
@@ -14,71 +20,84 @@ import { MemberColours } from './panels/swatch.tsx';
 import { Timeline } from './panels/timeline.tsx';
 import { TopBar } from './panels/topBar.tsx';
 import { Totals } from './panels/totals.tsx';
-import type { Choice } from './types.ts';
+import type { Choice, View } from './types.ts';
 import { MapPanel } from './view/mapPanel.tsx';
 import type { Found } from './words/find.ts';
 
 /** `tick` changes with each update of the feed, to force a render. */
 export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const [atMs, setAtMs] = useState<number>();
-  const [wish, setWish] = useState('');
-  const [choice, choose] = useState<Choice>({});
-  const [flight, setFlight] = useState<Prefix>();
   const { now, told } = feed;
   const snapshot = useMemo(() => (atMs === undefined ? now : feed.at(atMs)), [atMs, now, feed]);
-  const pool = snapshot.pools[wish] === undefined ? (Object.keys(snapshot.pools)[0] ?? '') : wish;
+  const { view, pool, choice, flight, onView, onPool, onChoose, onGo, onAddress } = useNavigation(snapshot);
   const { pools, pieces, blocks } = snapshot;
   const isPast = atMs !== undefined;
   const own = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
   // Show other members' block usage only for the present, because the history does not record it.
   const scene = useMemo(() => own && (isPast ? own : withOthers(own, told)), [own, told, isPast]);
+  const listing = useListing(feed.isHeard && (view === 'hosts' || scene === undefined));
   const colours = useColours(now, snapshot);
   const healths = Object.values(now.members).map(({ health }) => health);
+  const shown = { snapshot, choice, isPast, onChoose };
   useTitle(now);
 
-  function go({ member, place }: Found): void {
-    if (member !== undefined) choose({ member });
-    if (place === undefined || pools[place.pool] === undefined) return;
-    setWish(place.pool);
-    choose({ place: place.prefix });
-    setFlight({ ...place.prefix });
+  function mainArea() {
+    if (healths.length === 0) return <main class="map empty">Waiting for the agent.</main>;
+    if (view === 'hosts')
+      return <HostsView {...shown} listing={listing} onHost={(member) => onChoose({ member })} onAddress={onAddress} />;
+    if (scene === undefined) return <DurablePool {...{ pool, listing, isPast, choice, onAddress }} />;
+    return <MapPanel {...{ ...shown, scene, colours, flight }} fresh={isPast ? [] : feed.fresh} />;
   }
 
   return (
     <div class={isPast ? 'page past' : 'page'}>
-      <TopBar snapshot={snapshot} isHeard={feed.isHeard} pool={pool} onPool={setWish} onGo={go} />
-      {scene === undefined ? (
-        <main class="map empty">
-          {feed.isHeard
-            ? 'The cluster has no pools with blocks to draw. Search for a durable name to see its address.'
-            : 'Waiting for the agent.'}
-        </main>
-      ) : (
-        <MapPanel
-          scene={scene}
-          snapshot={snapshot}
-          colours={colours}
-          fresh={isPast ? [] : feed.fresh}
-          choice={choice}
-          onChoose={choose}
-          flight={flight}
-          isPast={isPast}
-        />
-      )}
-      <aside>
-        <Notices snapshot={snapshot} />
-        {scene !== undefined && (
-          <MemberColours.Provider value={colours}>
-            <Details {...{ scene, snapshot, choice, isPast }} onChoose={choose} />
-            {!isPast && <Totals pool={pool} members={healths.join()} />}
-            <Members scene={scene} snapshot={snapshot} chosen={choice.member} onChoose={choose} />
-          </MemberColours.Provider>
-        )}
-        <Events entries={feed.entries} untilMs={atMs} snapshot={snapshot} onGo={go} />
-      </aside>
+      <TopBar {...{ snapshot, view, pool, onView, onPool, onGo }} isHeard={feed.isHeard} />
+      <MemberColours.Provider value={colours}>
+        {mainArea()}
+        <aside>
+          <Notices snapshot={snapshot} />
+          {view === 'addresses' && (
+            <>
+              {scene && <Details {...shown} scene={scene} />}
+              {!isPast && <Totals pool={pool} members={healths.join()} />}
+              <Pins snapshot={snapshot} pool={pool} />
+              {scene && <Members {...{ scene, snapshot, onChoose }} chosen={choice.member} />}
+            </>
+          )}
+          <Events entries={feed.entries} untilMs={atMs} snapshot={snapshot} onGo={onGo} />
+        </aside>
+      </MemberColours.Provider>
       <Timeline past={feed.past} nowMs={feed.nowMs} atMs={atMs} onAt={setAtMs} />
     </div>
   );
+}
+
+/** The shown view and pool, the selection, and the ways to change them. */
+function useNavigation({ pools, durablePools }: Snapshot) {
+  const [view, setView] = useState<View>('hosts');
+  const [wish, setWish] = useState('');
+  const [choice, onChoose] = useState<Choice>({});
+  const [flight, setFlight] = useState<Prefix>();
+  const names = Object.keys({ ...pools, ...durablePools });
+  const pool = names.includes(wish) ? wish : (names[0] ?? '');
+
+  function show(nextView: View, nextPool: string, place?: Prefix): void {
+    setView(nextView);
+    setWish(nextPool);
+    onChoose(place === undefined ? {} : { place });
+    setFlight(place && { ...place });
+  }
+
+  return {
+    view, pool, choice, flight, onChoose,
+    onView: (next: View) => show(next, pool),
+    onPool: (next: string) => show(view, next),
+    onAddress: (row: ClusterAddress) => show('addresses', row.pool, prefixOf(withLength(row.address))),
+    onGo({ member, place }: Found): void {
+      if (member !== undefined) onChoose({ member });
+      if (place !== undefined && names.includes(place.pool)) show('addresses', place.pool, place.prefix);
+    },
+  };
 }
 
 /** Current members come first, so that their colours stay the same along the timeline. */

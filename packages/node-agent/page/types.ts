@@ -6,6 +6,9 @@ import type { Fresh } from './feed/feed.ts';
 import type { Colours } from './map/colours.ts';
 import type { Scene } from './map/scene.ts';
 
+/** What the main area shows. */
+export type View = 'hosts' | 'addresses';
+
 /** The user's selection: a prefix on the map, a member, or nothing. */
 export interface Choice {
   readonly place?: Prefix;

@@ -9,6 +9,8 @@ const before: Snapshot = {
   pieces: { 'p 10.0.0.0/17': piece('alder'), 'p 10.0.128.0/17': piece('birch') },
   blocks: {},
   notices: {},
+  durablePools: {},
+  pins: {},
 };
 const change = (pieces: Snapshot['pieces'], ...gone: string[]): Change => ({
   atMs: 1,

@@ -11,6 +11,8 @@ const snapshot = {
   pieces: { 'default 10.0.0.0/17': piece('a'), 'default 10.0.128.0/17': piece('b') },
   blocks: { 'default 10.0.0.0/26': { use: 'committed', used: 3, size: 64 } },
   notices: {},
+  durablePools: {},
+  pins: {},
 } as const;
 const own = sceneOf(snapshot, 'default') as Scene;
 const blocks = [

@@ -16,6 +16,8 @@ const snapshot: Snapshot = {
   },
   blocks: { 'default 10.0.128.0/26': { use: 'committed', used: 3, size: 64 } },
   notices: {},
+  durablePools: {},
+  pins: {},
 };
 const scene = sceneOf(snapshot, 'default') as Scene;
 const size = { width: 1000, height: 800 };

@@ -125,7 +125,9 @@ function paintMarks(
     outline(context, at, 0);
     context.strokeStyle = kind === 'fresh' ? look.mark : look.text;
     context.lineWidth = kind === 'pointer' ? 1 : 2;
+    if (kind === 'pin') context.setLineDash([3, 2]);
     outline(context, at, 0);
+    context.setLineDash([]);
   }
   context.globalAlpha = 1;
 }

@@ -45,8 +45,8 @@ export interface Seen {
 /** An outline that highlights a prefix on the map. */
 export interface Mark {
   readonly rect: Rect;
-  /** `pointer`: under the mouse. `cursor`: selected. `fresh`: just transferred to another member. */
-  readonly kind: 'pointer' | 'cursor' | 'fresh';
+  /** `pointer`: under the mouse. `cursor`: selected. `fresh`: just transferred to another member. `pin`: pinned. */
+  readonly kind: 'pointer' | 'cursor' | 'fresh' | 'pin';
   /** The time at which the outline has faded out. */
   readonly untilMs?: number;
 }

@@ -1,17 +1,17 @@
-/** The notices panel. In order: alarms, a lost quorum, recovery steps, unreachable members, and waiting codes. */
+/** The notices panel. In order: alarms, unreachable hosts, other conditions, their effects, and the recovery steps. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, waits } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
+import { furtherSteps, harmlessSteps } from '../../src/wording/outageSteps.ts';
 import { clockText, nameOf } from '../words/names.ts';
 
-type Notice = Exclude<NoticeRow, { readonly kind: 'recovery' }>;
+type Notice = Exclude<NoticeRow, { readonly kind: 'recovery' }> & { readonly risk?: string };
 type Plan = Extract<NoticeRow, { readonly kind: 'recovery' }>;
 
 export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
   const rows = Object.entries(snapshot.notices);
   const notices = rows.filter((row): row is [string, Notice] => row[1].kind !== 'recovery');
   const plan = Object.values(snapshot.notices).find((row) => row.kind === 'recovery');
-  const quorum = notices.find(([, { code }]) => code === 'quorum')?.[1];
   const alarms = notices.filter(([, { kind }]) => kind === 'alarm');
   const silent = Object.keys(snapshot.members).filter(
     (member) => snapshot.members[member]?.health === 'silent',
@@ -20,40 +20,33 @@ export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
   const isReason = ({ code }: Notice): boolean => code === 'connection' && silent.length > 0;
   const reasons = notices.flatMap(([, notice]) => (isReason(notice) ? [notice.message] : []));
   const others = notices.filter(
-    ([, notice]) => notice.kind !== 'alarm' && !isReason(notice) && notice !== quorum,
+    ([, notice]) => notice.kind !== 'alarm' && !isReason(notice),
   );
   return (
     <section class="notices" aria-label="Notices">
       {alarms.map(([key, notice]) => (
         <Alarm key={key} {...notice} />
       ))}
-      {quorum !== undefined && <Note {...quorum} />}
-      {plan !== undefined && <Recovery {...plan} />}
-      {silent.length > 0 && (
-        <Unheard
-          snapshot={snapshot}
-          silent={silent}
-          reasons={reasons}
-          hasSteps={plan === undefined && quorum === undefined}
-        />
-      )}
+      {silent.length > 0 && <Unheard snapshot={snapshot} silent={silent} reasons={reasons} />}
       {others.map(([key, notice]) => (
         <Note key={key} {...notice} />
       ))}
+      {plan !== undefined && <Recovery {...plan} />}
     </section>
   );
 }
 
 /** The steps of `hedgerow status`. A command never appears without its condition and its risk. */
 function Recovery({ steps }: Plan) {
+  const harmless = harmlessSteps(steps);
   return (
     <article class="recovery">
       <h3>Recovery steps</h3>
       <ol>
-        {steps.map(({ action, summary, risk, commands }) => (
+        {(harmless ?? steps).map(({ action, summary, risk, commands }) => (
           <li key={action}>
             <p class="line">{withCommands(summary)}</p>
-            {risk !== undefined && <p class="line risk">Risk: {withCommands(risk)}</p>}
+            <Risk risk={risk} />
             {commands.map((command) => (
               <p key={command} class="line">
                 <kbd>{command}</kbd>
@@ -62,6 +55,7 @@ function Recovery({ steps }: Plan) {
           </li>
         ))}
       </ol>
+      {harmless !== undefined && <p>{furtherSteps}</p>}
     </article>
   );
 }
@@ -76,9 +70,14 @@ function Alarm({ code, message }: Notice) {
       <p>{withCommands(message)}</p>
       <p>{advice?.impact}</p>
       <Steps steps={advice?.steps ?? []} />
+      <Risk risk={advice?.risk} />
       <p class="more">Runbook: {advice?.runbook}</p>
     </article>
   );
+}
+
+function Risk({ risk }: { readonly risk: string | undefined }) {
+  return risk === undefined ? null : <p class="line risk">Risk: {withCommands(risk)}</p>;
 }
 
 function Steps({ steps }: { readonly steps: readonly string[] }) {
@@ -91,12 +90,15 @@ function Steps({ steps }: { readonly steps: readonly string[] }) {
   );
 }
 
-function Note({ kind, code, message }: Notice) {
+const titles = { alarm: 'Alarm', waiting: 'Waiting', effect: 'Effect', warning: 'Warning' };
+
+function Note({ kind, code, message, risk }: Notice) {
   const advice = kind === 'waiting' ? adviceFor(kind, code) : undefined;
   return (
     <article class={code === 'quorum' ? 'quorum' : kind}>
-      <h3>{advice?.title ?? (kind === 'waiting' ? 'Waiting' : 'Warning')}</h3>
+      <h3>{advice?.title ?? titles[kind]}</h3>
       <p>{withCommands(message)}</p>
+      <Risk risk={risk} />
       {advice !== undefined && <p class="more">Runbook: {advice.runbook}</p>}
     </article>
   );
@@ -114,12 +116,10 @@ interface UnheardProps {
   readonly snapshot: Snapshot;
   readonly silent: readonly MemberId[];
   readonly reasons: readonly string[];
-  /** Whether to show the general advice. It is hidden if it could fail, or would contradict the recovery plan. */
-  readonly hasSteps: boolean;
 }
 
 /** The notice about unreachable members. This node cannot tell whether they are off or partitioned from it. */
-function Unheard({ snapshot, silent, reasons, hasSteps }: UnheardProps) {
+function Unheard({ snapshot, silent, reasons }: UnheardProps) {
   const { members } = snapshot;
   const heard = Object.values(members).filter(({ health }) => health === 'heard').length;
   const names = silent.slice(0, mostNames).map((member) => {
@@ -128,19 +128,18 @@ function Unheard({ snapshot, silent, reasons, hasSteps }: UnheardProps) {
     return since === undefined ? name : `${name} (last contact ${clockText(since)})`;
   });
   if (silent.length > mostNames) names.push(`${silent.length - mostNames} more`);
-  const count = `${silent.length} of ${silent.length + heard} peers unreachable`;
+  const count = `${silent.length} of ${silent.length + heard} other hosts unreachable`;
   return (
     <article class="unheard">
-      <h3>{heard === 0 ? 'All peers are unreachable' : count}</h3>
+      <h3>{heard === 0 ? 'All other hosts are unreachable' : count}</h3>
       <p>
-        Unreachable: {names.join(', ')}. {waits.connection.impact}
+        Unreachable: {names.join(', ')}. Running containers keep their addresses.
       </p>
       {reasons.slice(0, mostReasons).map((reason) => (
         <p key={reason} class="more">
           {withCommands(reason)}
         </p>
       ))}
-      {hasSteps && <Steps steps={waits.connection.steps} />}
       <p class="more">Runbook: {waits.connection.runbook}</p>
     </article>
   );

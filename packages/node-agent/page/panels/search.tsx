@@ -20,7 +20,7 @@ export function Search({ snapshot, onGo }: Props) {
     if (key === '/') field.current?.focus();
     return key === '/';
   });
-  const found = find(text, snapshot, held);
+  const found = find(text, { ...snapshot, pools: { ...snapshot.pools, ...snapshot.durablePools } }, held);
   const chosen = Math.min(at, found.length - 1);
 
   function go(target: Found | undefined): void {
@@ -31,7 +31,7 @@ export function Search({ snapshot, onGo }: Props) {
 
   function note(): string {
     if (text.trim() === '') return '';
-    if (searched !== text.trim()) return 'Searching all nodes…';
+    if (searched !== text.trim()) return 'Searching all hosts…';
     if (problems.length > 0) return `Incomplete: ${listed(problems)}.`;
     return found.length === 0 ? 'No matches.' : '';
   }
@@ -60,7 +60,7 @@ export function Search({ snapshot, onGo }: Props) {
         aria-expanded={found.length > 0}
         aria-controls="found"
         aria-activedescendant={found.length > 0 ? `found-${chosen}` : undefined}
-        placeholder="Search for an address, container or member"
+        placeholder="Search for an address, container or host"
         value={text}
         onInput={({ currentTarget }) => {
           setText(currentTarget.value);

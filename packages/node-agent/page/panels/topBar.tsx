@@ -1,24 +1,25 @@
-/** The top bar: this node's name and state, the pool selector, and the search. */
+/** The top bar: this node's name and state, the choice of view and pool, and the search. */
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { View } from '../types.ts';
 import type { Found } from '../words/find.ts';
 import { Search } from './search.tsx';
 
 interface Props {
   readonly snapshot: Snapshot;
   readonly isHeard: boolean;
+  readonly view: View;
+  readonly onView: (view: View) => void;
   readonly pool: string;
   readonly onPool: (pool: string) => void;
   readonly onGo: (found: Found) => void;
 }
 
-export function TopBar({ snapshot, isHeard, pool, onPool, onGo }: Props) {
+const views = [['hosts', 'Hosts'], ['addresses', 'Addresses']] as const;
+
+export function TopBar({ snapshot, isHeard, view, onView, pool, onPool, onGo }: Props) {
   const here = Object.values(snapshot.members).find(({ health }) => health === 'here');
-  const hasNoQuorum = Object.values(snapshot.notices).some(
-    (each) => each.kind === 'waiting' && each.code === 'quorum',
-  );
-  const phase = hasNoQuorum && here?.state === 'ready' ? 'no quorum' : (here?.state ?? '');
-  const state = isHeard ? phase : 'agent unreachable';
-  const pools = Object.entries(snapshot.pools);
+  const state = isHeard ? (here?.state ?? '') : 'agent unreachable';
+  const pools = Object.entries({ ...snapshot.pools, ...snapshot.durablePools });
   return (
     <header>
       <h1>
@@ -30,7 +31,14 @@ export function TopBar({ snapshot, isHeard, pool, onPool, onGo }: Props) {
       <p>
         {here?.name} <span class={`state ${isHeard ? state : 'away'}`}>{state}</span>
       </p>
-      <label class="pool">
+      <nav aria-label="View">
+        {views.map(([each, label]) => (
+          <button key={each} type="button" aria-pressed={each === view} onClick={() => onView(each)}>
+            {label}
+          </button>
+        ))}
+      </nav>
+      <label class="pool" hidden={view === 'hosts'}>
         Pool
         <select value={pool} onChange={({ currentTarget }) => onPool(currentTarget.value)}>
           {pools.map(([name, { prefix }]) => (

@@ -1,6 +1,6 @@
 /** The map with its status line, legend and keyboard shortcuts. */
 import type { Prefix } from '@hedgerow/core/address';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { Age } from '../panels/age.tsx';
 import { Legend } from '../panels/legend.tsx';
 import { useKeys } from '../panels/useKeys.ts';
@@ -10,14 +10,9 @@ import type { MapView } from './mapView.ts';
 import { useMapView } from './useMapView.ts';
 
 export function MapPanel(props: MapProps) {
-  const { scene, snapshot, choice, onChoose, flight } = props;
+  const { scene, snapshot, choice, onChoose } = props;
   const [pointed, point] = useState<Prefix>();
   const { canvas, view } = useMapView(props, pointed, point);
-  useEffect(() => {
-    if (flight === undefined) return;
-    view.current?.flyTo(flight);
-    point(undefined);
-  }, [flight, view]);
   useKeys((key) => {
     const isUsed = view.current !== null && onKey(key, view.current, choice, onChoose);
     // The status line follows the keys, even if the pointer rests on the map.

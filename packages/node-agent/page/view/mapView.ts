@@ -71,6 +71,8 @@ export class MapView {
     });
     this.#watch = new ResizeObserver(() => this.#resize());
     this.#watch.observe(canvas);
+    // A search can open this view and zoom before the observer's first report.
+    this.#resize();
   }
 
   close(): void {

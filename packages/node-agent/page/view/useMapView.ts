@@ -47,6 +47,12 @@ export function useMapView(
     onChoose.current = props.onChoose;
     if (look !== undefined) view.current?.show(shownOf(props, look, cells, pointed));
   });
+  const isShown = look !== undefined;
+  useEffect(() => {
+    if (props.flight === undefined || !isShown) return;
+    view.current?.flyTo(props.flight);
+    point(undefined);
+  }, [props.flight, isShown, point]);
   return { canvas, view };
 }
 
@@ -66,7 +72,7 @@ function shownOf(props: MapProps, look: Look, cells: Cells, pointed: Prefix | un
   };
 }
 
-function marksOf({ scene, fresh, choice }: MapProps, pointed: Prefix | undefined): readonly Mark[] {
+function marksOf({ scene, snapshot, fresh, choice }: MapProps, pointed: Prefix | undefined): readonly Mark[] {
   const { pool, name } = scene;
   const marks: Mark[] = fresh
     .filter((move) => move.pool === name)
@@ -75,6 +81,9 @@ function marksOf({ scene, fresh, choice }: MapProps, pointed: Prefix | undefined
       kind: 'fresh',
       untilMs,
     }));
+  for (const block of Object.values(snapshot.pins).flatMap(({ blocks }) => blocks)) {
+    if (block.pool === name) marks.push({ rect: rectOf(pool, prefixOf(block.prefix)), kind: 'pin' });
+  }
   if (pointed !== undefined) marks.push({ rect: rectOf(pool, pointed), kind: 'pointer' });
   if (choice.place !== undefined) marks.push({ rect: rectOf(pool, choice.place), kind: 'cursor' });
   return marks;

@@ -14,12 +14,17 @@ export interface Found {
   readonly place?: { readonly pool: string; readonly prefix: Prefix };
 }
 
+/** What a search covers. The pools may be of either kind. */
+interface Searched extends Pick<Snapshot, 'members'> {
+  readonly pools: Snapshot['durablePools'];
+}
+
 const most = 8;
 
 /** Up to 8 results: an address or prefix, then members, then containers. `held`: allocations on any node. */
 export function find(
   text: string,
-  snapshot: Pick<Snapshot, 'pools' | 'members'>,
+  snapshot: Searched,
   held: readonly ClusterAddress[],
 ): readonly Found[] {
   const words = text.trim().toLowerCase();
@@ -31,7 +36,7 @@ export function find(
   ].slice(0, most);
 }
 
-function findPlace(words: string, { pools }: Pick<Snapshot, 'pools'>): readonly Found[] {
+function findPlace(words: string, { pools }: Searched): readonly Found[] {
   const parsed = parsePrefix(withLength(words));
   if (!parsed.ok) return [];
   const { family, value, length } = parsed.value;

@@ -19,6 +19,8 @@ const snapshot: Snapshot = {
   },
   blocks: { 'default 10.0.0.0/26': { use: 'committed', used: 3, size: 64 } },
   notices: {},
+  durablePools: {},
+  pins: {},
 };
 const scene = sceneOf(snapshot, 'default') as Scene;
 

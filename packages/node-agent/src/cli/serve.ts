@@ -1,5 +1,6 @@
 /** Starts the servers of a running agent. Each module is loaded only if it is configured. */
 
+import { existsSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ok, type Result } from '@hedgerow/core';
@@ -50,7 +51,9 @@ async function serveMap(
   if (!page.ok) return page;
   const token = readToken(stateDir);
   if (!token.ok) return token;
-  const ui = await startUi({ endpoint, token: token.value, page: page.value }, running);
+  const { authorityKeyPath } = await import('../agent/index.ts');
+  const isKeyStored = (): boolean => existsSync(authorityKeyPath(stateDir));
+  const ui = await startUi({ endpoint, token: token.value, page: page.value, isKeyStored }, running);
   if (!ui.ok) return ui;
   const { url, isPrivate } = ui.value;
   log.info({}, `the live map is at ${url}`);

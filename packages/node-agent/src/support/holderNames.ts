@@ -12,7 +12,7 @@ const maxBytes = 256;
 export function checkHolderName(name: string): Result<string, Refusal<'bad-name'>> {
   if (/\p{Surrogate}/u.test(name))
     return refuse('bad-name', 'The name is not valid Unicode: it has an unpaired surrogate.');
-  const bytes = Buffer.byteLength(name);
+  const bytes = new TextEncoder().encode(name).length;
   if (bytes > 0 && bytes <= maxBytes) return ok(name);
   return refuse('bad-name', `The name has ${bytes} bytes; use 1 to ${maxBytes} bytes of UTF-8.`);
 }

@@ -15,7 +15,7 @@ import type { MissingMember } from '../../contract/clusterView.ts';
 import { matchesName } from '../../support/addresses.ts';
 import { inTurns, nextTurn } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { isApart } from '../status/peers.ts';
+import { isApart, unreachableMembers } from '../status/peers.ts';
 import { showAddress } from './addressViews.ts';
 import { type Counts, localTotals } from './localTotals.ts';
 
@@ -45,7 +45,7 @@ type Question =
 /** The reply to each type of question. */
 export interface Replies {
   show: Omit<AddressDetail, 'address' | 'owner'> & { isOwner: boolean };
-  list: { rows: readonly AddressReport[]; next?: string };
+  list: { rows: readonly AddressReport[]; next?: string; unreachable?: readonly MemberId[] };
   totals: readonly (Counts & { pool: string })[];
 }
 
@@ -93,6 +93,7 @@ const replies: { [Type in keyof Replies]: z.ZodType<Replies[Type]> } = {
   list: z.object({
     rows: boundedList(holder.extend({ address, pool: text, block: text })),
     next: address.exactOptional(),
+    unreachable: boundedList(text).exactOptional(),
   }),
   totals: boundedList(z.object({ pool: text, inUse: count, disallowed: count, ...unused })),
 };
@@ -151,8 +152,11 @@ export async function answerQuery(
   const question = decode(questions, bytes);
   if (question === undefined) return undefined;
   if (question.type === 'totals') return encode(await inTurns(localTotals(parts)));
-  if (question.type === 'list')
-    return encode(await localPage(parts, question.name, question.after));
+  if (question.type === 'list') {
+    const page = await localPage(parts, question.name, question.after);
+    if (question.name !== '' || question.after !== undefined) return encode(page);
+    return encode({ ...page, unreachable: unreachableMembers(parts).slice(0, pageRows) });
+  }
   const detail = must(showAddress(parts, question.address));
   return encode({ ...detail, isOwner: detail.owner?.isSelf === true });
 }

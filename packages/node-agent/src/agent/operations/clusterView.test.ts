@@ -32,7 +32,7 @@ function viewOf(
   const parts = {
     pools: [pool],
     shell: { state: { member: 'self', peers: each({ connected: true }) } },
-    env: { replica: { view, pools, members: new Map(), admissions: { members: () => [] } } },
+    env: { replica: { view, pools, members: new Map(), present: each({}), admissions: { members: () => [] } } },
     runDirectory: { listAddresses: async () => [] },
     transport: {
       query: async (_: string, bytes: Buffer) =>
@@ -64,12 +64,20 @@ test.each([
   ['a malformed address', { rows: [{ ...row, address: '10.0.0' }] }],
   ['a long name', { rows: [{ ...row, pod: 'x'.repeat(513) }] }],
   ['too many rows', { rows: Array(501).fill(row) }],
+  ['too many unreachable members', { rows: [], unreachable: Array(501).fill('m1') }],
   ['endless pages', { rows: [], next: row.address }],
 ])('names a member that sends %s', async (_, reply) => {
-  expect(await listAll(viewOf(1, () => reply))).toEqual({
+  expect(await listAll(viewOf(1, () => reply))).toMatchObject({
     addresses: [],
     missing: [{ member: 'm0', name: '', reason: 'invalid-reply' }],
   });
+});
+
+test('passes on which members each one fails to reach, and assumes nothing of an older agent', async () => {
+  const own = { member: 'self', unreachable: [] };
+  const current = await listAll(viewOf(1, () => ({ rows: [], unreachable: ['m7'] })));
+  expect(current.reachability).toContainEqual({ member: 'm0', unreachable: ['m7'] });
+  expect((await listAll(viewOf(1, () => ({ rows: [] })))).reachability).toEqual([own]);
 });
 
 test('counts no more than a member owns, and reuses replies in a large cluster', async () => {

@@ -92,12 +92,14 @@ async function listPage(
   const addresses: ClusterAddress[] = [];
   const missing: MissingMember[] = [];
   const open: Position[] = [];
+  const reachability: { member: string; unreachable: readonly string[] }[] = [];
   async function list([member, pages, after]: Position): Promise<void> {
     const node = namedIn(parts.env, member);
     const reply = await askMember(parts, member, { type: 'list', name, after });
     if (typeof reply === 'string') return void missing.push({ ...node, reason: reply });
     if (pages >= maxPages) return void missing.push({ ...node, reason: 'invalid-reply' });
     if (reply.next !== undefined) open.push([member, pages + 1, reply.next]);
+    if (reply.unreachable) reachability.push({ member, unreachable: reply.unreachable });
     await eachInTurns(reply.rows, (row) => {
       const owner = parts.env.replica.view.lookup(row.pool, withLength(row.address))?.owner;
       addresses.push({ ...row, node, ...(owner !== member && { unowned: true }) });
@@ -113,8 +115,9 @@ async function listPage(
     return ok({
       addresses,
       missing,
+      reachability,
       ...(durablePools(parts).length > 0 && { next: sharedCursor }),
     });
   const next = JSON.stringify({ last: started.at(-1) ?? from.last, open });
-  return ok({ addresses, missing, next: Buffer.from(next).toString('base64url') });
+  return ok({ addresses, missing, reachability, next: Buffer.from(next).toString('base64url') });
 }

@@ -14,6 +14,14 @@ export function isApart(
   return isLetGo && seemsAlive({ state, env }, member);
 }
 
+/** The members to which this node should be connected, and is not. */
+export function unreachableMembers(parts: Pick<Parts, 'shell' | 'env'>): readonly MemberId[] {
+  const { member: self, peers } = parts.shell.state;
+  return [...parts.env.replica.present.keys()].filter(
+    (member) => member !== self && !peers.get(member)?.connected && !isApart(parts, member),
+  );
+}
+
 /** Milliseconds since the member's last message or disconnection, whichever is later. `null` if never in contact. */
 export function silentFor(
   { shell, env }: Pick<Parts, 'shell' | 'env'>,

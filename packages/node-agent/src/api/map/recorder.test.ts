@@ -20,6 +20,7 @@ function startAgent() {
       return testAgent.status();
     },
     members: testAgent.members,
+    aboutForget: testAgent.aboutForget,
     map: () => {
       asked.map += 1;
       const [pool] = testAgent.map().pools;

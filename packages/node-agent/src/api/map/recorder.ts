@@ -3,13 +3,17 @@
  * CPU, however large the cluster is: a costly sample delays the next one.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberReport } from '../../contract/members.ts';
+import type { RecoveryStatus, Status } from '../../contract/status.ts';
+import { outageRoster, outageSteps } from '../../wording/outageSteps.ts';
+import { chooseRemovals } from '../../wording/removals.ts';
 import type { AgentHandle } from '../handle.ts';
 import { difference, History } from './history.ts';
 import type { Change, Past, Snapshot } from './snapshot.ts';
 import { mapTables, statusTables } from './takeSnapshot.ts';
 
 /** The methods of an agent that the recorder uses. */
-export type Watched = Pick<AgentHandle, 'status' | 'map' | 'members' | 'on' | 'off'>;
+export type Watched = Pick<AgentHandle, 'status' | 'map' | 'members' | 'aboutForget' | 'on' | 'off'>;
 
 /** How often to sample, and the fraction of one CPU that sampling may use. */
 interface Pace {
@@ -26,6 +30,7 @@ const alone: Pace = { everyMs: 15_000, soonMs: 5000, share: 0.001 };
 /** Records the agent's history by periodic samples, and passes each change to its readers. */
 export class Recorder {
   readonly #agent: Watched;
+  readonly #isKeyStored: () => boolean;
   readonly #history: History;
   readonly #readers = new Set<(change: Change) => void>();
   #isMapOld = false;
@@ -33,7 +38,9 @@ export class Recorder {
   #costMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(agent: Watched) {
+  /** `isKeyStored` tells whether this host has the authority key, which decides the commands to advise. */
+  constructor(agent: Watched, isKeyStored: () => boolean = () => false) {
+    this.#isKeyStored = isKeyStored;
     this.#agent = agent;
     const start = { ...mapTables(agent.map()), ...this.#status() };
     this.#history = new History({ start, startMs: Date.now(), changes: [] });
@@ -110,6 +117,19 @@ export class Recorder {
   }
 
   #status(): Omit<Snapshot, 'pools' | 'pieces'> {
-    return statusTables(this.#agent.status(), this.#agent.members(), Date.now());
+    const status = this.#agent.status();
+    const members = this.#agent.members();
+    return statusTables({ ...status, recovery: this.#steps(status, members) }, members, Date.now());
+  }
+
+  /** The steps that `hedgerow status` would print. */
+  #steps(status: Status, members: readonly MemberReport[]): readonly RecoveryStatus[] {
+    const roster = outageRoster(status, members);
+    if (roster === undefined) return status.recovery ?? [];
+    const removals = chooseRemovals(roster, (member) => {
+      const report = this.#agent.aboutForget(member);
+      return report.ok ? report.value : undefined;
+    });
+    return outageSteps(roster, removals, { isKeyStored: this.#isKeyStored() });
   }
 }

@@ -33,6 +33,8 @@ export interface UiOptions {
   readonly endpoint: string;
   readonly token: string;
   readonly page: readonly PageFile[];
+  /** Tells whether the state directory has the authority key. Default: it does not. */
+  readonly isKeyStored?: () => boolean;
 }
 
 /** A live map that is served. */
@@ -55,7 +57,7 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
     agent,
     operations.filter(({ id }) => shown.has(id)),
   );
-  const recorder = new Recorder(agent);
+  const recorder = new Recorder(agent, options.isKeyStored);
   const inquiry = new Inquiry(agent, () => recorder.heard);
   addHistory(app, agent, recorder, inquiry);
   const server = guarded(app.listener, token, names);

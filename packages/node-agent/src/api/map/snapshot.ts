@@ -5,6 +5,7 @@ import type { Role } from '@hedgerow/core/entries';
 import type {
   HoldingStatus,
   MapPiece,
+  PinStatus,
   PoolMap,
   RecoveryStatus,
   Status,
@@ -18,6 +19,10 @@ export type Rows<Row> = Readonly<Record<string, Row>>;
 export interface Snapshot {
   /** The pools, by name. */
   readonly pools: Rows<Pick<PoolMap, 'prefix' | 'blockLength'>>;
+  /** The pools with `durable=only`, by name. They have no blocks and no owners. */
+  readonly durablePools: Rows<Pick<PoolMap, 'prefix'>>;
+  /** The blocks that the serving node and forgotten members pin, by member. */
+  readonly pins: Rows<PinRow>;
   /** The members, by id. */
   readonly members: Rows<MemberRow>;
   /** Who owns what, by `keyOf` pool and prefix. */
@@ -28,17 +33,22 @@ export interface Snapshot {
   readonly notices: Rows<NoticeRow>;
 }
 
+/** The pins of one member. Only those of a forgotten member have a `command` that ends them. */
+export type PinRow = PinStatus | Omit<PinStatus, 'command'>;
+
 /** A member as seen by the node that serves the map. */
 export interface MemberRow {
   readonly name: string;
   readonly role?: Role;
+  /** The address or host name at which the member's agent is reached, or ''. */
+  readonly address?: string;
   /**
    * `here`: the serving node. `heard`: reachable from it. `silent`: unreachable. `gone`: it left or was forgotten.
    * `apart`: not one of its direct peers.
    */
   readonly health: 'here' | 'heard' | 'silent' | 'gone' | 'apart';
   /** Present only for the node that serves the map. */
-  readonly state?: Status['state'];
+  readonly state?: Status['state'] | 'no quorum';
   /**
    * The time of the last contact with the member, in ISO 8601 and to the minute. Absent while the member is reachable,
    * or if there was no contact since the agent started.
@@ -48,11 +58,16 @@ export interface MemberRow {
   readonly guardians?: { readonly members: readonly MemberId[]; readonly quorum: number };
 }
 
-/** An alarm, a waiting code, the recovery plan, or a warning about a possible misconfiguration. */
+/** An alarm, a waiting code with its effects, the recovery steps, or a warning about a possible misconfiguration. */
 export type NoticeRow =
   | { readonly kind: 'alarm'; readonly code: StatusAlarm['code']; readonly message: string }
   | { readonly kind: 'recovery'; readonly steps: readonly RecoveryStatus[] }
-  | { readonly kind: 'waiting' | 'warning'; readonly code: string; readonly message: string };
+  | {
+      readonly kind: 'waiting' | 'effect' | 'warning';
+      readonly code: string;
+      readonly message: string;
+      readonly risk?: string;
+    };
 
 /** The rows that were added or changed at one moment, and the keys of those that were removed. */
 export interface Change {

@@ -1,10 +1,12 @@
 /** Makes a snapshot of what an agent reports. Pure. */
 
 import type { MemberId } from '@hedgerow/core/crypto';
-import { warningText } from '@hedgerow/core/internal/diagnostics';
+import { identityOf, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../../contract/members.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { MapReport, PeerStatus, Status } from '../../contract/status.ts';
+import { hostAddress } from '../../support/outage.ts';
+import { explainWaiting, waitingText } from '../../wording/conditions.ts';
 import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from './snapshot.ts';
 
 const minuteMs = 60_000;
@@ -28,30 +30,40 @@ export function statusTables(
   status: Status,
   members: readonly MemberReport[],
   nowMs: number,
-): Pick<Snapshot, 'members' | 'blocks' | 'notices'> {
+): Omit<Snapshot, 'pools' | 'pieces'> {
+  const durablePools = status.sharedNames?.pools ?? [];
   return {
+    durablePools: Object.fromEntries(durablePools.map(({ name, prefix }) => [name, { prefix }])),
+    pins: pinRows(status),
     members: memberRows(status, members, nowMs),
     blocks: Object.fromEntries(
       status.pools.flatMap(({ name, holdings }) =>
         holdings.map(({ prefix, version: _, ...block }) => [keyOf(name, prefix), block]),
       ),
     ),
-    notices: noticeRows(status),
+    notices: noticeRows(status, members),
   };
+}
+
+function pinRows({ member, name, offline, pins = [] }: Status): Snapshot['pins'] {
+  const all = [{ member, name, blocks: offline?.pinned ?? [] }, ...pins];
+  return Object.fromEntries(all.filter(({ blocks }) => blocks.length > 0).map((pin) => [pin.member, pin]));
 }
 
 /** Rows for the current members, and for former members that are still connected. */
 function memberRows(
-  { member: self, name, state, peers }: Status,
+  { member: self, name, state: phase, peers, waiting }: Status,
   members: readonly MemberReport[],
   nowMs: number,
 ): Rows<MemberRow> {
+  const hasNoQuorum = phase === 'ready' && waiting.some(({ code }) => code === 'quorum');
+  const state = hasNoQuorum ? 'no quorum' : phase;
   const heard = new Map(peers.map((peer) => [peer.member, peer]));
   const listed = members.flatMap((each): readonly (readonly [MemberId, MemberRow])[] => {
-    const { member, role, guardians } = each;
+    const { member, role, guardians, dial = [] } = each;
     const peer = heard.get(member);
     heard.delete(member);
-    const about = { role, ...(guardians === undefined ? {} : { guardians }) };
+    const about = { role, address: hostAddress(dial), ...(guardians === undefined ? {} : { guardians }) };
     if (member === self) return [[member, { name, health: 'here', state, ...about }]];
     if (each.isGone && !each.connected) return [];
     return [[member, { name: each.name, ...healthOf(peer, each.isGone, nowMs), ...about }]];
@@ -77,19 +89,26 @@ function healthOf(
 }
 
 /** Builds the notices. The message of a waiting code may change every second, so it is not part of the key. */
-function noticeRows(status: Status): Rows<NoticeRow> {
-  const { alarms, waiting, recovery } = status;
+function noticeRows(status: Status, members: readonly MemberReport[]): Rows<NoticeRow> {
+  const { alarms, recovery = [] } = status;
+  const { causes, effect } = explainWaiting(status, members);
   const rows: [string, NoticeRow][] = [];
   for (const { code, message } of alarms) {
     rows.push([`alarm ${code} ${rows.length}`, { kind: 'alarm', code, message }]);
   }
-  for (const { code, pool = '', member = '', message } of waiting) {
-    const about = pool === '' ? message : `${pool}: ${message}`;
-    rows.push([`waiting ${code} ${pool}${member}`, { kind: 'waiting', code, message: about }]);
+  for (const cause of causes) {
+    const risk = riskOf('waiting', cause);
+    const about = { code: cause.code, message: waitingText(cause), ...(risk && { risk }) };
+    rows.push([`waiting ${identityOf(cause)}`, { kind: 'waiting', ...about }]);
   }
-  if (recovery !== undefined) rows.push(['recovery', { kind: 'recovery', steps: recovery }]);
-  for (const message of noticesOf(status).host.map(warningText)) {
-    rows.push([`warning ${message}`, { kind: 'warning', code: 'network', message }]);
+  if (effect !== '') rows.push(['effect', { kind: 'effect', code: '', message: effect }]);
+  if (recovery.length > 0) rows.push(['recovery', { kind: 'recovery', steps: recovery }]);
+  const { host, membership } = noticesOf(status);
+  for (const notice of [...host, ...membership]) {
+    const { code = '', risk, severity } = notice;
+    if (severity === 'info') continue;
+    const message = warningText(notice);
+    rows.push([`warning ${message}`, { kind: 'warning', code, message, ...(risk && { risk }) }]);
   }
   return Object.fromEntries(rows);
 }

@@ -1,0 +1,42 @@
+/** A list of containers or durable names. A click on an address shows it in the address view. */
+import { useState } from 'preact/hooks';
+import type { ClusterAddress } from '../../src/contract/clusterView.ts';
+import type { Holder } from './hosts.ts';
+
+interface Props {
+  readonly holders: readonly Holder[];
+  /** How many to show before the user asks for more. */
+  readonly atFirst: number;
+  readonly onAddress: (row: ClusterAddress) => void;
+}
+
+const morePerClick = 500;
+
+export function HolderList({ holders, atFirst, onAddress }: Props) {
+  const [more, setMore] = useState(0);
+  const shown = holders.slice(0, atFirst + more);
+  const left = holders.length - shown.length;
+  return (
+    <>
+      <ul class="holder-list">
+        {shown.map(({ key, name, addresses }) => (
+          <li key={key}>
+            <b title={name}>{name}</b>
+            <span>
+              {addresses.map((row) => (
+                <button key={row.address} type="button" title={`Pool ${row.pool}`} onClick={() => onAddress(row)}>
+                  {row.address}
+                </button>
+              ))}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {left > 0 && (
+        <button type="button" class="show-more" onClick={() => setMore(more + morePerClick)}>
+          Show {Math.min(left, morePerClick)} more
+        </button>
+      )}
+    </>
+  );
+}

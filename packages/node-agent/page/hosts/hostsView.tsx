@@ -1,0 +1,94 @@
+/** The first view: the hosts, their containers, and which hosts reach each other. */
+import type { MemberId } from '@hedgerow/core/crypto';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
+import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { ClusterAddress } from '../../src/contract/clusterView.ts';
+import { missingText } from '../../src/contract/clusterWords.ts';
+import { listed, plural } from '../../src/support/text.ts';
+import { Swatch } from '../panels/swatch.tsx';
+import type { Choice } from '../types.ts';
+import { nameOf } from '../words/names.ts';
+import { HolderList } from './holderList.tsx';
+import { type Holder, type Host, hostsOf, isDown } from './hosts.ts';
+import { type Listing, noListing } from './listing.ts';
+import { mostInTable, Reachability } from './reachability.tsx';
+
+interface Props {
+  readonly snapshot: Snapshot;
+  readonly listing: Listing;
+  readonly isPast: boolean;
+  readonly choice: Choice;
+  readonly onHost: (member: MemberId) => void;
+  readonly onAddress: (row: ClusterAddress) => void;
+}
+
+export function HostsView(props: Props) {
+  const { snapshot, isPast, onHost } = props;
+  const listing = isPast ? noListing : props.listing;
+  const hosts = useMemo(() => hostsOf(snapshot, listing), [snapshot.members, snapshot.durablePools, listing]);
+  const atFirst = hosts.length > mostInTable ? 4 : 12;
+  return (
+    <main class="hosts">
+      <h2>{summaryOf(hosts, listing, isPast)}</h2>
+      <Reachability hosts={hosts} onHost={onHost} />
+      <div class="cards">
+        {hosts.map((host) => (
+          <Card key={host.member} {...props} listing={listing} host={host} atFirst={atFirst} />
+        ))}
+      </div>
+    </main>
+  );
+}
+
+function summaryOf(hosts: readonly Host[], { isComplete }: Listing, isPast: boolean): string {
+  const running = hosts.filter((host) => !isDown(host));
+  const down = hosts.length - running.length;
+  const count = `${plural(hosts.length, 'host')}${down === 0 ? '' : ` (${down} unreachable)`}`;
+  if (isPast) return `${count}. The timeline does not record containers.`;
+  if (!isComplete) return `${count}. Listing their containers…`;
+  return `${count}, ${countText(running.flatMap(({ holders }) => holders))}`;
+}
+
+function countText(holders: readonly Holder[]): string {
+  const durable = holders.filter(({ isDurable }) => isDurable).length;
+  const containers = plural(holders.length - durable, 'container');
+  return durable === 0 ? containers : `${containers}, ${plural(durable, 'durable name')}`;
+}
+
+function Card({ snapshot, listing, choice, onAddress, host, atFirst }: Props & { readonly host: Host; readonly atFirst: number }) {
+  const { member, name, address, holders, unreachable = [] } = host;
+  const element = useRef<HTMLElement>(null);
+  const isChosen = choice.member === member;
+  useEffect(() => {
+    if (isChosen) element.current?.scrollIntoView({ block: 'nearest' });
+  }, [isChosen, choice]);
+  const missed = unreachable.map((each) => nameOf(snapshot, each));
+  return (
+    <article ref={element} class={isDown(host) ? 'card down' : 'card'} aria-label={name} aria-current={isChosen}>
+      <h3>
+        <span>
+          <Swatch member={member} />
+          {name}
+        </span>
+        <small>{stateText(host)}</small>
+      </h3>
+      <p>{[address, reportText(host, listing)].filter(Boolean).join(' · ')}</p>
+      {missed.length > 0 && <p class="fault">Cannot reach {listed(missed, 3)}</p>}
+      <HolderList holders={holders} atFirst={atFirst} onAddress={onAddress} />
+    </article>
+  );
+}
+
+function stateText(host: Host): string {
+  if (host.health === 'here') return 'this host';
+  if (host.health === 'gone') return 'removed, still running';
+  return isDown(host) ? 'unreachable' : '';
+}
+
+function reportText(host: Host, { isComplete, hosts }: Listing): string {
+  const { member, holders, missing } = host;
+  if (!isComplete && !hosts.has(member)) return '';
+  if (missing === undefined && !isDown(host)) return countText(holders);
+  if (holders.length > 0) return `last seen with ${countText(holders)}`;
+  return missing === undefined ? '' : missingText(missing);
+}

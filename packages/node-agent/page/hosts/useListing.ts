@@ -1,0 +1,42 @@
+/** Lists the cluster's allocations again and again while the page shows them. */
+import { useEffect, useState } from 'preact/hooks';
+import type { AddressPage } from '../../src/contract/clusterView.ts';
+import { ask } from '../feed/ask.ts';
+import { type Listing, listingOf, noListing } from './listing.ts';
+
+/** The pause between rounds grows with the cluster: on average, a page asks for at most 2 hosts and 200 rows a second. */
+const [leastPauseMs, pauseMsPerHost, pauseMsPerRow] = [5000, 500, 5];
+
+export function useListing(isShown: boolean): Listing {
+  const [listing, setListing] = useState(noListing);
+  useEffect(() => {
+    let isWanted = isShown;
+    async function readRound(before: readonly AddressPage[]): Promise<readonly AddressPage[]> {
+      const query = new URLSearchParams({ cursor: before.at(-1)?.next ?? '' });
+      const page = await ask<AddressPage>(`v1/cluster/addresses?${query}`);
+      if (page === undefined || !isWanted) return before;
+      const pages = [...before, page];
+      const isLast = page.next === undefined;
+      // The first round appears page by page. A later one replaces it at once, so that no host flickers.
+      setListing((last) => (isLast || !last.isComplete ? listingOf(pages, last) : last));
+      return isLast ? pages : readRound(pages);
+    }
+    async function poll(): Promise<void> {
+      while (isWanted) {
+        const pages = document.hidden ? [] : await readRound([]);
+        await new Promise((resolve) => setTimeout(resolve, pauseAfter(pages)));
+      }
+    }
+    void poll();
+    return () => {
+      isWanted = false;
+    };
+  }, [isShown]);
+  return listing;
+}
+
+function pauseAfter(pages: readonly AddressPage[]): number {
+  const { hosts } = listingOf(pages, noListing);
+  const rows = pages.reduce((sum, { addresses }) => sum + addresses.length, 0);
+  return Math.max(leastPauseMs, hosts.size * pauseMsPerHost, rows * pauseMsPerRow);
+}

@@ -1,0 +1,46 @@
+/** The address view of a pool with `durable=only`. It has no blocks to draw, so this lists its names. */
+import { useMemo } from 'preact/hooks';
+import type { ClusterAddress } from '../../src/contract/clusterView.ts';
+import { staleText } from '../../src/contract/clusterWords.ts';
+import { plural } from '../../src/support/text.ts';
+import { HolderList } from '../hosts/holderList.tsx';
+import { holdersOf } from '../hosts/hosts.ts';
+import type { Listing } from '../hosts/listing.ts';
+import type { Choice } from '../types.ts';
+import { placeText } from '../words/place.ts';
+
+interface Props {
+  readonly pool: string;
+  readonly listing: Listing;
+  readonly isPast: boolean;
+  readonly choice: Choice;
+  readonly onAddress: (row: ClusterAddress) => void;
+}
+
+export function DurablePool({ pool, listing, isPast, choice, onAddress }: Props) {
+  const holders = useMemo(() => {
+    const rows = [...listing.hosts.values()].flatMap(({ addresses }) => addresses);
+    return holdersOf(rows.filter((row) => row.pool === pool));
+  }, [listing, pool]);
+  if (isPast) return <main class="map empty">The timeline does not record durable names.</main>;
+  if (!listing.isComplete) return <main class="map empty">Listing the names…</main>;
+  const address = choice.place && placeText(choice.place);
+  const chosen = holders.find(({ addresses }) => addresses.some((row) => row.address === address));
+  return (
+    <main class="hosts durable">
+      <h2>
+        Pool {pool}: {plural(holders.length, 'durable name')}
+      </h2>
+      <p>These addresses belong to names, and to no host.</p>
+      {listing.areNamesStale && <p class="fault">Warning: {staleText}.</p>}
+      {address !== undefined && (
+        <output class="card" aria-current="true">
+          {address}: {chosen?.name ?? 'no name'}
+        </output>
+      )}
+      <div class="card" hidden={holders.length === 0}>
+        <HolderList holders={holders} atFirst={300} onAddress={onAddress} />
+      </div>
+    </main>
+  );
+}
