@@ -77,7 +77,7 @@ describe('addr show', () => {
     await until('the plugin can say so too', async () => {
       const ips = { runtimeConfig: { ips: [address] }, capabilities: { ips: true } };
       const refused = await node.cni('ADD', 'wish', { more: ips });
-      return JSON.stringify(refused.answer).includes('belongs to node b');
+      return JSON.stringify(refused.answer).includes('belongs to host b');
     });
   });
 });

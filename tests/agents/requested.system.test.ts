@@ -51,9 +51,9 @@ it('a free address arrives from any owner, also one that hangs, and a refusal sa
 
   const moving = ['192.0.2.130', 'fd97::111'];
   expect(await call('ADD', b, moving)).toBe(moving.join());
-  await untilRefused(c, moving, /node b .* a container there uses the address/);
+  await untilRefused(c, moving, /host b: .* a container there uses the address/);
   await call('DEL', b, moving);
-  await untilRefused(c, moving, /node b .* cooldown ends in 3\d{3} s/);
+  await untilRefused(c, moving, /host b: .* cooldown ends in 3\d{3} s/);
   expect(await call('ADD', b, moving)).toBe(moving.join());
   await call('DEL', b, moving);
   const waiting = call('ADD', c, moving);
@@ -71,9 +71,9 @@ it('a free address arrives from any owner, also one that hangs, and a refusal sa
     const requested = ['192.0.2.133', 'fd97::141'];
     const got = must(await allocator.allocate({ attachment: 'x', pools, requested, waitMs }));
     expect(got.map(({ address }) => address)).toEqual(requested);
-    await untilRefused(b, founders, /node a .* unreachable, and .* open on its owner/);
+    await untilRefused(b, founders, /host a: .* unreachable, and a container there may still use/);
   } finally {
     process.kill(pid, 'SIGCONT');
   }
-  await untilRefused(a, ['192.0.2.132', 'fd97::131'], /node b .* a container there uses/);
+  await untilRefused(a, ['192.0.2.132', 'fd97::131'], /host b: .* a container there uses/);
 });

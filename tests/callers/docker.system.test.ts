@@ -40,7 +40,7 @@ const withHostBits = '-d macvlan -o parent=eth0 --subnet 192.0.2.4/24 --ip-range
 /** Runs the container `db`. On a busy machine, the transfer of its block can outlast the wait, and the message says to try again. */
 async function startFixed(host: DockerHost, command: string): Promise<void> {
   await host.type(command).catch((error: Error) => {
-    expect(error.message).toContain('the wait ended while the transfer was under way');
+    expect(error.message).toContain('still on its way to this host');
     return until('db has started', async () => (await host.docker('start', 'db')).code === 0);
   });
 }
@@ -69,7 +69,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     expect(await heldOn(first)).toContain('10.244.201.9');
     const wish = ['--network', 'pods', '--ip', '10.244.201.9', 'busybox', 'sleep', '0'];
     expect((await first.docker('run', ...wish)).stderr).toMatch(/is in use by docker\//);
-    expect((await second.docker('run', ...wish)).stderr).toMatch(/belongs to node d1/);
+    expect((await second.docker('run', ...wish)).stderr).toMatch(/belongs to host d1/);
     expect(await heldOn(second)).toEqual([]);
     await startFixed(second, fixed.replace('.201.', '.202.'));
     expect(await heldOn(second)).toEqual(['10.244.202.9']);

@@ -33,7 +33,7 @@ describe.skipIf(requires(needs))('Podman 5', { timeout: patienceMs }, () => {
     expect(fetched.stdout.trim()).not.toBe('');
     const wish = ['run', '--network', 'pods', '--ip', '10.244.201.9', 'busybox', 'true'];
     expect((await first.podman(...wish)).stderr).toMatch(/is in use by db /);
-    expect((await second.podman(...wish)).stderr).toMatch(/belongs to node p1/);
+    expect((await second.podman(...wish)).stderr).toMatch(/belongs to host p1/);
     await second.type(page.after('IPv4 and IPv6 at once:'));
     const both = await addressesOf(second, ['two']);
     expect(both).toHaveLength(2);

@@ -37,10 +37,10 @@ describe.skipIf(requires({ binaries: [plugin] }))('a requested address', () => {
     ['10.245.0.1', /10\.245\.0\.1 is outside the pools of this network: default/],
     [
       '10.244.7.9',
-      /belongs to node alder and was not transferred: .*`hedgerow addr show 10\.244\.7\.9` on alder/,
+      /belongs to host alder: .*`hedgerow status`/,
     ],
     // It may be this node's own, and open a moment later.
-    ['10.244.8.9', /10\.244\.8\.8\/30, which is not open on this node/, 11],
+    ['10.244.8.9', /10\.244\.8\.9 .* not ready on this host/, 11],
     ['10.244.1.1', /is in use by pods\/other:eth0/],
     ['10.244.0.0', /network/],
     ['10.244.0.1', /gateway/],

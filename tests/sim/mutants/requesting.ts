@@ -97,7 +97,7 @@ function keptBack(all: Testing): string | undefined {
     cluster,
     ['static', request(other, ...statics), open],
     ['beyond the quota', request(founder, spare), /^refused: .* quota/],
-    ['offline', request(at(free, 1), offline), /^refused: .* offline block/],
+    ['offline', request(at(free, 1), offline), /^refused: .* boots alone/],
   );
 }
 
@@ -123,7 +123,7 @@ const founderOff =
       cluster,
       ['before the connection ends', atOnce, open],
       ['afterwards', [...new Set(later)], open],
-      ['a block that is open there', refused, /^unreachable: .* open on its owner/],
+      ['a block that is open there', refused, /^unreachable: .* may still use/],
       ['the rest stays', left === founder.member, /true/],
       ['back on the founder', request(founder, ...statics), open],
     );

@@ -56,12 +56,12 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       'in-use': () => 'the requested block is in use on the donor, or was until now',
       cooldown: ({ seconds }) => `the block's cooldown ends in ${seconds} s`,
       'hold-down': () => 'the requested block is in hold-down',
-      offline: () => 'the donor keeps the requested block as an offline block',
+      offline: () => 'the owner keeps the address so that it can start containers when it boots alone',
       withheld: () =>
-        'the requested block is disputed or excluded, or has an address that is live without an allocation',
-      moving: () => 'the requested block is being opened, closed or transferred',
+        'the address or one near it is excluded, claimed by two hosts, or used outside Hedgerow',
+      moving: () => 'the owner is still changing how it uses the address',
       contended: () => 'the requested address goes to a container on another node',
-      'owner-open': () => 'the requested block is open on its owner, so a container may use it',
+      'owner-open': () => 'a container there may still use the address',
       fragmented: () => "the donor's space is too fragmented",
     },
   },
@@ -103,9 +103,9 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       unaccepted: () =>
         'the requester has not accepted an earlier grant; if that lasts, run `hedgerow doctor` on it',
       'owner-reachable': () => "the owner's guardians can reach it, so they do not take its block",
-      'no-quorum': () => "too few of the owner's guardians are reachable to take its block",
+      'no-quorum': () => "too few hosts are reachable to move the address without its owner",
       outdated: () =>
-        'the owner or one of its guardians must be upgraded before guardians can take its block',
+        'some hosts must be upgraded before the address can move without its owner',
     },
   },
   'unknown-pool': {

@@ -35,27 +35,28 @@ test('taken: says by which attachment', () => {
 
 test('not open here: it may be a moment later, unless another node has it', () => {
   const bed = bedOfTwo();
-  expect(request(bed, '10.244.9.1')).toMatch(/^no-space: .*10\.244\.9\.0\/30, .* not open on this/);
+  expect(request(bed, '10.244.9.1')).toMatch(/^no-space: .*10\.244\.9\.1 .* not ready on this host/);
   writeOwners(bed.files, bed.place, 'default', [
     { prefix: prefixOf('10.244.8.0/23'), name: 'node-b' },
   ]);
   expect(request(bed, '10.244.9.1')).toMatch(
-    /^not-here: .* belongs to node node-b and was not transferred: .* addr show 10.244.9.1` on node-b$/,
+    /^not-here: .* belongs to host node-b: .*`hedgerow status`/,
   );
   expect(bed.remains()).toEqual([]);
 });
 
 test.each([
-  ['in-use', 'containers there use that block'],
-  ['in-use', 'Choose an address in another /30 block'],
-  ['hold-down', 'If that host will never boot again, end it'],
+  ['in-use', 'addresses of 10.244.9.0/30 are in use there'],
+  ['in-use', 'Choose an address outside that range'],
+  ['hold-down', '`hedgerow status` on node-b'],
   ['idle', 'only after its cooldown of 30 s'],
-  ['hold-down', 'it is in hold-down'],
-  ['unreachable', 'that node is unreachable, and a?detail. Restore'],
-  ['pending', 'while the transfer was under way'],
-  ['refused', 'that node refuses, because a?detail'],
-  ['requester', 'was not transferred: a?detail'],
-  ['own', 'this node owns and has not opened: a?detail'],
+  ['hold-down', 'in case a forgotten host still has it'],
+  ['unreachable', 'that host is unreachable, and a?detail. Start node-b'],
+  ['unreachable', 'forgetting a running host duplicates addresses'],
+  ['pending', 'still on its way'],
+  ['refused', 'node-b: a?detail. Choose another'],
+  ['requester', 'a?detail. Run `hedgerow status` on this host'],
+  ['own', 'is not available: a?detail'],
 ] as const)('not here: the obstacle %s is named', (obstacle, text) => {
   const bed = bedOfTwo();
   writeOwners(bed.files, bed.place, 'default', [
@@ -63,15 +64,15 @@ test.each([
     { prefix: prefixOf('10.244.8.0/23'), name: 'node-b' },
   ]);
   expect(request(bed, '10.244.9.1')).toContain(text);
-  expect(request(bed, '10.244.9.5')).toContain('did not take up the request');
+  expect(request(bed, '10.244.9.5')).toContain('did not ask for it');
 });
 
 test('not here: a block that is handed over gives nothing new', () => {
   const bed = bedOfTwo();
   bed.add(pod('a'));
   drainBlock(bed.files, bed.place, 'default', prefixOf('10.244.0.4/30'));
-  expect(request(bed, '10.244.0.5')).toMatch(/^not-here: .*no longer allocates from it$/);
-  expect(request(bed, '10.244.0.4')).toMatch(/allocates from it, and in use by pods\/a:eth0$/);
+  expect(request(bed, '10.244.0.5')).toMatch(/^not-here: .*giving up\. Try again/);
+  expect(request(bed, '10.244.0.4')).toMatch(/giving up, and in use by pods\/a:eth0\./);
 });
 
 test('a resting address may be requested', () => {

@@ -91,22 +91,22 @@ export function whyNotHere(
   address: Address,
 ): string {
   const block = blockOf(pool, address);
-  const text = `${describe(pool, address)} is in block ${formatPrefix(block)}, which`;
+  const text = describe(pool, address);
   const isUnmarked = unmarkedBlocks(files, place, pool.name).some(
     ({ value }) => value === block.value,
   );
-  if (isUnmarked) return `${text} is closed: ${unmarkedText(block)}`;
+  if (isUnmarked) return `${text} is in block ${formatPrefix(block)}, which is closed: ${unmarkedText(block)}`;
   const owner = ownerLine(files, place, pool.name, address);
   const holder = takenBy(files, place, pool, address);
   if (owner?.obstacle === 'own' && holder === undefined)
-    return `${text} this node owns and has not opened: ${owner.detail}. See \`hedgerow status\``;
+    return `${text} is not available: ${owner.detail}. Run \`hedgerow status\``;
   if (blockState(files, place, pool.name, block) === 'draining') {
     const taken = holder === undefined ? '' : `, and in use by ${holder}`;
-    return `${text} is being transferred, so this node no longer allocates from it${taken}`;
+    return `${text} is in a block that this host is giving up${taken}. Try again later`;
   }
   return owner === undefined
-    ? `${text} is not open on this node, and its agent has not opened it: see \`hedgerow status\``
-    : `${text} belongs to node ${owner.name} and was not transferred: ${obstacleText(pool, address, owner)}`;
+    ? `${text} is not ready on this host yet. Try again, or run \`hedgerow status\``
+    : `${text} belongs to host ${owner.name}: ${obstacleText(pool, address, owner)}`;
 }
 
 /** Why the owner has not transferred the block of a requested address, and what to do. */
@@ -116,26 +116,26 @@ export function obstacleText(
   { name, obstacle, detail }: OwnerLine,
 ): string {
   const show = `\`hedgerow addr show ${formatAddress(address)}\` on ${name}`;
-  const isSingle = sizeOf(blockOf(pool, address)) === 1n;
+  const block = blockOf(pool, address);
   switch (obstacle) {
     case 'in-use':
-      return isSingle
+      return sizeOf(block) === 1n
         ? `a durable name or a container there uses the address. Release or stop it first; ${show} names it`
-        : `durable names or containers there use that block. Choose an address in another /${blockOf(pool, address).length} block, release or stop them, or allocate on ${name}`;
+        : `addresses of ${formatPrefix(block)} are in use there, and they can only move together. Choose an address outside that range, or use this one on ${name}`;
     case 'idle':
-      return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then, raise \`waitMs\`, or allocate on ${name}`;
+      return `it is free, but moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then`;
     case 'hold-down':
-      return `it is in hold-down, because its previous owner was forgotten. The hold-down lasts 24 h by default, and has no end for a pinned block; ${show} prints the time left. If that host will never boot again, end it as docs/runbooks/dead-node.md says`;
+      return `it stays unused in case a forgotten host still has it. Run \`hedgerow status\` on ${name} to see for how long, and how to reuse it sooner`;
     case 'unreachable':
-      return `that node is unreachable${detail && `, and ${detail}`}. Restore the connection, or run \`hedgerow forget ${name}\` if it is permanently off`;
+      return `that host is unreachable${detail && `, and ${detail}`}. Start ${name}. If it is permanently off, run \`hedgerow forget ${name}\`; forgetting a running host duplicates addresses`;
     case 'requester':
-      return `${detail}. See \`hedgerow status\` on this node`;
+      return `${detail}. Run \`hedgerow status\` on this host`;
     case 'pending':
-      return 'the wait ended while the transfer was under way. Try again, or raise `waitMs`';
+      return 'the address is still on its way to this host. Try again';
     case '':
-      return `this node's agent did not take up the request within the wait. Check with \`hedgerow status\` that it runs, or raise \`waitMs\`. For the state of the address, run ${show}`;
+      return "this host's agent did not ask for it in time. Check with `hedgerow status` that the agent runs";
     default:
-      return `that node refuses, because ${detail}. See \`hedgerow status\` on ${name}`;
+      return `${detail}. Choose another address, or run \`hedgerow status\` on ${name}`;
   }
 }
 

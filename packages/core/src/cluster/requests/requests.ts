@@ -150,12 +150,12 @@ const disputed = 'its ownership is disputed: see `hedgerow dispute ls`';
 function whyNotHere({ state }: Turn, pool: Pool): string | undefined {
   if (pool.disabled === true) return 'the pool is disabled';
   if (isOutsideZone(state, pool.name)) return "the pool does not serve this node's zone";
-  if (state.isLeaving) return 'this node is leaving the cluster';
-  if (!canTake(state)) return 'this node cannot reach a quorum of its guardians';
-  if (!mayOpen(state)) return 'this node has not confirmed what it owns';
-  if (state.retryAtMs !== undefined) return 'this node cannot write to its database';
+  if (state.isLeaving) return 'this host is leaving the cluster';
+  if (!canTake(state)) return 'this host reaches too few other hosts';
+  if (!mayOpen(state)) return 'this host has not finished starting';
+  if (state.retryAtMs !== undefined) return 'this host cannot write to its database';
   if (!isCrumbled(estateOf(state), pool)) return undefined;
-  return "this node's space is too fragmented by scattered requests";
+  return "this host has too many widely scattered fixed addresses";
 }
 
 /** Returns the reason why the block of a requested address is not open on this node yet. */
@@ -184,7 +184,7 @@ function obstacleThere(turn: Turn, request: AddressRequest): Obstacle {
     if (ofGuardian.cause === 'owner-reachable')
       return {
         kind: 'requester',
-        detail: 'this node cannot reach that node, although its guardians can',
+        detail: 'this host cannot reach that host, although others can',
       };
     return { kind: 'unreachable', detail: ofGuardian.message };
   }
@@ -198,13 +198,13 @@ function whyOwnIsClosed({ state, env }: Turn, { pool, block }: AddressRequest): 
   const estate = estateOf(state);
   const prefix = prefixOf(block);
   const use = containing(estate.holdings, pool, prefix)?.use;
-  if (use === undefined) return 'it is being transferred to another node';
+  if (use === undefined) return 'it is moving to another host';
   if (use === 'resting')
-    return 'it is in hold-down, because its previous owner was forgotten: for 24 h by default, or without end if it is pinned. To shorten that, see docs/runbooks/dead-node.md';
+    return 'it stays unused in case a forgotten host still has it';
   if (!containing(estateFor({ state, env }, 'own').holdings, pool, prefix))
     return `${disputed}, or containers of an earlier member on this machine use it`;
   const phase = state.blocks.get(blockKey(pool, block))?.phase;
   if (phase === 'withdrawing' || phase === 'closed')
-    return 'it was closed, and opens again only when it is empty and its cooldown has ended';
-  return 'the write that opens it has not finished';
+    return 'its block can be used again only when it is empty and its cooldown has ended';
+  return 'this host is still preparing it';
 }
