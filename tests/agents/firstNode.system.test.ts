@@ -54,11 +54,10 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const warned = await until('birch warns', async () => (await noticesOf(birch)) || false);
     expect(warned).toMatch(/^alder is the only operator.*\n.*only one authority key/);
     expect((await birch.cli('status')).stdout).not.toMatch(/warning|operator/);
-    expect((await birch.cli('status', '--verbose')).stdout).toContain(
-      'advice\n  - alder is the only operator',
-    );
+    expect((await birch.cli('member', 'ls')).stderr).toContain('alder is the only operator');
+    expect((await birch.cli('authority', 'ls')).stderr).toContain('only one authority key');
     const doctor = await birch.cli('doctor', '--bin-dir', home, '--conf-dir', home);
-    expect(doctor.stdout.match(/\w+ +\w+(?= +alder is the only)/g)).toEqual(['advice   operators']);
+    expect(doctor.stdout).not.toMatch(/only operator|only one authority key/);
     await follow(birch, warned);
     const create = (file: string) =>
       birch.json<{ key: string }>('authority', 'create', join(home, file));

@@ -14,6 +14,7 @@ import {
   withAuthorityKey,
 } from '../authority.ts';
 import { table } from '../text/terminal.ts';
+import { advise } from '../membershipAdvice.ts';
 import type { CommandSpec } from './types.ts';
 
 /** Text of `authority ls`. */
@@ -47,8 +48,11 @@ const authorityLs: CommandSpec = {
   group: 'authority',
   usage: 'ls',
   help: 'list the authority keys, and how many members depend on each for their admission',
-  run: (context) =>
-    show(context, callAgent(context.config.run, 'GET /v1/authorities'), authoritiesText),
+  async run(context) {
+const shown = await show(context, callAgent(context.config.run, 'GET /v1/authorities'), authoritiesText);
+if (shown.ok) await advise(context, 'few-keys');
+return shown;
+},
 };
 
 /** `hedgerow authority create` */

@@ -10,6 +10,7 @@ import { show } from '../ask.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
 import { givenToken, tokenOptions } from '../joining.ts';
 import { titled } from '../text/terminal.ts';
+import { advise } from '../membershipAdvice.ts';
 import type { CommandSpec } from './types.ts';
 
 /** `hedgerow member ls` */
@@ -17,7 +18,11 @@ const memberLs: CommandSpec = {
   group: 'member',
   usage: 'ls',
   help: 'list all members with their roles and sponsors',
-  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/members'), membersText),
+  async run(context) {
+const shown = await show(context, callAgent(context.config.run, 'GET /v1/members'), membersText);
+if (shown.ok) await advise(context, 'one-operator');
+return shown;
+},
 };
 
 /** `hedgerow member revoke` */

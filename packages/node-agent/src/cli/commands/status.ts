@@ -33,7 +33,7 @@ export const status: CommandSpec = {
     command
       .option(
         '--verbose',
-        'also show blocks, guardians, advice, all recovery steps, and conditions that follow from others',
+        'also show blocks, guardians, all recovery steps, and conditions that follow from others',
       )
       .option('-w, --watch', 'refresh every 2 s')
       .option(

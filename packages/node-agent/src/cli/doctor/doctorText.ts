@@ -1,6 +1,6 @@
 /** Formats the result of `hedgerow doctor` as text. */
 
-import { replaceHost } from '@hedgerow/core/internal/diagnostics';
+import { membershipCodes, replaceHost } from '@hedgerow/core/internal/diagnostics';
 import { followsFromOutage, lacksDonors } from '../../support/outage.ts';
 import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';
@@ -23,7 +23,7 @@ export function doctorText(
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
   const hasCommands = recovery?.some(({ commands }) => commands.length > 0) ?? false;
-  const folded = withEffectsFolded(findings, hasCommands);
+  const folded = withEffectsFolded(findings.filter((each) => !isMembershipAdvice(each)), hasCommands);
   const shown = withShortagesMerged(folded);
   const warningsLeft = warnings - (folded.length - shown.length);
   const lines = shown.flatMap(({ level, check, code, message, todo, risk }) => {
@@ -40,6 +40,11 @@ export function doctorText(
   return [found.length === 0 ? 'no problems found' : found.join(', '), ...lines, ...plan].join(
     '\n',
   );
+}
+
+/** True for the advice that `member ls` and `authority ls` print. */
+function isMembershipAdvice({ level, code = '' }: Diagnosed): boolean {
+  return level === 'ok' && membershipCodes.has(code);
 }
 
 /** True for a finding that ends when the unreachable hosts return or are removed. */

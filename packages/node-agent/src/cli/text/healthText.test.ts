@@ -37,10 +37,10 @@ const short = { pool: 'default', free: 0 };
 const noSpace = waiting('space', 'no-quorum', short);
 const noGuardian = (member: string) => waiting('guardians', 'unreachable', { members: [member] });
 
-test('advice appears only with --verbose, and never as a warning', () => {
+test('a healthy cluster gets no advice on spare keys', () => {
   const status = { notices: [warning('few-keys', 'one', {})], warnings: [] };
   expect(textOf(status)).toBe('');
-  expect(textOf(status, true)).toMatch(/^advice\n.*only one authority key/);
+  expect(textOf(status, true)).toBe('');
 });
 
 test('the warnings of an older agent, which have no codes, are printed once', () => {

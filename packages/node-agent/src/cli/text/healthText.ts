@@ -20,7 +20,7 @@ type StatusWithNodes = Status & { readonly nodes?: readonly NodeReport[] };
 type Paragraph = readonly [title: string, tone: Tone, lines: readonly string[]];
 
 /**
- * The paragraphs of `hedgerow status` on what is wrong and what to do. Without `isVerbose`, a healthy node has none.
+ * The paragraphs of `hedgerow status` on what is wrong and what to do. A healthy node has none.
  */
 export function healthText(
   status: StatusWithNodes,
@@ -30,12 +30,10 @@ export function healthText(
   const { host, membership } = noticesOf(status);
   const notices = [...host, ...membership];
   const warnings = notices.filter(({ severity }) => severity !== 'info');
-  const advice = isVerbose ? notices.filter(({ severity }) => severity === 'info') : [];
   const paragraphs: readonly Paragraph[] = [
     ['ALARMS', 'bad', alarmLines(status.alarms)],
     ...(isVerbose ? everything(status) : causeAndNextStep(withoutRoutine(status))),
     ['warnings', 'doubtful', noticeLines(warnings, isVerbose)],
-    ['advice', 'quiet', noticeLines(advice, isVerbose)],
   ];
   return paragraphs
     .filter(([, , lines]) => lines.length > 0)
