@@ -62,7 +62,8 @@ const KINDS: readonly Kind[] = [
   {
     name: 'hosts',
     patterns: ['**/*.{system,soak}.test.ts'],
-    options: { maxWorkers: 4, pool: isolatedPool('shared') },
+    // Many polls here start a program, which at the default of 50 ms would occupy a core.
+    options: { maxWorkers: 4, pool: isolatedPool('shared'), expect: { poll: { timeout: 60_000, interval: 250 } } },
   },
   { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool, env }, overlaps: true },
 ];

@@ -5,7 +5,7 @@ import { say } from '../setup/progress.mjs';
 const EVERY_MS = 30_000;
 const SLOWEST = 15;
 
-/** Prints how many test files have finished, every 30 seconds, and then the slowest ones. */
+/** Prints how many test files have finished, every 30 seconds, and then the time of each. The quick tier lists only the slowest. */
 export default class ProgressReporter {
   #finished = 0;
   #timer;
@@ -26,10 +26,15 @@ export default class ProgressReporter {
   onTestRunEnd(files) {
     clearInterval(this.#timer);
     if (files.length < 2) return;
-    const durationOf = (file) => file.diagnostic().duration;
-    const slowest = [...files].sort((a, b) => durationOf(b) - durationOf(a)).slice(0, SLOWEST);
-    say('the slowest files, with their hooks:');
-    for (const file of slowest)
+    const sorted = [...files].sort((a, b) => durationOf(b) - durationOf(a));
+    const isQuick = process.env.TEST_TIER === 'quick';
+    say(`${isQuick ? 'the slowest' : 'all'} files, with their imports and hooks:`);
+    for (const file of isQuick ? sorted.slice(0, SLOWEST) : sorted)
       say(`${(durationOf(file) / 1000).toFixed(0).padStart(6)} s  ${file.relativeModuleId}`);
   }
+}
+
+function durationOf(file) {
+  const { collectDuration, duration } = file.diagnostic();
+  return collectDuration + duration;
 }

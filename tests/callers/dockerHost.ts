@@ -9,7 +9,7 @@ import { debianRoot } from '../support/debianRoot.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import type { Ran } from '../support/run.ts';
-import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
+import { createHome, createNode, formCluster, hedgerow, type TestNode } from '../support/testNode.ts';
 import { unitRights } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
 import { openPage, type Page, poolsOn } from './docPage.ts';
@@ -104,7 +104,7 @@ export async function createDockerHosts(
   const hosts = await Promise.all(
     numbers.map((at) => createHost(cleanup, lan, home, at, newer.includes(at) ? root : undefined)),
   );
-  await Promise.all([formCluster(hosts), ...hosts.map((host) => startDocker(cleanup, host))]);
+  await Promise.all([formCluster(hosts, poolsOn(page), (host) => host.startAgent()), ...hosts.map((host) => startDocker(cleanup, host))]);
   return hosts;
 }
 
@@ -179,14 +179,6 @@ async function startDocker(cleanup: Cleanup, made: DockerHost): Promise<void> {
   const image =
     "printf 'FROM plain\\nSTOPSIGNAL SIGKILL\\n' | DOCKER_BUILDKIT=0 docker build -t busybox -";
   await made.type(`tar -C ${rootfs} -c . | docker import - plain\n${image}`);
-}
-
-async function formCluster(hosts: readonly DockerHost[]): Promise<void> {
-  const [first, ...others] = hosts as [DockerHost, ...DockerHost[]];
-  const token = await first.node.init(...poolsOn(page));
-  await first.startAgent();
-  for (const { node } of others) await node.join(token);
-  await Promise.all(others.map((one) => one.startAgent()));
 }
 
 /** Has the files of the page, and does for them what systemd does when the bridge appears and when Docker starts. */

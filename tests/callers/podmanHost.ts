@@ -7,7 +7,7 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { createLan, ip, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import type { Ran } from '../support/run.ts';
-import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
+import { createHome, createNode, formCluster, hedgerow, type TestNode } from '../support/testNode.ts';
 import { debian13Root } from './debian13.ts';
 import { openPage, type Page, poolsOn } from './docPage.ts';
 import { preparePodman } from './podman.ts';
@@ -38,11 +38,7 @@ export async function createPodmanHosts(
   const [home, lan, root] = [createHome(cleanup), await createLan(cleanup), await debian13Root()];
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
   const hosts = await Promise.all(numbers.map((at) => createHost(cleanup, lan, home, root, at)));
-  const [first, ...others] = hosts as [PodmanHost, ...PodmanHost[]];
-  const token = await first.node.init(...poolsOn(page));
-  await startAgent(first);
-  for (const { node } of others) await node.join(token);
-  await Promise.all(others.map(startAgent));
+  await formCluster(hosts, poolsOn(page), startAgent);
   await Promise.all(hosts.map(install));
   return hosts;
 }

@@ -4,6 +4,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
+import { isSoak } from '../support/sample.ts';
 import { until } from '../support/until.ts';
 import { builtPackage, releasePackage } from './builtPackage.ts';
 import {
@@ -14,7 +15,7 @@ import {
   undisturbed,
 } from './usedHost.ts';
 
-const release = '0e8b7175';
+const release = isSoak() ? '0e8b7175' : 'eb43d63f';
 const binaries = ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc'];
 const needs = { root: true, netns: true, binaries, release };
 const timeout = 600_000;
@@ -119,9 +120,12 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
       oldPackage,
       ...host.enter(),
     ]);
-    // That release fails beside the native rule, and reloads firewalld. Its user has repaired both.
-    await host.sh(`nft flush chain ip nat mesh; dpkg --install old.deb; ${up} --skip containerd,docker
-      ${runtimeRules}; ${up}; ${startWeb}; ${nativeRule}`);
+    await host.sh('dpkg --install old.deb');
+    if (release === '0e8b7175') {
+      // That release fails beside the native rule, and reloads firewalld. Its user has repaired both.
+      await host.sh(`nft flush chain ip nat mesh; ${up} --skip containerd,docker
+        ${runtimeRules}; ${up}; ${startWeb}; ${nativeRule}`);
+    } else await host.sh(`${up}; ${startWeb}`);
     await host.sh(`${install}; hedgerow status --wait ready`);
     await until('the agent has replaced its rules', () => host.sh('hedgerow doctor'));
     await lookUpWithoutDnsmasq();

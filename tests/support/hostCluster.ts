@@ -8,7 +8,7 @@ import type { AgentMap, AgentProcess } from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
 import { createLan, type Host, type Lan } from './namespaces.ts';
 import { mustRun } from './run.ts';
-import { createHome, createNode, type TestNode } from './testNode.ts';
+import { createHome, createNode, formCluster, type TestNode } from './testNode.ts';
 import { until } from './until.ts';
 
 /** Longer than a busy machine keeps a live agent from a heartbeat; as short as a test can wait. */
@@ -50,13 +50,10 @@ export async function createHostCluster(
   const addHost = (): Promise<HostNode> => addNode(cleanup, home, lan, ++hosts, options);
   const members: HostNode[] = [];
   for (let count = 0; count < size; count++) members.push(await addHost());
-  const [first, ...others] = members as [HostNode, ...HostNode[]];
-  const token = await first.node.init('default=10.220.0.0/20,block=28');
-  await first.start();
-  await first.agent.untilReady();
-  for (const { node } of others) await node.join(token);
-  await Promise.all(others.map((each) => each.start()));
-  for (const member of members) member.id = (await member.agent.untilReady()).member;
+  await formCluster(members, ['default=10.220.0.0/20,block=28'], async (member) => {
+    await member.start();
+    member.id = (await member.agent.untilReady()).member;
+  });
   return { home, lan, members, addHost };
 }
 

@@ -123,19 +123,18 @@ export async function createNode(
 
 /**
  * Founds a cluster on the first host with `words` for `init`, joins the others, and starts all. `start` resolves when
- * the host's agent is ready. Resolves to the join token.
+ * the host's agent is ready.
  */
 export async function formCluster<Host extends { readonly node: TestNode }>(
   [first, ...others]: readonly Host[],
   words: readonly string[],
   start: (host: Host) => Promise<unknown>,
-): Promise<string> {
+): Promise<void> {
   if (first === undefined) throw new Error('a cluster needs a host');
   const token = await first.node.init(...words);
   await start(first);
   for (const { node } of others) await node.join(token);
   await Promise.all(others.map((host) => start(host)));
-  return token;
 }
 
 /** A network configuration as runtimes hand it to an IPAM plugin. */
