@@ -63,7 +63,11 @@ const KINDS: readonly Kind[] = [
     name: 'hosts',
     patterns: ['**/*.{system,soak}.test.ts'],
     // Many polls here start a program, which at the default of 50 ms would occupy a core.
-    options: { maxWorkers: 4, pool: isolatedPool('shared'), expect: { poll: { timeout: 60_000, interval: 250 } } },
+    options: {
+      maxWorkers: 4,
+      pool: isolatedPool('shared'),
+      expect: { poll: { timeout: 60_000, interval: 250 } },
+    },
   },
   { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool, env }, overlaps: true },
 ];

@@ -272,7 +272,7 @@ test('forget releases only with the right number, and the forgotten node then dr
   const move = () => alder.allocateDurable({ name: 'new', pools: ['lan'], requested, waitMs: 500 });
   await expect
     .poll(async () => inFlags(JSON.stringify(await move())), { timeout: waitMs })
-    .toMatch(/hold-down.*24 h.*shorten.*dead-node\.md/);
+    .toMatch(/in case a forgotten host still has it.*hedgerow status/);
   birch = await start(cleanup, { ...optionsOf('birch'), bootId });
   await until('the claims are gone', () => birch.addresses().length === 0);
   expect(await birch.allocateDurable({ name: 'vm', pools: ['lan'], waitMs: 0 })).toMatchObject(

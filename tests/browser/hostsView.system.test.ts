@@ -49,7 +49,11 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map
   beforeAll(async () => {
     const home = createHome(cleanup);
     const hosts = await Promise.all(
-      Object.entries(containers).map(async ([name, ids]) => ({ name, ids, node: await createNode(cleanup, home, name) })),
+      Object.entries(containers).map(async ([name, ids]) => ({
+        name,
+        ids,
+        node: await createNode(cleanup, home, name),
+      })),
     );
     const pools = ['default=10.244.0.0/16', 'vpn=10.8.0.0/24,durable=only'];
     await formCluster(hosts, pools, ({ name, node }) => {
@@ -60,9 +64,14 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map
     });
     for (const { node, ids } of hosts)
       for (const id of ids) addresses.set(id, addressOf(await node.cni('ADD', id)));
-    await until('the name has an address', () => alder.json('addr', 'add', 'laptop', '--pool', 'vpn'));
+    await until('the name has an address', () =>
+      alder.json('addr', 'add', 'laptop', '--pool', 'vpn'),
+    );
     browser = await startBrowser(cleanup);
-    page = await browser.newPage({ viewport: { width: 1280, height: 640 }, reducedMotion: 'reduce' });
+    page = await browser.newPage({
+      viewport: { width: 1280, height: 640 },
+      reducedMotion: 'reduce',
+    });
     page.setDefaultTimeout(240_000);
     page.on('pageerror', (error) => errors.push(error.message));
     await page.goto(await liveMapOf(alder));
@@ -73,7 +82,9 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map
   it('opens with every container and its address under its host, and all connections', async () => {
     await untilShown('.hosts h2', /^3 hosts, 12 containers$/);
     for (const [name, ids] of Object.entries(containers))
-      expect(await card(name).locator('li').allTextContents()).toEqual(ids.map((id) => `${id}${addresses.get(id)}`));
+      expect(await card(name).locator('li').allTextContents()).toEqual(
+        ids.map((id) => `${id}${addresses.get(id)}`),
+      );
     await expect.poll(() => page.locator('.link.connected').count()).toBe(6);
     await expect.poll(() => page.locator('.notices').textContent()).toBe('');
     if (process.env['UPDATE_IMAGES'] === '1') await takePictures();
@@ -108,7 +119,14 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map
     await page.reload();
     await untilShown('.hosts h2', '150 hosts (1 unreachable), 2980 containers');
     const names = await page.locator('.card h3 span').allTextContents();
-    expect(names.slice(0, 6)).toEqual(['host-0', 'host-7', 'host-90', 'host-120', 'host-1', 'host-2']);
+    expect(names.slice(0, 6)).toEqual([
+      'host-0',
+      'host-7',
+      'host-90',
+      'host-120',
+      'host-1',
+      'host-2',
+    ]);
     expect(await card('host-90').locator('.fault').textContent()).toBe('Cannot reach host-120');
     expect(await page.locator('.squares button').count()).toBe(150);
   });
@@ -122,6 +140,9 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map
 
   it('shows pins, and the risk of ending them', async () => {
     await click('Addresses');
-    await untilShown('.pins', /boots alone: 10\.244\.0\.0\/26.*10\.244\.9\.0\/26.*forget oak --now.*Risk/);
+    await untilShown(
+      '.pins',
+      /boots alone: 10\.244\.0\.0\/26.*10\.244\.9\.0\/26.*forget oak --now.*Risk/,
+    );
   });
 });

@@ -5,7 +5,11 @@ import type { Page } from 'playwright-core';
 import { nothing } from '../../packages/node-agent/src/api/map/history.ts';
 import type { MemberRow, Snapshot } from '../../packages/node-agent/src/api/map/snapshot.ts';
 
-const hosts = Array.from({ length: 150 }, (_, at) => ({ at, member: `K${at}`, name: `host-${at}` }));
+const hosts = Array.from({ length: 150 }, (_, at) => ({
+  at,
+  member: `K${at}`,
+  name: `host-${at}`,
+}));
 const off = 7;
 const missed: Readonly<Record<number, readonly string[]>> = { 90: ['K120'], 120: ['K90'] };
 const hostsPerPage = 16;
@@ -20,14 +24,25 @@ const start: Snapshot = {
   ...nothing,
   pools: { default: { prefix: '10.244.0.0/16', blockLength: 26 } },
   members: Object.fromEntries(
-    hosts.map(({ at, member, name }) => [member, { name, health: healthOf(at), address: `192.0.2.${at + 1}`, state: 'ready' }]),
+    hosts.map(({ at, member, name }) => [
+      member,
+      { name, health: healthOf(at), address: `192.0.2.${at + 1}`, state: 'ready' },
+    ]),
   ),
   pieces: Object.fromEntries(
-    hosts.map(({ at, member }) => [`default 10.244.${at}.0/24`, { owner: member, version: 1, disputed: false }]),
+    hosts.map(({ at, member }) => [
+      `default 10.244.${at}.0/24`,
+      { owner: member, version: 1, disputed: false },
+    ]),
   ),
   pins: {
     K0: { member: 'K0', name: 'host-0', blocks: [{ pool: 'default', prefix: '10.244.0.0/26' }] },
-    Koak: { member: 'Koak', name: 'oak', blocks: [{ pool: 'default', prefix: '10.244.9.0/26' }], command: 'hedgerow forget oak --now' },
+    Koak: {
+      member: 'Koak',
+      name: 'oak',
+      blocks: [{ pool: 'default', prefix: '10.244.9.0/26' }],
+      command: 'hedgerow forget oak --now',
+    },
   },
 };
 
@@ -49,7 +64,9 @@ function pageFrom(first: number): AddressPage {
       })),
     ),
     reachability: running.map(({ at, member }) => ({ member, unreachable: missed[at] ?? [] })),
-    missing: asked.filter(({ at }) => at === off).map(({ member, name }) => ({ member, name, reason: 'unreachable' })),
+    missing: asked
+      .filter(({ at }) => at === off)
+      .map(({ member, name }) => ({ member, name, reason: 'unreachable' })),
     ...(end < hosts.length && { next: `${end}` }),
   };
 }

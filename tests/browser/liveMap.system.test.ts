@@ -206,7 +206,15 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       const notices = Object.fromEntries(
         Object.keys(alarms).map((code) => [code, { kind: 'alarm', code, message: code }]),
       );
-      const start = { pools: {}, durablePools: {}, pins: {}, members: {}, pieces: {}, blocks: {}, notices };
+      const start = {
+        pools: {},
+        durablePools: {},
+        pins: {},
+        members: {},
+        pieces: {},
+        blocks: {},
+        notices,
+      };
       const past = { start, startMs: Date.now(), nowMs: Date.now(), changes: [] };
       const body = `event: past\ndata: ${JSON.stringify(past)}\n\n`;
       const other = await browser.newPage();

@@ -9,7 +9,13 @@ import { debianRoot } from '../support/debianRoot.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import type { Ran } from '../support/run.ts';
-import { createHome, createNode, formCluster, hedgerow, type TestNode } from '../support/testNode.ts';
+import {
+  createHome,
+  createNode,
+  formCluster,
+  hedgerow,
+  type TestNode,
+} from '../support/testNode.ts';
 import { unitRights } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
 import { openPage, type Page, poolsOn } from './docPage.ts';
@@ -104,7 +110,10 @@ export async function createDockerHosts(
   const hosts = await Promise.all(
     numbers.map((at) => createHost(cleanup, lan, home, at, newer.includes(at) ? root : undefined)),
   );
-  await Promise.all([formCluster(hosts, poolsOn(page), (host) => host.startAgent()), ...hosts.map((host) => startDocker(cleanup, host))]);
+  await Promise.all([
+    formCluster(hosts, poolsOn(page), (host) => host.startAgent()),
+    ...hosts.map((host) => startDocker(cleanup, host)),
+  ]);
   return hosts;
 }
 

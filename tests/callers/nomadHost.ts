@@ -7,7 +7,13 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { condaBin } from '../support/conda.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
-import { createHome, createNode, formCluster, hedgerow, type TestNode } from '../support/testNode.ts';
+import {
+  createHome,
+  createNode,
+  formCluster,
+  hedgerow,
+  type TestNode,
+} from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { openPage, type Page } from './docPage.ts';
 import { startService } from './service.ts';
@@ -86,7 +92,9 @@ export async function createNomadHosts(cleanup: Cleanup): Promise<readonly [Noma
   const bin = await condaBin('nomad', ['nomad=1.11']);
   const lab = { cleanup, bin, home: createHome(cleanup), lan: await createLan(cleanup) };
   const [first, second] = await Promise.all([createHost(lab, 1), createHost(lab, 2)]);
-  await formCluster([first, second], ['default=10.244.0.0/16'], (host) => Promise.all([host.startAgent(), host.startNomad()]));
+  await formCluster([first, second], ['default=10.244.0.0/16'], (host) =>
+    Promise.all([host.startAgent(), host.startNomad()]),
+  );
   await until('both clients are ready', async () => {
     const nodes = await first.get<readonly { readonly Status: string }[]>('nodes');
     return nodes.filter(({ Status }) => Status === 'ready').length === 2;

@@ -7,7 +7,13 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { createLan, ip, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import type { Ran } from '../support/run.ts';
-import { createHome, createNode, formCluster, hedgerow, type TestNode } from '../support/testNode.ts';
+import {
+  createHome,
+  createNode,
+  formCluster,
+  hedgerow,
+  type TestNode,
+} from '../support/testNode.ts';
 import { debian13Root } from './debian13.ts';
 import { openPage, type Page, poolsOn } from './docPage.ts';
 import { preparePodman } from './podman.ts';

@@ -35,10 +35,7 @@ const wish = (...ips: readonly string[]): object => ({ runtimeConfig: { ips } })
 describe.skipIf(requires({ binaries: [plugin] }))('a requested address', () => {
   test.each([
     ['10.245.0.1', /10\.245\.0\.1 is outside the pools of this network: default/],
-    [
-      '10.244.7.9',
-      /belongs to host alder: .*`hedgerow status`/,
-    ],
+    ['10.244.7.9', /belongs to host alder: .*`hedgerow status`/],
     // It may be this node's own, and open a moment later.
     ['10.244.8.9', /10\.244\.8\.9 .* not ready on this host/, 11],
     ['10.244.1.1', /is in use by pods\/other:eth0/],

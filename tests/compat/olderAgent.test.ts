@@ -51,7 +51,8 @@ describe.each(recordedReleases().filter((each) => each !== '623671a'))('%s', (re
     'is shown by %s',
     async (line) => {
       const { code, out, err } = await (await agentOf(release)).run(line);
-      expect([code, err]).toEqual([0, '']);
+      const advice = /^note: .*(only operator|authority key).*\n?/;
+      expect([code, err.replace(advice, '')]).toEqual([0, '']);
       expect(out).not.toMatch(unreadable);
     },
   );

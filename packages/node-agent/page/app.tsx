@@ -4,11 +4,9 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../src/api/map/snapshot.ts';
 import type { ClusterAddress } from '../src/contract/clusterView.ts';
 import { withLength } from '../src/support/addresses.ts';
+import type { Feed } from './feed/feed.ts';
 import { HostsView } from './hosts/hostsView.tsx';
 import { useListing } from './hosts/useListing.ts';
-import { Pins } from './panels/pins.tsx';
-import { DurablePool } from './view/durablePool.tsx';
-import type { Feed } from './feed/feed.ts';
 import { assignColours, type Colours } from './map/colours.ts';
 import { withOthers } from './map/others.ts';
 import { sceneOf } from './map/scene.ts';
@@ -16,11 +14,13 @@ import { Details } from './panels/details.tsx';
 import { Events } from './panels/events.tsx';
 import { Members } from './panels/members.tsx';
 import { Notices } from './panels/notices.tsx';
+import { Pins } from './panels/pins.tsx';
 import { MemberColours } from './panels/swatch.tsx';
 import { Timeline } from './panels/timeline.tsx';
 import { TopBar } from './panels/topBar.tsx';
 import { Totals } from './panels/totals.tsx';
 import type { Choice, View } from './types.ts';
+import { DurablePool } from './view/durablePool.tsx';
 import { MapPanel } from './view/mapPanel.tsx';
 import type { Found } from './words/find.ts';
 
@@ -29,7 +29,8 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const [atMs, setAtMs] = useState<number>();
   const { now, told } = feed;
   const snapshot = useMemo(() => (atMs === undefined ? now : feed.at(atMs)), [atMs, now, feed]);
-  const { view, pool, choice, flight, onView, onPool, onChoose, onGo, onAddress } = useNavigation(snapshot);
+  const { view, pool, choice, flight, onView, onPool, onChoose, onGo, onAddress } =
+    useNavigation(snapshot);
   const { pools, pieces, blocks } = snapshot;
   const isPast = atMs !== undefined;
   const own = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
@@ -44,8 +45,16 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   function mainArea() {
     if (healths.length === 0) return <main class="map empty">Waiting for the agent.</main>;
     if (view === 'hosts')
-      return <HostsView {...shown} listing={listing} onHost={(member) => onChoose({ member })} onAddress={onAddress} />;
-    if (scene === undefined) return <DurablePool {...{ pool, listing, isPast, choice, onAddress }} />;
+      return (
+        <HostsView
+          {...shown}
+          listing={listing}
+          onHost={(member) => onChoose({ member })}
+          onAddress={onAddress}
+        />
+      );
+    if (scene === undefined)
+      return <DurablePool {...{ pool, listing, isPast, choice, onAddress }} />;
     return <MapPanel {...{ ...shown, scene, colours, flight }} fresh={isPast ? [] : feed.fresh} />;
   }
 
@@ -89,13 +98,19 @@ function useNavigation({ pools, durablePools }: Snapshot) {
   }
 
   return {
-    view, pool, choice, flight, onChoose,
+    view,
+    pool,
+    choice,
+    flight,
+    onChoose,
     onView: (next: View) => show(next, pool),
     onPool: (next: string) => show(view, next),
-    onAddress: (row: ClusterAddress) => show('addresses', row.pool, prefixOf(withLength(row.address))),
+    onAddress: (row: ClusterAddress) =>
+      show('addresses', row.pool, prefixOf(withLength(row.address))),
     onGo({ member, place }: Found): void {
       if (member !== undefined) onChoose({ member });
-      if (place !== undefined && names.includes(place.pool)) show('addresses', place.pool, place.prefix);
+      if (place !== undefined && names.includes(place.pool))
+        show('addresses', place.pool, place.prefix);
     },
   };
 }

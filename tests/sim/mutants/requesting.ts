@@ -134,7 +134,7 @@ function ownerOnlyApart(all: Testing): string | undefined {
   const cluster = stage(all, 3, withStatic);
   cluster.healedAtMs = cluster.nowMs;
   separate(cluster, at(cluster, 0), at(cluster, 1));
-  return verdict(cluster, ['apart', request(at(cluster, 1), statics[0] ?? ''), /guardians can$/]);
+  return verdict(cluster, ['apart', request(at(cluster, 1), statics[0] ?? ''), /others can$/]);
 }
 
 /** A guardian of release 43d9bbca could not read the write. */

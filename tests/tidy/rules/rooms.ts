@@ -58,7 +58,8 @@ export const houses: readonly House[] = [
     floors: [
       ['support'],
       ['contract'],
-      ['host', 'identity', 'wording'],
+      ['host', 'identity'],
+      ['wording'],
       ['store', 'transport'],
       ['rundir'],
       ['allocator'],

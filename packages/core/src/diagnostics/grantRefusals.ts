@@ -56,7 +56,8 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       'in-use': () => 'the requested block is in use on the donor, or was until now',
       cooldown: ({ seconds }) => `the block's cooldown ends in ${seconds} s`,
       'hold-down': () => 'the requested block is in hold-down',
-      offline: () => 'the owner keeps the address so that it can start containers when it boots alone',
+      offline: () =>
+        'the owner keeps the address so that it can start containers when it boots alone',
       withheld: () =>
         'the address or one near it is excluded, claimed by two hosts, or used outside Hedgerow',
       moving: () => 'the owner is still changing how it uses the address',
@@ -103,9 +104,8 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       unaccepted: () =>
         'the requester has not accepted an earlier grant; if that lasts, run `hedgerow doctor` on it',
       'owner-reachable': () => "the owner's guardians can reach it, so they do not take its block",
-      'no-quorum': () => "too few hosts are reachable to move the address without its owner",
-      outdated: () =>
-        'some hosts must be upgraded before the address can move without its owner',
+      'no-quorum': () => 'too few hosts are reachable to move the address without its owner',
+      outdated: () => 'some hosts must be upgraded before the address can move without its owner',
     },
   },
   'unknown-pool': {

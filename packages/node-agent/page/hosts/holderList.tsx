@@ -24,7 +24,12 @@ export function HolderList({ holders, atFirst, onAddress }: Props) {
             <b title={name}>{name}</b>
             <span>
               {addresses.map((row) => (
-                <button key={row.address} type="button" title={`Pool ${row.pool}`} onClick={() => onAddress(row)}>
+                <button
+                  key={row.address}
+                  type="button"
+                  title={`Pool ${row.pool}`}
+                  onClick={() => onAddress(row)}
+                >
                   {row.address}
                 </button>
               ))}

@@ -61,7 +61,8 @@ function unreachableFrom(
   { health }: MemberRow,
   reported: Host['unreachable'],
 ): Host['unreachable'] {
-  if (health === 'here') return Object.keys(members).filter((id) => members[id]?.health === 'silent');
+  if (health === 'here')
+    return Object.keys(members).filter((id) => members[id]?.health === 'silent');
   if (health === 'silent') return undefined;
   return reported?.filter((id) => Object.hasOwn(members, id));
 }

@@ -25,7 +25,10 @@ interface Props {
 export function HostsView(props: Props) {
   const { snapshot, isPast, onHost } = props;
   const listing = isPast ? noListing : props.listing;
-  const hosts = useMemo(() => hostsOf(snapshot, listing), [snapshot.members, snapshot.durablePools, listing]);
+  const hosts = useMemo(
+    () => hostsOf(snapshot, listing),
+    [snapshot.members, snapshot.durablePools, listing],
+  );
   const atFirst = hosts.length > mostInTable ? 4 : 12;
   return (
     <main class="hosts">
@@ -55,7 +58,14 @@ function countText(holders: readonly Holder[]): string {
   return durable === 0 ? containers : `${containers}, ${plural(durable, 'durable name')}`;
 }
 
-function Card({ snapshot, listing, choice, onAddress, host, atFirst }: Props & { readonly host: Host; readonly atFirst: number }) {
+function Card({
+  snapshot,
+  listing,
+  choice,
+  onAddress,
+  host,
+  atFirst,
+}: Props & { readonly host: Host; readonly atFirst: number }) {
   const { member, name, address, holders, unreachable = [] } = host;
   const element = useRef<HTMLElement>(null);
   const isChosen = choice.member === member;
@@ -64,7 +74,12 @@ function Card({ snapshot, listing, choice, onAddress, host, atFirst }: Props & {
   }, [isChosen, choice]);
   const missed = unreachable.map((each) => nameOf(snapshot, each));
   return (
-    <article ref={element} class={isDown(host) ? 'card down' : 'card'} aria-label={name} aria-current={isChosen}>
+    <article
+      ref={element}
+      class={isDown(host) ? 'card down' : 'card'}
+      aria-label={name}
+      aria-current={isChosen}
+    >
       <h3>
         <span>
           <Swatch member={member} />

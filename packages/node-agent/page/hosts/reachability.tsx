@@ -42,7 +42,9 @@ function Pairs({ hosts }: Pick<Props, 'hosts'>) {
         <tr>
           <td />
           {hosts.map(({ member, name }) => (
-            <th key={member} scope="col" title={name}>{name}</th>
+            <th key={member} scope="col" title={name}>
+              {name}
+            </th>
           ))}
         </tr>
       </thead>
@@ -89,7 +91,14 @@ function Squares({ hosts, onHost }: Props) {
           const link = linkOf(host);
           const label = `${host.name}: ${meanings[link]}`;
           return (
-            <button key={host.member} type="button" class={`link ${link}`} title={label} aria-label={label} onClick={() => onHost(host.member)}>
+            <button
+              key={host.member}
+              type="button"
+              class={`link ${link}`}
+              title={label}
+              aria-label={label}
+              onClick={() => onHost(host.member)}
+            >
               {signs[link]}
             </button>
           );

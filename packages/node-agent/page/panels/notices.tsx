@@ -19,9 +19,7 @@ export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
   // Connection errors appear inside the notice about unreachable members.
   const isReason = ({ code }: Notice): boolean => code === 'connection' && silent.length > 0;
   const reasons = notices.flatMap(([, notice]) => (isReason(notice) ? [notice.message] : []));
-  const others = notices.filter(
-    ([, notice]) => notice.kind !== 'alarm' && !isReason(notice),
-  );
+  const others = notices.filter(([, notice]) => notice.kind !== 'alarm' && !isReason(notice));
   return (
     <section class="notices" aria-label="Notices">
       {alarms.map(([key, notice]) => (
@@ -132,9 +130,7 @@ function Unheard({ snapshot, silent, reasons }: UnheardProps) {
   return (
     <article class="unheard">
       <h3>{heard === 0 ? 'All other hosts are unreachable' : count}</h3>
-      <p>
-        Unreachable: {names.join(', ')}. Running containers keep their addresses.
-      </p>
+      <p>Unreachable: {names.join(', ')}. Running containers keep their addresses.</p>
       {reasons.slice(0, mostReasons).map((reason) => (
         <p key={reason} class="more">
           {withCommands(reason)}

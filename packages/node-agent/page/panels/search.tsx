@@ -20,7 +20,11 @@ export function Search({ snapshot, onGo }: Props) {
     if (key === '/') field.current?.focus();
     return key === '/';
   });
-  const found = find(text, { ...snapshot, pools: { ...snapshot.pools, ...snapshot.durablePools } }, held);
+  const found = find(
+    text,
+    { ...snapshot, pools: { ...snapshot.pools, ...snapshot.durablePools } },
+    held,
+  );
   const chosen = Math.min(at, found.length - 1);
 
   function go(target: Found | undefined): void {

@@ -14,7 +14,10 @@ interface Props {
   readonly onGo: (found: Found) => void;
 }
 
-const views = [['hosts', 'Hosts'], ['addresses', 'Addresses']] as const;
+const views = [
+  ['hosts', 'Hosts'],
+  ['addresses', 'Addresses'],
+] as const;
 
 export function TopBar({ snapshot, isHeard, view, onView, pool, onPool, onGo }: Props) {
   const here = Object.values(snapshot.members).find(({ health }) => health === 'here');
@@ -33,7 +36,12 @@ export function TopBar({ snapshot, isHeard, view, onView, pool, onPool, onGo }: 
       </p>
       <nav aria-label="View">
         {views.map(([each, label]) => (
-          <button key={each} type="button" aria-pressed={each === view} onClick={() => onView(each)}>
+          <button
+            key={each}
+            type="button"
+            aria-pressed={each === view}
+            onClick={() => onView(each)}
+          >
             {label}
           </button>
         ))}

@@ -72,7 +72,10 @@ function shownOf(props: MapProps, look: Look, cells: Cells, pointed: Prefix | un
   };
 }
 
-function marksOf({ scene, snapshot, fresh, choice }: MapProps, pointed: Prefix | undefined): readonly Mark[] {
+function marksOf(
+  { scene, snapshot, fresh, choice }: MapProps,
+  pointed: Prefix | undefined,
+): readonly Mark[] {
   const { pool, name } = scene;
   const marks: Mark[] = fresh
     .filter((move) => move.pool === name)
@@ -82,7 +85,8 @@ function marksOf({ scene, snapshot, fresh, choice }: MapProps, pointed: Prefix |
       untilMs,
     }));
   for (const block of Object.values(snapshot.pins).flatMap(({ blocks }) => blocks)) {
-    if (block.pool === name) marks.push({ rect: rectOf(pool, prefixOf(block.prefix)), kind: 'pin' });
+    if (block.pool === name)
+      marks.push({ rect: rectOf(pool, prefixOf(block.prefix)), kind: 'pin' });
   }
   if (pointed !== undefined) marks.push({ rect: rectOf(pool, pointed), kind: 'pointer' });
   if (choice.place !== undefined) marks.push({ rect: rectOf(pool, choice.place), kind: 'cursor' });

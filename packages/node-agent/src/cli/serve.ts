@@ -53,7 +53,10 @@ async function serveMap(
   if (!token.ok) return token;
   const { authorityKeyPath } = await import('../agent/index.ts');
   const isKeyStored = (): boolean => existsSync(authorityKeyPath(stateDir));
-  const ui = await startUi({ endpoint, token: token.value, page: page.value, isKeyStored }, running);
+  const ui = await startUi(
+    { endpoint, token: token.value, page: page.value, isKeyStored },
+    running,
+  );
   if (!ui.ok) return ui;
   const { url, isPrivate } = ui.value;
   log.info({}, `the live map is at ${url}`);

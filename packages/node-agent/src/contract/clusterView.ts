@@ -37,7 +37,10 @@ export interface AddressPage {
    * For each member whose listing begins on this page, the members that it fails to reach, at most 500. Agents of 0.4.0
    * and earlier do not report this, and neither does a search by `name`.
    */
-  readonly reachability?: readonly { readonly member: MemberId; readonly unreachable: readonly MemberId[] }[];
+  readonly reachability?: readonly {
+    readonly member: MemberId;
+    readonly unreachable: readonly MemberId[];
+  }[];
   /** The `cursor` of the next page. Absent on the last. */
   readonly next?: string;
 }

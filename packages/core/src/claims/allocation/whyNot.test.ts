@@ -35,7 +35,9 @@ test('taken: says by which attachment', () => {
 
 test('not open here: it may be a moment later, unless another node has it', () => {
   const bed = bedOfTwo();
-  expect(request(bed, '10.244.9.1')).toMatch(/^no-space: .*10\.244\.9\.1 .* not ready on this host/);
+  expect(request(bed, '10.244.9.1')).toMatch(
+    /^no-space: .*10\.244\.9\.1 .* not ready on this host/,
+  );
   writeOwners(bed.files, bed.place, 'default', [
     { prefix: prefixOf('10.244.8.0/23'), name: 'node-b' },
   ]);

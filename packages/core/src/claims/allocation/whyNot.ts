@@ -95,7 +95,8 @@ export function whyNotHere(
   const isUnmarked = unmarkedBlocks(files, place, pool.name).some(
     ({ value }) => value === block.value,
   );
-  if (isUnmarked) return `${text} is in block ${formatPrefix(block)}, which is closed: ${unmarkedText(block)}`;
+  if (isUnmarked)
+    return `${text} is in block ${formatPrefix(block)}, which is closed: ${unmarkedText(block)}`;
   const owner = ownerLine(files, place, pool.name, address);
   const holder = takenBy(files, place, pool, address);
   if (owner?.obstacle === 'own' && holder === undefined)

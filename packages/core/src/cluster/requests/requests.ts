@@ -155,7 +155,7 @@ function whyNotHere({ state }: Turn, pool: Pool): string | undefined {
   if (!mayOpen(state)) return 'this host has not finished starting';
   if (state.retryAtMs !== undefined) return 'this host cannot write to its database';
   if (!isCrumbled(estateOf(state), pool)) return undefined;
-  return "this host has too many widely scattered fixed addresses";
+  return 'this host has too many widely scattered fixed addresses';
 }
 
 /** Returns the reason why the block of a requested address is not open on this node yet. */
@@ -199,8 +199,7 @@ function whyOwnIsClosed({ state, env }: Turn, { pool, block }: AddressRequest): 
   const prefix = prefixOf(block);
   const use = containing(estate.holdings, pool, prefix)?.use;
   if (use === undefined) return 'it is moving to another host';
-  if (use === 'resting')
-    return 'it stays unused in case a forgotten host still has it';
+  if (use === 'resting') return 'it stays unused in case a forgotten host still has it';
   if (!containing(estateFor({ state, env }, 'own').holdings, pool, prefix))
     return `${disputed}, or containers of an earlier member on this machine use it`;
   const phase = state.blocks.get(blockKey(pool, block))?.phase;

@@ -32,7 +32,15 @@ function viewOf(
   const parts = {
     pools: [pool],
     shell: { state: { member: 'self', peers: each({ connected: true }) } },
-    env: { replica: { view, pools, members: new Map(), present: each({}), admissions: { members: () => [] } } },
+    env: {
+      replica: {
+        view,
+        pools,
+        members: new Map(),
+        present: each({}),
+        admissions: { members: () => [] },
+      },
+    },
     runDirectory: { listAddresses: async () => [] },
     transport: {
       query: async (_: string, bytes: Buffer) =>

@@ -5,7 +5,15 @@
 import type { Change, Past, Rows, Snapshot } from './snapshot.ts';
 
 /** The empty snapshot. */
-export const nothing: Snapshot = { pools: {}, durablePools: {}, pins: {}, members: {}, pieces: {}, blocks: {}, notices: {} };
+export const nothing: Snapshot = {
+  pools: {},
+  durablePools: {},
+  pins: {},
+  members: {},
+  pieces: {},
+  blocks: {},
+  notices: {},
+};
 
 const tables = Object.keys(nothing) as readonly (keyof Snapshot)[];
 

@@ -13,7 +13,10 @@ import type { Change, Past, Snapshot } from './snapshot.ts';
 import { mapTables, statusTables } from './takeSnapshot.ts';
 
 /** The methods of an agent that the recorder uses. */
-export type Watched = Pick<AgentHandle, 'status' | 'map' | 'members' | 'aboutForget' | 'on' | 'off'>;
+export type Watched = Pick<
+  AgentHandle,
+  'status' | 'map' | 'members' | 'aboutForget' | 'on' | 'off'
+>;
 
 /** How often to sample, and the fraction of one CPU that sampling may use. */
 interface Pace {

@@ -47,7 +47,9 @@ export function statusTables(
 
 function pinRows({ member, name, offline, pins = [] }: Status): Snapshot['pins'] {
   const all = [{ member, name, blocks: offline?.pinned ?? [] }, ...pins];
-  return Object.fromEntries(all.filter(({ blocks }) => blocks.length > 0).map((pin) => [pin.member, pin]));
+  return Object.fromEntries(
+    all.filter(({ blocks }) => blocks.length > 0).map((pin) => [pin.member, pin]),
+  );
 }
 
 /** Rows for the current members, and for former members that are still connected. */
@@ -63,7 +65,11 @@ function memberRows(
     const { member, role, guardians, dial = [] } = each;
     const peer = heard.get(member);
     heard.delete(member);
-    const about = { role, address: hostAddress(dial), ...(guardians === undefined ? {} : { guardians }) };
+    const about = {
+      role,
+      address: hostAddress(dial),
+      ...(guardians === undefined ? {} : { guardians }),
+    };
     if (member === self) return [[member, { name, health: 'here', state, ...about }]];
     if (each.isGone && !each.connected) return [];
     return [[member, { name: each.name, ...healthOf(peer, each.isGone, nowMs), ...about }]];

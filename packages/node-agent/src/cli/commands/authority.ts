@@ -13,8 +13,8 @@ import {
   publish,
   withAuthorityKey,
 } from '../authority.ts';
-import { table } from '../text/terminal.ts';
 import { advise } from '../membershipAdvice.ts';
+import { table } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
 /** Text of `authority ls`. */
@@ -49,10 +49,14 @@ const authorityLs: CommandSpec = {
   usage: 'ls',
   help: 'list the authority keys, and how many members depend on each for their admission',
   async run(context) {
-const shown = await show(context, callAgent(context.config.run, 'GET /v1/authorities'), authoritiesText);
-if (shown.ok) await advise(context, 'few-keys');
-return shown;
-},
+    const shown = await show(
+      context,
+      callAgent(context.config.run, 'GET /v1/authorities'),
+      authoritiesText,
+    );
+    if (shown.ok) await advise(context, 'few-keys');
+    return shown;
+  },
 };
 
 /** `hedgerow authority create` */

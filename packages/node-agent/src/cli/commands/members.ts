@@ -9,8 +9,8 @@ import { confirm, say } from '../answer.ts';
 import { show } from '../ask.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
 import { givenToken, tokenOptions } from '../joining.ts';
-import { titled } from '../text/terminal.ts';
 import { advise } from '../membershipAdvice.ts';
+import { titled } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
 /** `hedgerow member ls` */
@@ -19,10 +19,14 @@ const memberLs: CommandSpec = {
   usage: 'ls',
   help: 'list all members with their roles and sponsors',
   async run(context) {
-const shown = await show(context, callAgent(context.config.run, 'GET /v1/members'), membersText);
-if (shown.ok) await advise(context, 'one-operator');
-return shown;
-},
+    const shown = await show(
+      context,
+      callAgent(context.config.run, 'GET /v1/members'),
+      membersText,
+    );
+    if (shown.ok) await advise(context, 'one-operator');
+    return shown;
+  },
 };
 
 /** `hedgerow member revoke` */

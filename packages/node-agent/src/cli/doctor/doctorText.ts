@@ -23,7 +23,10 @@ export function doctorText(
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
   const hasCommands = recovery?.some(({ commands }) => commands.length > 0) ?? false;
-  const folded = withEffectsFolded(findings.filter((each) => !isMembershipAdvice(each)), hasCommands);
+  const folded = withEffectsFolded(
+    findings.filter((each) => !isMembershipAdvice(each)),
+    hasCommands,
+  );
   const shown = withShortagesMerged(folded);
   const warningsLeft = warnings - (folded.length - shown.length);
   const lines = shown.flatMap(({ level, check, code, message, todo, risk }) => {
