@@ -132,7 +132,7 @@ groups:
             1. Find the other machine with this state directory, such as a cloned VM or a copied disk.
             2. Stop the copy, move its state directory away and run `hedgerow join TOKEN`.
             3. Restart the agent of the original to clear the alarm.
-            4. If the other machine is permanently off, run `hedgerow agent --adopt` once instead.
+            4. If the other machine is permanently off, run `hedgerow confirm-disk` instead.
             Risk: If the original still runs, an adopted copy allocates the same addresses.
           runbook: docs/runbooks/clone.md#alarm-clone
       - alert: HedgerowAlarm

@@ -6,8 +6,8 @@ export {
   type OutputOf,
   sendImport,
 } from './client.ts';
+export type { DiskOverride } from './handle.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
 export { type Endpoint, endpointOf, listenOn } from './listen.ts';
 export type { Encoded } from './operation.ts';
 export type { TokenRequest } from './tokens.ts';
-export type { DiskOverride } from './handle.ts';

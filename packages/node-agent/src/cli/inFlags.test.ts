@@ -9,9 +9,7 @@ it('options of the library are flags on the command line; other words in backquo
 });
 
 it.each(['alone', 'adopt'])('a start with `%s` is named as a whole command', (option) => {
-  expect(inFlags(`start the agent once with \`${option}\`.`)).toBe(
-    'run `hedgerow confirm-disk`.',
-  );
+  expect(inFlags(`start the agent once with \`${option}\`.`)).toBe('run `hedgerow confirm-disk`.');
 });
 
 it('each option of an agent has the flag that the command line takes', () => {

@@ -2,6 +2,7 @@ import { addressCommands } from './addresses.ts';
 import { agent } from './agent.ts';
 import { authorityCommands } from './authority.ts';
 import { checkpointCommands } from './checkpoints.ts';
+import { confirmDisk } from './confirmDisk.ts';
 import { controller } from './controller.ts';
 import { forget, leave } from './departures.ts';
 import { disputeCommands } from './disputes.ts';
@@ -22,7 +23,6 @@ import { names } from './names.ts';
 import { podmanRestart } from './podmanRestart.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';
 import { poolCommands } from './pools.ts';
-import { confirmDisk } from './confirmDisk.ts';
 import { acceptLoss } from './runDir.ts';
 import { events, map, status } from './status.ts';
 import { tokenCommands } from './tokens.ts';
@@ -44,7 +44,13 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
   ],
   'Members and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],
   'Migrate from another allocator': [...importCommands, import623671a, ...migrationCommands],
-  'Investigate and recover': [events, confirmDisk, acceptLoss, ...checkpointCommands, ...disputeCommands],
+  'Investigate and recover': [
+    events,
+    confirmDisk,
+    acceptLoss,
+    ...checkpointCommands,
+    ...disputeCommands,
+  ],
   'Set up without "up"': [init, join, ...installCommands],
   'Services, which systemd or Kubernetes runs': [
     agent,

@@ -35,7 +35,11 @@ export const confirmDisk: CommandSpec = {
     if (!needed.ok) return needed;
     const override = needed.value;
     if (override === undefined)
-      return say(context, { confirmed: false }, () => 'This disk needs no confirmation; nothing was changed.');
+      return say(
+        context,
+        { confirmed: false },
+        () => 'This disk needs no confirmation; nothing was changed.',
+      );
     io.err(questions[override]);
     if (!command.opts<{ yes?: boolean }>().yes) {
       const meant = await confirm(io, 'confirm-disk');
@@ -45,7 +49,11 @@ export const confirmDisk: CommandSpec = {
     if (!confirmed.ok) return confirmed;
     const restarted = await untilRestarted(config.run);
     if (!restarted.ok) return restarted;
-    return say(context, { confirmed: true }, () => 'The disk is confirmed, and the node has restarted. Check it with "hedgerow status".');
+    return say(
+      context,
+      { confirmed: true },
+      () => 'The disk is confirmed, and the node has restarted. Check it with "hedgerow status".',
+    );
   },
 };
 
@@ -56,5 +64,8 @@ async function untilRestarted(runDir: string): Promise<Result<void>> {
     await sleep(pollMs);
     if ((await callAgent(runDir, 'GET /v1/status')).ok) return ok(undefined);
   }
-  return refuse('timeout', 'The agent has not restarted after the confirmation. Read its log: "journalctl -u hedgerow".');
+  return refuse(
+    'timeout',
+    'The agent has not restarted after the confirmation. Read its log: "journalctl -u hedgerow".',
+  );
 }
