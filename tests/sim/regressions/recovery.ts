@@ -349,4 +349,16 @@ export const recovery: readonly Regression[] = [
     patches: [...existing('staleAnswerTaken').patches, ...existing('overtakenOpeningRuns').patches],
     test: ['../../../tests/sim/slowLooks.test.ts', 'opens no released block'],
   },
+  {
+    name: 'joinAdvisedInCircle',
+    says: 'a new node whose checkpoint awaits the operator advises to join again',
+    patches: [
+      {
+        file: 'cluster/reducer/remedies.ts',
+        search: '!hasSynchronized(node) && mayBeOutdated(stateOf(state))',
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/census/joining.test.ts', 'while a checkpoint awaits the operator'],
+  },
 ];

@@ -60,6 +60,14 @@ it('it still refuses after it has met another such node', () => {
   expect(problemOn(cluster, 'c')).toMatch(/never synchronized/);
 });
 
+it('it does not advise to join again while a checkpoint awaits the operator', () => {
+  const plan = readOn(joinedTooLate(), 'c', ({ state, env }) => {
+    const waiting = { ...state, checkpoints: { offered: { independent: 1 } } };
+    return remediesOf(waiting, env);
+  });
+  expect(plan).toEqual([]);
+});
+
 it('it advises to synchronize, and its census then leaves the space of the running member alone', () => {
   const cluster = joinedTooLate();
   const plan = readOn(cluster, 'c', ({ state, env }) => remediesOf(state, env));

@@ -27,7 +27,7 @@ import {
   missingGuardians,
   needsOperator,
 } from '../register/index.ts';
-import { estateOf, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
+import { estateOf, isSetOutdated, mayBeOutdated, type NodeState, stateOf } from '../state/index.ts';
 
 /** The state and environment of a node, as they are available between two reducer steps. */
 interface Node {
@@ -67,6 +67,8 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   const absent = unreachableMembers(node);
   const missedFor = (ms: number) => absent.filter((member) => missedMs(node, member) >= ms);
   const silent = missedFor(silentHeartbeats * heartbeatMs);
+  // Joining again would lead to the same offered checkpoint. The alarm `checkpoint` says how to take it.
+  if (!hasSynchronized(node) && mayBeOutdated(stateOf(state))) return [];
   if (!hasSynchronized(node)) return step('synchronize', silent);
   const lost = lostGuardians(node);
   const isBlocked = lost.length > 0 || needsAnyMember(node, absent);
