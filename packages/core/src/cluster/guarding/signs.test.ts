@@ -1,5 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { TestCluster } from '../reducer/testCluster.ts';
+import { latestKept, takeUp } from './acceptors.ts';
+import { onHeartbeat } from './signs.ts';
 
 const members = ['a', 'b', 'c'];
 
@@ -31,4 +33,13 @@ it('whoever keeps no register of a member does not count its starts', () => {
   const other = new TestCluster(['a', 'b']).of('b');
   other.hears('a', beat('start1'));
   expect(other.hears('a', beat('copy'))).toEqual([]);
+});
+
+it('a guardian that has stopped voting tells an owner that never writes', () => {
+  const turn = new TestCluster(members).of('b').turn();
+  const kept = latestKept(turn.state, 'a');
+  assert(kept);
+  takeUp(turn.state, { ...kept.record, abstains: 'rolled back' });
+  onHeartbeat(turn, 'a', beat('start1'));
+  expect(turn.effects).toMatchObject([{ to: 'a', message: { answer: { because: 'abstains' } } }]);
 });
