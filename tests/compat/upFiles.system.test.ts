@@ -30,10 +30,11 @@ describe.skipIf(isSkipped).each(readdirSync(upRecordingsDir))('the files in %s',
   it('are rewritten by up, which keeps their options and replaces their rules', async () => {
     const { stdout, stderr } = await withFiles(
       name,
-      `
-      hedgerow up ${upFlags} --pool default=10.46.0.0/16 --name birch >&2
+      `hedgerow up ${upFlags} >&2 || hedgerow init --pool default=10.46.0.0/16 >&2
+      hedgerow up ${upFlags} --name birch >&2
       hedgerow status --json; iptables-save; ip6tables-save`,
     );
+    expect(stderr).toContain('This host was a member');
     expect(stderr).not.toContain('you wrote or edited');
     expect(stdout).toMatch(/"zone": ?"rack-2"/);
     expect(stdout).toMatch(/10\.46\.0\.0.*MASQUERADE/);

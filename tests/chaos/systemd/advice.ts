@@ -1,4 +1,5 @@
 // An operator who knows no remedy, and types what `hedgerow status` prints until the cluster is healthy.
+// It deletes no state and stops no container, so advice that needs either fails: no fault of the run justifies it.
 
 import type { Status } from '@hedgerow/node-agent';
 import { ailments, statusOf } from './health.ts';
@@ -64,10 +65,12 @@ async function typeOnce(
   history.set(entry, performance.now());
 }
 
+const printSubnet = "docker network inspect hedgerow -f '{{(index .IPAM.Config 0).Subnet}}'";
+
 /** Fills in the words in capitals, and confirms the command if it would ask. */
 async function scriptFor(site: Site, server: Server, command: string): Promise<string> {
   if (command.startsWith('hedgerow agent ')) return inPlaceOfService(command);
-  let line = command;
+  let line = command.replace('CIDR', `$(${printSubnet})`);
   if (line.includes('FILE')) {
     await server.sh(`umask 077; echo ${site.authorityKey} | base64 -d >authority.key`);
     line = line.replace('FILE', 'authority.key');

@@ -15,5 +15,5 @@ export function explainMissingAgent(
   // Only root can tell an empty state directory from one that it may not read.
   const canTell = run === defaultRunDir && state === defaultStateDir && process.getuid?.() === 0;
   if (error.code !== 'agent-down' || !canTell || !hasLostState(host)) return error;
-  return { code: error.code, message: lostStateText(host) };
+  return { code: error.code, message: lostStateText };
 }

@@ -24,12 +24,13 @@ async function printed({
   plan = [] as Remedy['action'][],
   more = {} as Partial<Status>,
   isVerbose = false,
+  names = [] as string[],
 }): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'hg-outage-'));
   if (hasKey) writeFileSync(authorityKeyPath(folder), '');
   const members = Array.from({ length: count }, (_, at) => ({
     member: `K${at + 1}`,
-    name: `h${at + 1}`,
+    name: names[at] ?? `h${at + 1}`,
     role: `K${at + 1}` === operator ? 'operator' : 'member',
     dial: [`/ip4/192.0.2.${at + 1}/tcp/4710`],
   }));
@@ -107,7 +108,9 @@ test("--verbose prints the commands of the agent's plan unchanged", async () => 
 test.each(['wrong-identity', 'same-address'])(
   'the former member of a restored host can be removed at once: %s',
   async (fault) => {
-    expect(await printed({ count: 3, fault })).toMatch(/Only if h2 is perm.*hedgerow forget h2$/s);
+    expect(await printed({ count: 3, fault, names: ['h1', 'h2', 'h2'] })).toMatch(
+      /host h2 was restored.*K2 is its former member.*hedgerow forget K2$/s,
+    );
   },
 );
 

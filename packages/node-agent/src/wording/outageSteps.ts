@@ -10,6 +10,7 @@ import {
   forceCommand,
   keyLostText,
   mostHosts,
+  namesakeNotes,
   type Removals,
   type Roster,
   wordFor,
@@ -84,10 +85,12 @@ function hostsOf({ members, unreachable }: Roster): string {
 }
 
 function startStep(roster: Roster): RecoveryStatus {
+  const notes = namesakeNotes(roster);
+  const start = notes.length === 0 ? 'Start' : `${notes.join(' ')} Otherwise start`;
   return {
     action: 'reconnect',
     members: roster.unreachable.map(({ member }) => member),
-    summary: `Start ${hostsOf(roster)}, or repair the network. The hosts then reconnect automatically.`,
+    summary: `${start} ${hostsOf(roster)}, or repair the network. The hosts then reconnect automatically.`,
     commands: [],
   };
 }

@@ -59,6 +59,17 @@ export function wordFor(members: readonly MemberReport[], member: string): strin
   return isShared ? member : memberWord(name, member);
 }
 
+/** Explains each unreachable member whose name a running one has, so that the operator does not try to start it. */
+export function namesakeNotes({ members, unreachable }: Roster): readonly string[] {
+  const running = members.filter((each) => !unreachable.includes(each));
+  return unreachable
+    .filter(({ name }) => name !== '' && running.some((each) => each.name === name))
+    .map(
+      ({ name, member }) =>
+        `If the running host ${name} was restored or reinstalled, ${member} is its former member. That counts as permanently off once no container has its old address.`,
+    );
+}
+
 /** Returns the command that force-forgets these members. It needs no flag for a key in the state directory. */
 export function forceCommand(members: readonly string[], isKeyStored: boolean): string {
   return `hedgerow forget ${members.join(' ')} --unsafe${isKeyStored ? '' : ' --authority-key FILE'}`;

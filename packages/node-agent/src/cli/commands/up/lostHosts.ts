@@ -2,7 +2,7 @@
 import { followsFromOutage } from '../../../support/outage.ts';
 import { listed, nameOrId } from '../../../support/text.ts';
 import { outageActions } from '../../../wording/outageSteps.ts';
-import { forceCommand } from '../../../wording/removals.ts';
+import { forceCommand, namesakeNotes } from '../../../wording/removals.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import type { Diagnosed } from '../../doctor/findings.ts';
 import { keyLost, keyNeeded, storedKeyPath } from '../../forgetAdvice.ts';
@@ -23,6 +23,7 @@ export async function lostHosts(
   const place = operator === undefined ? 'here' : `on ${nameOrId(operator)}`;
   const lines = [
     `\nNo answer from ${listed(unreachable.map(nameOrId))}. A host that will return needs no command. If it is on, run "hedgerow doctor".`,
+    ...namesakeNotes(roster),
     ...(forced.length > 0 && !isKeyStored ? [keyNeeded, keyLost()] : []),
     `To replace a dead host, make sure that it stays off, or its addresses can be duplicated. Then run ${place}:`,
     ...commands.map((command) => `  ${command}`),

@@ -3,7 +3,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { initOptions } from '../../config/index.ts';
 import { defaultStateDir } from '../../config/places.ts';
-import type { Host } from '../../system/host.ts';
+import { type Host, systemctl } from '../../system/host.ts';
 import { hasLostState, lostStateText } from '../../system/lostState.ts';
 import { ownPaths } from '../../system/ownFiles.ts';
 import { checkFree, freePool, type UsedRange } from '../../system/ranges.ts';
@@ -37,8 +37,8 @@ export interface MembershipFacts {
   readonly hasRun: boolean;
   /** Other hosts may still allocate from these pools, whose cluster this host abandoned with `down --force`. */
   readonly abandoned?: readonly UsedRange[];
-  /** Set if this host was a member and has lost its state. It says what to do. */
-  readonly lostState?: string;
+  /** True if this host had a member, and has not run `down` since. */
+  readonly wasMember?: boolean;
   /** The cluster of a former member whose agent ran since the boot. Its routes and containers may remain. */
   readonly formerCluster?: string | undefined;
 }
@@ -57,7 +57,7 @@ export async function gatherMembership(
       hasRun: false,
       abandoned: abandonedRanges(host),
       formerCluster: node.lastCluster(),
-      ...(wasMember(host, runtimes) && { lostState: lostStateText(host) }),
+      wasMember: hadMember(host, runtimes),
     });
   const last = await node.lastMember();
   return ok({
@@ -68,7 +68,7 @@ export async function gatherMembership(
 }
 
 /** True if a host without a member had one and has not run `down`, also if it was set up without `up`. */
-function wasMember(host: Host, runtimes: readonly Runtime[]): boolean {
+function hadMember(host: Host, runtimes: readonly Runtime[]): boolean {
   if (hasLostState(host) || host.node.lastCluster() !== undefined) return true;
   // Only a member can create a Docker network with the driver. But one can outlast `down`, which leaves its archive.
   if (host.list(defaultStateDir).some((name) => name.startsWith('down-'))) return false;
@@ -106,6 +106,8 @@ export function planMembership(
       if (mustJoin) {
         const joined = await joinWith(host, token.text, waitMs);
         if (!joined.ok) return joined;
+        // The sandbox of a running driver still has the former state directory. If this fails, `doctor` reports it.
+        if (facts.formerCluster) await systemctl(host, 'try-restart', 'hedgerow-docker.service');
       }
       const isKnown = facts.hasRun || facts.formerCluster === cluster;
       return isKnown ? ok(undefined) : checkStoredPools(host, used);
@@ -148,7 +150,7 @@ function checkStoredPools(host: Host, used: readonly UsedRange[]): Result<unknow
 
 function planFounding(
   requested: readonly string[],
-  { state, abandoned = [], lostState }: MembershipFacts,
+  { state, abandoned = [], wasMember }: MembershipFacts,
   used: readonly UsedRange[],
 ): Result<Plan> {
   if (state === 'left')
@@ -156,7 +158,7 @@ function planFounding(
       'left',
       'This host has left its cluster. Run "hedgerow up TOKEN" to join one, or "hedgerow down" before you create one.',
     );
-  if (lostState !== undefined) return refuse('state-lost', `${lostState}\nNothing was changed.`);
+  if (wasMember) return refuse('state-lost', `${lostStateText} Nothing was changed.`);
   let pools = requested;
   if (pools.length === 0) {
     const free = freePool([...used, ...abandoned]);
