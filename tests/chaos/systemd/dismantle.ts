@@ -7,7 +7,7 @@ import { attempt, type Server, type Site } from './site.ts';
 /** Rejects if a host refuses `down`, or keeps a device, a route or a member afterwards. */
 export async function dismantle(site: Site): Promise<void> {
   await together(site, site.servers.map(removeContainers));
-  for (const server of site.servers) await skipHoldDown(server);
+  await skipHoldDowns(site);
   for (const server of site.servers) {
     const { code, stderr } = await attempt(site, server, 'hedgerow down --yes');
     if (code !== 0) throw new Error(`${server.name} refuses "hedgerow down": ${stderr}`);
@@ -23,10 +23,17 @@ function removeContainers(server: Server): Promise<string> {
   return server.sh('docker rm -f $(docker ps -aq); podman rm -af');
 }
 
-/** An heir can leave only after the hold-down of a day. A restart with a shorter one stands in for that wait. */
-async function skipHoldDown(server: Server): Promise<void> {
-  const status = await statusOf(server);
-  if (!status?.pools.some(({ holdDownLeftMs }) => holdDownLeftMs !== undefined)) return;
-  await server.sh(`echo 'hold-down: 15s' >>/etc/hedgerow/config.yaml
-    systemctl restart hedgerow; hedgerow status --wait ready`);
+/** An heir can leave only after a hold-down of a day, which lasts at least two heartbeats, and a probe of many minutes. */
+const shortHoldDown = `printf '%s\\n' 'hold-down: 20s' 'heartbeat: 10s' 'hold-down-probe: off' >>/etc/hedgerow/config.yaml
+  systemctl restart hedgerow; hedgerow status --wait ready --timeout 4m`;
+
+/** A restart with shorter times stands in for the wait of an heir. Pins have no timer, so they stay. */
+async function skipHoldDowns(site: Site): Promise<void> {
+  const statuses = await Promise.all(site.servers.map(statusOf));
+  const pools = statuses.flatMap((status) => status?.pools ?? []);
+  if (pools.every(({ holdDownLeftMs }) => holdDownLeftMs === undefined)) return;
+  await together(
+    site,
+    site.servers.map((server) => server.sh(shortHoldDown)),
+  );
 }

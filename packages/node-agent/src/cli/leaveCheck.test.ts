@@ -38,6 +38,7 @@ it.each([
   ['abCD', {}, 'from C, D.', 'from C, D.'],
   ['abcdE', {}, 'may leave', 'from E.'],
   ['ab', holdDown, 'in 24 h', 'in 24 h'],
+  ['ab', { pools: [{ holdDownLeftMs: 0 }] }, 'must stay unused', 'must stay unused'],
   ['ab', { pools: [{ holdDownExtended: true }] }, 'must stay unused', 'must stay unused'],
   ['ab', { state: 'quarantined' }, 'may leave', 'quarantined'],
   ['a', { state: 'joining' }, 'joining', 'joining'],

@@ -42,7 +42,8 @@ export async function waitUntilAbleToLeave(
     if (able.ok) return able;
     const leftMs = holdDownLeftMs(roster.value.status);
     if (round === 0 && leftMs !== undefined && leftMs < timeoutMs) {
-      io.err(`waiting: the addresses of a forgotten host can be reused in ${timeText(leftMs)}`);
+      const when = leftMs === 0 ? 'once this host has probed them' : `in ${timeText(leftMs)}`;
+      io.err(`waiting: the addresses of a forgotten host can be reused ${when}`);
       patienceMs = timeoutMs;
     }
     const { code, message } = able.error;
@@ -128,6 +129,8 @@ function checkHoldDowns(status: Status): Result<void> {
     return refusal('cannot-leave', 'hold-down-extended', {});
   const leftMs = holdDownLeftMs(status);
   if (leftMs === undefined) return ok(undefined);
+  // The time is up, but the probe of a large space takes many minutes more.
+  if (leftMs === 0) return refusal('cannot-leave', 'hold-down-extended', {});
   return refusal('cannot-leave', 'hold-down', { time: timeText(leftMs) });
 }
 
