@@ -195,7 +195,7 @@ function disownedWithMarks(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
   cluster.tried.add('clone');
   const copy = cluster.place(edge.signer, edge.disk.copy());
-  copy.start();
+  copy.start({ suspicion: 'the machine is another one' });
   wait(cluster, minute);
   reboot(copy, 1_000, { isAdopted: true, isAlone: true });
   return verdict(cluster, [started(copy) > 0, 'a former clone opens offline blocks']);

@@ -61,7 +61,7 @@ export function needsOperator(state: NodeState): boolean {
 
 /** True if a changed machine id is the only reason for this node's quarantine. */
 export function isOnlyMoved(state: NodeState): boolean {
-  if (!needsOperator(state)) return false;
+  if (!needsOperator(state) || stateOf(state).clones.record.isClone) return false;
   return [...state.alarms.values()].every(
     ({ countsLive, cause }) => !countsLive || cause === 'machine-changed',
   );
