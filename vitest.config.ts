@@ -72,7 +72,10 @@ const KINDS: readonly Kind[] = [
   { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool, env }, overlaps: true },
 ];
 
-const files: readonly string[] = testFiles(process.env['TEST_TIER']);
+const filesByKind = Map.groupBy<Kind | undefined, string>(
+  testFiles(process.env['TEST_TIER']),
+  kindOf,
+);
 
 function kindOf(file: string): Kind | undefined {
   return KINDS.find(({ patterns }) => patterns.some((glob) => matchesGlob(file, glob)));
@@ -102,7 +105,7 @@ export default defineConfig({
       extends: true as const,
       test: {
         name: kind.name,
-        include: files.filter((file) => kindOf(file) === kind),
+        include: filesByKind.get(kind) ?? [],
         sequence: { groupOrder: kind.overlaps ? order - 1 : order },
         ...kind.options,
       },

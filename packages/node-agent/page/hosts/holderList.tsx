@@ -21,7 +21,7 @@ export function HolderList({ holders, atFirst, onAddress }: Props) {
       <ul class="holder-list">
         {shown.map(({ key, name, addresses }) => (
           <li key={key}>
-            <b title={name}>{name}</b>
+            <b>{name}</b>
             <span>
               {addresses.map((row) => (
                 <button

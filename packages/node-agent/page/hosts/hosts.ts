@@ -67,13 +67,19 @@ function unreachableFrom(
   return reported?.filter((id) => Object.hasOwn(members, id));
 }
 
+/** Shortens a container's id as the runtimes do. */
+function shortened(id: string): string {
+  return /^[\da-f]{64}$/.test(id) ? id.slice(0, 12) : id;
+}
+
 /** Groups addresses by their holders, in the order of the names. */
 export function holdersOf(rows: readonly ClusterAddress[]): readonly Holder[] {
   const holders = new Map<string, Holder>();
   for (const row of rows) {
-    const name = row.pod ?? row.container;
+    const name = row.pod ?? shortened(row.container);
     const isDurable = row.durable === true;
-    const key = `${isDurable} ${name}`;
+    // The allocations of one Nomad task group share a name.
+    const key = `${row.container} ${name}`;
     const addresses = [...(holders.get(key)?.addresses ?? []), row];
     holders.set(key, { key, name, isDurable, addresses });
   }

@@ -1,5 +1,6 @@
 /** The list of events, newest first. */
 import { prefixOf } from '@hedgerow/core/address';
+import { riskOf } from '@hedgerow/core/internal/diagnostics';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
 import type { Found } from '../words/find.ts';
@@ -40,13 +41,21 @@ export function Events({ entries, untilMs = Number.POSITIVE_INFINITY, snapshot, 
   );
 }
 
+/** The message of an alarm or a waiting entry can name a destructive command. */
+function withRisk({ code, diagnostic = '', cause = '', message }: JournalEntry): string {
+  if (code !== 'alarm' && code !== 'waiting') return message;
+  const risk = message.includes('`hedgerow ') && riskOf(code, { code: diagnostic, cause });
+  return risk ? `${message}. Risk: ${risk}` : message;
+}
+
 /** An event's message. If it concerns a prefix, a click shows that prefix on the map. */
 function Words({
   entry,
   snapshot,
   onGo,
 }: Pick<Props, 'snapshot' | 'onGo'> & { readonly entry: JournalEntry }) {
-  const { message, pool = '', prefix } = entry;
+  const { pool = '', prefix } = entry;
+  const message = withRisk(entry);
   if (prefix === undefined || snapshot.pools[pool] === undefined) return <span>{message}</span>;
   const found = { title: message, about: '', place: { pool, prefix: prefixOf(prefix) } };
   return (

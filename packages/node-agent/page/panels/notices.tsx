@@ -2,6 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, waits } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
+import { plural } from '../../src/support/text.ts';
 import { furtherSteps, harmlessSteps } from '../../src/wording/outageSteps.ts';
 import { clockText, nameOf } from '../words/names.ts';
 
@@ -126,7 +127,7 @@ function Unheard({ snapshot, silent, reasons }: UnheardProps) {
     return since === undefined ? name : `${name} (last contact ${clockText(since)})`;
   });
   if (silent.length > mostNames) names.push(`${silent.length - mostNames} more`);
-  const count = `${silent.length} of ${silent.length + heard} other hosts unreachable`;
+  const count = `${plural(silent.length, 'host')} unreachable`;
   return (
     <article class="unheard">
       <h3>{heard === 0 ? 'All other hosts are unreachable' : count}</h3>
