@@ -10,6 +10,12 @@ mode: primary
 pools:
   - default=10.244.0.0/16
 
+nodes:
+  # True states that a Node that is deleted, or returns with an empty disk, never runs its old pods or boots its old disk again, as in
+  # a cloud's node group. The manager then reuses its addresses at once. If that is wrong, two pods can get one address.
+  # It also turns on config.pin-blocks, unless you set that.
+  deletedMeansDestroyed: false
+
 image:
   repository: localhost/hedgerow
   # Default: the chart's appVersion.
@@ -50,7 +56,7 @@ resourceQuota: true
 # Skips the checks that no pod or container already has an address of the pools.
 ignoreLiveAddresses: false
 
-# The nodes that run Hedgerow. The manager and the controller need an agent on their node, so they use it too.
+# The nodes that run Hedgerow. The manager needs an agent on its node, so it uses this too.
 nodeSelector:
   kubernetes.io/os: linux
 
@@ -66,15 +72,13 @@ manager:
   # More taints to tolerate, if all nodes have one. Never tolerate every taint: the pod could stay on a dead node.
   tolerations: []
 
-# Forgets the members of deleted Nodes, and reports alarms as Events.
+# The manager also forgets, with a hold-down, the members of Nodes that are long deleted or out of service, and obeys the annotation
+# hedgerow.dev/leave. See docs/reference/kubernetes.md.
 controller:
   enabled: false
-  # Each needs a node of its own.
-  replicas: 2
   # How long a Node must be absent before its member is forgotten.
   after: 1d
-  resources:
-    requests: { cpu: 5m, memory: 80Mi }
+  # Added to manager.tolerations.
   tolerations: []
 
 # Both need the Prometheus Operator. With the PodMonitor, agents serve their metrics on all addresses of their nodes.

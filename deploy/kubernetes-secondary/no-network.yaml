@@ -18,6 +18,12 @@ spec:
         - name: agent
           env:
             - { name: HEDGEROW_PRESERVE_SOURCE, $patch: delete }
+            - { name: HEDGEROW_FORWARDING, $patch: delete }
+          securityContext:
+            capabilities: { add: [NET_ADMIN, SYS_PTRACE] }
+          volumeMounts:
+            - { mountPath: /run/xtables.lock, $patch: delete }
       volumes:
+        - { name: xtables-lock, $patch: delete }
         - { name: network, $patch: delete }
         - { name: cni-conf, $patch: delete }

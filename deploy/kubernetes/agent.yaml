@@ -14,6 +14,9 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: agent }
+      annotations:
+        # The cluster autoscaler would evict the agent while it hands over its node's addresses.
+        cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -84,15 +87,17 @@ spec:
                 fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" }
             # Traffic between pools is not masqueraded.
             - { name: HEDGEROW_PRESERVE_SOURCE, value: "on" }
+            # Pod traffic passes a FORWARD policy of DROP.
+            - { name: HEDGEROW_FORWARDING, value: "accept" }
           resources:
             requests:
               cpu: 250m
               memory: 200Mi
-          # To write routes, and to see which containers are gone.
+          # To write routes and firewall rules, and to see which containers are gone.
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL], add: [NET_ADMIN, SYS_PTRACE] }
+            capabilities: { drop: [ALL], add: [NET_ADMIN, NET_RAW, SYS_PTRACE] }
           startupProbe:
             httpGet: { host: 127.0.0.1, port: 9470, path: /healthz }
             periodSeconds: 2
@@ -117,6 +122,7 @@ spec:
             - { name: machine-id, mountPath: /etc/machine-id, readOnly: true }
             # The code cache, for restarts. The agent creates its own directory there, because any user can write to an emptyDir.
             - { name: cache, mountPath: /var/cache }
+            - { name: xtables-lock, mountPath: /run/xtables.lock }
       volumes:
         - name: config
           configMap: { name: hedgerow-config }
@@ -135,6 +141,8 @@ spec:
           hostPath: { path: /etc/machine-id, type: FileOrCreate }
         - name: cache
           emptyDir: {}
+        - name: xtables-lock
+          hostPath: { path: /run/xtables.lock, type: FileOrCreate }
         - name: cni-bin
           hostPath: { path: /opt/cni/bin, type: DirectoryOrCreate }
         - name: cni-conf

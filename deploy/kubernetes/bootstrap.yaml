@@ -42,7 +42,7 @@ metadata:
     argocd.argoproj.io/hook: Skip
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
 ---
-# Before it creates a pool, the manager checks that no pod has an address in it, and before a cluster, that no agent runs.
+# Before it creates a pool or reuses a member's addresses, the manager checks that no pod has one of them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -51,6 +51,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list]
+  # For the condition HedgerowProblem.
+  - apiGroups: [""]
+    resources: [nodes/status]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -72,8 +76,8 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [secrets]
-    # The manager restores the first two from the third, which must be in no manifest. It creates a missing one by a patch.
-    resourceNames: [hedgerow-join, hedgerow-authority, hedgerow-authority-backup]
+    # The manager restores the first two from the third. The last two must be in no manifest. It creates a missing one by a patch.
+    resourceNames: [hedgerow-join, hedgerow-authority, hedgerow-authority-backup, hedgerow-join-roster]
     verbs: [get, update, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -88,7 +92,7 @@ subjects:
   - kind: ServiceAccount
     name: hedgerow-bootstrap
 ---
-# Creates the cluster of agents, then keeps the join token, the operators and the pools up to date. Allocation never waits for it.
+# Creates the cluster of agents, keeps the join token, the operators and the pools up to date, and follows the Nodes. Allocation never waits for it.
 # It is no Job, because a Job cannot be updated, and a CronJob would leave new nodes waiting for their role.
 apiVersion: apps/v1
 kind: Deployment
@@ -105,6 +109,9 @@ spec:
   template:
     metadata:
       labels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: manager }
+      annotations:
+        # Its host paths would keep the cluster autoscaler from removing its node.
+        cluster-autoscaler.kubernetes.io/safe-to-evict: "true"
     spec:
       serviceAccountName: hedgerow-bootstrap
       automountServiceAccountToken: true
@@ -115,7 +122,8 @@ spec:
       nodeSelector:
         kubernetes.io/os: linux
       priorityClassName: system-cluster-critical
-      terminationGracePeriodSeconds: 5
+      # When a drain evicts it, it first waits up to 20 s for its node's handover.
+      terminationGracePeriodSeconds: 25
       # It must start on nodes that have no pod network yet, but never on an unreachable one, and it leaves a node that dies.
       tolerations:
         - { key: node.kubernetes.io/not-ready, operator: Exists }
@@ -131,10 +139,15 @@ spec:
         - name: manager
           image: localhost/hedgerow
           imagePullPolicy: IfNotPresent
-          args: [kubernetes, manage, --status-file=/tmp/status]
+          args:
+            - kubernetes
+            - manage
+            - --status-file=/tmp/status
           env:
             - name: HEDGEROW_NODE_ADDRESS
               valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
+            - name: NODE_NAME
+              valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
           resources:
             requests:
               cpu: 5m

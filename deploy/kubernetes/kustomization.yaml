@@ -1,7 +1,7 @@
 # kubectl apply -k deploy/kubernetes: see docs/how-to/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-# Unlike `namespace:`, this leaves the controller's Role for Events in `default`.
+# Unlike `namespace:`, this leaves the Role for Events in `default`.
 transformers:
   - |
     apiVersion: builtin
@@ -12,10 +12,11 @@ resources:
   - namespace.yaml
   - bootstrap.yaml
   - agent.yaml
-  # Here rather than in controller/, so that deleting this folder's objects leaves nothing outside the namespace.
   - controller-access.yaml
   - retired.yaml
-# Their names change with their contents, so an edit restarts the agents, one node at a time.
+# Uncomment this if deleting a Node always destroys its machine. If that is wrong, two pods can get one address.
+# components: [deleted-means-destroyed]
+# The ConfigMaps' names change with their contents, so an edit restarts the agents, one node at a time.
 configMapGenerator:
   - name: hedgerow-config
     files: [config.yaml]

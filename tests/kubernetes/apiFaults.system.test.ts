@@ -118,7 +118,7 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
     ['reports 410', (to) => to.end(line('ERROR', { code: 410, message: 'too old' })), 'limit='],
   ])('distrusts its Nodes and continues when a watch %s', async (_name, fault, next, timing) => {
     const { client, asked, end } = await serve([list, fault], timing);
-    const nodes = watchNodes(client, end.signal, () => {}, 5);
+    const nodes = watchNodes(client, end.signal, () => {}, { firstPauseMs: 5 });
     await until('it asks again', () => asked.length > 2);
     expect([asked[2]?.url, nodes()]).toEqual([expect.stringContaining(next), undefined]);
   });
@@ -126,7 +126,7 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
   it('backs off between watches that end at once, and keeps their events', async () => {
     const short: Answer = (to) => to.end(added);
     const { client, asked, end, gapMs } = await serve([list, short, short, short, short, open]);
-    const nodes = watchNodes(client, end.signal, () => {}, 100);
+    const nodes = watchNodes(client, end.signal, () => {}, { firstPauseMs: 100 });
     await until('the fifth watch begins', () => asked.length > 5);
     expect(gapMs(5)).toBeGreaterThan(380);
     expect([...(nodes()?.keys() ?? [])]).toEqual(['a', 'b']);

@@ -20,10 +20,15 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
   it('has the same objects in secondary mode as deploy/kubernetes-secondary', async () => {
     const comparable = (all: readonly Manifest[]) =>
       all
-        .filter(({ kind, metadata }) => kind !== 'Namespace' && !/controller/.test(metadata.name))
+        .filter(({ kind }) => kind !== 'Namespace')
         .map((each) => {
           const facts = [each.kind, each.metadata.name, podOf(each) ?? each.data ?? each.rules];
-          return JSON.parse(JSON.stringify(facts).replace(/(?<=hedgerow-config)-\w+/g, ''));
+          return JSON.parse(
+            JSON.stringify(facts).replace(
+              /(?<=hedgerow-config)-\w+|,\{"name":"HELM_RELEASE".*?\}/g,
+              '',
+            ),
+          );
         })
         .sort((one, other) => `${one}`.localeCompare(`${other}`));
     const chart = await renderChart({}, `--values=${deploy}-secondary/examples/values.yaml`);
@@ -50,7 +55,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
       controller: { resources, tolerations: [{ key: 'gpu' }], enabled: true },
     };
     const running = (await renderChart(values)).flatMap((each) => podOf(each) ?? []);
-    expect(running).toMatchObject(Array(3).fill({ containers: [{ resources }] }));
+    expect(running).toMatchObject(Array(2).fill({ containers: [{ resources }] }));
     expect(JSON.stringify(running).match(/"gpu"/g)).toHaveLength(2);
     const removal = await renderChart({ ...values, mode: 'removal' });
     expect(removal.filter(podOf).map(({ metadata }) => metadata.name)).toEqual([
@@ -60,11 +65,39 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
       expect(pod).toMatchObject({ imagePullSecrets: [{ name: 'login' }] });
       for (const { image } of containersOf(pod)) expect(image).toBe('images.example/hedgerow:next');
       for (const path of pod.volumes.flatMap(({ hostPath }) => hostPath?.path ?? []))
-        expect(path).toMatch(/^\/x\/|^\/run\/hedgerow$/);
+        expect(path).toMatch(/^\/x\/|^\/run\/(hedgerow|xtables\.lock)$/);
     }
     const mounts = running.flatMap(containersOf).flatMap(({ volumeMounts = [] }) => volumeMounts);
     const netns = mounts.filter(({ name }) => name === 'netns').map(({ mountPath }) => mountPath);
     expect(netns).toEqual(Array(3).fill('/x/netns'));
+  });
+
+  it.each(['primary', 'removal'])('sets the namespace of every object in mode %s', async (mode) => {
+    const on = { enabled: true };
+    const all = await renderChart(
+      { mode, controller: on, podMonitor: on, prometheusRule: on },
+      '--namespace=other',
+    );
+    for (const { kind, metadata } of all.filter((each) => !each.kind.startsWith('Cluster')))
+      expect(metadata.namespace, kind).toBe(metadata.name.endsWith('events') ? 'default' : 'other');
+  });
+
+  const nodes = { deletedMeansDestroyed: true };
+  it.each([
+    [{}, [], undefined],
+    [{ nodes: null }, [], undefined],
+    [{ nodes }, ['--deleted-means-destroyed'], 'on'],
+    [{ nodes, config: { 'pin-blocks': 'off' } }, ['--deleted-means-destroyed'], 'off'],
+    [
+      { controller: { enabled: true, replicas: 3, after: '2h' } },
+      ['--forget-deleted-after=2h'],
+      undefined,
+    ],
+  ])('turns %j into the flags %j, with pins %s', async (values, flags, pins) => {
+    const all = await renderChart(values);
+    const [manager] = podOf(find(all, 'Deployment', 'hedgerow-manager'))?.containers ?? [];
+    expect(manager?.args?.slice(3)).toEqual(flags);
+    expect(fileOf(all, 'hedgerow-config', 'config.yaml')['pin-blocks']).toBe(pins);
   });
 
   it('leaves out the machine id and the quota on request', async () => {
@@ -119,6 +152,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
     [{ pools: ['lan=192.0.2.0/24', 'block=28'] }, /pools\/1/],
     [{ pools: ['lan=192.0.2.0/24'] }, /names the pool "default", but pools has only: lan/],
     [{ config: { pool: ['a=10.0.0.0/16'] } }, /use the value pools/],
+    [{ nodes: { deletedMeansDestroyed: 'false' } }, /deletedMeansDestroyed.*boolean/],
     [{ config: { run: '/x' } }, /config.run cannot change/],
   ])('refuses %j', async (values, message) => {
     await expect(template(values)).rejects.toThrow(message);

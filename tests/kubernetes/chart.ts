@@ -40,19 +40,18 @@ export async function generatedFiles(): Promise<Readonly<Record<string, string>>
       .replace(/^# Source: .*\n/gm, '')
       .replace(/^---\n/, '')
       .replace(/\n+(?=---\n|$)/g, '\n')
-      // Kustomize sets the tag, and restarts pods by renaming their ConfigMaps.
+      // Kustomize sets the tag and the namespace, and restarts pods by renaming their ConfigMaps.
       .replace(/(?<=image: localhost\/hedgerow):.*/g, '')
-      .replace(/^.*checksum\/config.*\n/gm, '');
+      .replace(/^ {2}namespace: hedgerow\n/gm, '')
+      .replace(/^.*(checksum\/config|HELM_RELEASE).*\n/gm, '');
   const dataOf = async (...args: readonly string[]): Promise<Record<string, string>> =>
     Object.assign({}, ...(await renderChart({}, ...args)).map(({ data }) => data));
-  const controller = { controller: { enabled: true } };
   const secondary = await dataOf(`--values=${deploy}-secondary/examples/values.yaml`);
   return {
     ...(await dataOf()),
     'agent.yaml': header + (await file('agent')),
     'bootstrap.yaml': header + (await file('bootstrap')),
-    'controller-access.yaml': header + (await file('controller-access', controller)),
-    'controller/controller.yaml': header + (await file('controller', controller)),
+    'controller-access.yaml': header + (await file('controller-access')),
     'removal/removal.yaml':
       header + removalNamespace + (await file('removal', { mode: 'removal' })),
     '../kubernetes-secondary/config.yaml': secondary['config.yaml'] ?? '',

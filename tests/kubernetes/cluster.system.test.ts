@@ -12,6 +12,7 @@ import { hedgerowArchive } from './lab/images.ts';
 import { addressOf, importing, nodeNames } from './lab/lab.ts';
 import { labNeeds } from './lab/tools.ts';
 import { attach, attachmentDefinitions } from './multus.ts';
+import { NodeGroup, smallPool } from './nodeGroup.ts';
 import { sharedLab, timeout } from './sharedLab.ts';
 import { testStatefulSet } from './statefulSet.ts';
 import {
@@ -126,6 +127,9 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
 
     it('installs a network that each runtime and its plugins accept', async () => {
       await onAllNodes('rm /etc/cni/net.d/*');
+      // As Docker or ufw leave it, in either backend.
+      await lab().provision('iptables --policy FORWARD DROP');
+      await lab().node('worker-2').sh('iptables-legacy --policy FORWARD DROP');
       // Debian 12's plugins do not know CNI 1.1.0.
       await lab().node('worker-3').sh(`cp ${debianPluginDir}/{ptp,portmap} /opt/cni/bin`);
       await lab().sh(page.after('Then apply the folder:'));
@@ -148,6 +152,7 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
 
     it('runs commands in its pods, also with the authority key', async () => {
       const said = await lab().eventually(page.after("find it in the manager's pod:"));
+      expect(said).toContain('default/web-5');
       expect(said).toMatch(/^hedgerow\d+-/m);
       const members = JSON.parse(await lab().sh(`${hedgerowInManager} member ls --json`));
       expect(members).toMatchObject(Array(3).fill({ role: 'operator' }));
@@ -157,9 +162,17 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
     describe('with the WireGuard controller', () => testStatefulSet(lab));
 
     it('adds and changes pools when the edited files are applied', async () => {
-      edit(config, (text) => text.replace(/^pool:\n.*\n/m, page.file(config)));
+      edit(config, (text) =>
+        text.replace(/^pool:\n.*\n/m, `${page.file(config)}  - ${smallPool}\n`),
+      );
+      edit('deploy/kubernetes/kustomization.yaml', (text) =>
+        text.replace('# components:', 'components:'),
+      );
       edit('deploy/kubernetes/05-hedgerow.conflist', (text) =>
-        text.replace('"pools":', '"poolsByNamespace": { "lab": ["lab"] }, "pools":'),
+        text.replace(
+          '"pools":',
+          '"poolsByNamespace": { "lab": ["lab"], "small": ["small"] }, "pools":',
+        ),
       );
       const listed = await lab().eventually(page.after('until the manager has made it:'));
       expect(listed).toMatch(/default +10\.244\.0\.0\/16.*sticky=10m.*lab +10\.245\.0\.0\/20/s);
@@ -173,16 +186,34 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       await expectConnected(lab(), [...pods.slice(0, 3), ...others]);
     });
 
-    it('serves Services and host ports, and masquerades what leaves the pools', async () => {
+    it('serves Services, node ports and host ports, and masquerades what leaves the pools', async () => {
       const [client] = pods as [Pod];
       const ports = [{ containerPort: 80, hostPort: 8080 }];
       await startPods(lab(), 'port', ['worker-2'], { namespace: 'kube-system', ports });
-      await lab().sh(`kubectl --namespace lab expose pod lab-1 --port 80 --cluster-ip 10.96.0.80`);
+      await lab().sh(
+        `kubectl --namespace lab expose pod lab-1 --port 80 --cluster-ip 10.96.0.80 --type NodePort`,
+      );
       const seen = await sourcesSeen(lab(), client, [
         '10.96.0.80',
         `${addressOf('worker-2')}:8080`,
       ]);
       expect(seen).toEqual([client.address, addressOf(client.node)]);
+      const nodePort = await lab().sh(
+        "kubectl --namespace lab get service lab-1 --output 'jsonpath={..nodePort}'",
+      );
+      const outside = nodeNames.map((name) => `${addressOf(name)}:${nodePort}`);
+      for (const target of [...outside, `${addressOf('worker-2')}:8080`])
+        await lab().eventually(`curl --fail --max-time 20 ${target}/cgi-bin/source`);
+    });
+
+    it('replaces every node, each as soon as its drain ends', async () => {
+      await lab().sh("kubectl delete pods -A -l 'app in (web, lab, port)' --wait=false");
+      const group = new NodeGroup(lab());
+      await group.startWorkloads();
+      await group.replaceAll(['worker-4', 'worker-2', 'worker-5']);
+      await group.expectServing();
+      await group.expectWholePools();
+      await lab().sh('kubectl wait nodes --all --for condition=HedgerowProblem=False --timeout 5m');
     });
 
     it('refuses to narrow the prefix of a pool, in an Event', async () => {

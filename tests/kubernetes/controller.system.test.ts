@@ -65,7 +65,7 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
     const pod = podOf(find(manifests, 'Deployment', 'hedgerow-controller')) as PodSpec;
     const container = pod.containers[0] as Container;
     const args = [
-      ...(container.args ?? []),
+      ...(container.args ?? []).filter((word) => word !== '--no-events'),
       '--after=3s',
       '--look-every=1s',
       '--health=127.0.0.1:0',

@@ -53,6 +53,8 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
       return say(403, { message: `${account} may not ${verb} nodes` });
     return verb === 'watch' ? nodes.watch(to) : say(200, nodes.list(query));
   }
+  if (url.startsWith('/api/v1/nodes/'))
+    return say(mayDo(account, 'patch', 'nodes/status') ? 200 : 403, {});
   if (url.startsWith('/api/v1/pods?')) {
     if (!mayDo(account, 'list', 'pods'))
       return say(403, { message: `${account} may not list pods` });
@@ -69,7 +71,7 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
       ? say(409, { message: 'it has been modified' })
       : say(200, answered);
   }
-  const name = /^\/api\/v1\/namespaces\/hedgerow\/secrets\/([\w-]+)$/.exec(url)?.[1] ?? '';
+  const name = /^\/api\/v1\/namespaces\/hedgerow\/secrets\/([\w-]+)(\?|$)/.exec(url)?.[1] ?? '';
   const secret = secrets.get(name);
   const verb = { PUT: 'update', PATCH: 'patch' }[method ?? ''] ?? 'get';
   if (!mayDo(account, verb, 'secrets', name))

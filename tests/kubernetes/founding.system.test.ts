@@ -1,9 +1,10 @@
-// `hedgerow kubernetes init` and `renew` against a stand-in for the API. Unlike a real one, it can hold a write while the founder is
+// The `hedgerow kubernetes` commands against a stand-in for the API. Unlike a real one, it can hold a write while the founder is
 // killed. The commands run with the mounts and rights of the manager's pod.
 
 import { existsSync } from 'node:fs';
 import { must } from '@hedgerow/core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { callAgent } from '../../packages/node-agent/src/api/index.ts';
 import type { MemberReport } from '../../packages/node-agent/src/contract/members.ts';
 import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
@@ -45,6 +46,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
   let api: FakeApi;
   let manifests: readonly Manifest[];
   let nodes: readonly [Kubelet, Kubelet, Kubelet];
+  let add: (name: string, at: number) => Promise<Kubelet>;
+  const agents = new Map<Kubelet, Started>();
 
   beforeAll(async () => {
     cleanup = createCleanup();
@@ -53,7 +56,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     lan = await createLan(cleanup);
     api = await startFakeApi(cleanup, home, await lan.addHost('api', '192.0.2.100'), manifests);
     const setting = { home, api, manifests };
-    const add = async (name: string, at: number): Promise<Kubelet> => {
+    add = async (name, at) => {
       const host = await lan.addHost(name, `192.0.2.${at}`);
       return createKubelet(cleanup, setting, host, name, debianPluginDir);
     };
@@ -87,7 +90,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
       if (code !== 0) throw new Error(stderr);
       return true;
     });
-    start(node, 'DaemonSet', 'hedgerow', 'agent');
+    agents.set(node, start(node, 'DaemonSet', 'hedgerow', 'agent'));
     await untilReady(node);
   }
   /** By the probe of the manifest, which one process asks on the node until it is well. */
@@ -177,5 +180,64 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     const pool = await Promise.race([applied, ended]).finally(() => child.kill('SIGKILL'));
     expect(pool).toMatchObject({ prefix: '10.244.0.0/15', gateway: '10.244.0.1' });
     await ended;
+  });
+
+  describe('with --deleted-means-destroyed', { timeout: patienceMs }, () => {
+    let manager: Started;
+    const manage = (node: Kubelet): void => {
+      const pod = podFor('Deployment', 'hedgerow-manager');
+      const args = ['kubernetes', 'manage', '--deleted-means-destroyed'];
+      manager = node.start(pod, { ...(pod.containers[0] as Container), args });
+    };
+    const runDir = (): string => nodes[0].path('run/hedgerow');
+    const untilOrdered = (kind: 'draining' | 'deleted', names: string) =>
+      until(`${kind}: ${names}`, async () => {
+        const orders = must(await callAgent(runDir(), 'GET /v1/drains'));
+        return orders[kind].map(({ name }) => name).join() === names;
+      });
+    afterEach(async ({ task }) => {
+      if (task.result?.state !== 'fail') return;
+      manager.child.kill('SIGKILL');
+      process.stderr.write((await manager.ended).stderr);
+    });
+
+    it('drains a tainted Node, and keeps the member of a deleted one while it answers', async () => {
+      api.setNodes({ alder: {}, birch: {}, cedar: { taints: ['karpenter.sh/disrupted'] } });
+      manage(nodes[0]);
+      await untilOrdered('draining', 'cedar');
+      await until('the roster is stored', () =>
+        api.value('hedgerow-join-roster', 'roster.json.gz'),
+      );
+      api.setNodes({ alder: {}, birch: {} });
+      await untilOrdered('deleted', 'cedar');
+      api.setNodes({ alder: {}, birch: {}, cedar: {} });
+      await untilOrdered('deleted', '');
+      await until('all guard each other again', async () => {
+        const members = must(await callAgent(runDir(), 'GET /v1/members'));
+        return members.every(({ guardians }) => guardians?.members.length === 3);
+      });
+    });
+
+    it('gives the whole pool to the one node of three that is left', async () => {
+      for (const node of nodes.slice(1)) agents.get(node)?.child.kill('SIGKILL');
+      api.setNodes({ alder: {} });
+      await until('it can use every address', async () => {
+        const [pool] = must(await callAgent(runDir(), 'GET /v1/status')).pools;
+        const usable = pool?.holdings.filter(({ use }) => use !== 'resting') ?? [];
+        return usable.reduce((sum, { size }) => sum + size, 0) === 2 ** 17;
+      });
+    });
+
+    it('creates a new cluster once no node is left', async () => {
+      const cluster = (): string =>
+        must(decodeToken(`${api.value('hedgerow-join', 'token')}`)).invitation.network;
+      const before = cluster();
+      for (const each of [manager, agents.get(nodes[0])]) each?.child.kill('SIGKILL');
+      api.setNodes({ elm: {} });
+      const elm = await add('elm', 4);
+      manage(elm);
+      await until('the token is of another cluster', () => cluster() !== before);
+      await startAgent(elm);
+    });
   });
 });

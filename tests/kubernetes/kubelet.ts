@@ -75,6 +75,8 @@ export function createKubelet(
   const path = (on: string): string => join(top, on);
   mkdirSync(path('opt/cni'), { recursive: true });
   cpSync(plugins, path('opt/cni/bin'), { recursive: true });
+  mkdirSync(path('run'), { recursive: true });
+  writeFileSync(path('run/xtables.lock'), '');
   mkdirSync(path('etc'));
   writeFileSync(
     path('etc/machine-id'),

@@ -29,6 +29,7 @@ import {
 
 const release = '45f18412';
 const page = openPage('how-to/kubernetes.md');
+const reference = openPage('reference/kubernetes.md');
 const commands = {
   apply: page.after('Then apply the folder:'),
   wait: page.after('wait for the agents and the manager:'),
@@ -83,7 +84,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     await lab().sh(commands.apply);
     const during = await startPods(lab(), 'during', ['worker-1']);
     await lab().sh(commands.wait);
-    await lab().sh(openPage('how-to/upgrade.md').after('After the upgrade, delete both:'));
+    await lab().sh(openPage('reference/upgrade-notes.md').after('After the upgrade, delete both:'));
     expect(await clusterId()).toBe(before);
     expect(await podsOf(lab(), 'old')).toEqual(old);
     const after = await startPods(lab(), 'after', ['worker-2', 'worker-3']);
@@ -120,10 +121,10 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     await expectConnected(lab(), [...old, ...(await startPods(lab(), 'back', ['worker-3']))]);
   });
 
-  it('reports an alarm and its end as Events, through the controller', async () => {
-    await lab().sh(page.after('and reports alarms as Events:'));
+  it('reports an alarm and its end as Events', async () => {
+    await lab().sh(reference.after('two pods of its own:'));
     await lab().node('worker-1').sh('rm -r /run/hedgerow/*/pools/default/blocks/*');
-    const events = page.after('such as `HedgerowWiped`:').trim();
+    const events = reference.after('such as `HedgerowWiped`:').trim();
     await lab().eventually(`${events} | grep -E 'Warning +HedgerowWiped'`);
     await lab().sh(`kubectl delete pods -l 'app in (old, during)'`);
     await lab().eventually(`${hedgerowOn('worker-1')} run-dir accept-loss --yes`);
@@ -134,7 +135,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
   it('has the controller retire a Node that asks to leave', async () => {
     const { member } = await untilMember('worker-3', { isGone: false });
     await lab().sh('kubectl drain worker-3 --force --ignore-daemonsets --delete-emptydir-data');
-    await lab().eventually(page.after('when its agent has stopped:'));
+    await lab().eventually(reference.after('when its agent has stopped:'));
     await untilMember('worker-3', { member, isGone: true });
     await lab().powerOff('worker-3');
     await lab().sh('kubectl delete node worker-3');
@@ -142,7 +143,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
 
   it('has the controller forget a Node that is out of service', async () => {
     await lab().powerOff('worker-2');
-    await lab().sh(page.after('that the machine is off:'));
+    await lab().sh(reference.after('that the machine is off:'));
     await untilMember('worker-2', { isGone: true });
     await lab().sh('kubectl delete node worker-2');
   });

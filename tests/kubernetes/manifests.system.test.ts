@@ -55,7 +55,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/kubernetes', () 
       });
     }
     const [agent] = podOf(find(manifests, 'DaemonSet', 'hedgerow'))?.containers ?? [];
-    expect(agent?.securityContext.capabilities.add).toEqual(['NET_ADMIN', 'SYS_PTRACE']);
+    expect(agent?.securityContext.capabilities.add).toEqual(['NET_ADMIN', 'NET_RAW', 'SYS_PTRACE']);
   });
 
   it('keeps the manager and the controller off dead nodes, and has nothing that cannot be updated', () => {

@@ -26,6 +26,13 @@ printf '#!/bin/sh\\necho\\necho $$REMOTE_ADDR\\n' >/www/cgi-bin/source
 chmod +x /www/cgi-bin/source
 httpd -f -p 0.0.0.0:80 -h /www & wait`;
 
+/** The container of a test pod. */
+export const serverContainer: object = {
+  name: 'web',
+  image: busyboxImage,
+  command: ['sh', '-c', server],
+};
+
 /** Starts one pod on each of these nodes, with the label `app=APP`, and waits until they run. `ports` are those of its container. */
 export async function startPods(
   lab: Lab,
@@ -33,7 +40,7 @@ export async function startPods(
   nodes: readonly NodeName[],
   { namespace = 'default', ports = [] as readonly object[] } = {},
 ): Promise<readonly Pod[]> {
-  const container = { name: 'web', image: busyboxImage, command: ['sh', '-c', server], ports };
+  const container = { ...serverContainer, ports };
   const items = nodes.map((nodeName, at) => ({
     apiVersion: 'v1',
     kind: 'Pod',

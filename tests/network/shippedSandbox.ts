@@ -80,8 +80,9 @@ export function podSandbox(home: string): Prefix {
   const pod = podOf(find(manifests, 'DaemonSet', 'hedgerow'));
   const agent = pod && containersOf(pod).find(({ name }) => name === 'agent');
   if (pod === undefined || agent === undefined) throw new Error('the manifests have no agent');
+  const directories = pod.volumes.filter(({ hostPath }) => hostPath?.type === 'DirectoryOrCreate');
   const mounted = (agent.volumeMounts ?? []).flatMap(
-    ({ name }) => pod.volumes.find((each) => each.name === name)?.hostPath?.path ?? [],
+    ({ name }) => directories.find((each) => each.name === name)?.hostPath?.path ?? [],
   );
   const shown = [home, ...mounted.map((path) => path.replace(/^\/var\/run\//, '/run/'))];
   const view = { hidden: ['/run', '/tmp'], shown, writable: shown };

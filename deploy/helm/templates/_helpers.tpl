@@ -8,6 +8,11 @@ image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppV
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{- end }}
 
+{{/* Not empty with nodes.deletedMeansDestroyed. The values that --reuse-values takes from an earlier release have no `nodes`. */}}
+{{- define "hedgerow.disposable" -}}
+{{ if dig "nodes" "deletedMeansDestroyed" false .Values.AsMap }}true{{ end }}
+{{- end }}
+
 {{/* What all pods have in common. */}}
 {{- define "hedgerow.pod" -}}
 enableServiceLinks: false
@@ -50,7 +55,7 @@ securityContext:
 {{/* The agents' configuration file. */}}
 {{- define "hedgerow.config" -}}
 {{- $primary := eq .Values.mode "primary" -}}
-{{- $more := omit .Values.config "routes" "preserve-source" -}}
+{{- $more := omit .Values.config "routes" "preserve-source" "forwarding" -}}
 {{- range $key, $value := dict "pool" "pools" "state" "paths.state" "http" "podMonitor.enabled" }}
 {{- if hasKey $more $key }}{{ fail (printf "config.%s is set by the chart: use the value %s instead" $key $value) }}{{ end }}
 {{- end }}
@@ -74,6 +79,11 @@ http: {{ .Values.podMonitor.enabled | ternary "0.0.0.0" "127.0.0.1" }}:9470
 
 # A node that was forgotten while it was off rejoins with this token.
 rejoin: /etc/hedgerow-join/token
+{{- if and (include "hedgerow.disposable" .) (not (pick $more "pin-blocks" "offline-blocks" "forget-after")) }}
+
+# A node that reboots starts pods without reaching any other. The manager ends the pins of a deleted Node.
+pin-blocks: "on"
+{{- end }}
 {{- with $more }}
 
 {{ toYaml . }}

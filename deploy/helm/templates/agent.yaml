@@ -1,11 +1,13 @@
 {{- if ne .Values.mode "removal" }}
 {{- $primary := eq .Values.mode "primary" }}
+{{- $forwards := or $primary (hasKey .Values.config "forwarding") }}
 {{- $machineId := dig "machineId" "/etc/machine-id" .Values.paths }}
 # An agent on each node. It has no access to the Kubernetes API, so pods get addresses while that API is down.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: hedgerow
+  namespace: {{ .Release.Namespace }}
   labels: {{ include "hedgerow.labels" "agent" }}
 spec:
   selector:
@@ -16,7 +18,10 @@ spec:
   template:
     metadata:
       labels: {{ include "hedgerow.labels" "agent" }}
-      annotations: { checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum | quote }} }
+      annotations:
+        checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum | quote }}
+        # The cluster autoscaler would evict the agent while it hands over its node's addresses.
+        cluster-autoscaler.kubernetes.io/enable-ds-eviction: "false"
     spec:
       automountServiceAccountToken: false
       {{- include "hedgerow.pod" . | nindent 6 }}
@@ -77,17 +82,22 @@ spec:
             - name: HEDGEROW_ZONE
               valueFrom:
                 fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" }
+            - { name: HELM_RELEASE, value: {{ quote .Release.Name }} }
             {{- if or $primary (hasKey .Values.config "preserve-source") }}
             # Traffic between pools is not masqueraded.
             - { name: HEDGEROW_PRESERVE_SOURCE, value: {{ dig "preserve-source" "on" .Values.config | quote }} }
+            {{- end }}
+            {{- if $forwards }}
+            # Pod traffic passes a FORWARD policy of DROP.
+            - { name: HEDGEROW_FORWARDING, value: {{ dig "forwarding" "accept" .Values.config | quote }} }
             {{- end }}
           {{- if .Values.podMonitor.enabled }}
           ports:
             - { name: metrics, containerPort: 9470 }
           {{- end }}
           resources: {{- toYaml .Values.agent.resources | nindent 12 }}
-          # To write routes, and to see which containers are gone.
-          {{- include "hedgerow.rights" (list "NET_ADMIN" "SYS_PTRACE") | nindent 10 }}
+          # To write routes and firewall rules, and to see which containers are gone.
+          {{- include "hedgerow.rights" (list "NET_ADMIN" ($forwards | ternary "NET_RAW" "") "SYS_PTRACE" | compact) | nindent 10 }}
           startupProbe:
             httpGet: { host: 127.0.0.1, port: 9470, path: /healthz }
             periodSeconds: 2
@@ -114,6 +124,9 @@ spec:
             {{- end }}
             # The code cache, for restarts. The agent creates its own directory there, because any user can write to an emptyDir.
             - { name: cache, mountPath: /var/cache }
+            {{- if $forwards }}
+            - { name: xtables-lock, mountPath: /run/xtables.lock }
+            {{- end }}
       volumes:
         - name: config
           configMap: { name: hedgerow-config }
@@ -136,6 +149,10 @@ spec:
         {{- end }}
         - name: cache
           emptyDir: {}
+        {{- if $forwards }}
+        - name: xtables-lock
+          hostPath: { path: /run/xtables.lock, type: FileOrCreate }
+        {{- end }}
         - name: cni-bin
           hostPath: { path: {{ .Values.paths.cniBin }}, type: DirectoryOrCreate }
         {{- if $primary }}

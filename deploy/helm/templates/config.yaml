@@ -3,6 +3,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: hedgerow-config
+  namespace: {{ .Release.Namespace }}
 data:
   config.yaml: |
     {{- include "hedgerow.config" . | nindent 4 }}
@@ -13,6 +14,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: hedgerow-network
+  namespace: {{ .Release.Namespace }}
 data:
   05-hedgerow.conflist: |
     {{- include "hedgerow.network" . | nindent 4 }}

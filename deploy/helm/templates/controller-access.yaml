@@ -1,5 +1,5 @@
-{{- if and .Values.controller.enabled (ne .Values.mode "removal") }}
-# The controller's rights outside the namespace. They have no effect without its ServiceAccount.
+{{- if ne .Values.mode "removal" }}
+# The manager watches Nodes and writes their Events. The second account exists only with deploy/kubernetes/controller.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -18,6 +18,9 @@ roleRef:
   kind: ClusterRole
   name: hedgerow-controller
 subjects:
+  - kind: ServiceAccount
+    name: hedgerow-bootstrap
+    namespace: {{ .Release.Namespace }}
   - kind: ServiceAccount
     name: hedgerow-controller
     namespace: {{ .Release.Namespace }}
@@ -43,6 +46,9 @@ roleRef:
   kind: Role
   name: hedgerow-controller-events
 subjects:
+  - kind: ServiceAccount
+    name: hedgerow-bootstrap
+    namespace: {{ .Release.Namespace }}
   - kind: ServiceAccount
     name: hedgerow-controller
     namespace: {{ .Release.Namespace }}

@@ -1,11 +1,12 @@
 {{- if eq .Values.mode "removal" }}
 {{- /* The cluster ends, so a later installation must not find its token. Helm deletes an object that has the name of a hook. */}}
-{{- range list "hedgerow-join" "hedgerow-authority-backup" }}
+{{- range list "hedgerow-join" "hedgerow-join-roster" "hedgerow-authority-backup" }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ . }}
+  namespace: {{ $.Release.Namespace }}
   annotations:
     helm.sh/hook: post-install,post-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -29,6 +30,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: hedgerow-authority-backup
+  namespace: {{ $.Release.Namespace }}
   annotations: {{ toJson $notes }}
 data: {{ merge $data $saved | toJson }}
 {{- end }}

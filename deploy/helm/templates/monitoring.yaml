@@ -3,6 +3,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: hedgerow
+  namespace: {{ .Release.Namespace }}
   labels: {{ toJson .Values.podMonitor.labels }}
 spec:
   # The alert rules expect the job "hedgerow".
@@ -23,6 +24,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: hedgerow
+  namespace: {{ .Release.Namespace }}
   labels: {{ toJson .Values.prometheusRule.labels }}
 spec: {{- .Files.Get "files/alerts.yaml" | fromYaml | toYaml | nindent 2 }}
 {{- end }}

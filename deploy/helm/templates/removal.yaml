@@ -3,6 +3,7 @@ apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: hedgerow-removal
+  namespace: {{ .Release.Namespace }}
 spec:
   selector:
     matchLabels: {{ include "hedgerow.labels" "removal" }}

@@ -1,4 +1,4 @@
-# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.system.test.ts -u
+# The controller in pods of its own. The manager's flag --forget-deleted-after does the same, and the manager writes the Events.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -72,7 +72,7 @@ spec:
         - name: controller
           image: localhost/hedgerow
           imagePullPolicy: IfNotPresent
-          args: [controller, --health=127.0.0.1:9471, --after=1d]
+          args: [controller, --health=127.0.0.1:9471, --after=1d, --no-events]
           resources:
             requests:
               cpu: 5m

@@ -16,8 +16,17 @@ import { startKubelet, startRuntime } from './worker.ts';
 
 /** The nodes at the start. They run containerd 2, 1.7 and this machine's own. */
 export const nodeNames = ['worker-1', 'worker-2', 'worker-3'] as const;
-/** `worker-4` exists once it is powered on. */
-export type NodeName = (typeof nodeNames)[number] | 'worker-4';
+/** Each of these exists once it is powered on. */
+const spareNames = [
+  'worker-4',
+  'worker-5',
+  'worker-6',
+  'worker-7',
+  'worker-8',
+  'worker-9',
+] as const;
+/** The name of any node. */
+export type NodeName = (typeof nodeNames)[number] | (typeof spareNames)[number];
 
 /** A running lab. */
 export interface Lab {
@@ -35,6 +44,8 @@ export interface Lab {
   provision(script: string): Promise<void>;
   powerOff(name: NodeName): Promise<void>;
   powerOn(name: NodeName): Promise<void>;
+  /** Powers a node off, and discards its disk. */
+  destroy(name: NodeName): Promise<void>;
 }
 
 /** The address of a node. */
@@ -63,7 +74,7 @@ export async function startLab(cleanup: Cleanup, subnets: 1 | 2 = 1): Promise<La
   await control.sh(`ip link add lan up address 02:00:00:00:00:fe type bridge
     ip address add ${controlAddress}/24 dev lan
     echo 0 >/proc/sys/net/ipv4/ip_forward`);
-  const plane = startControlPlane(control, home, [...nodeNames, 'worker-4']);
+  const plane = startControlPlane(control, home, [...nodeNames, ...spareNames]);
   const runtimes = { 'worker-1': [tools.containerd2], 'worker-2': [tools.containerd17] };
   const nodes = new Map<NodeName, Machine>();
   const provisions = [importing(await busyboxArchive(join(home, 'busybox')))];
@@ -82,6 +93,11 @@ export async function startLab(cleanup: Cleanup, subnets: 1 | 2 = 1): Promise<La
     async powerOff(name) {
       await lab.node(name).powerOff();
       nodes.delete(name);
+    },
+    async destroy(name) {
+      await lab.powerOff(name);
+      rmSync(join(home, name), { recursive: true });
+      installed.delete(name);
     },
     async powerOn(name) {
       const path = [...(runtimes[name as keyof typeof runtimes] ?? []), tools.kubernetes];

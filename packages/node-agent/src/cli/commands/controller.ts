@@ -1,10 +1,9 @@
 /** `hedgerow controller`: follows the Nodes of Kubernetes, in the foreground, until SIGTERM or SIGINT. */
-import { ok, refuse } from '@hedgerow/core';
+import { refuse } from '@hedgerow/core';
 import { endpointOf } from '../../api/index.ts';
 import { openKubernetes } from '../../integrations/kubernetes/index.ts';
-import { orderBy } from '../authority.ts';
 import { parseDuration } from '../config/index.ts';
-import { withKey } from './kubernetes/secrets.ts';
+import { orderFromSecret } from './kubernetes/secrets.ts';
 import type { CommandSpec } from './types.ts';
 
 interface Flags {
@@ -56,9 +55,8 @@ export const controller: CommandSpec = {
     const endpoint = health === undefined ? undefined : endpointOf(health);
     if (endpoint !== undefined && (!/:\d+$/.test(health ?? '') || endpoint.port > 65_535))
       return refuse('usage', `--health takes HOST:PORT, such as 127.0.0.1:9471, not "${health}".`);
-    const [{ runController }, { loadAuthorityKey, signerOf }, { createLog }] = await Promise.all([
+    const [{ runController }, { createLog }] = await Promise.all([
       import('../../integrations/controller/index.ts'),
-      import('../../identity/keys/index.ts'),
       import('../createLog.ts'),
     ]);
     const end = new AbortController();
@@ -78,12 +76,7 @@ export const controller: CommandSpec = {
       health: endpoint,
       hasEvents: events,
       signal: end.signal,
-      order: (member, what) =>
-        withKey(client, authoritySecret, async (path) => {
-          if (path === undefined) return ok({});
-          const key = loadAuthorityKey(path);
-          return key.ok ? orderBy(signerOf(key.value), config.run, member, what) : key;
-        }),
+      order: orderFromSecret(client, authoritySecret, config.run),
       log,
     }).finally(() => end.abort());
   },

@@ -1,8 +1,8 @@
 /** `hedgerow kubernetes`: commands for pods that may use the API. All nodes join with one token from a Secret; no agent reads the API. */
-import type { Result } from '@hedgerow/core';
+import { type Result, refuse } from '@hedgerow/core';
 import { readSecret, writeValue } from '../../integrations/kubernetes/index.ts';
 import { say } from '../answer.ts';
-import { initOptions, nodeOptions } from '../config/index.ts';
+import { initOptions, nodeOptions, parseDuration } from '../config/index.ts';
 import { ignoreLiveOption } from './init.ts';
 import { ensureCluster } from './kubernetes/founding.ts';
 import { renewedToken } from './kubernetes/renewal.ts';
@@ -12,11 +12,17 @@ import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'kubernetes';
 
+interface ManageFlags {
+  readonly statusFile?: string;
+  readonly deletedMeansDestroyed?: boolean;
+  readonly forgetDeletedAfter?: string;
+}
+
 /** `hedgerow kubernetes manage` */
 const kubernetesManage: CommandSpec = {
   group,
   usage: 'manage',
-  help: 'create the cluster, then keep its join token, operators and pools up to date; runs in a pod, in the foreground',
+  help: 'create the cluster, keep its join token, operators and pools up to date, and follow the Nodes; runs in a pod, in the foreground',
   options: [...initOptions, ...nodeOptions],
   setUp: (command) => {
     secretOptions(command);
@@ -24,18 +30,44 @@ const kubernetesManage: CommandSpec = {
       '--status-file <file>',
       'write "ok" or the current problem to this file, for a readiness probe',
     );
+    command.option(
+      '--deleted-means-destroyed',
+      'confirm that a Node that is deleted, or returns with an empty disk, never runs its old pods again, and reuse its addresses at once; duplicates addresses if it does',
+    );
+    command.option(
+      '--forget-deleted-after <time>',
+      'also do the work of "hedgerow controller": forget a member, with a hold-down, once its Node has been absent for this long',
+    );
     ignoreLiveOption(command);
   },
   async run(context) {
+    const {
+      statusFile,
+      deletedMeansDestroyed = false,
+      forgetDeletedAfter: after,
+    } = context.command.opts<ManageFlags>();
+    const forgetDeletedAfterMs = after === undefined ? undefined : parseDuration(after);
+    if (after !== undefined && !forgetDeletedAfterMs) {
+      return refuse(
+        'usage',
+        `--forget-deleted-after (Helm: controller.after) takes a duration of at least 1s, such as 12h, not "${after}".`,
+      );
+    }
     const setting = settingOf(context);
     if (!setting.ok) return setting;
     const [{ manage }, { createLog }] = await Promise.all([
       import('./kubernetes/manager.ts'),
       import('../createLog.ts'),
     ]);
-    const { statusFile } = context.command.opts<{ statusFile?: string }>();
     return manage(
-      { ...setting.value, context, log: createLog(context.config.logLevel) },
+      {
+        ...setting.value,
+        context,
+        log: createLog(context.config.logLevel),
+        nodeName: context.io.env['NODE_NAME'],
+        deletedMeansDestroyed,
+        forgetDeletedAfterMs,
+      },
       statusFile,
     );
   },

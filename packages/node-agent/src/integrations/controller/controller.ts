@@ -1,6 +1,7 @@
 /**
  * `hedgerow controller`: through its own node's agent, it forgets members whose Nodes were deleted, and orders members
- * to leave whose Nodes are annotated for that. It also reports alarms as Events.
+ * to leave whose Nodes are annotated for that. It also reports alarms as Events. The manager runs it with
+ * `--forget-deleted-after`.
  *
  * Several replicas may run, and one is active. It records each order before sending it, so the rate limit survives a
  * failover.
@@ -33,6 +34,8 @@ export interface ControllerOptions {
   /** Where to serve `/healthz` and `/readyz`. */
   readonly health: Endpoint | undefined;
   readonly hasEvents: boolean;
+  /** Inside the manager: its watch, and the members that its roster shows to have lost their Nodes. */
+  readonly manager?: { nodes(): Nodes | undefined; deleted(): ReadonlySet<MemberId> };
   /** Stops the controller. The Kubernetes client must use the same signal. */
   readonly signal: AbortSignal;
   /** Signs an order to forget a member or to make it leave. Returns no order if the agent's own role suffices. */
@@ -76,7 +79,7 @@ export async function runController(options: ControllerOptions): Promise<Result<
   const run: Run = {
     options,
     lease: openLease(client, options.lease, holder, looksHeld * lookMs),
-    nodes: watchNodes(client, signal, (problem) => log.warn({}, problem)),
+    nodes: options.manager?.nodes ?? watchNodes(client, signal, (problem) => log.warn({}, problem)),
     say: sayOnce(log),
     sayRefusedLeave: sayOnce(log),
     ordered: new Map(),
@@ -167,7 +170,8 @@ async function look(run: Run, passedMs: number): Promise<Result<Status | undefin
   const nodes = run.nodes();
   if (nodes === undefined) return refuse('not-ready', noNodes);
   if (memory.value === undefined) return ok(undefined);
-  const decided = decide(memory.value, { nodes, status: status.value, passedMs, afterMs });
+  const deleted = options.manager?.deleted();
+  const decided = decide(memory.value, { nodes, deleted, status: status.value, passedMs, afterMs });
   const held = await lease.hold(decided.memory);
   if (!held.ok || !held.value) return held.ok ? ok(undefined) : held;
   run.say(decided.problems);
@@ -220,7 +224,7 @@ async function haveLeave(
 }
 
 /** Returns a function that logs each problem once, when it first appears. */
-function sayOnce(log: Log): (problems: readonly string[]) => void {
+export function sayOnce(log: Log): (problems: readonly string[]) => void {
   let said: readonly string[] = [];
   return (problems) => {
     for (const problem of problems) if (!said.includes(problem)) log.warn({}, problem);

@@ -5,7 +5,13 @@ import type { NodeFacts } from '../kubernetes/index.ts';
 import { type Decision, decide, type Look } from './decide.ts';
 
 const day = 24 * 3_600_000;
-const here: NodeFacts = { uid: '', isOut: false, isLeaving: false };
+const here: NodeFacts = {
+  uid: '',
+  machineId: '',
+  isDraining: false,
+  isOut: false,
+  isLeaving: false,
+};
 const nothing: Memory = { gone: {}, forgotten: {} };
 
 function peer(name: string, more: Partial<PeerStatus> = {}): PeerStatus {
@@ -65,7 +71,7 @@ test('the day begins anew when a member was heard meanwhile', () => {
 
 test('somebody vouches by a taint that a machine is off: it is forgotten at once, unless it is heard', () => {
   const { nodes, forgets } = controller(peer('a'), peer('b', { connected: true }));
-  for (const name of ['a', 'b']) nodes.set(name, { uid: '', isOut: true, isLeaving: false });
+  for (const name of ['a', 'b']) nodes.set(name, { ...here, isOut: true });
   expect(forgets(0)).toEqual(['a']);
 });
 
@@ -91,10 +97,10 @@ test.each([
 
 test('a member leaves while its Node says so and it is there to hear it', () => {
   const { nodes, look } = controller(peer('a', { connected: true }), peer('b'));
-  for (const name of ['a', 'b']) nodes.set(name, { uid: '', isOut: false, isLeaving: true });
+  for (const name of ['a', 'b']) nodes.set(name, { ...here, isLeaving: true });
   expect(look(0).leave.map(({ name }) => name)).toEqual(['a']);
   expect(look(0).leavesHere).toBe(false);
-  nodes.set('me', { uid: '', isOut: false, isLeaving: true });
+  nodes.set('me', { ...here, isLeaving: true });
   expect(look(0).leavesHere).toBe(true);
 });
 
@@ -104,4 +110,11 @@ test('the Nodes of another cluster mean nothing', () => {
   nodes.clear();
   const { forget, problems } = look(9 * day);
   expect([forget, problems]).toEqual([[], [expect.stringContaining("has this agent's name, me")]]);
+});
+
+test('of two members with one name, the replaced one is forgotten', () => {
+  const { look } = controller(peer('a'), peer('a', { member: 'replaced' }));
+  const deleted = new Set(['replaced']);
+  look(0, { deleted });
+  expect(look(day, { deleted })).toMatchObject({ forget: [{ member: 'replaced' }], problems: [] });
 });

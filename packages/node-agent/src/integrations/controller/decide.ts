@@ -2,6 +2,7 @@
  * Decides from the Kubernetes Nodes which members to forget, by the policy in `forgetting/`, and which must leave. It
  * does no I/O. A member that never had a Node is left alone.
  */
+import type { MemberId } from '@hedgerow/core/crypto';
 import {
   dueToForget,
   type Memory,
@@ -15,6 +16,8 @@ import type { Nodes } from '../kubernetes/index.ts';
 /** What the controller observed in one poll. */
 export interface Look extends Observation {
   readonly nodes: Nodes;
+  /** The members that are known to have lost their Node, even if another Node has its name. */
+  readonly deleted?: ReadonlySet<MemberId> | undefined;
 }
 
 /** The members to forget, and those to order to leave. */
@@ -26,15 +29,20 @@ export interface Decision extends ReturnType<typeof dueToForget> {
 
 /** Decides which members to forget and which must leave. Chooses none if the agent's own Node is missing. */
 export function decide(memory: Memory, look: Look): Decision {
-  const { nodes, status } = look;
+  const { nodes, deleted } = look;
+  // A replaced member gets a name of its own, because the policy skips members that share one.
+  const distinct = look.status.peers.map((peer) =>
+    deleted?.has(peer.member) ? { ...peer, name: peer.member } : peer,
+  );
+  const status = { ...look.status, peers: distinct };
   if (!nodes.has(status.name)) {
     const problem = `no Node has this agent's name, ${status.name}: no member is forgotten, because these Nodes may belong to another cluster`;
     return { memory, forget: [], leave: [], leavesHere: false, problems: [problem] };
   }
-  const verdict = dueToForget(memory, look, ({ member, name }) => {
+  const verdict = dueToForget(memory, { ...look, status }, ({ member, name }) => {
     const node = nodes.get(name);
     if (node !== undefined) return node.isOut ? 'off' : 'present';
-    return wasTracked(memory, member) ? 'absent' : 'untracked';
+    return deleted?.has(member) || wasTracked(memory, member) ? 'absent' : 'untracked';
   });
   const { peers, shared } = uniquelyNamed(status);
   const isLeaving = (name: string): boolean => nodes.get(name)?.isLeaving === true;

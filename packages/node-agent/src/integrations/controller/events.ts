@@ -5,6 +5,7 @@
 import { ok, type Result } from '@hedgerow/core';
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import type { NodeAlarm } from '../../contract/status.ts';
+import { printable } from '../../support/text.ts';
 import { alarmSummary } from '../../wording/conditions.ts';
 import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
 import type { AlarmsByNode } from './alarms.ts';
@@ -107,7 +108,7 @@ function messagesOf(
       const series = known.get(key) ?? { node, code, message: undefined, writtenMs: never };
       known.set(key, series);
       const ofCode = all.filter((each) => codeOf(each) === code);
-      messages.set(series, alarmSummary(code, ofCode, maxMessage));
+      messages.set(series, warningText(code, ofCode));
     }
   }
   return messages;
@@ -118,7 +119,37 @@ function messagesOf(
  * member cannot create Events without bound.
  */
 function codeOf({ code }: NodeAlarm): string {
-  return adviceFor('alarm', code) === undefined ? 'alarm' : code;
+  return titleOf(code) === undefined ? 'alarm' : code;
+}
+
+/** The titles of the problems that the manager finds. No agent raises them. */
+const managerTitles: ReadonlyMap<string, string> = new Map([
+  ['node-deleted', 'A deleted Node still owns addresses'],
+  ['no-quorum', 'This node has lost its quorum'],
+  ['cluster-lost', 'This node cannot join'],
+]);
+
+function titleOf(code: string): string | undefined {
+  return managerTitles.get(code) ?? adviceFor('alarm', code)?.title;
+}
+
+function reasonOf(code: string): string {
+  return `Hedgerow${code.replace(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase())}`;
+}
+
+/** The reason and the message under which Kubernetes shows an alarm. */
+export function describeAlarm(alarm: NodeAlarm): {
+  readonly reason: string;
+  readonly message: string;
+} {
+  const code = codeOf(alarm);
+  return { reason: reasonOf(code), message: warningText(code, [alarm]) };
+}
+
+function warningText(code: string, alarms: readonly NodeAlarm[]): string {
+  const title = managerTitles.get(code);
+  if (title === undefined) return alarmSummary(code, alarms, maxMessage);
+  return `${title}: ${printable(alarms[0]?.message)}. See docs/reference/kubernetes.md`;
 }
 
 /**
@@ -132,14 +163,14 @@ async function write(
   message: string | undefined,
 ): Promise<Result<unknown>> {
   const name = `${node}.${client.namespace}-${code}`;
-  const reason = `Hedgerow${code.replace(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase())}`;
+  const reason = reasonOf(code);
   const involvedObject = { apiVersion: 'v1', kind: 'Node', name: node, uid };
   const labels = { [codeLabel]: code };
   if (message !== undefined) {
     const raised = { ...labels, [raisedLabel]: client.namespace };
     return record(client, name, raised, { involvedObject, type: 'Warning', reason, message });
   }
-  const title = adviceFor('alarm', code)?.title;
+  const title = titleOf(code);
   const cleared = await record(client, `${name}-cleared`, labels, {
     involvedObject,
     type: 'Normal',

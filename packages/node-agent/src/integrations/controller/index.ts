@@ -1,1 +1,3 @@
-export { runController } from './controller.ts';
+export { type AlarmsByNode, createAlarmPoll } from './alarms.ts';
+export { runController, sayOnce } from './controller.ts';
+export { createReporter, describeAlarm } from './events.ts';

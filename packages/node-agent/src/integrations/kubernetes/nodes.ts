@@ -2,14 +2,32 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { backoffMs, type KubernetesClient, pause } from './client.ts';
 
-/** The properties of a Kubernetes Node that the controller acts on. */
+/** The properties of a Kubernetes Node that the manager acts on. */
 export interface NodeFacts {
   readonly uid: string;
+  /** The machine id that the kubelet reports, or ''. */
+  readonly machineId: string;
+  /** The Node's first internal IP address. */
+  readonly address?: string | undefined;
+  /** The Node is cordoned, is being deleted, or has the taint of an autoscaler that is removing it. */
+  readonly isDraining: boolean;
+  /** The Node's condition `HedgerowProblem`. */
+  readonly problem?: Condition | undefined;
   /** The Node has the taint `node.kubernetes.io/out-of-service`, which asserts that the machine is off. */
   readonly isOut: boolean;
   /** The Node has the annotation `hedgerow.dev/leave`, which asks its member to leave. */
   readonly isLeaving: boolean;
 }
+
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly message?: string;
+  readonly lastTransitionTime?: string;
+}
+
+/** The type of the Node condition that the manager writes. */
+export const problemCondition = 'HedgerowProblem';
 
 /** Nodes by name. */
 export type Nodes = ReadonlyMap<string, NodeFacts>;
@@ -18,10 +36,19 @@ interface NodeObject {
   readonly metadata: {
     readonly name: string;
     readonly uid?: string;
+    readonly deletionTimestamp?: string;
     readonly resourceVersion: string;
     readonly annotations?: Readonly<Record<string, string>>;
   };
-  readonly spec?: { readonly taints?: readonly { readonly key: string }[] };
+  readonly spec?: {
+    readonly unschedulable?: boolean;
+    readonly taints?: readonly { readonly key: string }[];
+  };
+  readonly status?: {
+    readonly nodeInfo?: { readonly machineID?: string };
+    readonly addresses?: readonly { readonly type: string; readonly address: string }[];
+    readonly conditions?: readonly Condition[];
+  };
 }
 
 interface NodeList {
@@ -43,6 +70,12 @@ interface Listed {
 }
 
 const outTaint = 'node.kubernetes.io/out-of-service';
+/** Karpenter never cordons, and the cluster autoscaler only with a flag. The last taint is Karpenter's before its version 1. */
+const drainTaints: ReadonlySet<string> = new Set([
+  'ToBeDeletedByClusterAutoscaler',
+  'karpenter.sh/disrupted',
+  'karpenter.sh/disruption',
+]);
 const leaveAnnotation = 'hedgerow.dev/leave';
 
 /** Nodes per page of a list. Each takes from a few hundred to a few thousand bytes. */
@@ -54,16 +87,23 @@ const steadyMs = 30_000;
  */
 const resumable: readonly string[] = ['kubernetes-down', 'kubernetes-busy'];
 
+interface WatchOptions {
+  /** The first pause of the backoff. */
+  readonly firstPauseMs?: number;
+  /** Called when a watch opens, and when a Node appears, disappears, or starts or stops draining. */
+  readonly onChange?: () => void;
+}
+
 /**
  * Watches the Kubernetes Nodes until the signal aborts, which the client must use too. The returned function gives the
  * current Nodes, or undefined between a failure and the next watch. `tell` receives each failure, unless it repeats the
- * last one. `firstPauseMs` is the first pause of the backoff.
+ * last one.
  */
 export function watchNodes(
   client: KubernetesClient,
   signal: AbortSignal,
   tell: (problem: string) => void,
-  firstPauseMs: number = 1_000,
+  { firstPauseMs = 1_000, onChange }: WatchOptions = {},
 ): () => Nodes | undefined {
   let listed: Listed | undefined;
   let current: Nodes | undefined;
@@ -93,6 +133,7 @@ export function watchNodes(
     listed = from.value;
     return watchFrom(client, listed, (isCurrent) => {
       current = isCurrent ? from.value.nodes : undefined;
+      onChange?.();
     });
   }
 }
@@ -111,14 +152,24 @@ async function watchFrom(
       failure = refuse(code, `Kubernetes ended the watch (${object.code}): ${object.message}.`);
       return;
     }
+    const isDraining = (): boolean | undefined =>
+      listed.nodes.get(object.metadata.name)?.isDraining;
+    const before = isDraining();
     if (type === 'DELETED') listed.nodes.delete(object.metadata.name);
     if (type === 'ADDED' || type === 'MODIFIED') note(listed.nodes, object);
     listed.version = object.metadata.resourceVersion;
+    if (isDraining() !== before) setCurrent(failure === undefined);
   };
   const version = encodeURIComponent(listed.version);
   const path = `/api/v1/nodes?watch=1&allowWatchBookmarks=true&resourceVersion=${version}`;
   const ended = await client.watch(path, take, () => setCurrent(true));
   return failure ?? ended;
+}
+
+/** Lists all Nodes. The request has no resource version, so the API answers with its latest state. Codes: those of the client. */
+export async function readNodes(client: KubernetesClient): Promise<Result<Nodes>> {
+  const listed = await listNodes(client);
+  return listed.ok ? ok(listed.value.nodes) : listed;
 }
 
 async function listNodes(client: KubernetesClient): Promise<Result<Listed>> {
@@ -136,9 +187,14 @@ async function listNodes(client: KubernetesClient): Promise<Result<Listed>> {
   }
 }
 
-function note(nodes: Listed['nodes'], { metadata, spec }: NodeObject): void {
+function note(nodes: Listed['nodes'], { metadata, spec, status }: NodeObject): void {
+  const isTainted = spec?.taints?.some(({ key }) => drainTaints.has(key)) ?? false;
   nodes.set(metadata.name, {
     uid: metadata.uid ?? metadata.name,
+    machineId: status?.nodeInfo?.machineID ?? '',
+    address: status?.addresses?.find(({ type }) => type === 'InternalIP')?.address,
+    isDraining: isTainted || spec?.unschedulable === true || Boolean(metadata.deletionTimestamp),
+    problem: status?.conditions?.find(({ type }) => type === problemCondition),
     isOut: spec?.taints?.some(({ key }) => key === outTaint) ?? false,
     isLeaving: metadata.annotations?.[leaveAnnotation] === 'true',
   });

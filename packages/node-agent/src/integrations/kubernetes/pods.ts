@@ -1,5 +1,5 @@
 /** Reads from the Kubernetes API which addresses pods have, and on which nodes agents run. */
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Address } from '@hedgerow/core/address';
 import { validAddresses } from '../../support/addresses.ts';
 import type { KubernetesClient } from './client.ts';
@@ -28,11 +28,14 @@ export interface PodAddress {
   readonly address: Address;
   /** The pod's `namespace/name`. */
   readonly holder: string;
+  /** The name of the pod's Node. */
+  readonly node: string;
 }
 
 /** Multus lists the addresses of a pod's further networks here. */
 const networkStatus = 'k8s.v1.cni.cncf.io/network-status';
 const pageSize = 200;
+const notPods = refuse('kubernetes', 'The Kubernetes response to /api/v1/pods is not a pod list.');
 
 /**
  * Lists the addresses of all pods, except pods that have finished or use the host's network. Codes: those of
@@ -47,6 +50,7 @@ export async function readPodAddresses(
     const query = `limit=${pageSize}${next && `&continue=${encodeURIComponent(next)}`}`;
     const page = await client.ask<PodList>('GET', `/api/v1/pods?${query}`);
     if (!page.ok) return page;
+    if (!Array.isArray(page.value.items)) return notPods;
     found.push(...page.value.items.flatMap(addressesOf));
     next = page.value.metadata?.continue ?? '';
   } while (next !== '');
@@ -61,6 +65,7 @@ export async function readAgentNodes(client: KubernetesClient): Promise<Result<r
   const selector = encodeURIComponent('app.kubernetes.io/name=hedgerow');
   const list = await client.ask<PodList>('GET', `/api/v1/pods?labelSelector=${selector}`);
   if (!list.ok) return list;
+  if (!Array.isArray(list.value.items)) return notPods;
   const agents = list.value.items.filter(
     ({ metadata, status }) =>
       metadata.labels?.['app.kubernetes.io/component'] === 'agent' && status?.phase === 'Running',
@@ -73,7 +78,11 @@ function addressesOf({ metadata, spec, status }: Pod): readonly PodAddress[] {
   const holder = `${metadata.namespace}/${metadata.name}`;
   const primary = (status?.podIPs ?? []).map(({ ip }) => ip);
   const texts = new Set([...primary, ...furtherAddresses(metadata.annotations?.[networkStatus])]);
-  return validAddresses([...texts]).map((address) => ({ address, holder }));
+  return validAddresses([...texts]).map((address) => ({
+    address,
+    holder,
+    node: spec?.nodeName ?? '',
+  }));
 }
 
 /**

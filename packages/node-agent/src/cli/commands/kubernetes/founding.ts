@@ -5,19 +5,22 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/crypto';
 import type { Pool } from '@hedgerow/core/pool';
+import type { Born } from '../../../agent/index.ts';
 import {
   type KubernetesClient,
   type PodAddress,
   readAgentNodes,
   readPodAddresses,
+  type Secret,
+  updateSecret,
   valueIn,
   writeValue,
 } from '../../../integrations/kubernetes/index.ts';
 import { parsePools } from '../init.ts';
 import { memberHere } from '../join.ts';
 import type { CommandContext } from '../types.ts';
-import { ensureKey, syncSecrets, withKey } from './secrets.ts';
-import { type Setting, tokenKey } from './setting.ts';
+import { ensureKey, needsKey, signerIn, syncSecrets, withKey } from './secrets.ts';
+import { appliedKey, type Setting, tokenKey } from './setting.ts';
 
 /** The cluster that the Secret's token belongs to. */
 interface Settled {
@@ -35,7 +38,7 @@ interface Settled {
 export async function ensureCluster(
   context: CommandContext,
   setting: Setting,
-  onCreated?: () => void,
+  onCreated?: (founder: Born) => Promise<unknown>,
 ): Promise<Result<Settled | undefined>> {
   const { client } = setting;
   const secret = await syncSecrets(setting);
@@ -54,12 +57,40 @@ export async function ensureCluster(
   if (!clear.ok) return clear;
   const made = await found(context, setting, pools.value);
   if (!made.ok) return made;
-  const written = await writeValue(client, secret.value, tokenKey, made.value);
-  if (written.ok) onCreated?.();
+  const written = await writeValue(client, secret.value, tokenKey, made.value.token);
+  if (written.ok) await onCreated?.(made.value);
   // Call `ensureCluster` again, which copies the token to the backup Secret before the cluster gets its first member.
   return written.ok || written.error.code === 'conflict'
     ? ensureCluster(context, setting, onCreated)
     : written;
+}
+
+/**
+ * Creates a cluster in place of the one whose token `secret` has, with the same authority key. No flag skips its check of the pods.
+ * Codes: `live-addresses`, `key-missing`, and `conflict` if the Secret has changed since it was read.
+ */
+export async function replaceCluster(
+  context: CommandContext,
+  setting: Setting,
+  secret: Secret,
+): Promise<Result<Born>> {
+  const { client, authoritySecret } = setting;
+  const pools = parsePools(context.config.newCluster.pools);
+  if (!pools.ok) return pools;
+  const pods = await readPodAddresses(client);
+  if (!pods.ok) return pods;
+  const unused = await checkUnused(pods.value, pools.value);
+  if (!unused.ok) return unused;
+  const signer = await signerIn(client, authoritySecret);
+  if (!signer.ok) return signer;
+  if (signer.value === undefined) return needsKey(setting, 'create a new cluster');
+  const made = await found(context, setting, pools.value);
+  if (!made.ok) return made;
+  const written = await updateSecret(client, secret, {
+    data: { [tokenKey]: Buffer.from(made.value.token).toString('base64') },
+    annotations: { [appliedKey]: undefined },
+  });
+  return written.ok ? made : written;
 }
 
 /**
@@ -123,12 +154,12 @@ export async function checkUnused(
   );
 }
 
-/** Creates a provisional cluster and returns its token. A node that joins with that token may admit others. */
+/** Creates a provisional cluster and returns its founder and token. A node that joins with that token may admit others. */
 async function found(
   { config }: CommandContext,
   { client, authoritySecret, ttlMs }: Setting,
   pools: readonly Pool[],
-): Promise<Result<string>> {
+): Promise<Result<Born & { readonly token: string }>> {
   const kept = await ensureKey(client, authoritySecret);
   if (!kept.ok) return kept;
   const [{ foundAside, foundingPath }, { firstToken }] = await Promise.all([
@@ -147,7 +178,8 @@ async function found(
     const made = foundAside({ stateDir, cluster, pools, authorities, authorityKey });
     if (!made.ok) return made;
     const state = foundingPath(stateDir);
-    return firstToken({ ...config, state }, pools, Date.now(), { ttlMs, role: 'operator' });
+    const token = firstToken({ ...config, state }, pools, Date.now(), { ttlMs, role: 'operator' });
+    return token.ok ? ok({ ...made.value, token: token.value }) : token;
   });
 }
 

@@ -8,6 +8,7 @@ import { signAddition, signProperties } from '@hedgerow/core/entries';
 import { rangeWarnings } from '@hedgerow/core/internal/pool';
 import { poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../../api/index.ts';
+import type { NodeAlarm } from '../../../contract/status.ts';
 import { loadAuthorityKey, signerOf } from '../../../identity/keys/index.ts';
 import { decodeToken } from '../../../identity/token/index.ts';
 import {
@@ -29,8 +30,10 @@ import { placeFile } from '../../placeFile.ts';
 import { hostWarnings } from '../../poolWarnings.ts';
 import { grow, newParts } from '../poolSpace.ts';
 import { checkUnused, ensureCluster } from './founding.ts';
-import { isRenewalDue, promoteAll } from './renewal.ts';
-import { checkKeyOffline, syncSecrets, withKey } from './secrets.ts';
+import { recordFounder, recoverJoining } from './lostCluster.ts';
+import { runNodeDuties } from './nodeDuties.ts';
+import { isRenewalDue, namesOnlyLost, promoteAll } from './renewal.ts';
+import { checkKeyOffline, needsKey, syncSecrets, withKey } from './secrets.ts';
 import { appliedKey, type Manager, tokenKey } from './setting.ts';
 
 const pauseMs = 5_000;
@@ -45,11 +48,24 @@ export async function manage(
   manager: Manager,
   statusFile: string | undefined,
 ): Promise<Result<void>> {
-  const { context, log } = manager;
   const stop = new AbortController();
-  void context.io.untilStopped().then(() => stop.abort());
+  const problems = new Map<string, NodeAlarm>();
+  const rounds = runRounds(manager, statusFile, stop.signal, problems);
+  const stopped = Promise.race([manager.context.io.untilStopped(), rounds]);
+  const duties = await runNodeDuties(manager, stopped, () => problems).finally(() => stop.abort());
+  return duties.ok ? rounds : duties;
+}
+
+/** Keeps in `problems` what the manager's Node must show. */
+async function runRounds(
+  manager: Manager,
+  statusFile: string | undefined,
+  signal: AbortSignal,
+  problems: Map<string, NodeAlarm>,
+): Promise<Result<void>> {
+  const { log, nodeName = '' } = manager;
   let last = '';
-  while (!stop.signal.aborted) {
+  while (!signal.aborted) {
     const outcome = await round(manager);
     const status = outcome.ok ? 'ok' : outcome.error.message.replaceAll('\n', ' ');
     if (status !== last) {
@@ -60,21 +76,27 @@ export async function manage(
       if (!written.ok) return written;
     }
     last = status;
+    if (!outcome.ok && outcome.error.code === 'cluster-lost') problems.set(nodeName, outcome.error);
+    else problems.clear();
     const isCostly = !outcome.ok && outcome.error.code === 'live-addresses';
-    await pause(isCostly ? livePauseMs : pauseMs, stop.signal);
+    await pause(isCostly ? livePauseMs : pauseMs, signal);
   }
   return ok(undefined);
 }
 
 async function round(manager: Manager): Promise<Result<unknown>> {
   const { context, client, authoritySecret, log } = manager;
-  const cluster = await ensureCluster(context, manager, () =>
-    log.info({}, 'created the cluster, with this node as its first member'),
-  );
+  const cluster = await ensureCluster(context, manager, (founder) => {
+    log.info({}, 'created the cluster, with this node as its first member');
+    // If this fails, the roster starts once the agent runs.
+    return recordFounder(manager, founder);
+  });
   if (!cluster.ok) return cluster;
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) {
     if (status.error.code !== 'agent-down') return status;
+    const recovered = await recoverJoining(manager);
+    if (!recovered.ok) return recovered;
     return refuse(
       'agent-down',
       'Waiting for the agent of this node, in the DaemonSet hedgerow. If it cannot join a cluster that was removed, see "Uninstall" in docs/how-to/kubernetes.md.',
@@ -128,7 +150,8 @@ async function renewToken(manager: Manager, self: string): Promise<Result<unknow
   if (!members.ok) return members;
   const token = decodeToken(`${valueIn(secret.value, tokenKey) ?? ''}`);
   const others = members.value.filter(({ member }) => member !== self);
-  if (token.ok && !isRenewalDue(token.value, others, ttlMs, Date.now())) return ok(undefined);
+  const isUsable = token.ok && !namesOnlyLost(token.value, members.value);
+  if (isUsable && !isRenewalDue(token.value, others, ttlMs, Date.now())) return ok(undefined);
   const ttlSeconds = Math.floor(ttlMs / 1000);
   const made = await callAgent(context.config.run, 'POST /v1/tokens', { ttlSeconds });
   if (!made.ok) return made;
@@ -251,11 +274,4 @@ async function widen(
   const grown = await grow(context.config, signer, plan.value, additionMs);
   if (grown.ok) log.info({}, `grew pool ${pool.name} to ${pool.prefix}`);
   return grown;
-}
-
-function needsKey({ authoritySecret }: Manager, action: string): Result<never> {
-  return refuse(
-    'key-missing',
-    `Cannot ${action} without the authority key. Put the key back into the Secret ${authoritySecret}; see docs/how-to/kubernetes.md.`,
-  );
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isRenewalDue } from './renewal.ts';
+import { isRenewalDue, namesOnlyLost } from './renewal.ts';
 
 const dayMs = 86_400_000;
 const token = (...named: readonly string[]) => ({
@@ -34,4 +34,10 @@ test('a token is renewed only if a new one would name more reachable sponsors', 
       ],
     ),
   ).toBe(false);
+});
+
+test('the last node renews a token that does not name it', () => {
+  const members = [{ ...operator('A'), connected: false }, operator('B')];
+  expect(namesOnlyLost(token('A'), members)).toBe(true);
+  expect(namesOnlyLost(token('A', 'B'), members)).toBe(false);
 });

@@ -35,6 +35,15 @@ export function isRenewalDue(
   return named.length < Math.min(mostNamed, sponsors.length);
 }
 
+/** True if every sponsor in the token is unreachable, as when this node is the last one left. */
+export function namesOnlyLost(
+  { dial }: Token,
+  members: readonly Pick<MemberReport, 'member' | 'connected'>[],
+): boolean {
+  const lost = members.filter(({ connected }) => !connected);
+  return dial.every((address) => lost.some(({ member }) => address.endsWith(member)));
+}
+
 /** How long to wait for an agent that was started at the same time as this command. */
 const patienceMs = 120_000;
 

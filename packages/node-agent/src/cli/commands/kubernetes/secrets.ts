@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import type { MemberId, Signer } from '@hedgerow/core/crypto';
 import {
   type KubernetesClient,
   openSecret,
@@ -15,6 +16,7 @@ import {
   valueIn,
   writeValue,
 } from '../../../integrations/kubernetes/index.ts';
+import { orderBy } from '../../authority.ts';
 import { appliedKey, offlineKey, type Setting, tokenKey } from './setting.ts';
 
 /** The data key in the Secret. It equals the file name that `hedgerow init` uses. */
@@ -40,6 +42,32 @@ export async function withKey<T>(
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** Loads the authority key. Undefined if its Secret has none. */
+export async function signerIn(
+  client: KubernetesClient,
+  name: string,
+): Promise<Result<Signer | undefined>> {
+  const { loadAuthorityKey, signerOf } = await import('../../../identity/keys/index.ts');
+  return withKey(client, name, async (path) => {
+    if (path === undefined) return ok(undefined);
+    const key = loadAuthorityKey(path);
+    return key.ok ? ok(signerOf(key.value)) : key;
+  });
+}
+
+/** Returns a function that signs an order with the key in this Secret. Without a key, it leaves the order to the agent. */
+export function orderFromSecret(
+  client: KubernetesClient,
+  name: string,
+  runDir: string,
+): (member: MemberId, what: 'forget' | 'leave') => ReturnType<typeof orderBy> {
+  return async (member, what) => {
+    const signer = await signerIn(client, name);
+    if (!signer.ok) return signer;
+    return signer.value === undefined ? ok({}) : orderBy(signer.value, runDir, member, what);
+  };
 }
 
 /** Creates the authority key if the Secret has none. If several pods try at once, the first write wins. */
@@ -69,6 +97,14 @@ export async function checkKeyOffline({
     `The Secret ${authoritySecret} has no authority key, so pools cannot change and new nodes may not become operators. ` +
       'Restore the key from your copy; see docs/how-to/kubernetes.md. If you keep it elsewhere on purpose, run: ' +
       `kubectl --namespace ${client.namespace} annotate secret ${authoritySecret} ${offlineKey}=offline`,
+  );
+}
+
+/** The refusal of an action that needs the authority key. */
+export function needsKey({ authoritySecret }: Setting, action: string): Result<never> {
+  return refuse(
+    'key-missing',
+    `Cannot ${action} without the authority key. Put the key back into the Secret ${authoritySecret}; see docs/how-to/kubernetes.md.`,
   );
 }
 

@@ -31,6 +31,10 @@ export interface Setting extends Flags {
 export interface Manager extends Setting {
   readonly context: CommandContext;
   readonly log: Log;
+  /** The Node that this pod runs on. The manifests of 0.4.0 and earlier do not set it. */
+  readonly nodeName: string | undefined;
+  readonly deletedMeansDestroyed: boolean;
+  readonly forgetDeletedAfterMs: number | undefined;
 }
 
 /** Adds the flags that name the Kubernetes Secrets. */

@@ -1,0 +1,121 @@
+/**
+ * What the manager does on a node that cannot join, because the sponsors in the join token have lost their Nodes. If other members
+ * remain, it points the token at them. If none does, it may create a new cluster: see docs/explanation/protocol/kubernetes-nodes.md.
+ */
+import { isIP } from 'node:net';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Born } from '../../../agent/index.ts';
+import { decodeToken, type ReadToken, tokenText } from '../../../identity/token/index.ts';
+import {
+  type Nodes,
+  readAgentNodes,
+  readNodes,
+  readSecret,
+  type Secret,
+  valueIn,
+  writeValue,
+} from '../../../integrations/kubernetes/index.ts';
+import {
+  hasLostNode,
+  isReinstalled,
+  type Roster,
+  readRoster,
+  rosterSecretOf,
+  writeRoster,
+} from '../../../integrations/nodeLifecycle/index.ts';
+import { checkUnused } from '../../../store/index.ts';
+import { replaceCluster } from './founding.ts';
+import { type Manager, tokenKey } from './setting.ts';
+
+/** The annotation on the join Secret with which an operator confirms that nothing is left of the cluster that it names. */
+const destroyedKey = 'hedgerow.dev/destroyed';
+const mostSponsors = 4;
+
+/** Does nothing unless this node has no member. Codes: `cluster-lost`, `live-addresses`, and those of the client. */
+export async function recoverJoining(manager: Manager): Promise<Result<unknown>> {
+  const { client, context, joinSecret, nodeName } = manager;
+  if (nodeName === undefined || !checkUnused(context.config.state).ok) return ok(undefined);
+  const secret = await readSecret(client, joinSecret);
+  if (!secret.ok) return secret;
+  const token = decodeToken(`${valueIn(secret.value, tokenKey)}`);
+  if (!token.ok) return token;
+  const { network } = token.value.invitation;
+  const stored = await readRoster(client, rosterSecretOf(joinSecret));
+  if (!stored.ok) return stored;
+  const roster = stored.value.roster?.network === network ? stored.value.roster : undefined;
+  const nodes = await readNodes(client);
+  if (!nodes.ok || !nodes.value.has(nodeName)) return nodes;
+  const remaining = (roster?.bindings ?? []).filter(
+    (each) =>
+      each.name !== nodeName &&
+      !hasLostNode(each, nodes.value) &&
+      !isReinstalled(each, nodes.value),
+  );
+  if (remaining.length > 0)
+    return redirectToken(manager, secret.value, token.value, remaining, nodes.value);
+  const agents = await readAgentNodes(client);
+  if (!agents.ok || agents.value.length > 0) return agents;
+  const doubt = doubtAbout(manager, roster);
+  if (doubt !== undefined && secret.value.metadata.annotations?.[destroyedKey] !== network) {
+    const command = `kubectl --namespace ${client.namespace} annotate --overwrite secret ${joinSecret} ${destroyedKey}=${network}`;
+    return refuse(
+      'cluster-lost',
+      `No agent runs that could admit this node, and ${doubt}. If no machine uses the cluster's addresses any more, run \`${command}\` to create a new cluster; otherwise that duplicates addresses`,
+    );
+  }
+  const founder = await replaceCluster(context, manager, secret.value);
+  if (!founder.ok) return founder;
+  manager.log.warn(
+    { former: network },
+    'created a new cluster, because no member of the last one is left',
+  );
+  return recordFounder(manager, founder.value);
+}
+
+/** Why the cluster may have outlived its Nodes. Undefined if it cannot have. */
+function doubtAbout(
+  { deletedMeansDestroyed }: Manager,
+  roster: Roster | undefined,
+): string | undefined {
+  if (roster === undefined) return "the cluster's members were never recorded";
+  if (roster.remainder !== undefined) return `the cluster had ${roster.remainder}`;
+  if (deletedMeansDestroyed) return undefined;
+  return 'the deleted Nodes may still run pods, because nodes.deletedMeansDestroyed is off';
+}
+
+/** Replaces the token's addresses, which are not signed, if none belongs to a remaining member. All agents listen on one port. */
+async function redirectToken(
+  { client, log }: Manager,
+  secret: Secret,
+  token: ReadToken,
+  remaining: Roster['bindings'],
+  nodes: Nodes,
+): Promise<Result<unknown>> {
+  const port = /\/tcp\/(\d+)/.exec(token.dial.join())?.[1];
+  const hosts = [...new Set(remaining.flatMap(({ name }) => nodes.get(name)?.address ?? []))];
+  const isUsable = token.dial.some((place) => {
+    const [, , host = '', , , , id] = place.split('/');
+    return id === undefined ? hosts.includes(host) : remaining.some(({ member }) => member === id);
+  });
+  if (isUsable || hosts.length === 0) return ok(undefined);
+  const dial = hosts.slice(0, mostSponsors).map((host) => `/ip${isIP(host)}/${host}/tcp/${port}`);
+  const text = tokenText({ ...token, dial });
+  if (!text.ok) return text;
+  log.info({ dial }, 'pointing the join token at members that still have a Node');
+  return writeValue(client, secret, tokenKey, text.value);
+}
+
+/** Starts the roster of a new cluster, so that it can be replaced even if this node is destroyed before its agent starts. */
+export async function recordFounder(
+  { client, joinSecret, nodeName: name }: Manager,
+  { member, network }: Born,
+): Promise<Result<unknown>> {
+  if (name === undefined) return ok(undefined);
+  const nodes = await readNodes(client);
+  const node = nodes.ok ? nodes.value.get(name) : undefined;
+  if (node === undefined) return nodes;
+  const stored = await readRoster(client, rosterSecretOf(joinSecret));
+  if (!stored.ok || stored.value.roster?.network === network) return stored;
+  const founder = { member, name, uid: node.uid, machineId: node.machineId, generation: 1 };
+  return writeRoster(client, stored.value, { network, bindings: [founder] });
+}

@@ -1,0 +1,231 @@
+/**
+ * The manager's work on Nodes: it tells the agents which members drain or have lost their Node, removes those of destroyed machines,
+ * and reports problems. Each job has its own loop, so that a slow API call never delays a drain.
+ *
+ * Two managers may run at once, as while one is evicted. Both derive their orders from the same Nodes, and every order is idempotent.
+ */
+import { ok, type Result } from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { callAgent } from '../../api/index.ts';
+import type { NodeAlarm } from '../../contract/status.ts';
+import { createAlarmPoll, createReporter, sayOnce } from '../controller/index.ts';
+import { type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
+import { writeConditions } from './conditions.ts';
+import { type ForgetCommand, lossProblems } from './problems.ts';
+import { planRemoval, type Remover, removeDestroyed } from './removal.ts';
+import { type Roster, updateRoster } from './roster.ts';
+import { readRoster, writeRoster } from './rosterStore.ts';
+import { readView, type View } from './view.ts';
+
+/** What following the Nodes needs. */
+interface FollowOptions extends Remover {
+  readonly rosterSecret: string;
+  readonly deletedMeansDestroyed: boolean;
+  /** Ends all loops. The Kubernetes client must use the same signal. */
+  readonly signal: AbortSignal;
+  /** The problems that the manager's other duties have found, by Node. */
+  otherProblems(): ReadonlyMap<string, NodeAlarm>;
+  readonly forgetCommand: ForgetCommand;
+  /** Adapts the advice in an alarm to this installation. */
+  reword(message: string): string;
+}
+
+/** The running loops. */
+interface Following {
+  readonly ended: Promise<unknown>;
+  /** The watched Nodes, or undefined while no watch is open. */
+  nodes(): Nodes | undefined;
+  deleted(): ReadonlySet<MemberId>;
+  /** If the manager's own node drains, waits until it has handed everything over, for at most `lingerMs`. */
+  finishOwnDrain(): Promise<void>;
+}
+
+interface Run extends FollowOptions {
+  readonly nodes: Following['nodes'];
+  /** The roster as it was last read or written. */
+  stored: Roster | undefined;
+  isRosterRead: boolean;
+  /** The last view, unless the Nodes or the agent are unavailable. */
+  view: View | undefined;
+  /** Ends the pause between two orders. */
+  wake: AbortController;
+  /** Since when the removal has had work, on the monotonic clock. */
+  removingSinceMs: number | undefined;
+}
+
+const lookMs = 2_000;
+const reportMs = 15_000;
+/** The minimum time between writes of one series of Events. */
+const quietMs = 60_000;
+/** The longest pause between two attempts at a removal. Each attempt lists all Nodes and pods. */
+const maxRetryMs = 30_000;
+/** A removal that takes this long is reported. Guardians wait up to 4 minutes for a machine that lost power. */
+const overdueMs = 300_000;
+/** How long an evicted manager may delay the drain of its node. It must be less than the pod's grace period. */
+const lingerMs = 20_000;
+
+/** Starts the loops. They log their failures, and keep trying. */
+export function followNodes(options: FollowOptions): Following {
+  const { client, signal, log } = options;
+  const warn = (problem: string): void => log.warn({}, `cannot watch the Nodes: ${problem}`);
+  const run: Run = {
+    ...options,
+    nodes: watchNodes(client, signal, warn, { onChange: () => run.wake.abort() }),
+    stored: undefined,
+    isRosterRead: false,
+    view: undefined,
+    wake: new AbortController(),
+    removingSinceMs: undefined,
+  };
+  signal.addEventListener('abort', () => run.wake.abort());
+  const loops = [keepOrdering(run), keepRecording(run), keepReporting(run)];
+  return {
+    ended: Promise.all([...loops, options.deletedMeansDestroyed && keepRemoving(run)]),
+    nodes: run.nodes,
+    deleted: () => run.view?.deleted ?? new Set(),
+    finishOwnDrain: () => finishOwnDrain(run),
+  };
+}
+
+/** Returns a function that logs each new failure of one job. The manager's main loop reports a missing agent. */
+function failureLog({ log, signal }: Run, job: string): (result: Result<unknown>) => void {
+  const say = sayOnce(log);
+  return (result) => {
+    if (result.ok || signal.aborted || result.error.code === 'agent-down') return say([]);
+    const advice = result.error.code === 'forbidden' ? ' Apply the current manifests.' : '';
+    say([`cannot ${job}: ${result.error.message}${advice}`]);
+  };
+}
+
+async function keepOrdering(run: Run): Promise<void> {
+  const note = failureLog(run, 'tell the agents which nodes drain');
+  while (!run.signal.aborted) {
+    run.wake = new AbortController();
+    note(await orderDrains(run));
+    await pause(lookMs, run.wake.signal);
+  }
+}
+
+async function orderDrains(run: Run): Promise<Result<unknown>> {
+  const nodes = run.isRosterRead ? run.nodes() : undefined;
+  const read = nodes ? await readView(run.runDir, nodes, run.stored) : ok(undefined);
+  run.view = read.ok ? read.value : undefined;
+  if (run.view === undefined) return read;
+  const draining: MemberId[] = [];
+  const deleted: MemberId[] = [];
+  for (const { member, name, isGone } of run.view.members) {
+    if (isGone) continue;
+    if (run.view.deleted.has(member)) deleted.push(member);
+    else if (run.view.nodes.get(name)?.isDraining) draining.push(member);
+  }
+  return callAgent(run.runDir, 'POST /v1/drains', { draining, deleted });
+}
+
+async function keepRecording(run: Run): Promise<void> {
+  const note = failureLog(run, 'record which Node each member has');
+  while (!run.signal.aborted) {
+    note(await record(run));
+    await pause(lookMs, run.signal);
+  }
+}
+
+/** Reads the roster at the start, and again before each change, because another manager may have written it. */
+async function record(run: Run): Promise<Result<unknown>> {
+  const { client, rosterSecret, view } = run;
+  const isCurrent =
+    view === undefined || JSON.stringify(view.roster) === JSON.stringify(run.stored);
+  if (run.isRosterRead && isCurrent) return ok(undefined);
+  const read = await readRoster(client, rosterSecret);
+  if (!read.ok) return read;
+  run.stored = read.value.roster;
+  run.isRosterRead = true;
+  run.wake.abort();
+  if (view === undefined) return read;
+  const roster = updateRoster(run.stored, view);
+  const written = await writeRoster(client, read.value, roster);
+  if (written.ok) run.stored = roster;
+  return written;
+}
+
+async function keepRemoving(run: Run): Promise<void> {
+  const note = failureLog(run, 'remove the members of deleted Nodes');
+  const say = sayOnce(run.log);
+  let last = { plan: '', atMs: 0 };
+  while (!run.signal.aborted) {
+    const { view } = run;
+    const { plain = [], forced = [] } = view ? planRemoval(view) : {};
+    const [plan, nowMs] = [`${plain};${forced}`, performance.now()];
+    if (view === undefined || plain.length + forced.length === 0) run.removingSinceMs = undefined;
+    else {
+      run.removingSinceMs ??= nowMs;
+      const retryMs = Math.min(last.atMs - run.removingSinceMs, maxRetryMs);
+      if (plan !== last.plan || nowMs - last.atMs >= retryMs) {
+        last = { plan, atMs: nowMs };
+        const obstacles = await removeDestroyed(run, view);
+        note(obstacles);
+        if (obstacles.ok) say(obstacles.value);
+      }
+    }
+    await pause(lookMs, run.signal);
+  }
+}
+
+async function keepReporting(run: Run): Promise<void> {
+  const { client, runDir, signal } = run;
+  const noteEvents = failureLog(run, 'report problems as Events');
+  const noteConditions = failureLog(run, 'report problems as conditions of the Nodes');
+  const report = createReporter(client, quietMs);
+  const poll = createAlarmPoll(async (member) => {
+    if (signal.aborted) return undefined;
+    const answer = await callAgent(runDir, 'GET /v1/node/alarms', { member });
+    return answer.ok ? answer.value : undefined;
+  });
+  while (!signal.aborted) {
+    const { view } = run;
+    const alarms = new Map<string, readonly NodeAlarm[]>();
+    for (const [name, all] of view ? await poll(view.status) : [])
+      alarms.set(
+        name,
+        all.map(({ code, message }) => ({ code, message: run.reword(message) })),
+      );
+    for (const [name, problem] of [...(await unrepairedLosses(run)), ...run.otherProblems()])
+      alarms.set(name, [...(alarms.get(name) ?? []), problem]);
+    const nodes = run.nodes();
+    if (nodes !== undefined) {
+      noteEvents(await report(alarms, nodes, performance.now()));
+      noteConditions(await writeConditions(client, alarms, nodes));
+    }
+    await pause(alarms.size === 0 ? lookMs : reportMs, signal);
+  }
+}
+
+/** The losses that the manager will not repair, or has failed to. */
+async function unrepairedLosses(run: Run): Promise<ReadonlyMap<string, NodeAlarm>> {
+  const { view, removingSinceMs } = run;
+  const isRepairing =
+    removingSinceMs !== undefined && performance.now() - removingSinceMs < overdueMs;
+  if (view === undefined || isRepairing) return new Map();
+  const drains = await callAgent(run.runDir, 'GET /v1/drains');
+  const stranding = drains.ok ? drains.value.deleted.filter(({ owned }) => owned > 0) : [];
+  return lossProblems(
+    view,
+    stranding.map(({ member }) => member),
+    run.forgetCommand,
+  );
+}
+
+/**
+ * A drain evicts the manager at the moment when it must give the order, and the next manager needs seconds to start. The drain waits
+ * for this pod, so the machine also stays on meanwhile.
+ */
+async function finishOwnDrain(run: Run): Promise<void> {
+  const deadline = AbortSignal.timeout(lingerMs);
+  while (!deadline.aborted) {
+    await orderDrains(run);
+    const drains = await callAgent(run.runDir, 'GET /v1/drains');
+    const self = run.view?.status.member;
+    const own = drains.ok && drains.value.draining.find(({ member }) => member === self);
+    if (!own || own.guards + own.owned === 0) return;
+    await pause(lookMs, deadline);
+  }
+}

@@ -1,0 +1,3 @@
+export { followNodes } from './follow.ts';
+export { hasLostNode, isReinstalled, type Roster } from './roster.ts';
+export { readRoster, rosterSecretOf, writeRoster } from './rosterStore.ts';

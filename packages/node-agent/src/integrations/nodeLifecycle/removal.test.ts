@@ -1,0 +1,90 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must, ok } from '@hedgerow/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { startApi } from '../../api/server.ts';
+import { testAgent } from '../../api/testAgent.ts';
+import type { ForgetReport } from '../../contract/departures.ts';
+import { planRemoval, removeDestroyed } from './removal.ts';
+import {
+  type ApiState,
+  clientOf,
+  member,
+  podOn,
+  silent,
+  threeNodes,
+  viewOf,
+} from './testCluster.ts';
+
+const twoLost = viewOf([silent('b'), silent('c')], ['a'], threeNodes);
+
+/** The orders that the agent gets, after the watch has shown `b` and `c` as deleted. */
+async function ordersWith(state: ApiState, more: Partial<ForgetReport> = {}): Promise<unknown> {
+  const runDir = mkdtempSync(join(tmpdir(), 'hedgerow-'));
+  const owned = [{ pool: 'default', prefix: '10.244.1.0/24', size: 256 }];
+  const aboutForget = (id: string) =>
+    ok({
+      ...silent(id),
+      isConnected: false,
+      lastHeardMs: null,
+      owned,
+      restMs: 0,
+      state: 'none',
+      ...more,
+    } as ForgetReport);
+  const forget = vi.fn(aboutForget);
+  const agent = {
+    ...testAgent,
+    status: () => twoLost.status,
+    members: () => twoLost.members,
+    aboutForget,
+    forget,
+  };
+  const api = must(await startApi(runDir, agent));
+  onTestFinished(async () => {
+    await api.close();
+    rmSync(runDir, { recursive: true });
+  });
+  const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
+  const signForce = async (_: unknown, ids: readonly string[]) =>
+    ok(ids.map((id) => ({ member: id, heir: 'a', by: 'key', signature: 'AAAA' })));
+  await removeDestroyed({ client: clientOf(state), runDir, log, signForce }, twoLost);
+  return forget.mock.calls;
+}
+
+test('force-forgets without a hold-down, although pods of the deleted Nodes are still listed', async () => {
+  const preview = { forceWith: ['b', 'c'], hasGuardians: true };
+  const orders = [{ member: 'b' }, { member: 'c' }];
+  expect(
+    await ordersWith({ uids: ['a'], pods: [podOn('b', '10.244.1.2')] }, { preview }),
+  ).toMatchObject([['b', { now: true, unsafe: { orders, allDestroyed: true } }]]);
+});
+
+test('only forgets while a silent member still has its Node', async () => {
+  expect(await ordersWith({ uids: ['a', 'c'] })).toEqual([['b', { now: true }]]);
+});
+
+test.each<[string, ApiState, Partial<ForgetReport>]>([
+  ['the watch was stale', { uids: ['a', 'b', 'c'] }, {}],
+  ['a page of the Nodes fails', { uids: ['a', 'fails'] }, {}],
+  ['the list of Nodes is empty', { uids: [] }, {}],
+  ['the pods are not listed', { uids: ['a'], pods: null }, {}],
+  ['a pod has an address', { uids: ['a', 'b2'], pods: [podOn('b', '10.244.1.2')] }, {}],
+  ['it has just connected', { uids: ['a'] }, { isConnected: true }],
+  ['its agent refuses connections', { uids: ['a'] }, { answers: 'another key' }],
+  ['it has durable addresses', { uids: ['a'] }, { durable: 1 }],
+])('removes no member if %s', async (_, state, report) => {
+  expect(await ordersWith(state, report)).toEqual([]);
+});
+
+test('an agent that has just started force-forgets no member', () => {
+  const status = { ...twoLost.status, upMs: 5_000 };
+  expect(planRemoval({ ...twoLost, status }).forced).toEqual([]);
+});
+
+test('force-forgets forgotten guardians without which another node has no quorum', () => {
+  const gone = ['b', 'c'].map((id) => silent(id, { isGone: true }));
+  const view = viewOf([...gone, member('d')], ['a', 'd'], threeNodes);
+  expect(planRemoval(view)).toEqual({ plain: [], forced: ['b', 'c'] });
+});

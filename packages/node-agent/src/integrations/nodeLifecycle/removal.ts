@@ -1,0 +1,140 @@
+/**
+ * Removes the members of destroyed machines, under `nodes.deletedMeansDestroyed`.
+ *
+ * Guarantees: each order rests on complete lists of the Nodes and pods that were read for it, never on the watch. No order names a
+ * member that answers, or one whose addresses a pod on an existing Node has. See docs/explanation/protocol/kubernetes-nodes.md.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { contains, prefixOf } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { GiveUpOrder } from '@hedgerow/core/entries';
+import type { Log } from '../../agent/index.ts';
+import { callAgent, type Encoded } from '../../api/index.ts';
+import type { ForgetReport } from '../../contract/departures.ts';
+import type { Status } from '../../contract/status.ts';
+import { nameOrId } from '../../support/text.ts';
+import {
+  type KubernetesClient,
+  type PodAddress,
+  readNodes,
+  readPodAddresses,
+} from '../kubernetes/index.ts';
+import { membersToForce, readView, silentIn, type View } from './view.ts';
+
+/** What a removal needs. */
+export interface Remover {
+  readonly client: KubernetesClient;
+  readonly runDir: string;
+  readonly log: Log;
+  /** Signs an authority's orders to force-forget these members, with the agent of `status` as the heir. */
+  signForce(
+    status: Status,
+    members: readonly MemberId[],
+  ): Promise<Result<readonly Encoded<GiveUpOrder>[]>>;
+}
+
+/** The next orders: a plain `forget` for each of some members, and one force-forget. */
+interface Plan {
+  readonly plain: readonly MemberId[];
+  readonly forced: readonly MemberId[];
+}
+
+/** Chooses the members to remove. A force-forget waits until every member that it must name is deleted and silent. */
+export function planRemoval(view: View): Plan {
+  const { status, members, deleted } = view;
+  const unconnected = members.filter(({ connected, isGone }) => !connected && !isGone);
+  // For a member that was forgotten without `--now`, another `forget` ends the pins.
+  const plain = [...unconnected, ...(status.pins ?? [])]
+    .map(({ member }) => member)
+    .filter((member) => deleted.has(member));
+  const destroyed = new Set([...silentIn(view)].filter((member) => deleted.has(member)));
+  const forced = membersToForce(view, destroyed);
+  const isCertain = forced.every((member) => destroyed.has(member));
+  return { plain, forced: isCertain ? forced : [] };
+}
+
+/** Sends the orders that are due, and returns what holds up the others. Codes: those of the client and the agent. */
+export async function removeDestroyed(
+  remover: Remover,
+  { roster }: View,
+): Promise<Result<readonly string[]>> {
+  const { client, runDir } = remover;
+  const pods = await readPodAddresses(client);
+  if (!pods.ok) return pods;
+  const nodes = await readNodes(client);
+  if (!nodes.ok) return nodes;
+  const view = await readView(runDir, nodes.value, roster);
+  if (!view.ok) return view;
+  const live = pods.value.filter(({ node }) => nodes.value.has(node));
+  const { plain, forced } = planRemoval(view.value);
+  const results: Result<unknown>[] = [];
+  for (const member of plain) results.push(await forget(remover, member, live));
+  results.push(await forceForget(remover, view.value, forced, live));
+  return ok(results.flatMap((result) => (result.ok ? [] : result.error.message)));
+}
+
+async function forget(
+  { runDir, log }: Remover,
+  member: MemberId,
+  live: readonly PodAddress[],
+): Promise<Result<unknown>> {
+  const report = await checkRemovable(runDir, member, live);
+  if (!report.ok) return report;
+  const { state, preview, name, message } = report.value;
+  if (state === 'running' || preview?.forceWith.length) return report;
+  if (preview?.obstacle !== undefined) return notRemoved(report.value, preview.obstacle);
+  const begun = await callAgent(runDir, 'POST /v1/forget', { member, now: true });
+  if (!begun.ok) return begun;
+  if (state === 'refused') return notRemoved(report.value, `${message}`);
+  log.info({ member, name }, `forgetting ${name}: its Node was deleted or replaced`);
+  return begun;
+}
+
+async function forceForget(
+  { runDir, log, signForce }: Remover,
+  view: View,
+  members: readonly MemberId[],
+  live: readonly PodAddress[],
+): Promise<Result<unknown>> {
+  const reports: ForgetReport[] = [];
+  for (const member of members) {
+    const report = await checkRemovable(runDir, member, live);
+    if (!report.ok || report.value.state === 'running') return report;
+    reports.push(report.value);
+  }
+  const [first] = reports;
+  if (first === undefined) return ok(undefined);
+  const orders = await signForce(view.status, members);
+  if (!orders.ok) return orders;
+  // The lost members may have held down space of earlier ones. That can end only if those were destroyed too.
+  const allDestroyed = view.members.every((each) => !each.isGone || view.deleted.has(each.member));
+  const unsafe = { orders: orders.value, allDestroyed };
+  const request = { member: first.member, now: true, unsafe };
+  const begun = await callAgent(runDir, 'POST /v1/forget', request);
+  if (!begun.ok) return begun;
+  if (begun.value.state === 'refused') return notRemoved(first, `${begun.value.message}`);
+  const names = reports.map(nameOrId).join(', ');
+  log.info({ members }, `force-forgetting ${names}: a quorum was lost with their Nodes`);
+  return begun;
+}
+
+/** Refuses a member that shows any sign of use. Code: `refused`. */
+async function checkRemovable(
+  runDir: string,
+  member: MemberId,
+  live: readonly PodAddress[],
+): Promise<Result<ForgetReport>> {
+  const report = await callAgent(runDir, 'GET /v1/forget', { member });
+  if (!report.ok) return report;
+  const { isConnected, answers, durable, owned } = report.value;
+  if (isConnected || answers !== undefined) return notRemoved(report.value, 'its agent answers');
+  if (durable) return notRemoved(report.value, 'it has durable addresses');
+  const prefixes = owned.map(({ prefix }) => prefixOf(prefix));
+  const pod = live.find(({ address }) => prefixes.some((prefix) => contains(prefix, address)));
+  if (pod === undefined) return report;
+  return notRemoved(report.value, `the pod ${pod.holder} has one of its addresses`);
+}
+
+function notRemoved(report: ForgetReport, why: string): Result<never> {
+  return refuse('refused', `${nameOrId(report)} is not forgotten yet: ${why}`);
+}

@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { updateRoster } from './roster.ts';
+import { member, silent, threeNodes, viewOf } from './testCluster.ts';
+
+test.each([
+  ['is off', [silent('b')], ['a', 'b'], []],
+  ['has no Node any more', [silent('b')], ['a'], ['b']],
+  ['has a new Node that has not joined', [silent('b')], ['a', 'b2'], ['b']],
+  ['has registered its Node again', [member('b')], ['a', 'b2'], []],
+  ['has returned with an empty disk', [silent('b'), member('b2')], ['a', 'b'], ['b']],
+  ['answers beside its namesake', [member('b'), member('b2')], ['a', 'b'], []],
+  ['is silent beside an older namesake', [member('b'), silent('b2')], ['a', 'b'], []],
+  ['never had a Node', [silent('edge')], ['a'], []],
+])('finds the deleted members when a member %s', (_, members, uids, deleted) => {
+  expect([...viewOf(members, uids, threeNodes).deleted]).toEqual(deleted);
+});
+
+test('of namesakes that were first seen together, the one that answers has the Node', () => {
+  expect([...viewOf([silent('b'), member('b2')], ['a', 'b']).deleted]).toEqual(['b']);
+  expect([...viewOf([silent('b'), silent('b2')], ['a', 'b']).deleted]).toEqual([]);
+});
+
+test("another cluster's roster deletes no member", () => {
+  expect(viewOf([silent('b')], ['a'], { ...threeNodes, network: 'other' }).deleted.size).toBe(0);
+});
+
+test('records what would outlive the Nodes, and keeps it while an agent starts', () => {
+  expect(threeNodes.remainder).toBeUndefined();
+  const { roster } = viewOf([member('b'), member('edge')], ['a', 'b']);
+  expect(roster.remainder).toBe('a member without a Node (edge)');
+  const alone = viewOf([], ['a']);
+  const starting = { ...alone, status: { ...alone.status, state: 'joining' as const } };
+  expect(updateRoster(roster, starting)).toEqual(roster);
+  const peers = [{ ...member('b'), lastHeardMs: 0, durable: 1 }];
+  const durable = { ...alone, status: { ...alone.status, peers } };
+  expect(updateRoster(roster, durable).remainder).toBe('durable addresses');
+});

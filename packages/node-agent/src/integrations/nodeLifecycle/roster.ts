@@ -1,0 +1,112 @@
+/**
+ * The roster records which Node each member ran on, because Kubernetes keeps nothing of a deleted Node. It does no I/O.
+ *
+ * Guarantee: a member that was never seen with a Node, such as a host outside Kubernetes, never counts as deleted.
+ */
+import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { MemberReport } from '../../contract/members.ts';
+import type { Status } from '../../contract/status.ts';
+import type { Nodes } from '../kubernetes/index.ts';
+
+/** A member and its Node. */
+export interface Binding {
+  readonly member: MemberId;
+  readonly name: string;
+  /** The Node's uid and machine id when the member last answered. */
+  readonly uid: string;
+  readonly machineId: string;
+  /** Orders the members of one name. Those that were first seen together have the same number. */
+  readonly generation: number;
+}
+
+/** What the manager stores about one cluster. */
+export interface Roster {
+  readonly network: NetworkId;
+  /** Includes departed members until the cluster drops them, because they can still pin blocks or be missed as guardians. */
+  readonly bindings: readonly Binding[];
+  /** What would remain of the cluster if all its Nodes were destroyed. */
+  readonly remainder?: string | undefined;
+}
+
+/** The cluster as the manager's agent reports it, and the Nodes. */
+export interface Observation {
+  readonly status: Status;
+  readonly members: readonly MemberReport[];
+  readonly nodes: Nodes;
+}
+
+/** The members that answer or, in a large cluster, that this node has not tried to reach. */
+export function answeringIn({ member, peers }: Status): ReadonlySet<MemberId> {
+  const others = peers.filter(({ connected, apart }) => connected || apart);
+  return new Set([member, ...others.map((peer) => peer.member)]);
+}
+
+/** Returns the roster after an observation. That of another cluster is discarded. */
+export function updateRoster(stored: Roster | undefined, seen: Observation): Roster {
+  const { status, members, nodes } = seen;
+  const before = stored?.network === status.network ? stored.bindings : [];
+  const bindings = new Map(before.map((binding) => [binding.member, binding]));
+  const answering = answeringIn(status);
+  for (const { member, name, isGone } of members) {
+    const [node, known] = [nodes.get(name), bindings.get(member)];
+    if (node === undefined || isGone || (known && !answering.has(member))) continue;
+    const generation = known?.generation ?? nextGeneration(before, name);
+    bindings.set(member, { member, name, uid: node.uid, machineId: node.machineId, generation });
+  }
+  // An agent that is still starting may not know all members yet.
+  if (status.state === 'ready') {
+    const listed = new Set(
+      [...members, ...status.peers, ...(status.pins ?? [])].map((each) => each.member),
+    );
+    for (const { member } of before) if (!listed.has(member)) bindings.delete(member);
+  }
+  const earlier = status.state !== 'ready' && before.length > 0 ? stored?.remainder : undefined;
+  const remainder = remainderOf(status, bindings) ?? earlier;
+  return { network: status.network, bindings: [...bindings.values()], remainder };
+}
+
+function nextGeneration(bindings: readonly Binding[], name: string): number {
+  const namesakes = bindings.filter((binding) => binding.name === name);
+  return 1 + Math.max(0, ...namesakes.map(({ generation }) => generation));
+}
+
+function remainderOf(status: Status, bindings: ReadonlyMap<MemberId, Binding>): string | undefined {
+  const { peers, pools, pins = [], sharedNames, migrations = [] } = status;
+  const outsider = [...peers, ...pins].find(({ member }) => !bindings.has(member));
+  if (outsider !== undefined) return `a member without a Node (${outsider.member})`;
+  const hasDurable =
+    peers.some((peer) => peer.durable) || pools.some((pool) => pool.durableAddresses);
+  if (hasDurable || sharedNames !== undefined) return 'durable addresses';
+  return migrations.length > 0 ? 'an unfinished migration' : undefined;
+}
+
+/** True if the member's Node was deleted, whether or not a new Node has its name. */
+export function hasLostNode({ name, uid }: Binding, nodes: Nodes): boolean {
+  return nodes.get(name)?.uid !== uid;
+}
+
+/** True if the member's Node now reports another machine id. */
+export function isReinstalled({ name, machineId }: Binding, nodes: Nodes): boolean {
+  const current = nodes.get(name)?.machineId ?? '';
+  return machineId !== '' && current !== '' && current !== machineId;
+}
+
+/** The members whose Node was deleted, or has returned with an empty disk and so as another member. */
+export function deletedIn(
+  { bindings }: Roster,
+  { status, members, nodes }: Observation,
+): ReadonlySet<MemberId> {
+  const answering = answeringIn(status);
+  const connected = new Set(members.filter((each) => each.connected).map(({ member }) => member));
+  const byName = new Map<string, readonly Binding[]>();
+  for (const each of bindings) byName.set(each.name, [...(byName.get(each.name) ?? []), each]);
+  const isReplaced = ({ member, name, generation }: Binding): boolean =>
+    !connected.has(member) &&
+    (byName.get(name) ?? []).some((other) =>
+      other.generation === generation
+        ? connected.has(other.member)
+        : other.generation > generation && answering.has(other.member),
+    );
+  const deleted = bindings.filter((each) => hasLostNode(each, nodes) || isReplaced(each));
+  return new Set(deleted.map(({ member }) => member));
+}

@@ -1,0 +1,147 @@
+// A node group in the lab, changed as an autoscaler or an upgrade changes it. It runs a Deployment behind a Service, and a StatefulSet
+// that fills a small pool. No step runs a Hedgerow command that changes anything.
+
+import { expect } from 'vitest';
+import type { NodeReport } from '../../packages/node-agent/src/contract/status.ts';
+import { type Lab, type NodeName, nodeNames } from './lab/lab.ts';
+import {
+  hedgerowInManager,
+  kubectlHedgerow,
+  type Pod,
+  podsOf,
+  serverContainer,
+  sourcesSeen,
+} from './workload.ts';
+
+/** The pool of the namespace `small`. It has one address for each pod of the StatefulSet. */
+export const smallPool = 'small=10.246.0.0/29,range=10.246.0.2-10.246.0.5';
+const replicas = { shop: 2, db: 4 };
+const serviceAddress = '10.96.0.90';
+
+/** What each tool sets on a Node before it evicts the pods. */
+const marks = {
+  kubectl: 'kubectl cordon $node',
+  autoscaler: 'kubectl taint node $node ToBeDeletedByClusterAutoscaler=1:NoSchedule',
+  karpenter: 'kubectl taint node $node karpenter.sh/disrupted:NoSchedule',
+};
+type Tool = keyof typeof marks;
+
+/** The machines of a lab that has Hedgerow as its pod network. */
+export class NodeGroup {
+  readonly #lab: Lab;
+  readonly #names = new Set<NodeName>(nodeNames);
+
+  constructor(lab: Lab) {
+    this.#lab = lab;
+  }
+
+  /** The running machines, oldest first. */
+  get names(): readonly NodeName[] {
+    return [...this.#names];
+  }
+
+  async startWorkloads(): Promise<void> {
+    const items = [
+      workload('Deployment', 'default', 'shop', {}),
+      workload('StatefulSet', 'small', 'db', { podManagementPolicy: 'Parallel' }),
+    ];
+    const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+    await this.#lab.sh(`kubectl create namespace small
+      kubectl apply -f - <<'END'\n${list}\nEND
+      kubectl expose deployment shop --port 80 --cluster-ip ${serviceAddress}`);
+    await this.expectServing();
+  }
+
+  /** Boots machines with empty disks, and waits until their Nodes are ready. */
+  async add(...names: readonly NodeName[]): Promise<void> {
+    await Promise.all(names.map(this.#lab.powerOn));
+    for (const name of names) this.#names.add(name);
+    await this.#lab.sh(`kubectl wait --for condition=Ready --timeout 9m node ${names.join(' ')}`);
+  }
+
+  async drain(name: NodeName, tool: Tool = 'kubectl'): Promise<void> {
+    const evict =
+      tool === 'kubectl'
+        ? 'kubectl drain $node --ignore-daemonsets --delete-emptydir-data --force'
+        : "kubectl delete pods -A --field-selector spec.nodeName=$node -l 'app.kubernetes.io/component!=agent'";
+    await this.#lab.sh(`node=${name}\n${marks[tool]}\n${evict}`);
+  }
+
+  /** Destroys machines and deletes their Nodes. It also deletes their pods, which Kubernetes does a minute later. */
+  async lose(...names: readonly NodeName[]): Promise<void> {
+    await Promise.all(names.map(this.#lab.destroy));
+    await this.#lab.sh(`kubectl delete nodes ${names.join(' ')}`);
+    for (const name of names) {
+      this.#names.delete(name);
+      const pods = `pods -A --field-selector spec.nodeName=${name}`;
+      await this.#lab.sh(`kubectl delete ${pods} --force --wait=false --ignore-not-found`);
+    }
+  }
+
+  /** Destroys a machine as soon as its drain ends. */
+  async remove(name: NodeName, tool?: Tool): Promise<void> {
+    await this.drain(name, tool);
+    await this.lose(name);
+  }
+
+  /** Replaces the three machines, each with another tool. A successor with a new name starts first. */
+  async replaceAll(successors: readonly NodeName[]): Promise<void> {
+    const tools = Object.keys(marks) as readonly Tool[];
+    for (const [at, name] of this.names.entries()) {
+      const successor = successors[at] as NodeName;
+      if (successor !== name) await this.add(successor);
+      await this.remove(name, tools[at]);
+      if (successor === name) await this.add(successor);
+    }
+  }
+
+  /** Waits until all pods run, and checks that they have distinct addresses and answer on them. */
+  async expectServing(): Promise<void> {
+    const lab = this.#lab;
+    const ready = `kubectl get pods -A -l 'app in (shop, db)' --no-headers | awk '{ print $3, $4 }' | uniq -c`;
+    await lab.eventually(
+      `[ "$(${ready} | xargs)" = '${replicas.shop + replicas.db} 1/1 Running' ]`,
+    );
+    const databases = await podsOf(lab, 'db', 'small');
+    const pods = [...databases, ...(await podsOf(lab, 'shop'))];
+    const addresses = pods.map(({ address }) => address);
+    expect(new Set(addresses).size).toBe(pods.length);
+    for (const { address } of databases) expect(address).toMatch(/^10\.246\.0\.[2-5]$/);
+    const client = databases[0] as Pod;
+    const seen = await sourcesSeen(lab, client, [...addresses, serviceAddress]);
+    expect(new Set(seen)).toEqual(new Set([client.address]));
+    await lab.sh(`${kubectlHedgerow} rollout status daemonset/hedgerow`);
+  }
+
+  /** The members, as the manager's node sees them. */
+  async members(): Promise<readonly NodeReport[]> {
+    return JSON.parse(await this.#lab.eventually(`${hedgerowInManager} status --json`)).nodes;
+  }
+
+  /** Waits until the running machines own every address, and hold none down. */
+  async expectWholePools(): Promise<void> {
+    const unusable = async (): Promise<readonly NodeReport[]> =>
+      (await this.members()).filter(({ told, owned }) => {
+        if (told === undefined) return owned.length > 0;
+        return told.pools.some(({ blocks }) => blocks.some(({ use }) => use === 'resting'));
+      });
+    await expect.poll(unusable, { interval: 2_000, timeout: 300_000 }).toEqual([]);
+  }
+}
+
+function workload(
+  kind: string,
+  namespace: string,
+  app: keyof typeof replicas,
+  more: object,
+): object {
+  const selector = { matchLabels: { app } };
+  const spec = { containers: [serverContainer], terminationGracePeriodSeconds: 1 };
+  const template = { metadata: { labels: { app } }, spec };
+  return {
+    apiVersion: 'apps/v1',
+    kind,
+    metadata: { name: app, namespace },
+    spec: { replicas: replicas[app], selector, template, ...more },
+  };
+}
