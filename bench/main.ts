@@ -88,6 +88,10 @@ const parts: Readonly<Record<string, Part>> = {
     file: 'repair.ts',
     what: 'the return of deleted routes and rules, as root: four minutes',
   },
+  drain: {
+    file: 'drain.ts',
+    what: "how soon a drained node's address serves elsewhere: two minutes",
+  },
   zones: { file: 'zones.ts', what: 'a pool per zone for 3 and 30 zones, simulated: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },

@@ -74,6 +74,7 @@ test('a draining node hands over all space, also after a reboot, and still start
   await cedar.untilReady();
   await add(cedar, 'pods', 'daemon');
   await until('cedar owns one block', () => alder.drains().draining[0]?.owned === 64);
+  must(await cedar.allocateDurable({ name: 'gateway', pools: ['pods'], waitMs }));
   must(await cedar.allocateDurable({ name: 'printer', pools: ['devices'], waitMs }));
 });
 
@@ -115,4 +116,7 @@ test('the last node reboots alone, and new nodes join it', async () => {
   for (const agent of joined) await add(agent, 'pods', 'web');
   must(alder.forget(cedar.member, { now: true }));
   await until('the block of cedar has returned', () => ownedBy(cedar).length === 0);
+  await until('its durable address has an heir', async () =>
+    must(await alder.listDurable()).some(({ name }) => name === 'gateway'),
+  );
 });

@@ -75,6 +75,12 @@ export const sampleMessages: readonly object[] = [
   { type: 'disowned', disowned },
   { type: 'pins', id: hash, members: hash },
   { type: 'pinsStored', id: hash },
+  {
+    type: 'drains',
+    order: { sequence: 1, draining: [member], deleted: [], by: member, signature },
+    leftMs: 1,
+  },
+  { type: 'cooldowns', blocks: [{ ...piece, leftMs: 1 }] },
   { type: 'census', ...census, orders: [{ member, heir: member, by: member, signature }] },
   {
     type: 'censusAnswer',

@@ -3,7 +3,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { releaseBuild } from '../support/releases.ts';
+import { lastRelease, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { createHome, createNode, type TestNode, thisBuild } from '../support/testNode.ts';
@@ -12,10 +12,10 @@ import { Workload } from './workload.ts';
 
 /** The last release. The soak tier adds the earlier ones. */
 const releases = sample(
-  ['eb43d63f', '0e8b7175', 'e56d9ee1', 'c46d6a8b', 'cab37533', 'e8c07f81', '43d9bbca', '45f18412'],
+  [lastRelease, '0e8b7175', 'e56d9ee1', 'c46d6a8b', 'cab37533', 'e8c07f81', '43d9bbca', '45f18412'],
   Number.MAX_SAFE_INTEGER,
 );
-const withNameLog = ['eb43d63f', '0e8b7175', 'e56d9ee1'];
+const withNameLog = [lastRelease, '0e8b7175', 'e56d9ee1'];
 /** Small, so that a node must ask the others for space. Four of the 128 addresses are reserved. */
 const pool = 'default=10.87.0.0/25,block=29,rest=0s';
 const usable = 124;

@@ -2,11 +2,13 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { lastRelease } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
+import { mustRun } from '../support/run.ts';
 import { createSubnets } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
-import { builtPackage } from './builtPackage.ts';
+import { builtPackage, releasePackage } from './builtPackage.ts';
 
 const needs = {
   root: true,
@@ -63,6 +65,20 @@ describe.skipIf(requires(needs))('a host that boots alone', { timeout }, () => {
     await peer.powerOn();
     await expect.poll(running, patiently).toBe('docker podman sidecar');
   });
+
+  it.skipIf(requires({ release: lastRelease }))(
+    'goes back to the last release, and forward again',
+    async () => {
+      const old = await releasePackage(lastRelease);
+      await mustRun('sh', ['-c', '"$@" dd of=/root/old.deb bs=1M <"$0"', old, ...host.enter()]);
+      for (const file of ['old.deb', 'hedgerow_*.deb']) {
+        await host.sh(`dpkg --force-depends -i ${file}; hedgerow status --wait ready; hedgerow up`);
+        expect(await running()).toBe('docker podman sidecar');
+        await host.sh(`address=$(docker inspect --format {{.NetworkSettings.Networks.hedgerow.IPAddress}} docker)
+        for each in docker podman; do $each run --rm --cap-add NET_RAW --network hedgerow busybox ping -c 1 -w 30 $address; done`);
+      }
+    },
+  );
 
   it('warns at a purge, which removes the Docker network', async () => {
     await host.sh('docker rm -f sidecar docker');

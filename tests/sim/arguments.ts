@@ -5,7 +5,8 @@ import { checkFaults, type Faults, type Script } from '@hedgerow/core/testing';
 
 const options = {
   seed: { type: 'string', default: '1' },
-  nodes: { type: 'string', default: '5' },
+  nodes: { type: 'string' },
+  rounds: { type: 'string', default: '10' },
   hours: { type: 'string', default: '1' },
   steps: { type: 'string' },
   faults: { type: 'string' },
@@ -17,6 +18,7 @@ const options = {
   main: { type: 'boolean', default: false },
   night: { type: 'boolean', default: false },
   'name-log': { type: 'boolean', default: false },
+  'node-group': { type: 'boolean', default: false },
   trace: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
 } as const;
@@ -38,6 +40,9 @@ export interface Arguments {
   readonly claims: boolean;
   readonly main: boolean;
   readonly 'name-log': boolean;
+  readonly 'node-group': boolean;
+  /** How often `--node-group` replaces every node. */
+  readonly rounds: number;
   readonly trace: boolean;
   readonly help: boolean;
 }
@@ -51,8 +56,9 @@ export function readArguments(args: readonly string[]): Arguments {
     faults,
     for: lasts,
     hours,
-    nodes,
+    nodes = values['node-group'] ? '50' : '5',
     replay,
+    rounds,
     seed,
     shrink,
     steps,
@@ -62,7 +68,8 @@ export function readArguments(args: readonly string[]): Arguments {
     ...flags,
     main: flags.main || flags.night,
     seed: numberOf('seed', seed, 0),
-    nodes: numberOf('nodes', nodes, 1),
+    nodes: numberOf('nodes', nodes, flags['node-group'] ? 2 : 1),
+    rounds: numberOf('rounds', rounds, 1),
     hours: numberOf('hours', hours, 0),
     steps: steps === undefined ? undefined : numberOf('steps', steps, 1),
     faults: faults === undefined ? undefined : faultsOf(faults),
@@ -89,10 +96,25 @@ const overridden: Readonly<Record<string, readonly string[]>> = {
     'main',
     'night',
   ],
+  'node-group': [
+    'hours',
+    'steps',
+    'faults',
+    'shrink',
+    'checkpoints',
+    'replay',
+    'claims',
+    'main',
+    'night',
+    'name-log',
+    'trace',
+  ],
   replay: ['seed', 'nodes', 'hours', 'steps', 'faults', 'for', 'shrink'],
 };
 
 function checkCombination(given: readonly string[]): void {
+  if (given.includes('rounds') && !given.includes('node-group'))
+    throw new Error('--rounds needs --node-group');
   for (const name of given) {
     const other = overridden[name]?.find((each) => given.includes(each));
     if (other !== undefined) throw new Error(`--${name} determines the run: leave out --${other}`);

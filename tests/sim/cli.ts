@@ -14,19 +14,22 @@ import { mainMix } from '@hedgerow/node-agent/testing';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { type Arguments, readArguments } from './arguments.ts';
 import { runNameLogSeeds } from './nameLog/seeds.ts';
+import { runNodeGroupSeeds } from './nodeGroup/seeds.ts';
 import { checkpointCounts, countsText } from './report/checkpointCounts.ts';
 import { shrinkTimer } from './shrinkTimer.ts';
 
 const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--shrink 2m] [--claims] [--main] [--checkpoints N] [--trace]
 npm run sim -- --replay FILE [--claims] [--main] [--checkpoints N] [--trace]
 npm run sim -- --name-log [--seed N] [--for 10m] [--trace]
+npm run sim -- --node-group [--seed N] [--nodes 50] [--rounds 10] [--for 10m]
 
 Runs one seed, or with --for as many as fit, from --seed on. --faults takes rates by name, {"lose":0.1}; without it
 each seed draws its own mix. --claims: the real run directory over files in memory, in place of a model. --main (or --night): the cluster and
 faults that the main mix draws for the seed. --checkpoints: the cluster makes a checkpoint every N entries.
 --steps: the faults end after N steps, and the cluster then settles.
 A run that violates an invariant is shrunk and written to a file for --replay. --shrink limits the time for that; 0 skips it.
---name-log: simulates the protocol of pools with durable=only instead. Its runs are not shrunk.`;
+--name-log: simulates the protocol of pools with durable=only instead. Its runs are not shrunk.
+--node-group: drains and replaces every node in each round, a third at once.`;
 
 const values = argumentsOrExit();
 
@@ -46,6 +49,7 @@ process.exitCode = main();
 function main(): number {
   if (values.help) return say(usage, 0);
   if (values['name-log']) return runNameLogSeeds(values);
+  if (values['node-group']) return runNodeGroupSeeds(values);
   return values.script ? replay(values.script) : runSeeds();
 }
 

@@ -9,6 +9,9 @@ import { mustRun } from './run.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const cache = join(root, '.cache');
 
+/** The last release. Tests upgrade from it, and go back to it. */
+export const lastRelease = 'eb43d63f';
+
 /** A release as its own `npm run build` leaves it. */
 export interface ReleaseBuild {
   /** Its sources, with dependencies installed. */

@@ -6,6 +6,7 @@ import { bursts } from './bursts.ts';
 import { checkpoints } from './checkpoints.ts';
 import { coalescing } from './coalescing.ts';
 import { copies } from './copies.ts';
+import { drains } from './drains.ts';
 import { durable } from './durable.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
@@ -71,6 +72,7 @@ export const mutants: readonly Mutant[] = [
   ...sharedNames,
   ...handover,
   ...zones,
+  ...drains,
   ...durable,
   ...unguarded,
   ...copies,

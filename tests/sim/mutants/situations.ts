@@ -6,6 +6,13 @@ import { catchingUp } from './catchingUp.ts';
 import { copying } from './copying.ts';
 import { deadEnds } from './deadEnds.ts';
 import { deciding } from './deciding.ts';
+import {
+  cordoned,
+  deletedWhileRunning,
+  drainedInCooldown,
+  forgedDrain,
+  scaledToOne,
+} from './draining.ts';
 import { edgeSites } from './edgeSites.ts';
 import { fixedAddresses } from './fixedAddresses.ts';
 import { following } from './following.ts';
@@ -206,6 +213,11 @@ export const situations = {
   wantedApart,
   restricted,
   rezoned,
+  cordoned,
+  scaledToOne,
+  deletedWhileRunning,
+  drainedInCooldown,
+  forgedDrain,
   grownApart,
   gaveWay,
   gossipBurst,

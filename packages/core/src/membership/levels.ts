@@ -6,7 +6,7 @@
  * below that level.
  *
  * An announcement of a level travels in an envelope (`entries/envelope.ts`), which agents of level 0 relay unread. It
- * never goes stale, because the state database of an upgraded agent does not open in an earlier release.
+ * never goes stale, because an agent's state database does not open in a release below the level that it has announced.
  */
 import { encode } from 'cborg';
 import * as z from 'zod';

@@ -21,6 +21,8 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 import { claimsRunDir } from './claimsRunDir.ts';
+import { drainsComplete, openBlocksKept } from './drains/checkers.ts';
+import { drainActions, drainEvents } from './drains/events.ts';
 import { durableActions, durableNames, removeDurableHolder } from './durable.ts';
 import { forgetAfter } from './forgetAfter.ts';
 import { devicePool } from './nameLog/pool.ts';
@@ -63,6 +65,7 @@ const scriptedShares = {
   nameLog: 0.25,
   pinnedBlocks: 0.35,
   slowHardware: 0.3,
+  drains: 0.3,
 };
 
 type Feature = keyof typeof shares | keyof typeof scriptedShares | 'zonedPools';
@@ -110,6 +113,7 @@ const faultEvents: readonly FaultEvent[] = [
   sharedNames,
   bootForgotten,
   slowHardware,
+  ...drainEvents,
 ];
 
 /** The features of a seed. */
@@ -141,7 +145,13 @@ export function mainMix(seed: number): ReturnType<Preset> {
     tuning: tuningOf(has, random),
     faultEvents,
     runDir: claimsRunDir,
-    checkers: () => [...allCheckers(), answeredStaysHeld(), sharedNamesServed()],
+    checkers: () => [
+      ...allCheckers(),
+      answeredStaysHeld(),
+      sharedNamesServed(),
+      openBlocksKept(),
+      drainsComplete(),
+    ],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
     featureLevels: has('olderAgents') ? [older, featureLevel, older] : [featureLevel],
     countsWaiters: true,
@@ -199,6 +209,7 @@ function scriptedActions(
       ? [action(30_000, bootForgotten, { node: new Random(seed, 65).below(1024), clock: seed % 4 })]
       : []),
     ...(has('slowHardware') ? slowHardwareActions(new Random(seed, 66)) : []),
+    ...(has('drains') ? drainActions(new Random(seed, 71), lastsMs) : []),
     ...(has('requestedAddresses') ? requestActions(new Random(seed, 64), lastsMs) : []),
   ];
 }

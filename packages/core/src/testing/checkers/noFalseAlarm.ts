@@ -32,7 +32,15 @@ const causes: Readonly<Record<string, readonly string[]>> = {
   storage: ['writeError', 'diskFull'],
   clone: ['clone', 'rollback', 'lostWrite', 'restore', 'lostTail', 'slander', 'suspect'],
   abstains: ['rollback', 'lostWrite', 'restore', 'lostTail', 'clone', 'wipe', 'forgetUnsafe'],
-  forgotten: ['forget', 'leave', 'leaveLive', 'wrongForget', 'forgetUnsafe'],
+  forgotten: [
+    'deleteRunning',
+    'drainReplace',
+    'forget',
+    'leave',
+    'leaveLive',
+    'wrongForget',
+    'forgetUnsafe',
+  ],
   isolated: ['forgetAfter'],
   revoked: ['revoke'],
 };

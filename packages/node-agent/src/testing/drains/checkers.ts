@@ -1,0 +1,96 @@
+/** The invariants of drains. */
+import { defaultRestMs } from '@hedgerow/core/book';
+import { isDraining } from '@hedgerow/core/internal/drains';
+import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
+import type { Checker, Machine, World } from '@hedgerow/core/testing';
+import { isWorking } from '../probes.ts';
+import { afterFaultsMs } from './events.ts';
+import { startedManager } from './manager.ts';
+
+/** The events in which an operator confirms that a machine is off. */
+const forgets = ['forget', 'wrongForget', 'forgetUnsafe'];
+
+/** Checks that only an operator's `forget` seals a register that has an open block. */
+export function openBlocksKept(): Checker {
+  return {
+    invariant: 'S25',
+    says: 'a drain order takes no open block',
+    register({ cluster, name }, before, after) {
+      if (!after.sealed || startedManager(cluster) === undefined) return undefined;
+      if (forgets.some((each) => cluster.tried.has(each))) return undefined;
+      const open = before?.holdings.find(({ use }) => use === 'committed');
+      return open && `${name} is forgotten without an order, although ${open.prefix} is open`;
+    },
+  };
+}
+
+/**
+ * Checks that an address that a draining node has released serves elsewhere only after the default cooldown. It is for
+ * runs without lost messages, wrong clocks or requested addresses.
+ */
+export function cooldownsTravel(): Checker {
+  const released = new Map<number, { readonly node: Machine; readonly atMs: number }>();
+  return {
+    invariant: 'S25',
+    says: 'a cooldown travels with its block',
+    freed(node, address) {
+      if (node.state && isDraining(node.state))
+        released.set(address, { node, atMs: node.cluster.nowMs });
+    },
+    claimed({ cluster, name }, address) {
+      const last = released.get(address);
+      if (last === undefined || last.node.name === name) return undefined;
+      const passedMs = Math.ceil(cluster.nowMs - last.atMs);
+      if (passedMs >= defaultRestMs) return undefined;
+      return `${name} allocates ${cluster.space.textOf(address)} ${passedMs} ms after ${last.node.name} released it`;
+    },
+  };
+}
+
+/** Checks once, some minutes after the faults, that draining nodes have handed over their seats and their reserve. */
+export function drainsComplete(): Checker {
+  let isChecked = false;
+  return {
+    invariant: 'L16',
+    says: 'a draining node hands over its seats and its reserve',
+    stepped({ cluster }) {
+      const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = cluster;
+      if (isChecked || nowMs < healedAtMs + afterFaultsMs - 30_000) return undefined;
+      isChecked = true;
+      return leftOnDraining(cluster);
+    },
+  };
+}
+
+/** What a draining node still has, if all members are healthy and at least three of them stay. */
+export function leftOnDraining(cluster: World): string | undefined {
+  const manager = startedManager(cluster);
+  const running = cluster.nodes.filter(({ isUp }) => isUp);
+  if (manager === undefined || cluster.liars.size > 0 || !running.every(isHealthy))
+    return undefined;
+  if (running.filter((node) => manager.stays(node)).length < 3) return undefined;
+  for (const { member, name, state, disk } of running.filter((node) => !manager.stays(node))) {
+    const guarded = running.find((owner) =>
+      cluster.registers
+        .setsOf(owner.member)
+        .at(-1)
+        ?.members.some((each) => each.member === member),
+    );
+    if (guarded !== undefined) return `${name} drains, and is still a guardian of ${guarded.name}`;
+    const kept = disk.register.estate.holdings.find(({ pool, prefix, use }) => {
+      const { zone, durable } = state?.pools.get(pool) ?? {};
+      const mayStay =
+        zone || durable || state?.fences?.has(pool) || cluster.isTainted(pool, prefix);
+      return use === 'reserve' && !mayStay;
+    });
+    if (kept !== undefined) return `${name} drains, and still has ${kept.prefix} in reserve`;
+  }
+  return undefined;
+}
+
+function isHealthy(node: Machine): boolean {
+  const { state } = node;
+  return (
+    state !== undefined && isWorking(node) && hasConfirmedQuorum(state) && state.alarms.size === 0
+  );
+}

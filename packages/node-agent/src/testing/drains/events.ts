@@ -1,0 +1,104 @@
+/** Drains in the main mix. They have their own random stream, so they change no other draw of a seed. */
+import {
+  type Action,
+  action,
+  type FaultEvent,
+  type Machine,
+  nodeAt,
+  type Random,
+  type World,
+} from '@hedgerow/core/testing';
+import { play } from '../probes.ts';
+import { managerOf, startedManager } from './manager.ts';
+
+/** The order stays in force for this long after the faults, so that a checker can judge its result. Milliseconds. */
+export const afterFaultsMs = 360_000;
+/** A cloned guardian is tolerated only in sets of four or more, and a drain must not make them smaller. */
+const fewestWithClone = 6;
+
+function drainEvent(
+  name: string,
+  says: string,
+  begin: (node: Machine, later: (step: () => void) => void) => void,
+): FaultEvent {
+  return {
+    name,
+    args: [
+      { name: 'node', says: 'the node', least: 0, most: 1023 },
+      { name: 'afterMs', says: 'the time until the second step', least: 0, most: 600_000 },
+    ],
+    hourly: () => 0,
+    draw: (random) => [random.below(1024), Math.round(random.scaled(200, 600_000))],
+    play(cluster, [pick, afterMs = 0]) {
+      const node = nodeAt(cluster, pick);
+      if (endangersClone(cluster)) return undefined;
+      if (startedManager(cluster) === undefined) stopAfterFaults(cluster);
+      begin(node, (step) =>
+        cluster.after(afterMs, () => cluster.healedAtMs === undefined && step()),
+      );
+      return `${node.name} ${says} after ${afterMs} ms`;
+    },
+  };
+}
+
+function endangersClone(cluster: World): boolean {
+  if (cluster.nodes.every(({ member }) => cluster.nodesOf(member).length === 1)) return false;
+  const staying = cluster.nodes.filter(
+    (node) => !node.isGone && startedManager(cluster)?.stays(node) !== false,
+  );
+  return new Set(staying.map(({ member }) => member)).size <= fewestWithClone;
+}
+
+function stopAfterFaults(cluster: World): void {
+  if (cluster.healedAtMs === undefined)
+    return cluster.after(10_000, () => stopAfterFaults(cluster));
+  const manager = managerOf(cluster);
+  cluster.after(afterFaultsMs, () => {
+    manager.restore(...cluster.nodes);
+    manager.stop();
+  });
+}
+
+/** Drains a node, and ends its containers. Every third node keeps one, as for a DaemonSet. */
+function evict(node: Machine): void {
+  managerOf(node.cluster).drain(node);
+  const kept = node.index % 3 === 2 ? 1 : 0;
+  for (let left = node.containers.running.length; left > kept; left -= 1) node.containers.del(0);
+}
+
+/** The simulated events that drain and delete nodes. */
+export const drainEvents: readonly FaultEvent[] = [
+  drainEvent('cordon', 'drains with its containers, and is uncordoned', (node, later) => {
+    managerOf(node.cluster).drain(node);
+    later(() => managerOf(node.cluster).restore(node));
+  }),
+  drainEvent('drainReboot', 'drains, and reboots', (node, later) => {
+    evict(node);
+    later(() => play(node.cluster, action(0, 'reboot', { node: node.index, downMs: 20_000 })));
+  }),
+  drainEvent('drainReplace', 'drains, and is replaced', (node, later) => {
+    evict(node);
+    later(() => {
+      play(node.cluster, action(0, 'churn', { node: node.index }));
+      if (node.isDead) managerOf(node.cluster).delete(node);
+    });
+  }),
+  drainEvent(
+    'deleteRunning',
+    'is reported as deleted although it runs, and is cut off',
+    (node, later) => {
+      managerOf(node.cluster).delete(node);
+      later(() =>
+        play(node.cluster, action(0, 'partition', { apart: [node.index], lastsMs: 300_000 })),
+      );
+    },
+  ),
+];
+
+/** Draws up to eight drains and deletions. */
+export function drainActions(random: Random, lastsMs: number): readonly Action[] {
+  return Array.from({ length: 1 + random.below(8) }, () => {
+    const { name, draw } = drainEvents[random.below(drainEvents.length)] as FaultEvent;
+    return { atMs: random.below(lastsMs), name, args: draw(random) };
+  });
+}

@@ -1,0 +1,105 @@
+/** Stands for the Kubernetes manager in a simulated cluster: it repeats the drain order on one node. */
+import { fakeSigner } from '@hedgerow/core/crypto';
+import { signAdmission } from '@hedgerow/core/entries';
+import type { Machine, World } from '@hedgerow/core/testing';
+
+/** The interval at which the manager repeats its order. */
+const roundMs = 5_000;
+
+const managers = new WeakMap<World, Manager>();
+
+/** The cluster's manager, which starts on first use. */
+export function managerOf(cluster: World): Manager {
+  const manager = managers.get(cluster) ?? new Manager(cluster);
+  managers.set(cluster, manager);
+  return manager;
+}
+
+/** The cluster's manager, if it has been used. */
+export function startedManager(cluster: World): Manager | undefined {
+  return managers.get(cluster);
+}
+
+/** The lists of draining and deleted machines, and the node from which they are ordered. */
+export class Manager {
+  readonly draining: Set<Machine> = new Set();
+  readonly deleted: Set<Machine> = new Set();
+  readonly #cluster: World;
+  #node: Machine | undefined;
+  #isStopped = false;
+
+  constructor(cluster: World) {
+    this.#cluster = cluster;
+    const round = (): void => {
+      if (this.#isStopped) return;
+      this.#order();
+      cluster.after(roundMs, round);
+    };
+    round();
+  }
+
+  drain(...nodes: readonly Machine[]): void {
+    for (const node of nodes) this.draining.add(node);
+    this.#order();
+  }
+
+  /** Reports the machines as deleted, whether or not they run. */
+  delete(...nodes: readonly Machine[]): void {
+    for (const node of nodes) {
+      this.draining.delete(node);
+      this.deleted.add(node);
+    }
+    this.#order();
+  }
+
+  /** Takes the machines off both lists. */
+  restore(...nodes: readonly Machine[]): void {
+    for (const node of nodes) {
+      this.draining.delete(node);
+      this.deleted.delete(node);
+    }
+    this.#order();
+  }
+
+  /** Ends the manager, so that its last order lapses. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** True if the machine is on neither list. */
+  stays(node: Machine): boolean {
+    return !this.draining.has(node) && !this.deleted.has(node);
+  }
+
+  #order(): void {
+    const node = this.#schedule();
+    if (node?.replica === undefined) return;
+    const { admissions, registers } = node.replica;
+    if (!admissions.mayOrder(node.member)) return this.#promote(node);
+    const ids = (nodes: ReadonlySet<Machine>): readonly string[] =>
+      [...nodes].map(({ member }) => member).filter((member) => !registers.isGone(member));
+    node.take({ type: 'orderDrains', draining: ids(this.draining), deleted: ids(this.deleted) });
+  }
+
+  /** Moves the manager to another node once its own is of no use. */
+  #schedule(): Machine | undefined {
+    const runs = ({ state, isGone, member }: Machine): boolean =>
+      state !== undefined && !state.quarantined && !isGone && !this.#cluster.liars.has(member);
+    if (this.#node === undefined || !runs(this.#node)) {
+      const running = this.#cluster.nodes.filter(runs);
+      this.#node = running.find((node) => this.stays(node)) ?? running[0];
+    }
+    return this.#node;
+  }
+
+  #promote(node: Machine): void {
+    const { member, state } = node;
+    const {
+      authorities: [authority],
+      nonce: salt,
+    } = this.#cluster.genesis;
+    if (state === undefined || authority === undefined) return;
+    const body = { network: state.network, member, sequence: 3, role: 'operator', salt } as const;
+    node.take({ type: 'membership', entries: [signAdmission(fakeSigner(authority), body)] });
+  }
+}

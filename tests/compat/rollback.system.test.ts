@@ -1,0 +1,86 @@
+// A node can go back to the last release until a new feature is used. If this test fails, store or announce the new thing
+// only when its feature is first used: see "Compatibility" in CONTRIBUTING.md.
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import type { DrainReport } from '../../packages/node-agent/src/contract/drains.ts';
+import type { AgentProcess } from '../support/agentProcess.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { lastRelease, releaseBuild } from '../support/releases.ts';
+import { requires } from '../support/requires.ts';
+import { createHome, createNode, type TestNode, thisBuild } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+import { Workload } from './workload.ts';
+
+const flags = [
+  '--heartbeat=1s',
+  '--leak-collection=off',
+  '--low-free=2',
+  '--high-free=8',
+  '--offline-blocks=1',
+];
+
+const cleanup = createCleanup();
+afterAll(() => cleanup.run());
+
+describe.skipIf(requires({ release: lastRelease }))('a rollback', { timeout: 1_200_000 }, () => {
+  it('leaves no announced feature level that the last release lacks', async () => {
+    const levelIn = (tree: string): number => {
+      const source = readFileSync(join(tree, 'packages/core/src/membership/levels.ts'), 'utf8');
+      return Number(/const featureLevel = (\d+)/.exec(source)?.[1]);
+    };
+    const { tree } = await releaseBuild(lastRelease);
+    expect(levelIn(join(import.meta.dirname, '../..'))).toBeLessThanOrEqual(levelIn(tree));
+  });
+
+  it('works node by node, also during a drain, and keeps every address', async () => {
+    const old = await releaseBuild(lastRelease);
+    const home = createHome(cleanup);
+    const create = (name: string) => createNode(cleanup, home, name);
+    const nodes = [await create('a'), await create('b'), await create('c')] as const;
+    const [founder, upgraded, neverUpgraded] = nodes;
+    const token = await founder.init('default=10.87.0.0/26,block=29,rest=1s');
+    const agents = new Map<TestNode, AgentProcess>();
+
+    /** Runs the two programs of an agent's pod. */
+    async function run(node: TestNode, programs: typeof thisBuild): Promise<AgentProcess> {
+      await agents.get(node)?.stop();
+      node.install(programs);
+      expect(await node.cli('join', '--if-needed', token)).toMatchObject({ code: 0 });
+      const agent = node.start(...flags);
+      agents.set(node, agent);
+      await agent.untilReady(200_000);
+      return agent;
+    }
+
+    const operator = await run(founder, thisBuild);
+    await Promise.all([run(upgraded, old), run(neverUpgraded, old)]);
+    const draining = await Promise.all(
+      [operator, await run(upgraded, thisBuild)].map(
+        async (agent) => (await agent.status()).member,
+      ),
+    );
+    const workload = new Workload();
+    await Promise.all(nodes.map((node) => workload.start(node, 1)));
+    await workload.end(await workload.start(upgraded, 8));
+
+    await until('the old agent has all blocks that are not in use', async () => {
+      const report = await operator.ask<DrainReport>('/v1/drains', { draining, deleted: [] });
+      return report.draining.map(({ owned }) => owned).join() === '8,8';
+    });
+    await run(upgraded, old);
+    await run(founder, old);
+
+    const statuses = () => Promise.all([...agents.values()].map((agent) => agent.status()));
+    await until('every node reaches three guardians', async () =>
+      (await statuses()).every(({ guardians }) => guardians.reachable === 3),
+    );
+    for (const node of nodes) {
+      await workload.start(node, 9);
+      expect(await workload.listedOn(node)).toEqual([...workload.liveOn(node)].sort());
+    }
+    expect(workload.faults).toEqual([]);
+    expect((await statuses()).flatMap(({ alarms }) => alarms)).toEqual([]);
+  });
+});

@@ -1,0 +1,125 @@
+// Drains beside other features, with default timers.
+import type { Pool } from '@hedgerow/core/pool';
+import * as testing from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { managerOf } from '../../packages/node-agent/src/testing/drains/manager.ts';
+import {
+  cordoned,
+  deletedWhileRunning,
+  drainable,
+  drainedInCooldown,
+  forgedDrain,
+  guardiansOf,
+  scaledToOne,
+  usesOf,
+} from './mutants/draining.ts';
+import { at, minute, wait } from './mutants/stage.ts';
+import { upgradeNodeGroup } from './nodeGroup/upgrade.ts';
+import { die } from './playedCluster.ts';
+
+const pool: Pool = { name: 'default', prefix: '10.96.0.0/22', blockLength: 26, subnet: 'pool' };
+
+it.each(
+  Object.entries({ cordoned, scaledToOne, deletedWhileRunning, drainedInCooldown, forgedDrain }),
+)('nothing goes wrong in the situation %s', (_, play) => expect(play(testing)).toBe(undefined));
+
+it.each([
+  { seed: 4, nodes: 3, rounds: 2 },
+  { seed: 1, nodes: 14, rounds: 1 },
+])('replaces all of $nodes nodes without a command', ({ seed, ...size }) => {
+  expect(upgradeNodeGroup(seed, size).nodes).toHaveLength(size.nodes * (size.rounds + 1));
+});
+
+it('keeps a draining third guardian, so that the cluster survives the loss of another node', () => {
+  const cluster = drainable(testing, 3);
+  managerOf(cluster).drain(at(cluster, 2));
+  wait(cluster, minute);
+  expect(cluster.nodes.map(guardiansOf)).toEqual(Array(3).fill('n0 n1 n2'));
+});
+
+it('ends the pin of a block once it is empty, and pins again after the drain', () => {
+  const cluster = drainable(testing, 4, { offlineBlocks: 1, pinsBlocks: true });
+  const node = at(cluster, 3);
+  const pins = () =>
+    at(cluster, 0)
+      .replica?.pins?.inForce()
+      .find(({ member }) => member === node.member)?.blocks ?? [];
+  node.containers.add();
+  wait(cluster, 2_000);
+  managerOf(cluster).drain(node);
+  wait(cluster, minute);
+  expect(pins()).toHaveLength(1);
+  node.containers.del(0);
+  wait(cluster, 2_000);
+  expect([pins(), usesOf(node)]).toEqual([[], '']);
+  managerOf(cluster).restore(node);
+  wait(cluster, minute);
+  expect(node.disk.offline?.pinned).toHaveLength(1);
+  expect(cluster.violation).toBe(undefined);
+});
+
+it("grants a zone's space only within that zone", () => {
+  const cluster = drainable(testing, 4, { zones: 2, pools: [{ ...pool, zone: ['zone-1'] }] });
+  managerOf(cluster).drain(at(cluster, 1));
+  wait(cluster, 2_000);
+  expect(cluster.nodes.map(usesOf)).toEqual(['', '', '', 'committed reserve']);
+  managerOf(cluster).drain(at(cluster, 3));
+  wait(cluster, 2_000);
+  expect(cluster.nodes.map(usesOf)).toEqual(['', '', '', 'reserve']);
+});
+
+it('lets a sticky address follow its name at once, after the drained machine is off', () => {
+  const sticky = { ...pool, prefix: '10.96.0.0/27', blockLength: 32, stickyMs: 60 * minute };
+  const cluster = drainable(testing, 4, { pools: [sticky], checkers: testing.allCheckers });
+  const [node, next] = [at(cluster, 3), at(cluster, 1)];
+  node.containers.add('db-0');
+  wait(cluster, 6_000);
+  const addresses = node.containers.running.flatMap((each) => each.addresses);
+  managerOf(cluster).drain(node);
+  node.containers.del(0);
+  wait(cluster, 2_000);
+  die(node);
+  managerOf(cluster).delete(node);
+  next.containers.add('db-0');
+  wait(cluster, 5_000);
+  expect(next.containers.running).toMatchObject([{ addresses }]);
+  expect(cluster.violation).toBe(undefined);
+});
+
+it('passes on a hold-down when its drained heir is forgotten', () => {
+  const cluster = drainable(testing, 5);
+  die(at(cluster, 4));
+  wait(cluster, 5_000);
+  testing.tellForget(at(cluster, 3), at(cluster, 4).member, false);
+  cluster.tried.add('forget');
+  wait(cluster, minute);
+  managerOf(cluster).drain(at(cluster, 3));
+  wait(cluster, 2_000);
+  expect(usesOf(at(cluster, 3))).toBe('resting');
+  die(at(cluster, 3));
+  managerOf(cluster).delete(at(cluster, 3));
+  wait(cluster, 5 * minute);
+  expect(cluster.nodes.slice(0, 3).map(usesOf).join()).toContain('resting');
+  expect(cluster.violation).toBe(undefined);
+});
+
+it.each([true, false])('force-forgets an heir with allDestroyed=%s', (allDestroyed) => {
+  const cluster = drainable(testing, 4);
+  const [last, heir] = [at(cluster, 0), at(cluster, 2)];
+  cluster.tried.add('forget').add('forgetUnsafe');
+  die(at(cluster, 3));
+  wait(cluster, 5_000);
+  testing.tellForget(heir, at(cluster, 3).member, true);
+  wait(cluster, 5_000);
+  const orderFor = (node: testing.SimNode) => {
+    die(node);
+    cluster.givenUp.members.add(node.member);
+    return cluster.replicas.giveUp(node.member, last.member);
+  };
+  const orders = [orderFor(heir), orderFor(at(cluster, 1))] as const;
+  wait(cluster, 5 * minute);
+  last.take({ type: 'giveUp', orders, now: true, allDestroyed });
+  wait(cluster, minute);
+  expect(last.replica?.present.size).toBe(1);
+  expect(usesOf(last).includes('resting')).toBe(!allDestroyed);
+});
