@@ -38,8 +38,8 @@ export const bursts: readonly Mutant[] = [
     patches: [
       {
         file: 'cluster/exchange/asker.ts',
-        search: 'return Math.min(enough, fair);',
-        replace: 'return Math.min(pool.blockLength, fair);',
+        search: 'Math.min(enough, fair);',
+        replace: 'Math.min(pool.blockLength, fair);',
       },
     ],
   },

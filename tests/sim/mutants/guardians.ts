@@ -126,7 +126,7 @@ export const guardians: readonly Mutant[] = [
       'noVoteForSubstitute',
       'guardians vote for a replacement only after the reclaim delay',
       'cluster/guarding/othersChanges.ts',
-      ' && !isSubstitution(turn, kept.record.set, next)',
+      ' || isSubstitution(turn, set, next)',
       '',
     ),
   ),

@@ -1,6 +1,7 @@
 /** The status of this node's offline blocks, and of the blocks that forgotten members pin. */
 import type { Waiting } from '@hedgerow/core/cluster';
 import { endPinsCommand, waiting } from '@hedgerow/core/internal/diagnostics';
+import { isDraining } from '@hedgerow/core/internal/drains';
 import {
   awaitedByPins,
   departedPins,
@@ -23,9 +24,12 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
   const { env } = sources;
   const { state } = sources.shell;
   const blocks = offlineBlocksOf(state, env);
-  const wantedOf = (name: string): number =>
-    offlineCount(state, name) +
-    blocks.filter((each) => each.pool === name && isStatic(state, each)).length;
+  const wantedOf = (name: string): number => {
+    const ofPool = blocks.filter(({ pool }) => pool === name);
+    // A draining node takes no new offline blocks.
+    if (isDraining(state)) return ofPool.length;
+    return offlineCount(state, name) + ofPool.filter((each) => isStatic(state, each)).length;
+  };
   const wanted = Math.max(0, ...[...state.pools.keys()].map(wantedOf));
   if (wanted === 0) return {};
   const pinned = pinnedBlocksOf(state, env);
