@@ -147,7 +147,7 @@ const TASKS: Readonly<Record<string, readonly string[]>> = {
   'Read the status': ['StatusMethods', 'ClusterViewMethods'],
   'Change pools': ['PoolMethods'],
   'Admit members and change keys': ['TokenMethods', 'MemberMethods'],
-  'Remove members': ['DepartureMethods'],
+  'Drain and remove members': ['DrainMethods', 'DepartureMethods'],
   'Migrate from another allocator': ['MigrationMethods'],
   'Resolve disputes and checkpoints': ['DisputeMethods', 'CheckpointMethods'],
 };
