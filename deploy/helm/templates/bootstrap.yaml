@@ -115,8 +115,8 @@ spec:
       automountServiceAccountToken: true
       {{- include "hedgerow.pod" . | nindent 6 }}
       priorityClassName: system-cluster-critical
-      # When a drain evicts it, it first waits up to 20 s for its node's handover.
-      terminationGracePeriodSeconds: 25
+      # When a drain evicts it, it first waits up to 40 s for its node's handover and for its successor.
+      terminationGracePeriodSeconds: 45
       # It must start on nodes that have no pod network yet, but never on an unreachable one, and it leaves a node that dies.
       tolerations:
         - { key: node.kubernetes.io/not-ready, operator: Exists }

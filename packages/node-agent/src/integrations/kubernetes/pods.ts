@@ -8,12 +8,14 @@ interface Pod {
   readonly metadata: {
     readonly name: string;
     readonly namespace: string;
+    readonly deletionTimestamp?: string;
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
   };
   readonly spec?: { readonly hostNetwork?: boolean; readonly nodeName?: string };
   readonly status?: {
     readonly phase?: string;
+    readonly containerStatuses?: readonly { readonly ready: boolean }[];
     readonly podIPs?: readonly { readonly ip: string }[];
   };
 }
@@ -71,6 +73,22 @@ export async function readAgentNodes(client: KubernetesClient): Promise<Result<r
       metadata.labels?.['app.kubernetes.io/component'] === 'agent' && status?.phase === 'Running',
   );
   return ok(agents.map(({ metadata, spec }) => spec?.nodeName ?? metadata.name));
+}
+
+/** True if a manager's pod is ready, and is not being deleted. False if the API does not say. */
+export async function hasReadyManager(client: KubernetesClient): Promise<boolean> {
+  const selector = encodeURIComponent(
+    'app.kubernetes.io/name=hedgerow,app.kubernetes.io/component=manager',
+  );
+  const list = await client.ask<Partial<PodList>>(
+    'GET',
+    `/api/v1/namespaces/${client.namespace}/pods?labelSelector=${selector}`,
+  );
+  const pods = list.ok ? (list.value.items ?? []) : [];
+  return pods.some(
+    ({ metadata, status }) =>
+      !metadata.deletionTimestamp && status?.containerStatuses?.every(({ ready }) => ready),
+  );
 }
 
 function addressesOf({ metadata, spec, status }: Pod): readonly PodAddress[] {

@@ -9,7 +9,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
 import { createAlarmPoll, createReporter, sayOnce } from '../controller/index.ts';
-import { type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
+import { hasReadyManager, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
 import { writeConditions } from './conditions.ts';
 import { type ForgetCommand, lossProblems } from './problems.ts';
 import { planRemoval, type Remover, removeDestroyed } from './removal.ts';
@@ -36,7 +36,7 @@ interface Following {
   /** The watched Nodes, or undefined while no watch is open. */
   nodes(): Nodes | undefined;
   deleted(): ReadonlySet<MemberId>;
-  /** If the manager's own node drains, waits until it has handed everything over, for at most `lingerMs`. */
+  /** If the manager's own node drains, waits for its handover and for the next manager, for at most `lingerMs`. */
   finishOwnDrain(): Promise<void>;
 }
 
@@ -62,7 +62,7 @@ const maxRetryMs = 30_000;
 /** A removal that takes this long is reported. Guardians wait up to 4 minutes for a machine that lost power. */
 const overdueMs = 300_000;
 /** How long an evicted manager may delay the drain of its node. It must be less than the pod's grace period. */
-const lingerMs = 20_000;
+const lingerMs = 40_000;
 
 /** Starts the loops. They log their failures, and keep trying. */
 export function followNodes(options: FollowOptions): Following {
@@ -215,17 +215,22 @@ async function unrepairedLosses(run: Run): Promise<ReadonlyMap<string, NodeAlarm
 }
 
 /**
- * A drain evicts the manager at the moment when it must give the order, and the next manager needs seconds to start. The drain waits
- * for this pod, so the machine also stays on meanwhile.
+ * A drain evicts the manager at the moment when it must give the order. The drain waits for this pod, so the machine stays on during
+ * the handover, and the next drain does not begin before another manager can see it.
  */
 async function finishOwnDrain(run: Run): Promise<void> {
   const deadline = AbortSignal.timeout(lingerMs);
-  while (!deadline.aborted) {
-    await orderDrains(run);
-    const drains = await callAgent(run.runDir, 'GET /v1/drains');
-    const self = run.view?.status.member;
-    const own = drains.ok && drains.value.draining.find(({ member }) => member === self);
-    if (!own || own.guards + own.owned === 0) return;
-    await pause(lookMs, deadline);
-  }
+  while (!deadline.aborted && (await isStillNeeded(run))) await pause(lookMs, deadline);
+}
+
+async function isStillNeeded(run: Run): Promise<boolean> {
+  await orderDrains(run);
+  if (run.view === undefined) return false;
+  const { status, nodes } = run.view;
+  const hasStayingNode = [...nodes.values()].some(({ isDraining }) => !isDraining);
+  if (!hasStayingNode || !nodes.get(status.name)?.isDraining) return false;
+  const drains = await callAgent(run.runDir, 'GET /v1/drains');
+  const own = drains.ok && drains.value.draining.find(({ member }) => member === status.member);
+  if (own && own.guards + own.owned > 0) return true;
+  return !(await hasReadyManager(run.client));
 }

@@ -2,6 +2,7 @@
  * Creates the cluster of agents from a pod. Several pods may try at once, and each may be killed at any moment: only the cluster
  * whose token reaches the Secret counts.
  */
+import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/crypto';
 import type { Pool } from '@hedgerow/core/pool';
@@ -16,6 +17,7 @@ import {
   valueIn,
   writeValue,
 } from '../../../integrations/kubernetes/index.ts';
+import { removeDurably } from '../../../support/disk.ts';
 import { parsePools } from '../init.ts';
 import { memberHere } from '../join.ts';
 import type { CommandContext } from '../types.ts';
@@ -84,13 +86,33 @@ export async function replaceCluster(
   const signer = await signerIn(client, authoritySecret);
   if (!signer.ok) return signer;
   if (signer.value === undefined) return needsKey(setting, 'create a new cluster');
-  const made = await found(context, setting, pools.value);
+  return foundOver(context, setting, pools.value, secret);
+}
+
+/** It works in a folder of its own, because the agent's pod still joins with the old token, which discards a provisional cluster. */
+async function foundOver(
+  context: CommandContext,
+  setting: Setting,
+  pools: readonly Pool[],
+  secret: Secret,
+): Promise<Result<Born>> {
+  const [{ foundingPath }, { moveState, prepareStateDirectory }] = await Promise.all([
+    import('../../../agent/index.ts'),
+    import('../../../store/index.ts'),
+  ]);
+  const { config } = context;
+  const prepared = prepareStateDirectory(config.state);
+  if (!prepared.ok) return prepared;
+  const aside = join(config.state, 'replacing');
+  const made = await found({ ...context, config: { ...config, state: aside } }, setting, pools);
   if (!made.ok) return made;
-  const written = await updateSecret(client, secret, {
+  const written = await updateSecret(setting.client, secret, {
     data: { [tokenKey]: Buffer.from(made.value.token).toString('base64') },
     annotations: { [appliedKey]: undefined },
   });
-  return written.ok ? made : written;
+  const moved = written.ok ? moveState(foundingPath(aside), config.state) : written;
+  removeDurably(aside, { recursive: true });
+  return moved.ok ? made : moved;
 }
 
 /**

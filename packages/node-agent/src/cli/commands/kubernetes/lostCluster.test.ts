@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { settleFounding } from '../../../agent/index.ts';
 import { decodeToken } from '../../../identity/token/index.ts';
 import { readSecret, updateSecret, valueIn } from '../../../integrations/kubernetes/index.ts';
 import { type Roster, readRoster, writeRoster } from '../../../integrations/nodeLifecycle/index.ts';
@@ -60,7 +61,8 @@ async function afterLoss(state: ApiState, recorded: Partial<Roster> = {}) {
   };
   const annotate = async (key: string, value: string) =>
     updateSecret(client, await secret(), { annotations: { [key]: value } });
-  return { recover, annotate };
+  const joinWithOldToken = () => settleFounding(join(home, 'n'), network);
+  return { recover, annotate, joinWithOldToken };
 }
 
 test('creates one new cluster once all Nodes are deleted, also if their names return', async () => {
@@ -68,6 +70,13 @@ test('creates one new cluster once all Nodes are deleted, also if their names re
   const { id, isNew } = await recover();
   expect(isNew).toBe(true);
   expect(await recover('b')).toMatchObject({ id });
+});
+
+test("keeps the new cluster when the agent's pod tries the old token again", async () => {
+  const { recover, joinWithOldToken } = await afterLoss({ uids: ['n'] });
+  const { id } = await recover();
+  joinWithOldToken();
+  expect(await recover()).toMatchObject({ id });
 });
 
 const agent = podOn('x', '192.0.2.9', { 'app.kubernetes.io/component': 'agent' });
