@@ -197,7 +197,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
     it('without a quorum is not ready, and shows the steps of status', async () => {
       for (const each of peers.slice(1, -1)) await each.stop();
       await page.locator('.state', { hasText: 'no quorum' }).waitFor();
-      await page.locator('.recovery li', { hasText: 'Check from another machine' }).waitFor();
+      await page.locator('.recovery', { hasText: /Start .*status --verbose/ }).waitFor();
       expect(await page.locator('.state.ready').count()).toBe(0);
       expect(await page.locator('.notices').textContent()).not.toContain('hedgerow forget');
     });
