@@ -3,7 +3,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { AddressPage, ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
 
 /** The report of one host. */
-export interface HostReport {
+interface HostReport {
   readonly addresses: readonly ClusterAddress[];
   /** Undefined if the host did not reply, or its agent is too old to tell. */
   readonly unreachable?: readonly MemberId[];

@@ -63,7 +63,7 @@ it('it still refuses after it has met another such node', () => {
 it('it does not advise to join again while a checkpoint awaits the operator', () => {
   const plan = readOn(joinedTooLate(), 'c', ({ state, env }) => {
     const waiting = { ...state, checkpoints: { offered: { independent: 1 } } };
-    return remediesOf(waiting, env);
+    return remediesOf(waiting as typeof state, env);
   });
   expect(plan).toEqual([]);
 });

@@ -37,6 +37,7 @@ describe('what a node knows', () => {
       | 'isInDoubt'
       | 'withheld'
       | 'held'
+      | 'cooldowns'
       | 'nextBlockRequest'
       | 'probesHoldDowns'
       | 'requestedInHoldDown'
