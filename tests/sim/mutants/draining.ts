@@ -143,12 +143,13 @@ export function forgedDrain(testing: Testing): string | undefined {
   const cluster = drainable(testing, 4);
   const [manager, victim] = [managerOf(cluster), at(cluster, 1)];
   manager.drain(victim);
+  wait(cluster, 1_000);
   const old = privateState(at(cluster, 0))?.drains?.order;
   if (old === undefined) return 'the order does not come about';
   manager.restore(victim);
   manager.stop();
   wait(cluster, minute);
-  for (const order of [{ ...old, sequence: old.sequence + 10 }, old]) {
+  for (const order of [{ ...old, sequence: 2 * old.sequence }, old]) {
     victim.take({
       type: 'message',
       from: at(cluster, 2).member,

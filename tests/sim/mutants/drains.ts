@@ -28,8 +28,8 @@ export const drains: readonly Mutant[] = [
       'drainStartsNothing',
       'no container starts on a draining node',
       'cluster/supply/watermarks.ts',
-      'isDraining(state) && !state.wanted.has(pool.name)',
-      'isDraining(state)',
+      'const { excluded = [], count = 1 } = input;',
+      'const { excluded = [], count = 1 } = input; if (isDraining(state)) return;',
     ),
     mutant(
       'drainAll',

@@ -105,7 +105,7 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
   ['GET /v1/leave', undefined, 'leaving', []],
   ['POST /v1/leave', undefined, 'leave', [{}]],
   ['POST /v1/leave', {}, 'leave', [{}]],
-  ['GET /v1/drains', {}, 'drains', []],
+  ['GET /v1/drains', undefined, 'drains', []],
   [
     'POST /v1/drains',
     { draining: ['a'], deleted: [] },
