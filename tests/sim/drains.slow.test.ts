@@ -11,6 +11,7 @@ import {
   forgedDrain,
   guardiansOf,
   scaledToOne,
+  successorDies,
   usesOf,
 } from './mutants/draining.ts';
 import { at, minute, wait } from './mutants/stage.ts';
@@ -20,11 +21,19 @@ import { die } from './playedCluster.ts';
 const pool: Pool = { name: 'default', prefix: '10.96.0.0/22', blockLength: 26, subnet: 'pool' };
 
 it.each(
-  Object.entries({ cordoned, scaledToOne, deletedWhileRunning, drainedInCooldown, forgedDrain }),
+  Object.entries({
+    cordoned,
+    scaledToOne,
+    deletedWhileRunning,
+    drainedInCooldown,
+    forgedDrain,
+    successorDies,
+  }),
 )('nothing goes wrong in the situation %s', (_, play) => expect(play(testing)).toBe(undefined));
 
 it.each([
   { seed: 4, nodes: 3, rounds: 2 },
+  { seed: 13, nodes: 4, rounds: 1 },
   { seed: 1, nodes: 14, rounds: 1 },
 ])('replaces all of $nodes nodes without a command', ({ seed, ...size }) => {
   expect(upgradeNodeGroup(seed, size).nodes).toHaveLength(size.nodes * (size.rounds + 1));

@@ -160,3 +160,19 @@ export function forgedDrain(testing: Testing): string | undefined {
   }
   return cluster.violation?.message;
 }
+
+/** The member that should take a draining node's seat has just been switched off, and still seems connected. */
+export function successorDies(testing: Testing): string | undefined {
+  const cluster = drainable(testing, 6);
+  const [manager, owner] = [managerOf(cluster), at(cluster, 0)];
+  const isSeated = ({ name }: SimNode): boolean => guardiansOf(owner).includes(name);
+  const guardian = cluster.nodes.find(isSeated);
+  const successor = cluster.nodes.find((node) => node !== owner && !isSeated(node));
+  if (!guardian || !successor) return 'the choice of guardians does not come about';
+  testing.bury(successor, 'die');
+  manager.drain(guardian);
+  wait(cluster, 1_000);
+  manager.delete(successor);
+  wait(cluster, 6_000);
+  return leftOnDraining(cluster) ?? cluster.violation?.message;
+}

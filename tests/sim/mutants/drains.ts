@@ -131,4 +131,14 @@ export const drains: readonly Mutant[] = [
       'verify: () => true',
     ),
   ].map((each) => shownIn('forgedDrain', each)),
+  shownIn(
+    'successorDies',
+    mutant(
+      'drainEnlistsDead',
+      'a change of guardians waits half a minute for a deleted member',
+      'cluster/proposing/proposing.ts',
+      'if (enlistsLost(turn, proposing))',
+      'if (false)',
+    ),
+  ),
 ];

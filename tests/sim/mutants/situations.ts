@@ -12,6 +12,7 @@ import {
   drainedInCooldown,
   forgedDrain,
   scaledToOne,
+  successorDies,
 } from './draining.ts';
 import { edgeSites } from './edgeSites.ts';
 import { fixedAddresses } from './fixedAddresses.ts';
@@ -213,6 +214,7 @@ export const situations = {
   wantedApart,
   restricted,
   rezoned,
+  successorDies,
   cordoned,
   scaledToOne,
   deletedWhileRunning,

@@ -1,5 +1,5 @@
 // Fixed bugs in leaving a cluster.
-import type { Regression } from './regression.ts';
+import { existing, type Regression } from './regression.ts';
 
 export const leaving: readonly Regression[] = [
   {
@@ -139,4 +139,5 @@ export const leaving: readonly Regression[] = [
     ],
     situation: 'owedAndLeftOn',
   },
+  existing('drainEnlistsDead'),
 ];

@@ -1,6 +1,6 @@
 /**
  * Owns: running a proposer for any register, with its timeouts and retries.
- * May call: guarding.
+ * May call: guarding, members.
  * Returns: the proposer's outcome, to the calling module.
  * Never: know what the change is for.
  */

@@ -30,6 +30,7 @@ import {
 } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { keptKey, rulesOf } from '../guarding/index.ts';
+import { hasDrains, isDeleted, isDraining, isReachable } from '../members/index.ts';
 import { deliver, estateOf, type Proposing, type Turn } from '../state/index.ts';
 
 /** The outcome of a proposer's goal (a read, write or reconfiguration); undefined while it is in progress. */
@@ -197,9 +198,13 @@ function goOn(turn: Turn, proposing: Proposing): void {
   goTo(turn, proposing, latest);
 }
 
-/** Asks guardians again that have not answered in time. The pauses double. */
+/** Asks guardians again that have not answered in time. The pauses double. Ends a hopeless change of guardians at once. */
 export function timeoutDue(turn: Turn, proposing: Proposing): Ended {
   const { env, state } = turn;
+  if (enlistsLost(turn, proposing)) {
+    const exhausted = { ...proposing.proposer, tries: patience };
+    return take(turn, proposing, proposerStep(rulesOf(turn), exhausted, { type: 'timeout' }), true);
+  }
   if (proposing.timeoutAtMs === undefined || env.nowMs < proposing.timeoutAtMs) return undefined;
   goBack(turn, proposing);
   goOn(turn, proposing);
@@ -210,6 +215,20 @@ export function timeoutDue(turn: Turn, proposing: Proposing): Ended {
     proposerStep(rulesOf(turn), proposing.proposer, { type: 'timeout' }),
     true,
   );
+}
+
+/**
+ * True if a change of guardians waits only for drained or deleted members that are unreachable. The retries would take
+ * half a minute, in which the current guardians may be drained and switched off too.
+ */
+function enlistsLost({ state }: Turn, { proposer: { phase } }: Proposing): boolean {
+  if (phase.kind !== 'enlisting' || !hasDrains(state)) return false;
+  return phase.next.members
+    .filter((each) => !phase.ready.includes(guardianKey(each)))
+    .every(
+      ({ member }) =>
+        isDeleted(state, member) || (isDraining(state, member) && !isReachable(state, member)),
+    );
 }
 
 /** Shortens the proposer's backoff after a member has reconnected, because that member may be a guardian. */

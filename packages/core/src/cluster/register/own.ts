@@ -21,6 +21,7 @@ import {
 } from '../../register/index.ts';
 import { openMissing, quarantine, valueChanged } from '../blocks/index.ts';
 import { dropUntouched, keptKey, publishSeed, rulesOf, takeUp } from '../guarding/index.ts';
+import { hasDrains } from '../members/index.ts';
 import {
   answered,
   begin,
@@ -51,7 +52,7 @@ import { noteAbstaining, noteUnready } from './abstaining.ts';
 import { adoptDecided, adoptRead } from './adopt.ts';
 import { noteRivalReport } from './clones.ts';
 
-/** A failed reconfiguration is retried after this long. Milliseconds. */
+/** A failed reconfiguration is retried after this long, and sooner during a drain. Milliseconds. */
 const movePauseMs = 5_000;
 
 /** A read after which every reachable guardian has the current value under a new ballot. */
@@ -274,7 +275,8 @@ function keepAlone(state: NodeState): void {
 /** Keeps the current guardians and schedules a retry, because some of the proposed guardians did not answer. */
 function stayWithGuardians({ state, env }: Turn): void {
   const { register } = sliceOf(state, 'register');
-  register.moveAtMs = env.nowMs + movePauseMs * (1 + env.random());
+  const pauseMs = hasDrains(state) ? state.tuning.registerMs : movePauseMs;
+  register.moveAtMs = env.nowMs + pauseMs * (1 + env.random());
   register.isSetStale = true;
   keepAlone(state);
 }
