@@ -9,7 +9,11 @@ import { storedKeyPath } from './forgetAdvice.ts';
 import { runbookPath } from './manual.ts';
 
 /** Returns the steps of `outageSteps` if missing hosts are the only fault, and otherwise the agent's plan. */
-export async function stepsToShow(caller: Caller, status: Status, isVerbose = false): Promise<readonly RecoveryStatus[]> {
+export async function stepsToShow(
+  caller: Caller,
+  status: Status,
+  isVerbose = false,
+): Promise<readonly RecoveryStatus[]> {
   const { recovery: plan = [] } = status;
   if (!isOutage(status)) return plan;
   const members = await callAgent(caller.config.run, 'GET /v1/members');
