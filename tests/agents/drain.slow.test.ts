@@ -12,7 +12,7 @@ const cleanup = createCleanup();
 const home = createHome(cleanup);
 const optionsOf = (name: string): AgentOptions => ({
   ...quickOptions(home, name),
-  tuning: { ...quick, heartbeatMs: 2_000, reclaimMs: 3_600_000 },
+  tuning: { ...quick, heartbeatMs: 2_000, reserveBlocks: 1 },
 });
 const waitMs = 60_000;
 const cooldownMs = 4_000;
