@@ -14,6 +14,7 @@ import { requires } from '../support/requires.ts';
 import { mustRun, type Ran, run } from '../support/run.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { renderChart } from './chart.ts';
 import { type FakeApi, startFakeApi } from './fakeApi.ts';
 import { createKubelet, type Kubelet, type Started } from './kubelet.ts';
 import {
@@ -52,7 +53,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
   beforeAll(async () => {
     cleanup = createCleanup();
     const home = createHome(cleanup);
-    manifests = await render();
+    const controller = await renderChart(
+      { controller: { enabled: true } },
+      '--show-only=templates/controller.yaml',
+    );
+    manifests = [...(await render()), ...controller];
     lan = await createLan(cleanup);
     api = await startFakeApi(cleanup, home, await lan.addHost('api', '192.0.2.100'), manifests);
     const setting = { home, api, manifests };
@@ -186,7 +191,12 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     let manager: Started;
     const manage = (node: Kubelet): void => {
       const pod = podFor('Deployment', 'hedgerow-manager');
-      const args = ['kubernetes', 'manage', '--deleted-means-destroyed'];
+      const args = [
+        'kubernetes',
+        'manage',
+        '--deleted-means-destroyed',
+        '--forget-deleted-after=1d',
+      ];
       manager = node.start(pod, { ...(pod.containers[0] as Container), args });
     };
     const runDir = (): string => nodes[0].path('run/hedgerow');
@@ -216,6 +226,13 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
         const members = must(await callAgent(runDir(), 'GET /v1/members'));
         return members.every(({ guardians }) => guardians?.members.length === 3);
       });
+    });
+
+    it('runs the controller, which tracks the other members in its Lease', async () => {
+      const { peers } = must(await callAgent(runDir(), 'GET /v1/status'));
+      expect(peers).toHaveLength(2);
+      for (const { name, member } of peers)
+        await until(`the Lease has ${name}`, () => api.lease().includes(member.slice(-10)));
     });
 
     it('gives the whole pool to the one node of three that is left', async () => {

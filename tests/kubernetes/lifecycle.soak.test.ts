@@ -94,10 +94,11 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
 
   it('moves the manager off a dead node, and admits a new node while the founder is off', async () => {
     const manager = `${kubectlHedgerow} get pods -l app.kubernetes.io/component=manager --output wide`;
-    await lab().sh(`kubectl cordon worker-1 worker-2
+    // A cordon would also move all registers to the node that is about to die.
+    await lab().sh(`kubectl taint nodes worker-1 worker-2 busy:NoSchedule
       ${kubectlHedgerow} delete pods -l app.kubernetes.io/component=manager
       ${commands.wait}
-      kubectl uncordon worker-1 worker-2`);
+      kubectl taint nodes worker-1 worker-2 busy-`);
     expect(await lab().sh(manager)).toContain('worker-3');
     await lab().powerOff('worker-3');
     await lab().powerOn('worker-4');

@@ -72,5 +72,5 @@ const mostNamed = 6;
 function forgetCommand(members: readonly string[], isForced: boolean): string {
   if (members.length > mostNamed) return 'hedgerow doctor';
   const force = isForced ? ' --unsafe --authority-key /etc/hedgerow-authority/authority.key' : '';
-  return `hedgerow forget ${members.join(' ')} --now --yes${force}`;
+  return `hedgerow forget ${members.join(' ')} --now --wait --yes${force}`;
 }
