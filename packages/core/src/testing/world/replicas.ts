@@ -82,6 +82,8 @@ class SimAdmissions {
     if (index % 3 === 0 && sponsor === undefined) this.sign(authorityName, member, 'sponsor');
     else this.sign(sponsor?.member ?? this.usualSponsor(index, isOut), member, 'member');
     const proof = sponsor?.replica?.admissions.proofOf(sponsor.member);
+    // The sponsor may have been promoted during the run.
+    for (const entry of proof ?? []) this.all.add(entry);
     const own = this.all.proofOf(member) ?? [];
     this.proofs.set(member, proof === undefined ? own : [...proof, ...own.slice(-1)]);
   }
