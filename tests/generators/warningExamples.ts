@@ -76,5 +76,6 @@ export const warningExamples: Examples<WarningArguments> = {
   },
   'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
   'state-copied': { unconfirmed: [{ members: ['birch'] }], 'no-peers': [{}] },
+  'peer-unconfirmed': { 'machine-changed': [{ members: ['birch'] }] },
   'few-keys': { one: [{}], two: [{}] },
 };

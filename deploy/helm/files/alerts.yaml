@@ -283,6 +283,8 @@ groups:
             1. Run `hedgerow status --verbose` to see which guardians are not connected.
             2. Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.
             3. If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.
+            4. If the machine id of a guardian changed, and it is not a copy, run `hedgerow confirm-disk` there.
+            Risk: If the original still runs, an adopted copy allocates the same addresses.
           runbook: docs/runbooks/lost-quorum.md
       - alert: HedgerowHoldDownExtended
         expr: hedgerow_waiting{code="hold-down"} > 0

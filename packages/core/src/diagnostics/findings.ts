@@ -257,7 +257,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       }),
       awaited: ({ awaited }) => ({
         message: `this host can boot alone only for a limited time or with some of its addresses, until it gets a confirmation from ${awaited.join(', ')}`,
-        remedy: 'start Hedgerow there, and upgrade it if it is older than here',
+        remedy: 'if this lasts, start Hedgerow there, and upgrade it if it is older than here',
       }),
     },
   },

@@ -49,3 +49,9 @@ export function memberWord(name: string | undefined, id: string): string {
 /** The override for a copied state directory that its peers cannot confirm. */
 export const aloneIfCurrent =
   'Only if they are permanently off and this is the latest and only copy, start the agent once with `alone`; otherwise that can duplicate addresses';
+
+/** The step for other members whose machine ids changed. */
+export function confirmDiskOn(members: readonly string[]): string {
+  const disk = members.length === 1 ? 'its disk' : 'any of their disks';
+  return `Run \`hedgerow confirm-disk\` on ${names(members)}, but only if no other machine runs with a copy of ${disk}`;
+}

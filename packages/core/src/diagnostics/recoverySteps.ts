@@ -112,7 +112,7 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   }),
   adopt: () => ({
     summary:
-      'Confirm this disk, but only if no other machine runs with it: the machine id was changed, or the original machine is permanently off. If this machine is a copy, follow the steps of the alarm.',
+      'Confirm this disk, but only if no other machine runs with it: the machine id was changed, or the original machine is permanently off. If this machine is a copy, stop its containers and its agent instead, and join it as a new member.',
     commands: ['hedgerow confirm-disk'],
     risk: 'If the original still runs, both machines allocate the same addresses.',
   }),

@@ -140,7 +140,8 @@ export function riskOf(
 }
 
 /** A harmless command that shows more about a waiting entry. Undefined if its message says all. */
-export function nextCommand({ code }: Reported): string | undefined {
+export function nextCommand({ code, cause }: Reported): string | undefined {
+  if (code === 'quorum' && cause === 'unconfirmed') return undefined;
   return entryOf('waiting', code)?.next;
 }
 

@@ -2,7 +2,14 @@
 
 import { durationText } from '../pool/index.ts';
 import { addAddresses } from './fullPool.ts';
-import { aloneIfCurrent, counted, forceForget, names, stillRunning } from './phrases.ts';
+import {
+  aloneIfCurrent,
+  confirmDiskOn,
+  counted,
+  forceForget,
+  names,
+  stillRunning,
+} from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Advice, Catalogue, None } from './types.ts';
 
@@ -321,14 +328,17 @@ export const waits: Catalogue<WaitingArguments> = {
       'Run `hedgerow status --verbose` to see which guardians are not connected.',
       'Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.',
       'If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.',
+      'If the machine id of a guardian changed, and it is not a copy, run `hedgerow confirm-disk` there.',
     ],
+    risk: risks.adopt,
+    riskyCauses: ['unconfirmed'],
     next: 'hedgerow doctor',
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
         `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as not connected`,
       unconfirmed: ({ members }) =>
-        `no quorum: the machine id of ${names(members)} changed, and a guardian does not vote until an operator confirms its disk. Run \`hedgerow status\` there`,
+        `no quorum: the machine id of ${names(members)} changed, and a guardian does not vote until an operator confirms its disk. ${confirmDiskOn(members)}`,
     },
   },
   names: {

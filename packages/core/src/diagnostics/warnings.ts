@@ -3,7 +3,7 @@
  * a healthy cluster may have them. Each remedy is one or more sentences without the final period.
  */
 
-import { aloneIfCurrent, names } from './phrases.ts';
+import { aloneIfCurrent, confirmDiskOn, names } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Catalogue, None, Wording } from './types.ts';
 
@@ -69,6 +69,7 @@ export interface WarningArguments {
   };
   'state-removed': { database: { readonly path: string } };
   'state-copied': { unconfirmed: { readonly members: readonly string[] }; 'no-peers': None };
+  'peer-unconfirmed': { 'machine-changed': { readonly members: readonly string[] } };
   'forget-paused': { 'cut-off': None; storage: { readonly detail: string } };
   'no-operator': { 'none-left': Promotion };
   'one-operator': { only: Promotion & { readonly operator: string } };
@@ -333,6 +334,20 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
           'the state directory was copied, moved or restored, and no other member can confirm that it is current. An old copy allocates addresses again that were allocated after it was made',
         remedy:
           'Compare "hedgerow addr ls" with the addresses in use. The next start clears this warning',
+      }),
+    },
+  },
+  'peer-unconfirmed': {
+    title: 'Another member waits for an operator to confirm its disk',
+    severity: 'warning',
+    impact: 'That member allocates no new addresses, and does not vote.',
+    steps,
+    risk: risks.adopt,
+    runbook: 'docs/runbooks/clone.md#alarm-clone',
+    messages: {
+      'machine-changed': ({ members }) => ({
+        message: `the machine id of ${names(members)} changed, so containers cannot start there`,
+        remedy: confirmDiskOn(members),
       }),
     },
   },

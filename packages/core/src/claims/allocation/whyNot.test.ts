@@ -50,9 +50,8 @@ test('not open here: it may be a moment later, unless another node has it', () =
 test.each([
   ['in-use', 'addresses of 10.244.9.0/30 are in use there'],
   ['in-use', 'Choose an address outside that range'],
-  ['hold-down', '`hedgerow status` on node-b'],
   ['idle', 'only after its cooldown of 30 s'],
-  ['hold-down', 'in case a forgotten host still has it'],
+  ['hold-down', 'a?detail. Run `hedgerow status` for the command that frees it'],
   ['unreachable', 'that host is unreachable, and a?detail. Start node-b'],
   ['unreachable', 'forgetting a running host duplicates addresses'],
   ['pending', 'still on its way'],
@@ -67,6 +66,16 @@ test.each([
   ]);
   expect(request(bed, '10.244.9.1')).toContain(text);
   expect(request(bed, '10.244.9.5')).toContain('did not ask for it');
+});
+
+test('not here: a hold-down with a time limit says where to see it', () => {
+  const bed = bedOfTwo();
+  writeOwners(bed.files, bed.place, 'default', [
+    { prefix: prefixOf('10.244.9.0/30'), name: 'node-b', obstacle: 'hold-down' },
+  ]);
+  expect(request(bed, '10.244.9.1')).toMatch(
+    /^not-here: .*in case a forgotten host still has it.*`hedgerow status` on node-b/,
+  );
 });
 
 test('not here: a block that is handed over gives nothing new', () => {

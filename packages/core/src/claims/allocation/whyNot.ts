@@ -126,6 +126,7 @@ export function obstacleText(
     case 'idle':
       return `it is free, but moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then`;
     case 'hold-down':
+      if (detail !== '') return `${detail}. Run \`hedgerow status\` for the command that frees it`;
       return `it stays unused in case a forgotten host still has it. Run \`hedgerow status\` on ${name} to see for how long, and how to reuse it sooner`;
     case 'unreachable':
       return `that host is unreachable${detail && `, and ${detail}`}. Start ${name}. If it is permanently off, run \`hedgerow forget ${name}\`; forgetting a running host duplicates addresses`;

@@ -1,4 +1,5 @@
 /** Collects the warnings and the advice of the status. */
+import type { Waiting } from '@hedgerow/core/cluster';
 import {
   type Condition,
   membershipCodes,
@@ -9,7 +10,7 @@ import type { Status } from '../../contract/status.ts';
 import { isDiskFull } from '../../store/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { slowWarnings } from './slowness.ts';
-import { membershipWarnings } from './warnings.ts';
+import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 import { unservedWarnings } from './zones.ts';
 
 type Needs = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports' | 'shell'>;
@@ -21,6 +22,7 @@ type Needs = Pick<Parts, 'env' | 'findings' | 'options' | 'pools' | 'reports' | 
 export function noticeFields(
   parts: Needs,
   isWhole: boolean,
+  waiting: readonly Waiting[],
 ): Pick<Status, 'notices' | 'warnings' | 'membershipWarnings'> {
   const notices = [
     ...parts.reports.hostWarnings,
@@ -28,6 +30,7 @@ export function noticeFields(
     ...reworded(parts, parts.reports.copyWarnings ?? []),
     ...parts.findings.foreign.warnings,
     ...unservedWarnings(parts),
+    ...(isWhole ? unconfirmedPeerWarnings(parts, waiting) : []),
     ...(isWhole ? slowWarnings(parts.options.stateDir) : []),
     ...(isWhole ? [...diskFull(parts), ...forgetPaused(parts), ...membershipWarnings(parts)] : []),
   ];

@@ -113,7 +113,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
       ...otherClusters(dials),
       ...alarmsForNames(parts),
     ].map(({ member, countsLive, ...each }) => described(parts, 'alarm', each)),
-    ...noticeFields(parts, among === undefined),
+    ...noticeFields(parts, among === undefined, pending),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
     ...pinStatus(parts),
@@ -127,7 +127,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
  * the run directory knows when an earlier start last confirmed the blocks, so the reducer cannot tell.
  */
 function withAllocation({ pools, runDirectory }: StatusSources, entry: Waiting): Waiting {
-  if (entry.code !== 'quorum') return entry;
+  if (entry.code !== 'quorum' || entry.cause !== 'unreachable') return entry;
   const args = entry.args as WaitingArguments['quorum']['unreachable'];
   if (pools.length === 0)
     return waiting('quorum', 'unreachable', { ...args, allocation: 'no-containers' });

@@ -1,6 +1,7 @@
+import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { expect, test } from 'vitest';
 import type { Parts } from '../runtime/parts.ts';
-import { membershipWarnings } from './warnings.ts';
+import { membershipWarnings, unconfirmedPeerWarnings } from './warnings.ts';
 
 test.each([1, 2, 3, 4, 5])(
   '%i authority keys get advice unless the others can replace a lost one',
@@ -35,4 +36,15 @@ test.each([
     shell: { state: { member: 'birch' } },
   } as unknown as Parts);
   expect(warnings.map(({ code }) => code)).toEqual(codes);
+});
+
+test('a member that waits for confirm-disk is named once, with or without a quorum', () => {
+  const present = new Map([2, 3].map((at) => [`K${at}`, { name: `h${at}` }]));
+  const peers = new Map([['K3', { awaitsOperator: true }]]);
+  const parts = { env: { replica: { present } }, shell: { state: { peers } } } as unknown as Parts;
+  expect(unconfirmedPeerWarnings(parts, [])).toMatchObject([
+    { remedy: expect.stringContaining('`hedgerow confirm-disk` on h3, but only if') },
+  ]);
+  const noQuorum = waiting('quorum', 'unconfirmed', { members: ['K3'] });
+  expect(unconfirmedPeerWarnings(parts, [noQuorum])).toEqual([]);
 });

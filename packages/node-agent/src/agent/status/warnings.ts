@@ -1,7 +1,9 @@
 /** The warnings of `status` and `doctor` about membership, foreign machines and VMs. */
 
 import { bitsOf, prefixOf } from '@hedgerow/core/address';
+import type { Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { awaitsOperator } from '@hedgerow/core/internal/copies';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { isFollowing } from '@hedgerow/core/internal/names';
 import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
@@ -36,6 +38,19 @@ export function membershipWarnings({
   const [operator] = operators.map(nameOf);
   if (operator === undefined) return [warning('no-operator', 'none-left', args), ...keys];
   return [warning('one-operator', 'only', { ...args, operator }), ...keys];
+}
+
+/** Names the members that wait for `confirm-disk`, except those that an entry of `waiting` already names. */
+export function unconfirmedPeerWarnings(
+  { env, shell: { state } }: Pick<Parts, 'env' | 'shell'>,
+  waiting: readonly Waiting[],
+): readonly Condition[] {
+  const named = waiting.flatMap(({ code, args }) => (code === 'quorum' ? args?.['members'] : []));
+  const members = [...env.replica.present]
+    .filter(([member]) => awaitsOperator(state, member) && !named.includes(member))
+    .map(([member, { name }]) => name || shortId(member))
+    .sort();
+  return members.length === 0 ? [] : [warning('peer-unconfirmed', 'machine-changed', { members })];
 }
 
 type ArpProxy = Pick<ForeignStatus, 'pool' | 'device' | 'mac'>;

@@ -28,3 +28,19 @@ test('an obstacle is written once, when it changes, and removed when its request
   expect([writesAfterStep(), writesAfterStep()]).toEqual([3, 3]);
   expect(obstacles.hints('lan')).toEqual([]);
 });
+
+test.each(['own', 'hold-down'])('the pin of a forgotten host replaces the obstacle %s', (kind) => {
+  const request = { pool: 'lan', block: '10.0.0.9/32', owner: 'b', obstacle: { kind } };
+  const hints = (prefix: string, isGone: boolean) => {
+    const pins = { inForce: () => [{ member: 'c', blocks: [{ pool: 'lan', prefix }] }] };
+    const replica = { members: new Map(), pins, registers: { isGone: () => isGone } };
+    const state = { requests: new Map([['key', request]]) };
+    const parts = { shell: { state }, env: { replica } } as unknown as Parts;
+    return watchObstacles(parts, () => undefined).hints('lan');
+  };
+  expect(hints(request.block, true)).toMatchObject([
+    { obstacle: 'hold-down', detail: expect.stringContaining('no time limit') },
+  ]);
+  expect(hints(request.block, false)[0]).not.toHaveProperty('detail');
+  expect(hints('10.0.0.8/32', true)[0]).not.toHaveProperty('detail');
+});

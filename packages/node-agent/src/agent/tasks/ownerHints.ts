@@ -8,6 +8,7 @@ import type { OwnerHint } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { departedPins } from '@hedgerow/core/internal/offline';
 import { stateOf } from '@hedgerow/core/internal/state';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
 import type { Parts } from '../runtime/parts.ts';
@@ -125,7 +126,7 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
     hints: (name) =>
       requests().flatMap(({ pool, block, owner, obstacle }) => {
         if (pool !== name || owner === undefined || obstacle === undefined) return [];
-        const { kind, ...detail } = obstacle;
+        const { kind, ...detail } = pinObstacle(env, pool, block) ?? obstacle;
         const node = memberWord(env.replica.members.get(owner)?.name, owner);
         return [{ prefix: prefixOf(block), name: node, obstacle: kind, ...detail }];
       }),
@@ -134,4 +135,17 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
       clearTimeout(timer);
     },
   };
+}
+
+/** The obstacle for a block that a forgotten member pins. It outlasts any other, so even the heir advises no retry. */
+function pinObstacle(
+  env: Parts['env'],
+  pool: string,
+  block: string,
+): { readonly kind: 'hold-down'; readonly detail: string } | undefined {
+  const isPinned = departedPins(env).some(({ blocks }) =>
+    blocks.some((each) => each.pool === pool && each.prefix === block),
+  );
+  const detail = 'it stays unused, with no time limit, in case a forgotten host boots again';
+  return isPinned ? { kind: 'hold-down', detail } : undefined;
 }

@@ -37,7 +37,7 @@ test('the prompt names the host, what happens to its addresses, and the risk', (
 test('a later boot is a risk unless a single host has completed its pins', () => {
   for (const text of [forgetPlanText(pinned, false), unsafePlanText([pinned], false, 'alder')])
     expect(text).toMatch(
-      /oak would use after booting alone stay unused until you free them.*If oak still runs or boots again without ever having reached all other hosts, two/s,
+      /oak would use after booting alone stay unused until you free them.*If oak still runs, two containers can get the same address\. A later boot has the same risk if oak never reached all other hosts/s,
     );
   expect(unsafePlanText([pinned, report], false, 'alder')).toContain(
     'If oak or birch still runs or boots again',

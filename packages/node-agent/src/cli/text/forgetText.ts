@@ -130,18 +130,17 @@ function durableLines(report: ForgetReport, areKept: boolean): readonly string[]
   ];
 }
 
-function riskText(reports: readonly ForgetReport[], now: boolean): string {
-  const names = reports.map(nameOrId).join(' or ');
-  return `Risk: This cannot be undone. If ${names} still runs or ${riskyBootText(reports, now)}, two containers can get the same address.`;
-}
-
 /**
- * Says which later boot can duplicate an address. A member's pins protect it only once all others have confirmed them,
+ * Says what can duplicate an address. A member's pins cover a later boot only once all others have confirmed them,
  * which this node cannot know. They do not keep several force-forgotten members from forming a quorum.
  */
-function riskyBootText(reports: readonly ForgetReport[], now: boolean): string {
-  if (now || reports.length > 1 || !reports.every(hasPins)) return 'boots again';
-  return 'boots again without ever having reached all other hosts';
+function riskText(reports: readonly ForgetReport[], now: boolean): string {
+  const names = reports.map(nameOrId).join(' or ');
+  const opening = `Risk: This cannot be undone. If ${names} still runs`;
+  const duplicate = 'two containers can get the same address';
+  if (now || reports.length > 1 || !reports.every(hasPins))
+    return `${opening} or boots again, ${duplicate}.`;
+  return `${opening}, ${duplicate}. A later boot has the same risk if ${names} never reached all other hosts.`;
 }
 
 function hasPins({ pinnedBlocks = 0 }: ForgetReport): boolean {

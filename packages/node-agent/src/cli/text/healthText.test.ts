@@ -138,3 +138,17 @@ test('a leaving node mentions grants only if their recipient is not connected, o
   expect(textOf(leaving(true), true)).toContain('not acknowledged');
   expect(textOf(leaving(false))).toContain('birch is not connected');
 });
+
+test('a quorum that waits for confirmed disks gives the command, its hosts and its risk', () => {
+  const text = textOf({ waiting: [waiting('quorum', 'unconfirmed', { members: ['h2', 'h3'] })] });
+  expect(text).toMatch(/`hedgerow confirm-disk` on h2, h3, but only if .*\n +Risk: /);
+  expect(text).not.toMatch(/hedgerow (doctor|status)/);
+});
+
+test('a new machine id gets one step, which warns of a real clone', () => {
+  const changed = alarm('clone', 'machine-changed', { detail: 'the machine id changed' });
+  const alarms = [{ ...changed, ...adviceFor('alarm', 'clone') }];
+  const text = textOf({ alarms, recovery: plan('adopt') });
+  expect(text.match(/^ +\d\. \w+/gm)).toEqual(['  1. Confirm']);
+  expect(text).toMatch(/is a copy, stop.*\n +Risk: .*\n +hedgerow confirm-disk$/);
+});

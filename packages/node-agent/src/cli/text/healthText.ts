@@ -31,7 +31,7 @@ export function healthText(
   const notices = [...host, ...membership];
   const warnings = notices.filter(({ severity }) => severity !== 'info');
   const paragraphs: readonly Paragraph[] = [
-    ['ALARMS', 'bad', alarmLines(status.alarms)],
+    ['ALARMS', 'bad', alarmLines(status)],
     ...(isVerbose ? everything(status) : causeAndNextStep(withoutRoutine(status))),
     ['warnings', 'doubtful', noticeLines(warnings, isVerbose)],
   ];
@@ -79,12 +79,19 @@ function nextLines(
   return command === undefined ? [] : [`  ${command}`];
 }
 
+/** True if this node waits for an operator to run `hedgerow confirm-disk`. */
+export function awaitsConfirmDisk({ recovery = [] }: Status): boolean {
+  return recovery.some(({ action }) => action === 'adopt');
+}
+
 /** The first few alarms of each code, followed by that code's steps, risk and runbooks. */
-function alarmLines(alarms: Status['alarms']): readonly string[] {
-  return [...Map.groupBy(alarms, ({ code }) => code)].flatMap(([code, alike]) => {
+function alarmLines(status: Status): readonly string[] {
+  return [...Map.groupBy(status.alarms, ({ code }) => code)].flatMap(([code, alike]) => {
     const left = alike.length - maxAlike;
     const lines = alike.slice(0, maxAlike).map(({ message }) => `  ! ${code}: ${message}`);
     if (left > 0) lines.push(`    ${left} more ${code} alarms: hedgerow status --json lists all`);
+    // The recovery plan has the one step that applies, with its risk.
+    if (code === 'clone' && awaitsConfirmDisk(status)) return [...lines, ...runbookLines(alike)];
     const steps = (alike[0]?.steps ?? []).map((step, at) => `    ${at + 1}. ${step}`);
     const risk = alike[0]?.risk ?? riskOf('alarm', { code });
     return [...lines, ...steps, ...riskLines(risk), ...runbookLines(alike)];

@@ -328,3 +328,27 @@ test.each([
   const text = statusText({ ...status, alarms: [], waiting: [], pools, pins }, plain);
   expect(text.match(/forget \w+ --now|Risk/g)).toEqual(expected);
 });
+
+describe('offline addresses', () => {
+  const offline = { wanted: 1, blocks: [], state: 'unconfirmed', pinAwaits: ['birch'] } as const;
+
+  test('wait for the operator after a new machine id', () => {
+    const recovery = [{ action: 'adopt', members: [], summary: '', commands: [] }] as const;
+    const text = statusText({ ...status, offline, recovery }, plain);
+    expect(text).toContain('not usable until you confirm this disk');
+    expect(text).not.toContain('confirmation from');
+  });
+
+  test.each([
+    [true, '0.10.0', ''],
+    [true, '0.3.0', ': upgrade Hedgerow on birch'],
+    [false, '0.10.0', ': start Hedgerow on birch'],
+  ])('that await a host (connected: %s, version %s) advise "%s"', (connected, version, advice) => {
+    const birch = { member: '12D3b', name: 'birch' };
+    const peers = [{ ...birch, connected, lastHeardMs: 0 }];
+    const told = { version, upMs: 0, clockAheadMs: 0, pools: [] };
+    const node: NodeReport = { ...birch, zone: '', dial: [], owned: [], state: 'connected', told };
+    const text = statusText({ ...status, version: '0.10.0', offline, peers, nodes: [node] }, plain);
+    expect(text).toContain(`confirmation from birch${advice}\n`);
+  });
+});

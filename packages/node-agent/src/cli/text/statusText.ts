@@ -5,6 +5,7 @@
 
 import { outsideZoneText } from '@hedgerow/core/internal/zones';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
+import type { NamedMember } from '../../contract/members.ts';
 import type {
   HoldingStatus,
   NodeReport,
@@ -23,7 +24,7 @@ import {
   timeText,
 } from '../../support/text.ts';
 import { pinsText } from '../../wording/pins.ts';
-import { healthText } from './healthText.ts';
+import { awaitsConfirmDisk, healthText } from './healthText.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
@@ -230,7 +231,8 @@ function holdDownEnd(
 const maxListed = 4;
 
 /** The paragraph on offline blocks. Empty without `--offline-blocks`. */
-function offlineText({ offline, pools }: Status, isVerbose: boolean): readonly string[] {
+function offlineText(status: StatusWithNodes, isVerbose: boolean): readonly string[] {
+  const { offline, pools } = status;
   if (offline === undefined) return [];
   const rows = pools.map(({ name }) => {
     const prefixes = offline.blocks.filter(({ pool }) => pool === name).map(({ prefix }) => prefix);
@@ -239,12 +241,29 @@ function offlineText({ offline, pools }: Status, isVerbose: boolean): readonly s
     const target = offline.isAuto ? '(auto)' : `of ${offline.wanted}`;
     return isVerbose ? [name, `${prefixes.length} ${target}`, list] : [name, list || 'none'];
   });
+  const title = isVerbose ? 'offline blocks' : 'offline addresses';
+  if (awaitsConfirmDisk(status))
+    return [`${title}  not usable until you confirm this disk\n${table(rows)}`];
   const { pinAwaits = [] } = offline;
   const effect = offline.pinned?.length ? 'the others become usable' : 'the time limit ends';
-  const waits = `\n  ${effect} once this host gets a confirmation from ${listed(pinAwaits, maxListed)}: start Hedgerow there, or upgrade it`;
+  const waits = `\n  ${effect} once this host gets a confirmation from ${listed(pinAwaits, maxListed)}${pinAdvice(status, pinAwaits)}`;
   const term = offline.pinned?.length ? pinnedText(offline, isVerbose) : termText(offline);
-  const title = isVerbose ? 'offline blocks' : 'offline addresses';
   return [`${title}  ${term}\n${table(rows)}${pinAwaits.length > 0 ? waits : ''}`];
+}
+
+/** The step that gets the confirmations of `awaited`, which has names or ids. Connected, current hosts need none. */
+function pinAdvice(
+  { peers, nodes = [], version }: StatusWithNodes,
+  awaited: readonly string[],
+): string {
+  const awaitedAmong = (hosts: readonly NamedMember[]): readonly string[] =>
+    awaited.filter((each) => hosts.some(({ name, member }) => each === name || each === member));
+  const isOlder = ({ told }: NodeReport): boolean =>
+    told !== undefined && told.version.localeCompare(version, 'en', { numeric: true }) < 0;
+  const absent = awaitedAmong(peers.filter(({ connected, apart }) => !connected && !apart));
+  if (absent.length > 0) return `: start Hedgerow on ${listed(absent, maxListed)}`;
+  const older = awaitedAmong(nodes.filter(isOlder));
+  return older.length > 0 ? `: upgrade Hedgerow on ${listed(older, maxListed)}` : '';
 }
 
 const startedAlone = 'this host started alone and can use them';
