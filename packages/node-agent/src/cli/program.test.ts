@@ -97,7 +97,7 @@ describe('help that was asked for', () => {
       'pool addr names map',
       'member leave rejoin key authority',
       'import migration',
-      'events run-dir checkpoint dispute',
+      'events confirm-disk run-dir checkpoint dispute',
       'init join install uninstall',
       'agent dns docker podman-restart kubernetes controller',
       'help',

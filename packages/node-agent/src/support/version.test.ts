@@ -13,6 +13,7 @@ it('is the version of the package, and `hedgerow --version` prints it', async ()
     out: (text: string) => printed.push(text),
     err: (text: string) => printed.push(text),
     colour: false,
+    env: {},
   };
   expect(await runCli(['--version'], io as never)).toBe(0);
   expect(printed).toEqual([version]);
