@@ -71,8 +71,8 @@ export const fencing: readonly Mutant[] = [
       'fencedBlockCirculates',
       'waiting nodes grant each other a block that old containers hold',
       'cluster/blocks/estateFor.ts',
-      'unusable, fenced, kept]',
-      'unusable, kept]',
+      'unusable, fenced, kept, cooling]',
+      'unusable, kept, cooling]',
     ),
   ),
   shownIn(
