@@ -4,7 +4,7 @@
 import { allOptions } from '../../../packages/node-agent/src/cli/config/index.ts';
 import { helpOf } from './helpOf.ts';
 
-/** The text of /etc/hedgerow/config.yaml as packages bring it. */
+/** The text of the sample configuration in share/doc. */
 export function exampleConfiguration(): string {
   const lines = allOptions
     // An answer in JSON is nothing for all commands at once.

@@ -6,12 +6,12 @@ import {
   lstatSync,
   mkdirSync,
   readdirSync,
+  readFileSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { quiet } from '../../setup/progress.mjs';
-import { exampleConfiguration } from '../commands/configuration.ts';
 import { documents, fileOf } from '../contents/payload.ts';
 import type { Build } from './build.ts';
 
@@ -26,7 +26,8 @@ export async function writeDebianPackage(file: string, build: Build): Promise<vo
   await quiet('cp', ['-al', build.tree, join(top, 'usr')]);
   writeFileSync(join(top, 'usr', documents, 'copyright'), copyright);
   mkdirSync(join(top, 'etc', 'hedgerow'), { recursive: true });
-  writeFileSync(join(top, 'etc', 'hedgerow', 'config.yaml'), exampleConfiguration());
+  // This file must never change: dpkg would stop an upgrade or a rollback with a question on every host that has edited it.
+  writeFileSync(join(top, 'etc', 'hedgerow', 'config.yaml'), readFileSync(fileOf('config.yaml')));
   // Where containerd and Kubernetes look for plugins; Podman looks in /usr/lib/cni too.
   mkdirSync(join(top, 'opt', 'cni', 'bin'), { recursive: true });
   symlinkSync('/usr/lib/cni/hedgerow-ipam', join(top, 'opt', 'cni', 'bin', 'hedgerow-ipam'));
