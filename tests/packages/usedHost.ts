@@ -27,7 +27,7 @@ function connect(target: string, prefix = ''): string {
  * A new network namespace stands for the next boot. nft loads a file whole or not at all. nft 1.1.7 prints the comment of
  * any iptables rule in a place where it cannot parse one, so those comments are omitted, as earlier versions do.
  */
-const reloadRuleset = `nft list ruleset | sed 's/ comment "[^"]*" / /' >/etc/nftables.conf
+const reloadRuleset = `nft list ruleset | sed 's/[[:space:]]comment "[^"]*" / /' >/etc/nftables.conf
   unshare --net sh -c 'nft -f /etc/nftables.conf 2>&1; nft list table inet own' | grep -om1 'Error.*\\|dport 8082 reject'`;
 
 /** For each observation: where it is made, its script, and what that prints on the undisturbed host. */

@@ -11,7 +11,7 @@ import { type Finding, fault } from '../findings.ts';
 
 const unloadableMasquerade: RegExp = /(fib daddr type unicast .*)xt target "MASQUERADE"/;
 /** nft 1.1.7 prints the comment of an iptables rule before the counter, but reads it only at the end. */
-const misplacedComment: RegExp = / comment "hedgerow[^"]*"(.* counter)/;
+const misplacedComment: RegExp = /\scomment "hedgerow[^"]*"(.* counter)/;
 const unloadable: readonly RegExp[] = [unloadableRule, unloadableMasquerade, misplacedComment];
 
 /** The files that the distributions load at boot. */
