@@ -122,16 +122,15 @@ export class Admissions {
     return most === 'any role' || most === role;
   }
 
-  /** True for an authority and an operator: they may order that a member is forgotten. */
-  mayOrder(writer: MemberId): boolean {
+  /**
+   * True for an authority and an operator: they may order that a member is forgotten. With `ever`, also true for a
+   * former authority and a revoked operator.
+   */
+  mayOrder(writer: MemberId, when: 'now' | 'ever' = 'now'): boolean {
     if (this.#authorities.current.includes(writer)) return true;
-    return this.standing(writer)?.role === 'operator';
-  }
-
-  /** Like `mayOrder`, but also true for a revoked operator and a former authority. */
-  couldOrder(writer: MemberId): boolean {
-    if (this.mayOrder(writer) || this.#authorities.ever.has(writer)) return true;
-    return this.#former.standing(writer)?.role === 'operator';
+    if (this.standing(writer)?.role === 'operator') return true;
+    if (when === 'now') return false;
+    return this.#authorities.ever.has(writer) || this.#former.standing(writer)?.role === 'operator';
   }
 
   /** All members, sorted. */

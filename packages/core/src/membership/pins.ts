@@ -50,7 +50,7 @@ export interface Confirmation {
 
 /** What `Pins` needs to know about the members. */
 interface Standing {
-  readonly admissions: Pick<Admissions, 'couldOrder' | 'wasAdmitted'>;
+  readonly admissions: Pick<Admissions, 'mayOrder' | 'wasAdmitted'>;
   readonly registers: {
     isGone(member: MemberId): boolean;
     readonly overridden: ReadonlyMap<MemberId, { readonly heir: MemberId }>;
@@ -158,7 +158,7 @@ export class Pins {
     return this.#confirmations.filter(
       ({ member, order, signer }) =>
         registers.isGone(member) &&
-        ((order !== undefined && admissions.couldOrder(order.by)) ||
+        ((order !== undefined && admissions.mayOrder(order.by, 'ever')) ||
           registers.overridden.get(member)?.heir === signer),
     );
   }
