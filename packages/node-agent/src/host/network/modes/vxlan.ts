@@ -1,9 +1,8 @@
 /** `routes: vxlan`: routes lead through a tunnel that only members may send to. */
 import { isIP } from 'node:net';
-import { formatAddress } from '@hedgerow/core/address';
 import { defaultTunnelPort } from '../../../contract/routing.ts';
-import { validAddresses } from '../../../support/addresses.ts';
-import type { Route } from '../routes/kernel.ts';
+import { canonical, memberHosts } from '../firewall/memberHosts.ts';
+import { removedHostChains } from '../firewall/removedHosts.ts';
 import type { KernelInputs } from '../state.ts';
 import { type TunnelSettings, throughTunnel } from '../tunnel/device.ts';
 import { configuredEndpoints, configuredSource, outerFamily } from '../tunnel/endpoint.ts';
@@ -24,9 +23,15 @@ export const vxlan: RouteMode = {
     const device = deviceOf(inputs);
     const { family, port } = device;
     const routing = peerRouting(inputs, { family, route: throughTunnel(network, probeRoutes) });
-    const senders = sendersOf(inputs, routing.routes).filter((host) => isIP(host) === family);
-    const filter = tunnelFilter(network, port, senders);
-    const chains = [...filter.chains, ...vpnGuard(network, device, inputs.vpn ?? [])];
+    const members = memberHosts(inputs).filter((host) => isIP(host) === family);
+    const probed = canonical(probeRoutes.flatMap(({ tunnel }) => tunnel?.host ?? []));
+    const removed = probed.filter((host) => !members.includes(host));
+    const filter = tunnelFilter(network, port, [...members, ...removed]);
+    const chains = [
+      ...filter.chains,
+      ...removedHostChains(inputs, port, removed),
+      ...vpnGuard(network, device, inputs.vpn ?? []),
+    ];
     return { ...routing, tunnel: { device, filter: { ...filter, chains } } };
   },
 };
@@ -54,23 +59,4 @@ function deviceOf({
     keepsSource: source !== undefined && inVpn.includes(source),
     addresses: tunnelAddresses,
   };
-}
-
-/**
- * Returns the hosts that may send to the tunnel: the addresses that other members announce, and those of forgotten
- * members whose containers are being probed before a hold-down ends.
- */
-function sendersOf(
-  { members, self, isAdmitted, isGone }: KernelInputs,
-  routes: readonly Route[],
-): readonly string[] {
-  const announced = [...members].flatMap(([member, { nodeAddresses, dial }]) =>
-    member !== self && isAdmitted(member) && !isGone(member)
-      ? [...nodeAddresses, ...dial.map((address) => address.split('/')[2] ?? '')]
-      : [],
-  );
-  const all = [...announced, ...routes.flatMap(({ tunnel }) => tunnel?.host ?? [])];
-  return validAddresses([...new Set(all)])
-    .map(formatAddress)
-    .sort();
 }

@@ -13,7 +13,7 @@ import { familyOf, validAddresses } from '../../../support/addresses.ts';
 import type { NftTable } from '../kernel/nftables.ts';
 import { type RunIp, rowsOf } from '../kernel/runIp.ts';
 import { hostPlaces } from '../routes/networks.ts';
-import { tunnelId } from './device.ts';
+import { tunnelPackets } from './filter.ts';
 
 /** An address of this host, with its interface and the network around it. */
 export interface InterfaceAddress {
@@ -125,8 +125,8 @@ export function preferVpn(
 }
 
 /**
- * Returns the nftables chain that drops tunnel packets which would leave outside the VPN. Without a configured
- * `source`, it drops only packets for the VPN's networks.
+ * Returns the nftables chains that drop tunnel packets which leave or arrive outside the VPN. Without a configured
+ * `source`, they drop only packets to and from the VPN's networks.
  */
 export function vpnGuard(
   network: string,
@@ -135,9 +135,23 @@ export function vpnGuard(
 ): NftTable['chains'] {
   if (vpn.length === 0) return [];
   const devices = [...new Set(vpn.map(({ device }) => JSON.stringify(device)))].join(', ');
-  const drop = `udp dport ${port} @th,96,24 ${tunnelId(network)} oifname != { ${devices} } drop`;
-  const toNetwork = ({ prefix }: InterfaceAddress): string =>
-    `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} daddr ${prefix} ${drop}`;
-  const rules = source === undefined ? vpn.map(toNetwork) : [drop];
-  return [{ name: 'vpn', hook: 'type filter hook postrouting priority 0', rules }];
+  const drops = (link: 'iifname' | 'oifname', peer: 'saddr' | 'daddr'): readonly string[] => {
+    const drop = `${tunnelPackets(network, port)} ${link} != { ${devices} } drop`;
+    if (source !== undefined) return [drop];
+    return vpn.map(
+      ({ prefix }) => `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} ${peer} ${prefix} ${drop}`,
+    );
+  };
+  return [
+    {
+      name: 'vpn',
+      hook: 'type filter hook postrouting priority 0',
+      rules: drops('oifname', 'daddr'),
+    },
+    {
+      name: 'vpn_input',
+      hook: 'type filter hook input priority 0',
+      rules: drops('iifname', 'saddr'),
+    },
+  ];
 }

@@ -1,0 +1,67 @@
+/**
+ * Keeps a removed host out while the hold-down probe has the tunnel open to it. Only answers to the probe pass. The
+ * rules inspect the outer packet, because the sender chooses every inner address. Pure.
+ */
+import { validAddresses } from '../../../support/addresses.ts';
+import type { NftTable } from '../kernel/nftables.ts';
+import type { KernelInputs } from '../state.ts';
+import { tunnelDevice } from '../tunnel/device.ts';
+import { tunnelPackets } from '../tunnel/filter.ts';
+import { addressIn } from './poolFilter.ts';
+
+/** The hold-down probe sends to this UDP port. */
+export const probePort = 9;
+
+/** The inner IP header follows those of UDP, VXLAN and Ethernet. Bytes. */
+const innerOffset = 30;
+const udpProtocol = 17;
+
+/** Matches `length` bytes that begin `offset` bytes after the start of the inner IP header. */
+function inner(offset: number, length: number, value: number | bigint): string {
+  return `@th,${(innerOffset + offset) * 8},${length * 8} 0x${value.toString(16)}`;
+}
+
+/** The matches on an inner packet, by family. `header` has the EtherType, and excludes IPv4 options. */
+const packets = {
+  4: {
+    header: inner(-2, 3, 0x0800_45),
+    to: (address: bigint): string => inner(16, 4, address),
+    unreachable: `${inner(9, 1, 1)} ${inner(20, 1, 3)}`,
+    reply: `${inner(9, 1, udpProtocol)} ${inner(20, 2, probePort)}`,
+  },
+  6: {
+    header: inner(-2, 2, 0x86dd),
+    to: (address: bigint): string => inner(24, 16, address),
+    unreachable: `${inner(6, 1, 58)} ${inner(40, 1, 1)}`,
+    reply: `${inner(6, 1, udpProtocol)} ${inner(40, 2, probePort)}`,
+  },
+};
+
+/** Returns chains for the tunnel's filter. `removed` are the outer addresses of the probed hosts that no member has. */
+export function removedHostChains(
+  { network, tunnelAddresses, probeRoutes }: KernelInputs,
+  port: number,
+  removed: readonly string[],
+): NftTable['chains'] {
+  if (removed.length === 0) return [];
+  const device = tunnelDevice(network);
+  const answers = validAddresses(tunnelAddresses).flatMap(({ family, value }) => {
+    const { header, to, unreachable, reply } = packets[family];
+    return [unreachable, reply].map((kind) => `${header} ${to(value)} ${kind} accept`);
+  });
+  const inbound = addressIn('saddr', removed).flatMap((from) =>
+    [...answers, 'drop'].map((rule) => `${tunnelPackets(network, port)} ${from} ${rule}`),
+  );
+  const unsolicited = `iifname "${device}" udp sport ${probePort} ct state new drop`;
+  // The probe's routes would also carry the packets of containers to the removed host.
+  const probed = probeRoutes.map(({ prefix }) => prefix);
+  const outbound = addressIn('daddr', probed).map((to) => `oifname "${device}" ${to} drop`);
+  return [
+    {
+      name: 'from_removed',
+      hook: 'type filter hook input priority 0',
+      rules: [...inbound, unsolicited],
+    },
+    { name: 'to_removed', hook: 'type filter hook forward priority 0', rules: outbound },
+  ];
+}
