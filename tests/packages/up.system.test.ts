@@ -115,11 +115,12 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(second).toContain('3 packets received');
     expectSample(second, readme, 'reaches `web` on the first:');
     expect(second).toContain('Hosts: birch (this host), alder.');
-    token = tokenIn(second);
-    expect(second).toMatch(/Step 1 of \d: Join.*here use default\..*On the next host,/s);
-    const repeated = await birch.sh('hedgerow up');
-    expect(repeated).toMatch(/fewer than 3 operators.*on the first host/s);
-    expect(tokenIn(repeated)).toBe('none');
+    expect(second).toMatch(/Step 1 of \d: Join.*here use default\..*on the first host, alder/s);
+    expect(tokenIn(second)).toBe('none');
+    expect(JSON.parse(await alder.sh('hedgerow token ls --json'))).toMatchObject([
+      { state: 'used' },
+    ]);
+    token = tokenIn(await alder.sh('hedgerow up'));
     expect(await alder.sh('cat /run/docker.pid')).toBe(dockerd);
     expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
   });
@@ -161,7 +162,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     for (const step of ['2', '3']) await killAt(cedar, up, step);
     expect((await cedar.try('hedgerow doctor')).stdout).toContain('repeat "hedgerow up"');
     for (const step of ['4', '\\(.\\) of \\1']) await killAt(cedar, up, step);
-    expect(await cedar.sh(up)).toContain('On each further host');
+    expect(await cedar.sh(up)).toContain('On the next host');
     expect(JSON.parse(await cedar.sh('hedgerow status --json'))).toMatchObject({
       zone: '01',
       routes: 'vxlan',

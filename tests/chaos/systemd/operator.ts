@@ -26,18 +26,17 @@ export async function setUp(site: Site, hosts: number): Promise<void> {
   await together(site, site.servers.map(startServices));
 }
 
-/** Installs the hosts, and runs on each the line that the previous one printed. */
+/** Installs the hosts, and joins them with one token of the first, as a script does. */
 export async function createCluster(site: Site, hosts: number): Promise<void> {
   const install = async (name: string, at: number): Promise<void> => {
     site.servers[at] = await installServer(site, name);
   };
   await together(site, ['alder', 'birch', 'cedar'].slice(0, hosts).map(install));
-  let words = site.settings === 'small pool' ? '--pool default=10.50.0.0/24' : '';
-  for (const server of site.servers) {
-    const printed = await up(site, server, words);
-    words = /^ {2}hedgerow up (\S+)$/m.exec(printed)?.[1] ?? 'no-token-was-printed';
-    site.authorityKey ||= await server.sh('base64 -w0 /var/lib/hedgerow/authority.key');
-  }
+  const [first, ...others] = site.servers as [Server, ...Server[]];
+  const pool = site.settings === 'small pool' ? '--pool default=10.50.0.0/24' : '';
+  const { token }: Advice = JSON.parse(await up(site, first, `--json ${pool}`));
+  site.authorityKey ||= await first.sh('base64 -w0 /var/lib/hedgerow/authority.key');
+  for (const server of others) await up(site, server, token);
 }
 
 async function up(site: Site, server: Server, words: string): Promise<string> {

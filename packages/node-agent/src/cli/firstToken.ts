@@ -3,16 +3,21 @@ import type { Result } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
 import { invitation, makeToken } from '../agent/operations/tokens.ts';
 import { tokenDialOf } from '../host/machine/told.ts';
-import type { TokenWish } from '../identity/token/index.ts';
+import { type TokenWish, tokenText } from '../identity/token/index.ts';
 import { openState } from '../store/index.ts';
 import type { Config } from './config/index.ts';
+
+interface FirstTokenOptions extends TokenWish {
+  /** True if the caller only checks the token's addresses, so that the store need not record it. */
+  readonly isDiscarded?: boolean;
+}
 
 /** Creates the join token that `init` prints. It opens the new state directory, and closes it afterwards. */
 export function firstToken(
   { state: stateDir, advertise, listen, nodeAddress }: Config,
   pools: readonly Pool[],
   nowMs: number,
-  wish: TokenWish = {},
+  { isDiscarded, ...wish }: FirstTokenOptions = {},
 ): Result<string> {
   const state = openState(stateDir);
   if (!state.ok) return state;
@@ -20,7 +25,9 @@ export function firstToken(
   try {
     const hosts = nodeAddress.length > 0 ? nodeAddress : undefined;
     const dial = tokenDialOf({ advertise, listen }, pools, hosts);
-    return makeToken(state.value, dial, invitation(state.value, wish, nowMs));
+    const prepared = invitation(state.value, wish, nowMs);
+    if (isDiscarded) return tokenText({ psk: store.identity.psk, dial, ...prepared });
+    return makeToken(state.value, dial, prepared);
   } finally {
     store.close();
   }

@@ -63,3 +63,10 @@ test('HEDGEROW_TOKEN counts unless it is blank or the command line has a token',
   expect(await read('hedgerow2-other', 'hedgerow2-token')).toEqual(token);
   expect(await read(' ')).toMatchObject({ error: { code: 'usage' } });
 });
+
+test('a token on the command line is removed from the process list', async () => {
+  const titles: string[] = [];
+  const io = { env: {}, setTitle: (title: string) => titles.push(title) } as unknown as Io;
+  await givenToken(Object.assign(new Command('up'), { args: ['hedgerow2-token'] }), io);
+  expect(titles).toEqual(['hedgerow up']);
+});

@@ -29,6 +29,8 @@ export interface Io {
   readonly ask?: (question: string) => Promise<string>;
   /** Like `ask`, but hides the input. */
   readonly askSecret?: (question: string) => Promise<string>;
+  /** Replaces the command line that other users see in the process list. */
+  readonly setTitle?: (title: string) => void;
   /** Resolves with the signal's name on SIGTERM or SIGINT. */
   untilStopped(): Promise<string>;
 }
@@ -84,6 +86,9 @@ export function processIo(): Io {
     ...(process.stdin.isTTY === true
       ? { ask, askSecret }
       : { piped: (kind: InputKind) => readStreamBytes(process.stdin, kind) }),
+    setTitle: (title) => {
+      process.title = title;
+    },
     untilStopped: () =>
       new Promise((resolve) => {
         for (const signal of ['SIGTERM', 'SIGINT'] as const) {

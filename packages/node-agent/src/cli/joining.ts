@@ -108,6 +108,8 @@ export function tokenInEnvironment({ env }: Io): string | undefined {
 
 /** The text of the token that a command is given. Refusals: `usage`, `token-file`. */
 export function givenToken(command: Command, io: Io): Promise<Result<string>> {
+  // The command may wait at a prompt or for a sponsor while the token is still unused.
+  if (command.args.length > 0) io.setTitle?.(`hedgerow ${command.name()}`);
   const { tokenFile: file } = command.opts<{ tokenFile?: string }>();
   const variable = file === undefined ? tokenInEnvironment(io) : undefined;
   return tokenFrom({ word: command.args[0] ?? variable, file }, io);

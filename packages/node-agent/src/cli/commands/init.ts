@@ -54,6 +54,8 @@ interface KeyChoice {
 
 interface FoundingOptions {
   readonly migrating?: boolean;
+  /** True if the caller never shows the first token, which `token ls` then does not list. */
+  readonly discardsToken?: boolean;
   /** Reads the authority key. It may prompt, so it is called only after the other checks have passed. */
   readonly readKey?: () => Promise<Result<KeyChoice>>;
 }
@@ -61,7 +63,7 @@ interface FoundingOptions {
 /** Creates the cluster of `config.newCluster` and its first token. Prints only warnings and notes. */
 export async function foundCluster(
   context: Caller,
-  { migrating = false, readKey = async () => ok({}) }: FoundingOptions = {},
+  { migrating = false, discardsToken = false, readKey = async () => ok({}) }: FoundingOptions = {},
 ): Promise<Result<Founded & { readonly token: string }>> {
   const { config, command, io } = context;
   const { cluster, members, authorities, ...said } = config.newCluster;
@@ -92,7 +94,7 @@ export async function foundCluster(
     signer,
   );
   if (!born.ok) return born;
-  const token = firstToken(config, pools.value, Date.now());
+  const token = firstToken(config, pools.value, Date.now(), { isDiscarded: discardsToken });
   if (!token.ok) return token;
   const warnings = [
     ...poolWarnings(pools.value),

@@ -9,16 +9,24 @@ import { isFounder, type Roster } from '../../roster.ts';
 /** The smallest cluster size at which ownership is replicated. `up` gives this many hosts the operator role. */
 export const safeSize = 3;
 
-/** The join token that `up` prints for the next host. `uses` is set only if the token admits operators. */
+/** The join token that `up` prints for the next host. */
 export interface NextHost {
   readonly token?: string;
+  readonly admitsOperator?: boolean;
+}
+
+/** The role that a token grants, and how many hosts may join with it if that is limited. */
+export interface TokenTerms {
+  readonly role: 'operator' | 'member';
   readonly uses?: number;
 }
 
-type CreateToken = (options: {
-  role?: 'operator';
-  uses?: number;
-}) => Promise<Result<{ readonly token: string }>>;
+interface TokenChoice {
+  /** True for `--json`, because scripts use one token for several hosts. */
+  readonly isForScript: boolean;
+  /** The token with which this host joined, if `up` may print it. */
+  readonly given: string | undefined;
+}
 
 /** Returns the operators that answer. */
 export function runningOperators({ members, unreachable }: Roster): readonly MemberReport[] {
@@ -26,26 +34,42 @@ export function runningOperators({ members, unreachable }: Roster): readonly Mem
 }
 
 /**
- * Chooses the join token for the next host. Only the founder creates and accepts tokens that admit operators. While the
- * founder runs, the second host therefore passes on `given`, the token with which it joined.
+ * Chooses the join token for the next host. A person's token admits one host, so that the copy in that host's shell
+ * history is spent. Only the founder creates and accepts tokens that admit operators. While the founder runs, the
+ * second host can therefore only pass on the token with which it joined.
  */
 export async function nextToken(
   roster: Roster,
-  create: CreateToken,
-  given = '',
+  obtain: (terms: TokenTerms) => Promise<Result<string>>,
+  choice: TokenChoice,
 ): Promise<NextHost> {
   const operators = runningOperators(roster);
-  const uses = safeSize - operators.length;
-  if (uses > 0 && operators.some(isFounder)) {
-    const made = await create({ role: 'operator', uses });
-    if (made.ok) return { token: made.value.token, uses };
-    if (roster.members.length < safeSize) {
-      const read = decodeToken(given);
-      return read.ok && read.value.invitation.role === 'operator' ? { token: given, uses } : {};
-    }
+  const missing = safeSize - operators.length;
+  if (missing > 0 && operators.some(isFounder)) {
+    const token = await obtain({ role: 'operator', uses: choice.isForScript ? missing : 1 });
+    if (token.ok) return { token: token.value, admitsOperator: true };
+    if (roster.members.length < safeSize) return passedOn(choice);
   }
-  const made = await create({});
-  return made.ok ? { token: made.value.token } : {};
+  const token = await obtain(choice.isForScript ? { role: 'member' } : { role: 'member', uses: 1 });
+  return token.ok ? { token: token.value } : {};
+}
+
+/** Returns the second host's own token, if it can admit the third operator. */
+function passedOn({ given = '', isForScript }: TokenChoice): NextHost {
+  const read = decodeToken(given);
+  if (!read.ok || read.value.invitation.role !== 'operator') return {};
+  const usesLeft = (read.value.invitation.uses?.most ?? Infinity) - 1;
+  const fits = isForScript ? usesLeft > 0 : usesLeft === 1;
+  return fits ? { token: given, admitsOperator: true } : {};
+}
+
+/** Such as ", within 24 h". Empty if this host's clock leaves the token less than half an hour. */
+function deadlineText(token: string): string {
+  const read = decodeToken(token);
+  const hours = read.ok
+    ? Math.round((read.value.invitation.expiresAtMs - Date.now()) / 3_600_000)
+    : 0;
+  return hours > 0 ? `, within ${hours} h` : '';
 }
 
 /**
@@ -54,18 +78,17 @@ export async function nextToken(
  */
 export function nextHostLines(
   roster: Roster,
-  { token, uses }: NextHost,
+  { token, admitsOperator }: NextHost,
   flags: readonly string[],
 ): readonly string[] {
   const operators = runningOperators(roster);
   const isShort = operators.length < safeSize;
   if (token !== undefined) {
-    const hosts = uses === 1 ? 'the next host' : `the next ${uses} hosts`;
     const promotion = `Such a host needs authority.key to add or remove hosts. To change that once it has joined: ${promotionCommand('HOST')}`;
     return [
-      `On ${uses ? hosts : 'each further host'}, within 24 h (keep this line secret):`,
+      `On the next host${deadlineText(token)} (this line works once; keep it secret):`,
       `  hedgerow up ${[...flags, token].join(' ')}`,
-      ...(isShort && !uses ? [promotion] : []),
+      ...(isShort && !admitsOperator ? [promotion] : []),
     ];
   }
   if (operators.length === 0)
@@ -76,7 +99,7 @@ export function nextHostLines(
   const founder = operators.find(isFounder);
   if (isShort && founder)
     return [
-      `The cluster has fewer than ${safeSize} operators. To add one, get its line from "hedgerow up" on the first host, ${nameOrId(founder)}.`,
+      `To add a host, get its line from "hedgerow up" on the first host, ${nameOrId(founder)}.`,
     ];
   return [
     `To add a host, get its line from "hedgerow up" on an operator: ${operators.map(nameOrId).join(', ')}.`,

@@ -25,6 +25,7 @@ import { foundCluster } from '../init.ts';
 import { joinIfNeeded, memberHere } from '../join.ts';
 import type { Caller } from '../types.ts';
 import { waitForForwarding } from './forwardingWait.ts';
+import { removeKeptTokens } from './keptTokens.ts';
 
 /**
  * Returns the `LocalNode` for this machine. `timeout`, such as `2m`, limits each wait for the agent, and `watch` creates
@@ -67,7 +68,10 @@ export function realNode({ config, io }: Caller, timeout: string, watch: () => O
     },
     containers: () => containerNames(run),
     found: (pools) =>
-      foundCluster({ io, config: { ...config, newCluster: { ...config.newCluster, pools } } }),
+      foundCluster(
+        { io, config: { ...config, newCluster: { ...config.newCluster, pools } } },
+        { discardsToken: true },
+      ),
     join: (token, waitMs) => joinIfNeeded({ config, io }, token, waitMs),
     checkLeave: () => waitUntilAbleToLeave({ config, io }, 'down', timeoutMs),
     leave: (durable) => leaveCluster({ config, io }, timeout, durable),
@@ -110,6 +114,7 @@ async function containerNames(runDir: string): Promise<readonly string[]> {
 function archive({ run, state }: Config, directory: string): Result<unknown> {
   removeDurably(run, { recursive: true });
   removeClaims(state);
+  removeKeptTokens(state);
   mkdirDurably(directory, 0o700);
   const key = authorityKeyPath(state);
   if (existsSync(key)) renameDurably(key, authorityKeyPath(directory));

@@ -46,6 +46,7 @@ async function serve({
         told: member === dead ? undefined : {},
       })),
     aboutForget: () => ok({ preview: { forceWith: names.length < 3 ? [dead] : [] } }),
+    tokens: () => ok([]),
     createToken: ({ role: wanted = 'member' }) => {
       const mayAdmit = wanted === 'member' ? role === 'operator' : names[0] === 'birch';
       return mayAdmit ? ok(`${wanted}-token`) : refuse('not-allowed', '');
@@ -77,7 +78,7 @@ const three = ['alder', 'birch', 'cedar'];
 
 it('says whether it founded or joined, and names the hosts', async () => {
   expect(await printed(await serve({ names: ['birch'] }), 'new')).toMatch(
-    /founded a new cluster, c1.*next 2 hosts.*up operator-token/s,
+    /founded a new cluster, c1.*next host.*up operator-token/s,
   );
   expect(await printed(await serve(), 'new', { token })).toContain(
     'joined the cluster c1. Hosts: birch (this host), alder.',

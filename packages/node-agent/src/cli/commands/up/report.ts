@@ -18,6 +18,7 @@ import { networkPools } from '../../system/networkPools.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { Caller, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';
+import { keptOrNewToken } from './keptTokens.ts';
 import { lostHosts, withoutLostHosts } from './lostHosts.ts';
 import { shortCluster } from './membership.ts';
 import { type NextHost, nextHostLines, nextToken, runningOperators, safeSize } from './nextHost.ts';
@@ -181,7 +182,7 @@ function clusterText(
 
 /**
  * Returns the join token that `up` prints. If the user kept a token off the command line, that token is never printed,
- * and a new one is created only for `--json`.
+ * and another is returned only for `--json`.
  */
 async function tokenToShow(
   { config }: Caller,
@@ -190,7 +191,10 @@ async function tokenToShow(
 ): Promise<NextHost> {
   if (hidesToken && !config.json) return {};
   const given = hidesToken ? undefined : token?.text;
-  return nextToken(roster, (options) => callAgent(config.run, 'POST /v1/tokens', options), given);
+  return nextToken(roster, (terms) => keptOrNewToken(config, terms), {
+    isForScript: config.json,
+    given,
+  });
 }
 
 /**
