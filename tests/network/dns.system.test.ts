@@ -1,5 +1,6 @@
 // Real agents, dnsmasq and iptables resolve the names of containers in both families. The tests share the cluster, in order.
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
@@ -100,9 +101,22 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('names', { time
       .not.toMatch(/dport (47)?53/);
   });
 
+  it('are not served before the rules close the port to other machines', async () => {
+    const [, , c] = cluster.members;
+    const hosts = `${c.node.place.runDir}/dns/hosts`;
+    const [bin, seen] = [`${cluster.home}/slow`, `${cluster.home}/seen`];
+    mkdirSync(bin);
+    // The rules take a while, as at a boot. dnsmasq starts as soon as the directory exists.
+    const script = `#!/bin/sh\nsleep 2; ls -d ${hosts} >>${seen} 2>&1; PATH=\${PATH#*:} exec iptables-restore "$@"`;
+    writeFileSync(`${bin}/iptables-restore`, script, { mode: 0o755 });
+    vi.stubEnv('PATH', `${bin}:${process.env['PATH']}`);
+    await restart(c, 'vxlan', '--dns', 'on').finally(() => vi.unstubAllEnvs());
+    expect(readFileSync(seen, 'utf8')).toContain('No such file');
+    await expect.poll(() => existsSync(hosts), patience).toBe(true);
+  });
+
   it('fail in doctor while dnsmasq does not run', async () => {
     const [, , c] = cluster.members;
-    await restart(c, 'vxlan', '--dns', 'on');
     expect(await doctor(c)).toContain('a lookup in hedgerow.internal from this host failed');
   });
 });

@@ -97,6 +97,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
 
     test("restores a jump where it stood among the user's rules", async () => {
       await sh('iptables -w -I FORWARD -p sctp -j DROP; iptables -w -A FORWARD -j REJECT');
+      await expect.poll(() => sh('iptables -w -S FORWARD'), patience).toMatch(/-transit\n$/);
       const before = await sh('iptables -w -S FORWARD');
       await sh('iptables -w -D FORWARD 3');
       await expect.poll(() => sh('iptables -w -S FORWARD'), patience).toBe(before);
@@ -120,6 +121,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
       await sh('ip link delete hedgerow0');
       expect(await leftovers(a)).toBe('');
       expect(await sh('iptables-save')).toContain('-p sctp -j DROP');
+      expect(await sh('sysctl -n net.ipv4.ip_forward net.ipv6.conf.all.forwarding')).toBe('0\n0\n');
     });
   },
 );

@@ -1,12 +1,15 @@
 // Hedgerow changes nothing that is reachable, blocked, resolved or stopped on a host in use. The tests share the host, in order.
 
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { countEchoes } from '../network/arrivals.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { isSoak } from '../support/sample.ts';
+import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { builtPackage, releasePackage } from './builtPackage.ts';
+import { startCniContainer, usualReach } from './outsiders.ts';
 import {
   createUsedHost,
   nativeRule,
@@ -16,9 +19,10 @@ import {
 } from './usedHost.ts';
 
 const release = isSoak() ? '0e8b7175' : 'eb43d63f';
-const binaries = ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc'];
+const binaries = ['ip', 'nft', 'ping', 'dpkg-deb', 'apt-get', 'gcc'];
 const needs = { root: true, netns: true, binaries, release };
 const timeout = 600_000;
+const patience = { timeout: 60_000 };
 
 const install = 'dpkg --install hedgerow_*.deb';
 const up = 'hedgerow up --skip containerd --pool default=10.244.0.0/16,rest=0s';
@@ -35,6 +39,7 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
   const cleanup = createCleanup();
   let host: UsedHost;
   let oldPackage = '';
+  let hasFirewall = true;
 
   const untilResolved = () => until('the container resolves', () => host.sh(lookUp), 60_000);
 
@@ -69,13 +74,41 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
     oldPackage = await releasePackage(release);
     host = await createUsedHost(cleanup, debian);
     expect(await host.record()).toEqual(undisturbed);
+    await expect.poll(host.reach, patience).toEqual(usualReach);
   }, 1_800_000);
-  afterEach(async () => expect(await host.record()).toEqual(undisturbed), timeout);
+  afterEach(async () => {
+    if (hasFirewall) expect(await host.record()).toEqual(undisturbed);
+    expect(await host.reach()).toEqual(usualReach);
+  }, timeout);
   afterAll(() => cleanup.run(), timeout);
 
   it('after up', async () => {
     await host.sh(`${install}; ${up}; ${startWeb}`);
     expect(await untilResolved()).toContain('10.244.');
+  });
+
+  it('after it creates Docker networks that are closed', async () => {
+    await host.sh('hedgerow pool add closed=10.73.0.0/16,rest=0s --yes');
+    for (const [option, closedTo] of [
+      ['--internal', 'hedgerow'],
+      ['-o com.docker.network.bridge.enable_icc=false', 'closed'],
+    ]) {
+      await until('the network exists', () =>
+        host.sh(
+          `docker network create --ipam-driver hedgerow --subnet 10.73.0.0/16 ${option} closed`,
+        ),
+      );
+      const rule = option === '--internal' ? 'saddr != 10.73' : 'oifname "br-.* ct status';
+      await until('the agent has closed it', () =>
+        host.sh(`nft list ruleset inet | grep '${rule}.*drop'`),
+      );
+      const received =
+        await host.sh(`docker run -d --name db --network closed busybox sleep 999 >/dev/null
+        docker run --rm --network ${closedTo} busybox sh -c "ping -c1 -W1 $(docker exec db hostname -i) || :" >/dev/null
+        docker exec db ${countEchoes()}`);
+      await host.sh('docker rm -f db; docker network rm closed');
+      expect(received, option).toBe('0');
+    }
   });
 
   it('after it saves the whole ruleset, and follows any advice of doctor', async () => {
@@ -129,5 +162,39 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
     await host.sh(`${install}; hedgerow status --wait ready`);
     await until('the agent has replaced its rules', () => host.sh('hedgerow doctor'));
     await lookUpWithoutDnsmasq();
+  });
+
+  it('after a host has joined and was removed', async () => {
+    await host.sh(startCniContainer);
+    const birch = await createNode(cleanup, createHome(cleanup), 'birch', host.removed.enter, '');
+    await birch.join(JSON.parse(await host.sh('hedgerow token create --json')).token);
+    const agent = birch.start('--routes', 'vxlan');
+    const asMember = ['a removed host > a Docker container', 'a removed host > a CNI container'];
+    await agent.untilReady();
+    await expect.poll(host.reach, patience).toEqual([...usualReach, ...asMember]);
+    // Its tunnel and routes stay.
+    await agent.kill();
+    await host.sh('hedgerow member revoke birch --yes');
+    await expect.poll(host.reach, patience).toEqual(usualReach);
+  });
+
+  it('without Docker or a firewall, where the agent turns on forwarding', async () => {
+    hasFirewall = false;
+    await host.sh(`docker rm -f web; systemctl stop hedgerow docker docker.socket firewalld
+      nft flush ruleset`);
+    expect(await host.reach()).toContain('a neighbour > the private network');
+    await host.sh(
+      `echo 0 >/proc/sys/net/ipv4/ip_forward; systemctl reset-failed; systemctl start hedgerow`,
+    );
+    await until('it forwards', () => host.sh('grep 1 /proc/sys/net/ipv4/ip_forward'), 60_000);
+  });
+
+  it('after a flush, a restart of the agent, and a Docker that comes later', async () => {
+    await host.sh('systemctl stop hedgerow; nft flush ruleset; systemctl start hedgerow docker');
+    await until('the rules are back', () => host.sh('iptables -S FORWARD | grep transit'), 60_000);
+    expect(await host.record()).toMatchObject({
+      'a published port on docker0': 'open',
+      'the office, from a container by name': 'open',
+    });
   });
 });

@@ -7,9 +7,10 @@ import { createSubnets } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 import { type BareHost, createBareHost, networkPackages } from './bareHost.ts';
 import { firewalls } from './firewalls.ts';
+import { addOutsiders, type Outsiders } from './outsiders.ts';
 
 /** The host, with an office that uses it and a client that it has banned. */
-export interface UsedHost extends BareHost {
+export interface UsedHost extends BareHost, Outsiders {
   /** Repeats every observation of `undisturbed`. */
   record(): Promise<Record<string, string>>;
 }
@@ -140,12 +141,15 @@ export async function createUsedHost(cleanup: Cleanup, debian: string): Promise<
   const at = { host: host.sh, office: shellAt(host, others[0]), banned: shellAt(host, others[1]) };
   await host.sh('umask 077; wg genkey >wg0.key; wg genkey >wg1.key');
   await at.office(`${startOffice}; ${startVpn(1, own)}`);
-  await host.sh(`${firewalls.firewalld.start(['51820/udp'])}; ${startResolved}`);
+  await host.sh(
+    `${firewalls.firewalld.start(['51820/udp', '4710/tcp', '4710/udp'])}; ${startResolved}`,
+  );
   // Docker reloads firewalld when it first meets it.
   await host.sh('systemctl restart docker');
   await host.sh(`${startVpn(0, office)}; ${runtimeRules}; ${startServices}; ${nativeRule}`);
   return {
     ...host,
+    ...(await addOutsiders(subnets, on, host)),
     async record() {
       const seen: Record<string, string> = {};
       for (const [name, [place, script]] of Object.entries(observations))

@@ -12,7 +12,7 @@ import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silent } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/told.ts';
-import { areSame, type HostNetwork } from '../../host/network/index.ts';
+import { areSame, type HostNetwork, OwnForwarding } from '../../host/network/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type AddressPlace,
@@ -63,6 +63,7 @@ export async function assemble(
     ({ file }) => file,
   );
   const durable = durableOf(node, () => parts.journal);
+  const ownForwarding = new OwnForwarding(node.options.runDir ?? defaultRunDir, bootId);
   const runDirectory = openRunDirectory(node, pools, (reuse) => tasks.kernel.look(reuse), durable);
   if (!runDirectory.ok) return runDirectory;
   const preSharedKeys = PreSharedKeys.open(node);
@@ -83,7 +84,7 @@ export async function assemble(
     runDirectory: runDirectory.value,
     findings,
     poolFiles: createPoolFiles(() => parts),
-    ...openRoutes({ ...node, network, transport, pools: currentPools, onNetworks }),
+    ...openRoutes({ ...node, network, transport, ownForwarding, pools: currentPools, onNetworks }),
     ...openJournal(log),
     startedMs: performance.now(),
     departures: { forgets: new Map(), own: 'no' },

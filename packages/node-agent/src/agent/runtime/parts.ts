@@ -118,6 +118,8 @@ export interface Routes {
   update(): void;
   /** Resolves when the agent has compared and repaired the kernel in a round that began after this call. */
   settled(): Promise<void>;
+  /** Resolves when the agent has first tried to write its firewall rules. That round may last much longer. */
+  readonly firewallWritten: Promise<void>;
   /** Replaces the routes of the hold-down probe. Resolves like `settled`. */
   setTemporary(routes: readonly Route[]): Promise<void>;
   /** True if the agent turns IP forwarding on by itself, so that the user need not. */

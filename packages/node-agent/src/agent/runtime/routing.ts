@@ -16,25 +16,31 @@ import {
   desiredState,
   emptyState,
   type HostNetwork,
+  hostBridges,
   hostNetworks,
   hostRoutes,
+  type KernelInputs,
   KernelLoop,
   type KernelState,
   type Outcome,
+  type OwnForwarding,
   type PartName,
   publishState,
   type Route,
   type RouteProblem,
+  readClosedBridges,
   repairedParts,
   routeModeOf,
   routeProblems,
   scriptState,
   thisKernel,
   unmanagedState,
+  watchClosedBridges,
   withDriverBridges,
 } from '../../host/network/index.ts';
 import { watchKernelEvents } from '../../host/network/kernel/kernelEvents.ts';
 import { noBootId } from '../../rundir/index.ts';
+import { familyOf } from '../../support/addresses.ts';
 import type { Transport } from '../../transport/index.ts';
 import { clusterInputs } from './kernelInputs.ts';
 import type { Routes, StoredNode, Tunnel } from './parts.ts';
@@ -46,6 +52,7 @@ interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | '
   /** The cluster id. */
   readonly network: string;
   readonly transport: Pick<Transport, 'remoteAddresses'>;
+  readonly ownForwarding: OwnForwarding;
   pools(): readonly Pool[];
   /** Receives the host's networks each time that the desired state is computed, but never during `openRoutes`. */
   onNetworks(networks: readonly HostNetwork[]): void;
@@ -80,7 +87,9 @@ export function openRoutes(needs: Needs): {
 class Routing implements Routes {
   readonly tunnel: TunnelTracker | undefined;
   problems: readonly RouteProblem[] = [];
+  readonly firewallWritten: Promise<void>;
   readonly #needs: Needs;
+  readonly #bridgeWatch: { close(): void };
   readonly #loop: KernelLoop;
   readonly #underlay: Underlay;
   #probeRoutes: readonly Route[] = [];
@@ -94,11 +103,19 @@ class Routing implements Routes {
     this.tunnel = routeModeOf(needs.options).hasTunnel
       ? new TunnelTracker(needs, this.#underlay)
       : undefined;
+    this.#bridgeWatch = watchClosedBridges(needs.options.stateDir, () => this.update());
+    let onFirewall: () => void;
+    this.firewallWritten = new Promise((resolve) => {
+      onFirewall = resolve;
+    });
     this.#loop = new KernelLoop({
       kernel: thisKernel,
       watch: watchKernelEvents,
       periodMs: Math.min(30_000, 6 * needs.shell.state.tuning.heartbeatMs),
       desired: () => this.#desired(),
+      onPart: (name) => {
+        if (name === 'IPv6 firewall rules') onFirewall();
+      },
       onRound: (state, outcome) => {
         this.#report(state, outcome);
         // Run another round if an endpoint changed, because it may show that the tunnel runs over a VPN.
@@ -130,12 +147,16 @@ class Routing implements Routes {
   }
 
   stop(): Promise<void> {
+    this.#bridgeWatch.close();
     return this.#removal ?? this.#loop.stop();
   }
 
   remove(): Promise<void> {
     this.#removal = this.stop().then(async () => {
       const state = emptyState(this.#needs.network, this.#needs.pools());
+      await this.#needs.ownForwarding.release(state).catch(({ message }: Error) => {
+        this.#needs.log.warn({}, `cannot turn IP forwarding off again: ${message}`);
+      });
       this.#report(state, await applyState(state));
     });
     return this.#removal;
@@ -146,9 +167,24 @@ class Routing implements Routes {
     return forwarding === undefined ? scriptState(stateDir) === 'unedited' : forwarding === 'on';
   }
 
+  async #forwardingInputs(): Promise<
+    Pick<KernelInputs, 'ownForwarding' | 'hostBridges' | 'closedBridges'>
+  > {
+    if (!this.#managesForwarding()) return {};
+    const routed = this.#needs.pools().filter(({ routes }) => routes !== 'none');
+    return {
+      ownForwarding: await this.#needs.ownForwarding.claim(
+        routed.map(({ prefix }) => familyOf(prefix)),
+      ),
+      hostBridges: await hostBridges(),
+      closedBridges: readClosedBridges(this.#needs.options.stateDir),
+    };
+  }
+
   async #desired(): Promise<KernelState> {
     const needs = this.#needs;
     const { options, network, shell } = needs;
+    const forwarding = await this.#forwardingInputs();
     const networks = withDriverBridges(await hostNetworks(), options.stateDir);
     needs.onNetworks(networks);
     const otherRoutes = clusterInputs(needs).takeovers.size > 0 ? await hostRoutes() : [];
@@ -165,6 +201,7 @@ class Routing implements Routes {
       pools,
       networks,
       ...paths,
+      ...forwarding,
       otherRoutes,
       defaultHops: routers,
       hostAddresses: own,

@@ -70,6 +70,8 @@ class NameService {
   #neighbours: readonly Neighbour[] = [];
   #isConnecting = true;
   #isRunning = false;
+  /** dnsmasq starts with the first hosts file, which must wait for the rules that close its port to other machines. */
+  #mayServe = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -100,6 +102,10 @@ class NameService {
     this.#read();
     this.#write();
     this.#refresh.start();
+    void Promise.resolve(this.#parts.routes?.firewallWritten).then(() => {
+      this.#mayServe = true;
+      this.#write();
+    });
     setTimeout(() => {
       this.#isConnecting = false;
       this.#write();
@@ -197,7 +203,7 @@ class NameService {
       isReachable,
       hostOf: (member) => nameOrId(namedIn(env, member)),
     });
-    writeHosts(placeOf(this.#parts).root, this.#table.served);
+    if (this.#mayServe) writeHosts(placeOf(this.#parts).root, this.#table.served);
     writeClaims(options.stateDir, this.#table.claims);
     return warnings;
   }

@@ -9,6 +9,7 @@ import { masqueradeTable } from './firewall/masquerade.ts';
 import { poolFilter } from './firewall/poolFilter.ts';
 import { sourceTables } from './firewall/preserveSources.ts';
 import { clampTable } from './firewall/segmentClamp.ts';
+import { withTransitRules } from './firewall/transit.ts';
 import { routeModeOf } from './modes/all.ts';
 import { noRouting } from './modes/none.ts';
 import type { KernelInputs, KernelState } from './state.ts';
@@ -37,7 +38,8 @@ export function desiredState(inputs: KernelInputs): KernelState {
         : []),
     ],
   };
-  return withDns(withIsolation(withRulesBetweenPools(state, inputs), inputs), inputs);
+  const guarded = withTransitRules(state, inputs);
+  return withDns(withIsolation(withRulesBetweenPools(guarded, inputs), inputs), inputs);
 }
 
 /**

@@ -1,5 +1,7 @@
 export { desiredState, emptyState, unmanagedState } from './desiredState.ts';
+export { readClosedBridges, watchClosedBridges } from './firewall/closedBridges.ts';
 export { dnsPort, dnsTable, unloadableRule } from './firewall/dnsRules.ts';
+export { OwnForwarding } from './firewall/ownForwarding.ts';
 export { awaitingDocker } from './firewall/sysctls.ts';
 export { type ScriptState, scriptFile, scriptState } from './firewall/upScript.ts';
 export { type KernelAccess, thisKernel } from './kernel/access.ts';
@@ -27,6 +29,7 @@ export {
   areSame,
   defaultHops,
   type HostNetwork,
+  hostBridges,
   hostNetworks,
   hostRoutes,
 } from './routes/networks.ts';

@@ -13,6 +13,8 @@ interface LoopOptions {
   desired(): Promise<KernelState>;
   /** Subscribes to kernel events: `onChange` is called whenever the kernel may have changed. */
   watch(onChange: (scope?: ChangeScope) => void): { stop(): void };
+  /** Called within a round, after each part that it has compared and tried to repair. */
+  onPart?(name: PartName): void;
   /** Receives the outcome of each round. Returns true to ask for another round soon. */
   onRound(state: KernelState, outcome: Outcome): boolean;
   /** Called if `desired` or `onRound` fails. */
@@ -110,9 +112,14 @@ export class KernelLoop {
   }
 
   async #round(): Promise<void> {
-    const { kernel, desired, onRound } = this.#options;
+    const { kernel, desired, onPart, onRound } = this.#options;
     const state = await desired();
-    const outcome = await applyState(state, kernel, (part) => this.#claimIfDue(part, state));
+    const outcome = await applyState(
+      state,
+      kernel,
+      (part) => this.#claimIfDue(part, state),
+      onPart,
+    );
     const failed = Object.keys(outcome.failures) as PartName[];
     for (const name of failed) this.#verified.delete(name);
     this.#retries = onRound(state, outcome) || failed.length > 0 ? this.#retries + 1 : 0;

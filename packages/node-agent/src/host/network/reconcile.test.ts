@@ -57,7 +57,7 @@ test.each<[string, () => unknown]>([
   ['IPv4 firewall rules', () => kernel.chains.get('filter FORWARD')?.push(`-j ${device}-pools`)],
   ['forwarding settings', () => kernel.files.set(ipForward, '0')],
 ])('damage to the %s is reported and repaired (%#)', async (part, damage) => {
-  const state = desiredState(testInputs({ pools }));
+  const state = desiredState(testInputs({ pools, ownForwarding: [4] }));
   const outcome = await applyState(state, kernel);
   const before = contents();
   damage();
@@ -105,6 +105,11 @@ describe('the tunnel', () => {
     expect(kernel.rows.fdb.size + kernel.rows.neigh.size + kernel.rows.route.size).toBe(0);
   });
 
+  test('accepts nothing from a forgotten member that still owns space', async () => {
+    await apply({ isGone: () => true });
+    expect(kernel.tables.get(device)?.join()).not.toContain('accept');
+  });
+
   test('works without nft, and says so', async () => {
     kernel.missing.add('nft');
     expect((await apply()).failures).toEqual({
@@ -130,6 +135,7 @@ describe('the firewall', () => {
     forward('10.0.0.0/16', ' -m comment --comment hedgerow', ['RELATED,ESTABLISHED,DNAT']);
 
   test('is not even read unless something asks for it', async () => {
+    kernel.files.set(ipForward, '0');
     await apply({ options: { routes: 'host-gw' } });
     expect(new Set(kernel.started)).toEqual(new Set(['ip']));
     expect(kernel.readFile(ipForward)).toBe('0');
@@ -230,13 +236,27 @@ describe('the firewall', () => {
 });
 
 describe('forwarding', () => {
-  test('stays off until Docker has started', async () => {
-    kernel.outputs.set('systemctl', '87 docker.service start waiting');
+  test('is turned on only behind its transit rules', async () => {
+    kernel.files.set(ipForward, '0');
     await apply();
     expect(kernel.readFile(ipForward)).toBe('0');
-    kernel.outputs.set('systemctl', '');
-    await apply();
-    expect(kernel.readFile(ipForward)).toBe('1');
+    await apply({ ownForwarding: [4] });
+    expect(kernel.writes.slice(-2)).toEqual(['iptables-restore', `${ipForward}=1`]);
+    expect(chain('filter FORWARD').at(-1)).toBe('-j DROP');
+  });
+
+  test('of two clusters does not compete for the end of FORWARD', async () => {
+    const other = { network: 'sha256:123456', pools: pools.slice(1) };
+    const round = async () => {
+      kernel.writes.length = 0;
+      for (const cluster of [{}, other])
+        await apply({ ...cluster, options: { forwarding: 'on' }, ownForwarding: [4] });
+      return kernel.writes;
+    };
+    await round();
+    await round();
+    expect(await round()).toEqual([]);
+    expect(kernel.chains.get('filter FORWARD')?.slice(-2).join()).toMatch(/-transit,.*-transit$/);
   });
 
   test('keeps an advertised default route', async () => {
@@ -245,7 +265,7 @@ describe('forwarding', () => {
     );
     kernel.files.set(`${paths[0]}`, '1').set(`${paths[1]}`, '0');
     kernel.outputs.set('ip -6', '[{"dst":"default","dev":"eth0.7","protocol":"ra"}]');
-    for (const repair of await planSysctls(kernel, [6])) await repair.apply();
+    for (const repair of await planSysctls(kernel, [6], [], [6])) await repair.apply();
     expect(kernel.writes).toEqual([`${paths[0]}=2`, `${paths[1]}=1`]);
   });
 });

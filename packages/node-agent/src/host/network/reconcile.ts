@@ -5,6 +5,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { emptyState } from './desiredState.ts';
 import { planFirewalld } from './firewall/firewalld/plan.ts';
 import { planFirewall } from './firewall/iptables/plan.ts';
+import type { OwnForwarding } from './firewall/ownForwarding.ts';
 import { planSysctls } from './firewall/sysctls.ts';
 import { type KernelAccess, thisKernel } from './kernel/access.ts';
 import type { ChangeScope } from './kernel/kernelEvents.ts';
@@ -128,7 +129,8 @@ const parts: readonly Part[] = [
     scope: 'routing',
     idleRounds: 0,
     inputs: ({ forwarded, bridges }) => [forwarded, bridges],
-    plan: (kernel, { forwarded, bridges }) => planSysctls(kernel, forwarded, bridges),
+    plan: (kernel, { forwarded, bridges, ownForwarding }) =>
+      planSysctls(kernel, forwarded, bridges, ownForwarding),
   },
   {
     name: 'firewalld policy',
@@ -160,12 +162,13 @@ export interface Outcome {
 
 /**
  * Brings the kernel to the desired state, in the parts that `isDue` selects. A failed repair does not stop the others.
- * Never rejects.
+ * Calls `onPart` after each of those parts. Never rejects.
  */
 export async function applyState(
   state: KernelState,
   kernel: KernelAccess = thisKernel,
   isDue: (part: Part) => boolean = () => true,
+  onPart?: (name: PartName) => void,
 ): Promise<Outcome> {
   const { written, failures, refusedRoutes }: Outcome = {
     written: {},
@@ -184,6 +187,7 @@ export async function applyState(
         written[part.name] = (written[part.name] ?? 0) + changes.length - refused.length;
       }, fail);
     }
+    onPart?.(part.name);
   }
   return { written, failures, refusedRoutes };
 }
@@ -210,8 +214,11 @@ export function repairedParts(
 export async function clearKernel(
   network: string,
   pools: readonly Pick<Pool, 'prefix'>[],
+  forwarding: OwnForwarding,
 ): Promise<void> {
-  const [failure] = Object.values((await applyState(emptyState(network, pools))).failures);
+  const state = emptyState(network, pools);
+  await forwarding.release(state);
+  const [failure] = Object.values((await applyState(state)).failures);
   if (failure !== undefined) throw new Error(failure);
 }
 

@@ -6,6 +6,7 @@ import type { Fence } from '@hedgerow/core/internal/fence';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AgentOptions } from '../../contract/agent.ts';
+import type { ClosedBridge } from './firewall/closedBridges.ts';
 import type { FirewallRule } from './firewall/iptables/chains.ts';
 import type { ScriptState } from './firewall/upScript.ts';
 import type { NftTable } from './kernel/nftables.ts';
@@ -62,8 +63,10 @@ export interface KernelState extends RoutingState {
   readonly bridges?: readonly string[];
   /** The rules for iptables and firewalld. If this is undefined, both stay as they are. */
   readonly firewall: Firewall | undefined;
-  /** The address families to forward. Forwarding is never turned off, because other networks may depend on it. */
+  /** The address families to forward. */
   readonly forwarded: readonly (4 | 6)[];
+  /** The families in which the agent may turn on forwarding, because `firewall` has their transit rules. */
+  readonly ownForwarding?: readonly (4 | 6)[];
 }
 
 /** The agent's options that affect the kernel. */
@@ -113,6 +116,11 @@ export interface KernelInputs {
   /** Temporary routes to a forgotten member's blocks, to check before the hold-down ends whether its containers run. */
   readonly probeRoutes: readonly Route[];
   readonly script: ScriptState;
+  /** The address families that the host would not forward without the agent. */
+  readonly ownForwarding?: readonly (4 | 6)[];
+  /** The names of all bridges, including those without an address. */
+  readonly hostBridges?: readonly string[];
+  readonly closedBridges?: readonly ClosedBridge[];
   /** True if a pool is isolated or may have been, so that the kernel may still have rules for it. */
   readonly hasUsedIsolation?: boolean;
   /** This is true if the kernel runs without IPv6. */

@@ -42,7 +42,7 @@ export class FakeKernel implements KernelAccess {
     ['nat POSTROUTING', []],
     ['raw PREROUTING', []],
   ]);
-  readonly files: Map<string, string> = new Map([['/proc/sys/net/ipv4/ip_forward', '0']]);
+  readonly files: Map<string, string> = new Map([['/proc/sys/net/ipv4/ip_forward', '1']]);
   /** Fixed output for the commands that begin with a key. */
   readonly outputs: Map<string, string> = new Map([['systemctl', '']]);
   readonly missing: Set<string> = new Set();

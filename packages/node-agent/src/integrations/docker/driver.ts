@@ -6,6 +6,7 @@ import { openAllocator } from '../../allocator/index.ts';
 import { Retry, supplyOf, tickMs } from '../restart/retry.ts';
 import { StartLog } from '../restart/startLog.ts';
 import { type DriverState, networkName, releaseAddress, requestAddress } from './addresses.ts';
+import { ClosedNetworks } from './closedNetworks.ts';
 import { createLook } from './compare.ts';
 import { readNetworks } from './engine.ts';
 import { openKept } from './kept.ts';
@@ -74,12 +75,15 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   };
   const names = new NameFollower(options);
   const subnets = new SubnetList(stateDir, log);
+  const closed = new ClosedNetworks(options, end.signal);
   const server = createCallServer(
     async (path, said) => {
       if (path === '/IpamDriver.RequestAddress') names.changed();
       const answer = await answerCall(state, path, said);
       // Only the answer to a successful `RequestPool` has this field.
-      if (answer && 'Pool' in answer) subnets.add(String(answer.Pool));
+      if (!(answer && 'Pool' in answer)) return answer;
+      subnets.add(String(answer.Pool));
+      void closed.follow(String(answer.Pool));
       return answer;
     },
     (error) => log.error({ error: String(error) }, 'internal error in the driver'),
@@ -91,11 +95,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
   const look = createLook({
     ...state,
-    async ask() {
-      const polled = await readNetworks(engine);
-      if (polled.ok) subnets.replace(polled.value.subnets);
-      return polled;
-    },
+    ask: () => poll(engine, subnets, closed),
     tell: (message) => log.info({}, message),
   });
   const looking = repeat(look, lookMs, end.signal);
@@ -108,6 +108,19 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
       await Promise.all([looking, retrying, naming]);
     },
   });
+}
+
+/** Reads Docker's networks, and updates the agent's lists of them. */
+async function poll(
+  engine: string,
+  subnets: SubnetList,
+  closed: ClosedNetworks,
+): ReturnType<typeof readNetworks> {
+  const polled = await readNetworks(engine);
+  if (!polled.ok) return polled;
+  subnets.replace(polled.value.subnets);
+  void closed.refresh();
+  return polled;
 }
 
 async function repeat(

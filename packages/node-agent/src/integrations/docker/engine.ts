@@ -40,9 +40,12 @@ export interface DockerNetwork {
 }
 
 /** The fields that Hedgerow reads from a network in Docker's API. */
-interface Network {
+export interface Network {
   readonly Id: string;
   readonly Name?: string;
+  readonly Driver?: string;
+  readonly Internal?: boolean;
+  readonly Options?: Readonly<Record<string, string>> | null;
   readonly IPAM?: { readonly Driver?: string; readonly Config?: readonly Subnet[] | null };
   readonly Containers?: Readonly<Record<string, Endpoint>> | null;
 }
@@ -81,14 +84,17 @@ export async function readNetworks(socket: string): Promise<Result<Polled>> {
       for (const { Gateway, AuxiliaryAddresses } of network?.IPAM?.Config ?? [])
         addTo(named, [Gateway, ...Object.values(AuxiliaryAddresses ?? {})]);
     }
-    const subnets = listed
-      .flatMap(({ IPAM }) => (IPAM?.Driver === 'hedgerow' ? (IPAM.Config ?? []) : []))
-      .map(({ Subnet = '' }) => parseMasked(Subnet))
-      .flatMap((subnet) => (subnet.ok ? formatPrefix(subnet.value) : []));
-    return ok({ inUse, named, subnets });
+    return ok({ inUse, named, subnets: listed.flatMap(driverSubnets) });
   } catch (error) {
     return noAnswer(socket, error);
   }
+}
+
+/** Returns the subnets of a network, if it uses Hedgerow's driver. */
+export function driverSubnets({ IPAM }: Network): readonly string[] {
+  return (IPAM?.Driver === 'hedgerow' ? (IPAM.Config ?? []) : [])
+    .map(({ Subnet = '' }) => parseMasked(Subnet))
+    .flatMap((subnet) => (subnet.ok ? formatPrefix(subnet.value) : []));
 }
 
 /** Reads one Docker network. Returns undefined if the network does not exist. Code: `engine`. */

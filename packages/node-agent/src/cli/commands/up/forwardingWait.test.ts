@@ -20,6 +20,7 @@ let kernel: FakeKernel;
 beforeEach(() => {
   runDir = mkdtempSync(join(tmpdir(), 'hg-forwarding-'));
   kernel = new FakeKernel();
+  kernel.files.set('/proc/sys/net/ipv4/ip_forward', '0');
 });
 
 afterEach(() => {

@@ -7,7 +7,8 @@ import type { Pool } from '@hedgerow/core/pool';
 import { authorityKeyPath, liveHolders, memberIn } from '../../../agent/index.ts';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import { removeClaims } from '../../../host/dns/claimsFile.ts';
-import { clearKernel } from '../../../host/network/index.ts';
+import { clearKernel, OwnForwarding } from '../../../host/network/index.ts';
+import { readBootId } from '../../../rundir/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../../store/index.ts';
 import { mkdirDurably, removeDurably, renameDurably } from '../../../support/disk.ts';
 import { probeNetwork, tunnelNetwork } from '../../../support/holderNames.ts';
@@ -80,7 +81,8 @@ export function realNode({ config, io }: Caller, timeout: string, watch: () => O
     },
     waitUntilReady: (options) => waitUntilReady(run, timeout, { ...options, onWait: watch() }),
     waitForForwarding: () => waitForForwarding(run, timeoutMs),
-    removeRouting: (cluster) => clearKernel(cluster, poolsIn(run)),
+    removeRouting: (cluster) =>
+      clearKernel(cluster, poolsIn(run), new OwnForwarding(run, readBootId())),
     removeRunDirectory: () => removeDurably(run, { recursive: true }),
     archive: (directory) => archive(config, directory),
   };

@@ -35,7 +35,10 @@ async function examine(network: ProbedNetwork, facts: Facts, host: Host): Promis
   const places = { runDir: facts.config.run, binDirs: facts.cni.binDirs };
   const targets = {
     members: facts.probes,
-    pools: facts.pools,
+    // An internal network reaches only its own pool, as if all pools were isolated.
+    pools: network.isInternal
+      ? facts.pools.map((pool) => ({ ...pool, isolated: true as const }))
+      : facts.pools,
     outbound: network.isInternal ? [] : (publishedState(places.runDir)?.state.forwarded ?? []),
     ping: [['ping'], ['busybox', 'ping']].find(([program = '']) => host.isInstalled(program)),
   };

@@ -1,6 +1,6 @@
 /**
  * Builds the nftables table for traffic between containers. It separates the pools with `isolated=true` from the other
- * pools, and keeps source addresses where a runtime would masquerade them. Pure.
+ * pools, keeps Docker's closed networks closed, and keeps source addresses where a runtime would masquerade them. Pure.
  *
  * The sending and the receiving host both apply the rules, so a host that has not learned of a change cannot undo it.
  */
@@ -11,7 +11,9 @@ import type { NftTable } from '../kernel/nftables.ts';
 import { bridgeName, userBridges } from '../routes/bridges.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
+import type { ClosedBridge } from './closedBridges.ts';
 import { addressIn } from './poolFilter.ts';
+import { probePort } from './removedHosts.ts';
 
 type Chain = NftTable['chains'][number];
 
@@ -34,8 +36,9 @@ function rulesBetweenPools(inputs: KernelInputs, managesForwarding: boolean): Nf
   const routed = pools.filter(({ routes }) => routes !== 'none');
   const all = routed.map(({ prefix }) => prefix);
   const table = noRulesBetweenPools(network);
+  const closed = closedNetworks(inputs.closedBridges ?? [], all, tunnel);
   if (routed.some(({ isolated }) => isolated)) {
-    const filters = [separation(routed, tunnel), forgedSources(all)];
+    const filters = [separation(routed, tunnel), forgedSources(all), ...closed];
     return { ...table, chains: [...filters, hostPackets(tunnel, all), keptSources(all, all)] };
   }
   const bridges = managesForwarding ? userBridges(networks) : [];
@@ -43,6 +46,7 @@ function rulesBetweenPools(inputs: KernelInputs, managesForwarding: boolean): Nf
     bridges.some(({ prefix }) => overlaps(prefixOf(pool), prefix)),
   );
   const chains = [
+    ...closed,
     // A forgotten member may still isolate a pool that has been opened since. The hold-down probe must pass there too.
     ...(probeRoutes.some((route) => route.tunnel) ? [hostPackets(tunnel, all)] : []),
     ...(bridged.length > 0 ? [keptSources(bridged, all)] : []),
@@ -90,6 +94,40 @@ function separation(pools: readonly Pool[], tunnel: string): Chain {
     ...dropped.map((match) => `${match} counter drop`),
   ];
   return { name: 'isolated_pools', hook: 'type filter hook forward priority 0', rules };
+}
+
+/**
+ * Enforces Docker's `--internal` and `enable_icc=false`, whose own rules come after those that accept the pools. A
+ * network spans its pool on all hosts.
+ */
+function closedNetworks(
+  bridges: readonly ClosedBridge[],
+  pools: readonly string[],
+  tunnel: string,
+): readonly Chain[] {
+  const dropped = bridges.flatMap(({ device, subnet, restriction }) => {
+    const own = pools.find((pool) => overlaps(prefixOf(pool), prefixOf(subnet)));
+    if (own === undefined) return [];
+    const ip = familyOf(own) === 4 ? 'ip' : 'ip6';
+    if (restriction === 'no-icc')
+      return addressIn('saddr', inFamily(familyOf(own), pools)).map(
+        (from) => `oifname "${device}" ${from} ct status & dnat == 0`,
+      );
+    return [
+      `oifname "${device}" iifname != "${device}" ${ip} saddr != ${own}`,
+      `iifname "${device}" oifname != "${device}" ${ip} daddr != ${own}`,
+    ];
+  });
+  if (dropped.length === 0) return [];
+  // The hold-down probe must find these containers too.
+  const probes = Object.values(ttlFields).map(
+    (field) => `udp dport ${probePort} iifname "${tunnel}" ${field} ${hostTtl - 1}`,
+  );
+  const rules = [
+    ...['ct direction reply', 'ct state related', ...probes].map((match) => `${match} accept`),
+    ...dropped.map((match) => `${match} counter drop`),
+  ];
+  return [{ name: 'closed_networks', hook: 'type filter hook forward priority 0', rules }];
 }
 
 /** Keeps a container from posing as one of another pool, on the one bridge whose sources the pool filter does not check. */

@@ -19,6 +19,7 @@ import { blackholeTable } from '../routes/blackholes.ts';
 import { bridgeName, userBridges } from '../routes/bridges.ts';
 import { isPodBridge } from '../routes/desired.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
+import { tunnelPackets } from '../tunnel/filter.ts';
 import type { FirewallRule } from './iptables/chains.ts';
 import { poolFilter } from './poolFilter.ts';
 
@@ -32,9 +33,10 @@ export function withIsolation(state: KernelState, inputs: KernelInputs): KernelS
   const uplinks = uplinksOf(inputs);
   const closed = closedPrefixes(inputs, uplinks);
   const hasTunnel = tunnel !== undefined;
+  const outerPackets = tunnel && tunnelPackets(network, tunnel.device.port);
   const filtered = {
     ...state,
-    poolFilter: poolFilter(network, { closed, pools, uplinks, hasTunnel }),
+    poolFilter: poolFilter(network, { closed, pools, uplinks, hasTunnel, outerPackets }),
   };
   // Without a tunnel, container traffic must use the uplink, so omit the blackhole routes and drop rules below.
   if (!hasTunnel) return filtered;
@@ -59,7 +61,7 @@ export function containerBridges(inputs: KernelInputs): readonly string[] {
 }
 
 /** Returns the interfaces that lead to other machines. */
-function uplinksOf({ networks, hostAddresses, options }: KernelInputs): readonly string[] {
+export function uplinksOf({ networks, hostAddresses, options }: KernelInputs): readonly string[] {
   const own = [...hostAddresses, ...(options.nodeAddresses ?? [])];
   const uplinks = networks.filter(({ address }) => own.includes(formatAddress(address)));
   return [...new Set(uplinks.map(({ device }) => device))]
@@ -71,7 +73,10 @@ function uplinksOf({ networks, hostAddresses, options }: KernelInputs): readonly
  * Returns the pool prefixes that other networks must not reach, which are those that only containers use. It omits
  * LANs, excluded ranges and pools under migration, whose traffic reaches this host in other ways.
  */
-function closedPrefixes(inputs: KernelInputs, uplinks: readonly string[]): readonly string[] {
+export function closedPrefixes(
+  inputs: KernelInputs,
+  uplinks: readonly string[],
+): readonly string[] {
   const { pools, fenced, networks, members } = inputs;
   const hosts = validAddresses([...members.values()].flatMap(({ nodeAddresses }) => nodeAddresses));
   return pools.flatMap((pool) => {

@@ -15,6 +15,8 @@ interface Isolation {
   /** The interfaces that lead to other machines. */
   readonly uplinks: readonly string[];
   readonly hasTunnel: boolean;
+  /** The match for the tunnel's outer packets. */
+  readonly outerPackets?: string | undefined;
 }
 
 /** Returns the nftables table that isolates the pools. With nothing to protect it has no chains, so it is removed. */
@@ -40,6 +42,7 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
     name: 'forged_sources',
     hook: 'type filter hook prerouting priority -300',
     rules: [
+      ...forgedMembers(isolation),
       ...deviceIn('iifname', ['lo', device, bridgeName]).map((match) => `${match} accept`),
       ...drops(from, [...arrives, 'fib saddr . iif oif missing']),
     ],
@@ -52,6 +55,14 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
     rules: drops(leaves, to),
   };
   return { name, chains: hasTunnel ? [otherNetworks, forgedSources, leaks] : [otherNetworks] };
+}
+
+/** Keeps a container from sending to the tunnel with the address of a member's host. */
+function forgedMembers({ outerPackets, uplinks }: Isolation): readonly string[] {
+  if (outerPackets === undefined) return [];
+  const fromInside = [outerPackets, ...uplinks.map((uplink) => `iifname != "${uplink}"`)].join(' ');
+  const fromContainers = ['bridge', 'veth'].map((kind) => `${fromInside} meta iifkind "${kind}"`);
+  return drops(fromContainers, ['fib saddr . iif oif missing']);
 }
 
 /** Returns one nftables address match for each family among the prefixes. */

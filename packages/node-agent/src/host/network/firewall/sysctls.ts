@@ -9,9 +9,6 @@ import { rowsOf } from '../kernel/runIp.ts';
  */
 export const awaitingDocker = 'waiting for Docker to start, so that it sets its firewall policy';
 
-/** Without systemd, Docker is expected to start within this time after a boot. Seconds. */
-const bootSeconds = 120;
-
 /** A path below /proc/sys, and its value. */
 type Setting = readonly [path: string, value: string];
 
@@ -23,11 +20,15 @@ function bridgeSettings(bridge: string): readonly Setting[] {
   ];
 }
 
-/** Plans the sysctl changes that forwarding needs for these address families. Skips sysctls that the host lacks. */
+/**
+ * Plans the sysctl changes that forwarding needs for these address families. Skips sysctls that the host lacks. It turns
+ * on forwarding only in the `own` families, whose transit rules come first. `OwnForwarding` withholds them while Docker starts.
+ */
 export async function planSysctls(
   kernel: KernelAccess,
   families: readonly (4 | 6)[],
   bridges: readonly string[] = [],
+  own: readonly (4 | 6)[] = [],
 ): Promise<readonly Repair[]> {
   const repairs: Repair[] = [];
   for (const family of families) {
@@ -41,10 +42,7 @@ export async function planSysctls(
       changes: differing.map(([path, value]) => `sysctl ${path}=${value}`),
       async apply() {
         for (const [path, value] of differing) {
-          // Let Docker start first, because it sets the policy of FORWARD to DROP only if it finds forwarding off.
-          // Without that policy, the host would route for its neighbours.
-          if (path === forwarding && (await isDockerStarting(kernel)))
-            throw new Error(awaitingDocker);
+          if (path === forwarding && !own.includes(family)) throw new Error(awaitingDocker);
           kernel.writeFile(`/proc/sys/${path}`, value);
         }
       },
@@ -66,12 +64,4 @@ async function uplinkSettings(kernel: KernelAccess): Promise<readonly Setting[]>
     .filter(({ dst, protocol }) => dst === 'default' && protocol === 'ra')
     .map(({ dev }): Setting => [`net/ipv6/conf/${dev}/accept_ra`, '2'])
     .filter(([path]) => read(kernel, path) === '1');
-}
-
-async function isDockerStarting(kernel: KernelAccess): Promise<boolean> {
-  const jobs = await kernel.run('systemctl', ['list-jobs', '--no-legend', '--full']);
-  if (jobs.status === 0) return /\b(docker|dockerd)\.service +(re)?start/.test(jobs.stdout);
-  const isBooting = Number.parseFloat(kernel.readFile('/proc/uptime')) < bootSeconds;
-  if (!isBooting || kernel.readFile('/proc/self/net/dev').includes('docker0:')) return false;
-  return (await kernel.run('dockerd', ['--version'])).status === 0;
 }

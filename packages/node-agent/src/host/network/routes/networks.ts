@@ -43,8 +43,13 @@ export async function hostNetworks(run: RunIp = readIp): Promise<readonly HostNe
 export async function hostPlaces(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
   // Avoid `-details`, which would show each link's kind: Ubuntu's `ip` then crashes or prints invalid JSON for VXLAN.
   const addresses = await ask(run, ['-json', 'address', 'show', 'up']);
-  const bridges = rowsOf<LinkRow>(await ask(run, ['-json', 'link', 'show', 'type', 'bridge']));
-  return parsePlaces(addresses, bridges);
+  return parsePlaces(addresses, await hostBridges(run));
+}
+
+/** Lists the names of all bridges. */
+export async function hostBridges(run: RunIp = readIp): Promise<readonly string[]> {
+  const rows = rowsOf<LinkRow>(await ask(run, ['-json', 'link', 'show', 'type', 'bridge']));
+  return rows.flatMap(({ ifname }) => (typeof ifname === 'string' ? ifname : []));
 }
 
 /** True if both lists have the same devices and addresses, in any order. */
@@ -101,13 +106,13 @@ interface LinkRow {
 }
 
 /** Reads `ip -json address show`. Leaves out loopback and link-local networks. */
-function parsePlaces(json: string, bridges: readonly LinkRow[]): readonly HostNetwork[] {
+function parsePlaces(json: string, bridges: readonly string[]): readonly HostNetwork[] {
   return rowsOf<LinkRow>(json).flatMap(({ ifname, addr_info: infos = [] }) =>
     infos.flatMap(({ local, prefixlen }) => {
       const address = parseAddress(String(local));
       if (!address.ok || /^(127\.|::1$|fe[89ab]|169\.254\.)/i.test(String(local))) return [];
       const prefix = enclosingPrefix(address.value, Number(prefixlen));
-      const isBridge = bridges.some((bridge) => bridge.ifname === ifname);
+      const isBridge = bridges.includes(String(ifname));
       return [{ device: String(ifname), isBridge, address: address.value, prefix }];
     }),
   );

@@ -6,7 +6,7 @@ import { tunnelDevice } from '../../tunnel/device.ts';
 export type Place = 'first' | 'last';
 
 /** The end of the name of one of the agent's chains. iptables leaves room for 13 characters. */
-export type ChainId = 'input' | 'pools' | 'forward' | 'docker' | 'nat' | 'raw';
+export type ChainId = 'input' | 'pools' | 'forward' | 'transit' | 'docker' | 'nat' | 'raw';
 
 /** The tables, in the order in which they are written. One that the kernel refuses stops only those after it. */
 export const tableNames = ['filter', 'nat', 'raw'] as const;
@@ -19,6 +19,8 @@ interface Hook {
   readonly place: Place;
   /** If set, the chain is omitted on a host that lacks its parent. */
   readonly isOptional?: true;
+  /** If set, the jump moves behind each rule that another program appends, so that the chain acts like a policy. */
+  readonly isFinal?: true;
 }
 
 /** Chains with the same parent are listed in the order of their jumps. */
@@ -26,6 +28,7 @@ const hooks: Readonly<Record<ChainId, Hook>> = {
   input: { table: 'filter', parent: 'INPUT', place: 'first' },
   pools: { table: 'filter', parent: 'FORWARD', place: 'first' },
   forward: { table: 'filter', parent: 'FORWARD', place: 'last' },
+  transit: { table: 'filter', parent: 'FORWARD', place: 'last', isFinal: true },
   // Whenever Docker starts, it puts its chains ahead of ours in FORWARD, beginning with DOCKER-USER.
   docker: { table: 'filter', parent: 'DOCKER-USER', place: 'first', isOptional: true },
   nat: { table: 'nat', parent: 'POSTROUTING', place: 'last' },

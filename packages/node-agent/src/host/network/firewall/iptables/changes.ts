@@ -31,7 +31,10 @@ export function tableChanges(facts: TableFacts): readonly Change[] {
   const { listed, own } = facts;
   const shared = new Set([...listed.keys(), ...own.map(({ parent }) => parent)]);
   for (const { name } of own) shared.delete(name);
-  const jumps = [...shared].flatMap((parent) => jumpChanges(facts, parent));
+  const jumps = [...shared].flatMap((parent) => {
+    const changes = jumpChanges(facts, parent);
+    return [...changes, ...finalJumpChanges(facts, parent, changes.length > 0)];
+  });
   const needsNft = jumps.some((change) => typeof change !== 'string');
   const removals = own
     .filter((chain) => chain.rules.length === 0 && isRemovable(listed, chain))
@@ -67,6 +70,8 @@ function isJump(chain: OwnChain, parent: string, { text }: ListedRule): boolean 
 
 function classify({ own, olderPlace }: TableFacts, parent: string, rule: ListedRule): SharedRule {
   const target = own.find((chain) => isJump(chain, parent, rule));
+  // `finalJumpChanges` places this jump, so the others treat it as any rule.
+  if (target?.isFinal) return { ...rule, kind: 'foreign', place: undefined };
   if (target) return { ...rule, kind: 'jump', place: target.place };
   const place = olderPlace(rule);
   return { ...rule, kind: place === undefined ? 'foreign' : 'older', place };
@@ -76,11 +81,10 @@ function classify({ own, olderPlace }: TableFacts, parent: string, rule: ListedR
 function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
   const { network, listed, own } = facts;
   const present = (listed.get(parent) ?? []).map((rule) => classify(facts, parent, rule));
-  const wanted = own.filter((chain) => chain.parent === parent && chain.rules.length > 0);
-  const deletion = ({ text, handle }: ListedRule): Change =>
-    handle === undefined
-      ? `-D ${parent} ${text}`
-      : { kind: 'rule', path: `${parent} handle ${handle}` };
+  const wanted = own.filter(
+    (chain) => chain.parent === parent && chain.rules.length > 0 && !chain.isFinal,
+  );
+  const deletion = (rule: ListedRule): Change => deletionFrom(parent, rule);
   const jumps = present.filter(({ kind }) => kind === 'jump');
   const older = present.filter(({ kind }) => kind === 'older');
   if (wanted.length === 0) return [...older, ...jumps].map(deletion);
@@ -103,6 +107,30 @@ function jumpChanges(facts: TableFacts, parent: string): readonly Change[] {
     return `${command} ${withComment(network, place, `-j ${name}`)}`;
   });
   return [...older.map(deletion), ...jumps.map(deletion), ...additions];
+}
+
+/** Keeps the jump to a final chain at the end of its parent. Only the same jump of another cluster may follow it. */
+function finalJumpChanges(
+  { network, listed, own }: TableFacts,
+  parent: string,
+  hasChanged: boolean,
+): readonly Change[] {
+  const chain = own.find((each) => each.isFinal && each.parent === parent);
+  if (chain === undefined) return [];
+  const present = listed.get(parent) ?? [];
+  const jumps = present.filter((rule) => isJump(chain, parent, rule));
+  const deletions = jumps.map((rule) => deletionFrom(parent, rule));
+  if (chain.rules.length === 0) return deletions;
+  const rest = present.slice(present.findIndex((rule) => jumps.includes(rule)));
+  const isLast = rest.every(({ text }) => /-j hedgerow\w+-transit$/.test(text));
+  if (jumps.length === 1 && isLast && !hasChanged) return [];
+  return [...deletions, `-A ${parent} ${withComment(network, chain.place, `-j ${chain.name}`)}`];
+}
+
+function deletionFrom(parent: string, { text, handle }: ListedRule): Change {
+  return handle === undefined
+    ? `-D ${parent} ${text}`
+    : { kind: 'rule', path: `${parent} handle ${handle}` };
 }
 
 function wantedPositions(

@@ -42,8 +42,8 @@ function withHiddenComments(
   own: readonly OwnChain[],
 ): ReadonlyMap<ListedRule, Place> {
   const found = new Map<ListedRule, Place>();
-  for (const { table, parent, name, place, rules, isOptional } of own) {
-    if (rules.length === 0) continue;
+  for (const { table, parent, name, place, rules, isOptional, isFinal } of own) {
+    if (rules.length === 0 || isFinal) continue;
     const listed = listing.get(table)?.get(parent) ?? [];
     if (listed.some(({ text }) => text.endsWith(`-j ${name}`))) return new Map();
     if (listed.some(({ text }) => placeByComment(network, text) === place)) continue;

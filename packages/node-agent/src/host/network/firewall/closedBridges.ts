@@ -1,0 +1,50 @@
+/**
+ * The file in which the Docker driver tells the agent of networks with `--internal` or `enable_icc=false`. It is in the
+ * state directory, so that their rules exist before Docker starts. Each line has a bridge, a subnet and a restriction.
+ */
+import { watch } from 'node:fs';
+import { join } from 'node:path';
+import { parsePrefix } from '@hedgerow/core/address';
+import { writeDurably } from '../../../support/disk.ts';
+import { textOrEmpty } from '../../../support/files.ts';
+
+/** One restriction on one subnet of a Docker bridge. */
+export interface ClosedBridge {
+  readonly device: string;
+  readonly subnet: string;
+  readonly restriction: 'internal' | 'no-icc';
+}
+
+const fileName = 'docker-closed';
+
+/** Reads the file, and skips damaged lines. */
+export function readClosedBridges(stateDir: string): readonly ClosedBridge[] {
+  const lines = textOrEmpty(join(stateDir, fileName)).matchAll(
+    /^([^\s"]{1,15}) (\S+) (internal|no-icc)$/gm,
+  );
+  return [...lines].flatMap(([, device = '', subnet = '', restriction]) =>
+    parsePrefix(subnet).ok ? ({ device, subnet, restriction } as ClosedBridge) : [],
+  );
+}
+
+/** Replaces the file if it differs. Throws if it cannot. */
+export function writeClosedBridges(stateDir: string, bridges: readonly ClosedBridge[]): void {
+  const path = join(stateDir, fileName);
+  const lines = bridges.map(
+    ({ device, subnet, restriction }) => `${device} ${subnet} ${restriction}\n`,
+  );
+  const text = lines.sort().join('');
+  if (text !== textOrEmpty(path)) writeDurably(path, text, 0o600);
+}
+
+/** Calls `onChange` when the file changes. Never throws: without inotify, the agent's next round reads the file. */
+export function watchClosedBridges(stateDir: string, onChange: () => void): { close(): void } {
+  try {
+    const watcher = watch(stateDir, { persistent: false }, (_event, name) => {
+      if (name === fileName) onChange();
+    });
+    return watcher.on('error', () => watcher.close());
+  } catch {
+    return { close: () => undefined };
+  }
+}

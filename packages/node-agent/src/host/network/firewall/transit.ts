@@ -1,0 +1,77 @@
+/**
+ * Keeps a host on which the agent has turned on forwarding from routing for other machines. Pure.
+ *
+ * The rules come after all others in FORWARD, so whatever the user or another program accepts there passes. They differ
+ * from a policy of DROP in that they spare local containers and VMs, whose runtimes may write only nftables rules.
+ */
+import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import { familyOf } from '../../../support/addresses.ts';
+import { isPodBridge } from '../routes/desired.ts';
+import type { KernelInputs, KernelState } from '../state.ts';
+import type { FirewallRule } from './iptables/chains.ts';
+import { closedPrefixes, uplinksOf } from './isolation.ts';
+import { memberHosts } from './memberHosts.ts';
+import { probePort } from './removedHosts.ts';
+
+/** The interfaces of other runtimes that work at once, even while the agent is down. */
+const guestInterfaces = ['docker+', 'br-+', 'podman+', 'virbr+', 'veth+'];
+
+/** Adds the rules for each address family whose forwarding is the agent's own. */
+export function withTransitRules(state: KernelState, inputs: KernelInputs): KernelState {
+  const { firewall } = state;
+  if (firewall === undefined) return state;
+  const { ownForwarding = [] } = inputs;
+  const rules = ownForwarding.flatMap((family) =>
+    transitRules(state, inputs, family).map(
+      (text): FirewallRule => ({ family, chain: 'transit', text }),
+    ),
+  );
+  return {
+    ...state,
+    ownForwarding,
+    firewall: { ...firewall, rules: [...firewall.rules, ...rules] },
+  };
+}
+
+function transitRules(state: KernelState, inputs: KernelInputs, family: 4 | 6): readonly string[] {
+  const { pools, hostBridges = [] } = inputs;
+  const uplinks = uplinksOf(inputs);
+  const spared = [
+    '-m conntrack --ctstate RELATED,ESTABLISHED',
+    '-m conntrack --ctstate DNAT',
+    ...pools
+      .filter(({ prefix }) => familyOf(prefix) === family)
+      .flatMap((pool) => routedTraffic(state, inputs, pool)),
+    // With br_netfilter, frames within a bridge pass FORWARD too.
+    ...hostBridges.map((bridge) => `-i ${bridge} -o ${bridge}`),
+  ];
+  const guests = [
+    ...guestInterfaces,
+    ...hostBridges.filter((bridge) => !state.bridges?.includes(bridge)),
+  ];
+  return [
+    ...spared.map((match) => `${match} -j RETURN`),
+    ...uplinks.map((uplink) => `-i ${uplink} -j DROP`),
+    ...guests.map((guest) => `-i ${guest} -j RETURN`),
+    '-j DROP',
+  ];
+}
+
+/** Matches the packets that reach a pool's containers without the tunnel, as with `host-gw` and `export`. */
+function routedTraffic(
+  { tunnel }: KernelState,
+  inputs: KernelInputs,
+  pool: Pool,
+): readonly string[] {
+  const lans = inputs.networks.filter((network) => !isPodBridge(network, pool));
+  const closed = tunnel ? closedPrefixes(inputs, uplinksOf(inputs)).map(prefixOf) : [];
+  const open = subtract(prefixOf(pool.prefix), [...closed, ...lans.map(({ prefix }) => prefix)]);
+  const destinations = open.map((prefix) => `-d ${formatPrefix(prefix)}`);
+  if (!pool.isolated || inputs.options.routes !== 'host-gw') return destinations;
+  const fromMembers = memberHosts(inputs)
+    .filter((host) => familyOf(host) === familyOf(pool.prefix))
+    .flatMap((host) => destinations.map((to) => `-s ${host} ${to}`));
+  // If this host is forgotten, the hold-down probe may come from a member that it has never learned of.
+  return [...fromMembers, ...destinations.map((to) => `${to} -p udp --dport ${probePort}`)];
+}

@@ -1,0 +1,79 @@
+/**
+ * Finds the driver's networks with `--internal` or `enable_icc=false`, for the agent's firewall rules. Docker tells an
+ * IPAM driver neither option, so the driver reads them from Docker's API.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Log } from '../../contract/log.ts';
+import {
+  type ClosedBridge,
+  writeClosedBridges,
+} from '../../host/network/firewall/closedBridges.ts';
+import { driverSubnets, get, type Network } from './engine.ts';
+
+interface Options {
+  readonly stateDir: string;
+  readonly engine: string;
+  readonly log: Pick<Log, 'warn'>;
+}
+
+/** How often, and how many times, the driver looks for a network that Docker is creating. */
+const stepMs = 100;
+const steps = 100;
+
+/** Keeps the agent's list of closed networks current. No method rejects. */
+export class ClosedNetworks {
+  readonly #options: Options;
+  readonly #signal: AbortSignal;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(options: Options, signal: AbortSignal) {
+    this.#options = options;
+    this.#signal = signal;
+  }
+
+  /** Updates the list as soon as Docker has created a network with this subnet. */
+  async follow(subnet: string): Promise<void> {
+    for (let step = 0; step < steps; step++) {
+      await sleep(stepMs, undefined, { ref: false });
+      const networks = await this.refresh();
+      if (networks === undefined || networks.flatMap(driverSubnets).includes(subnet)) return;
+    }
+  }
+
+  /** Updates the list, and resolves to Docker's networks if it answers. Calls take turns, so that the newest answer wins. */
+  refresh(): Promise<readonly Network[] | undefined> {
+    const next = this.#last.then(() => this.#update());
+    this.#last = next;
+    return next;
+  }
+
+  async #update(): Promise<readonly Network[] | undefined> {
+    const { stateDir, engine, log } = this.#options;
+    const networks = await get(engine, '/networks', this.#signal).catch(() => undefined);
+    if (!Array.isArray(networks)) return undefined;
+    try {
+      writeClosedBridges(stateDir, networks.flatMap(restrictionsOf));
+      return networks;
+    } catch (error) {
+      log.warn(
+        { error: (error as Error).message },
+        `cannot write to ${stateDir}, so new Docker networks with --internal or enable_icc=false are open to the pools`,
+      );
+      return undefined;
+    }
+  }
+}
+
+function restrictionsOf(network: Network): readonly ClosedBridge[] {
+  const { Id, Driver, Internal, Options } = network;
+  if (Driver !== 'bridge') return [];
+  const option = (name: string): string => Options?.[`com.docker.network.bridge.${name}`] ?? '';
+  const device = option('name') || `br-${Id.slice(0, 12)}`;
+  const restrictions: ClosedBridge['restriction'][] = [];
+  if (Internal) restrictions.push('internal');
+  // Docker accepts each of Go's spellings of false.
+  if (/^(0|f|false)$/i.test(option('enable_icc'))) restrictions.push('no-icc');
+  return driverSubnets(network).flatMap((subnet) =>
+    restrictions.map((restriction) => ({ device, subnet, restriction })),
+  );
+}

@@ -1,0 +1,249 @@
+// The agent's rules open nothing that was closed. Real packets of both families meet them in a real kernel.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createRequire } from 'node:module';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import {
+  applyState,
+  desiredState,
+  type KernelAccess,
+  type KernelInputs,
+  throughTunnel,
+} from '../../packages/node-agent/src/host/network/index.ts';
+import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import type { Namespace } from '../support/namespaces.ts';
+import { releaseBuild } from '../support/releases.ts';
+import { requires } from '../support/requires.ts';
+import { shellIn } from '../support/subnets.ts';
+import { createHome } from '../support/testNode.ts';
+import { echoesIn } from './arrivals.ts';
+import { type Attached, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
+
+const needs = { root: true, netns: true, binaries: ['nft', 'iptables', 'ping'] };
+/** 0.4.0, the last release that wrote its rules into the shared chains. */
+const release = 'eb43d63f';
+const device = 'hedgerowabcdef';
+const remote = ['10.0.128.2', 'fd00:a::8002'] as const;
+
+/** Counts the addresses at which a ping arrives, whether or not it is answered. */
+async function reached(from: Namespace, to: Attached): Promise<number> {
+  const before = await echoesIn(to);
+  await shellIn(from, `${to.addresses.map((each) => `ping -c 1 -W 0.2 ${each} &`).join(' ')} wait`);
+  return (await echoesIn(to)) - before;
+}
+const expectOpen = (from: Namespace, to: Attached) =>
+  expect.poll(() => reached(from, to), { timeout: 20_000 }).toBe(2);
+const expectClosed = async (from: Namespace, to: Attached) =>
+  expect(await reached(from, to)).toBe(0);
+
+describe.skipIf(requires(needs))('the edges of a host', () => {
+  const cleanup = createCleanup();
+  let host: EdgeHost;
+  let neighbour: Attached, storage: Attached, guest: Attached;
+  let web: Attached, sibling: Attached, db: Attached;
+  const sh = (script: string) => shellIn(host, script);
+  const inBoth = (rule: string) => sh(`iptables ${rule}; ip6tables ${rule}`);
+
+  async function apply(changes?: Partial<KernelInputs>): Promise<void> {
+    const { failures } = await applyState(desiredState(await host.inputs(changes)), host.kernel);
+    expect(failures).toEqual({});
+  }
+
+  beforeAll(async () => {
+    host = await createEdgeHost(cleanup);
+    neighbour = await host.attach('eth0', '192.0.2', '2001:db8');
+    storage = await host.attach('eth1', '172.20.0', 'fd20');
+    guest = await host.attach('br-guests', '172.21.0', 'fd21');
+    web = await host.attach('br-a', '10.0.0', 'fd00:a');
+    sibling = await host.attach('br-a', '10.0.0', 'fd00:a', 3);
+    db = await host.attach('br-b', '10.8.0', 'fd00:b');
+  });
+  afterAll(() => cleanup.run());
+
+  describe('where the agent has turned on forwarding', () => {
+    const own = { ownForwarding: [4, 6] } as const;
+
+    test('only containers get through', async () => {
+      await apply();
+      for (const to of [storage, guest, db]) await expectOpen(neighbour, to);
+      await apply(own);
+      for (const to of [storage, guest, db]) await expectClosed(neighbour, to);
+      await expectClosed(storage, neighbour);
+      for (const from of [web, guest])
+        await shellIn(from, neighbour.addresses.map((to) => `ping -c 1 -w 20 ${to}`).join(';'));
+    });
+
+    test('a rule that the user appends applies, also after the ruleset was saved and loaded', async () => {
+      const file = `${createHome(cleanup)}/saved`;
+      await inBoth('-A FORWARD -i eth1 -j ACCEPT');
+      await sh(`nft list ruleset >${file}; nft flush ruleset; nft -f ${file}`);
+      await apply(own);
+      await expectOpen(storage, neighbour);
+      await expectClosed(neighbour, storage);
+      await inBoth('-F FORWARD');
+    });
+
+    test('pools stay routed without a tunnel, an isolated one with host-gw only for members', async () => {
+      await apply({ ...own, options: { routes: 'export', forwarding: 'on' } });
+      await expectOpen(neighbour, db);
+      await expectClosed(neighbour, storage);
+      const pools = testPools(...edgePools.map((pool) => pool.replace(/^b.*/, '$&,isolated=true')));
+      const members = new Map([['birch', { nodeAddresses: storage.addresses, dial: [] }]]);
+      await apply({ ...own, pools, members, options: { routes: 'host-gw', forwarding: 'on' } });
+      await expectOpen(neighbour, web);
+      await expectOpen(storage, db);
+      await expectClosed(neighbour, db);
+      await expectProbeAnswers(neighbour, db);
+    });
+  });
+
+  describe('with a tunnel to birch', () => {
+    const route = throughTunnel(testInputs().network);
+    const probeRoutes = ['10.0.128.0/24', 'fd00:a::8000/120'].map((prefix) =>
+      route(prefix, 'birch', '192.0.2.2'),
+    );
+    let birch: Attached;
+
+    beforeAll(async () => {
+      await apply();
+      birch = { ...neighbour, addresses: remote };
+      const mac = (await sh(`cat /sys/class/net/${device}/address`)).trim();
+      await shellIn(
+        birch,
+        `ip link add tunnel address ${probeRoutes[0]?.tunnel?.mac} up type vxlan id ${0xabcdef} remote 192.0.2.1 dstport 4710
+        ip address add ${remote[0]}/16 dev tunnel; ip address add ${remote[1]}/64 dev tunnel
+        for to in ${web.addresses.join(' ')} 10.0.1.1 fd00:a::101; do ip neigh add $to lladdr ${mac} dev tunnel; done`,
+      );
+    });
+    afterAll(() => shellIn(birch, 'ip link delete tunnel'));
+
+    test('a tunnel in a VPN accepts nothing from another interface', async () => {
+      const vpn = { address: '192.0.2.1', prefix: '192.0.2.0/24' };
+      await apply({ vpn: [{ ...vpn, device: 'eth0' }] });
+      await expectOpen(birch, web);
+      await apply({ vpn: [{ ...vpn, device: 'wg0' }] });
+      await expectClosed(birch, web);
+    });
+
+    test("a container cannot send into birch's tunnel, even with a member's address", async () => {
+      const members = new Map([['birch', { nodeAddresses: ['192.0.2.2', '192.0.2.3'], dial: [] }]]);
+      for (const source of [db.addresses[0], '192.0.2.3']) {
+        await shellIn(
+          db,
+          `ip link add own up type vxlan id ${0xabcdef} local ${source} remote 192.0.2.2 dstport 4710
+          ip address add ${source} dev own
+          for to in ${remote.join(' ')}; do ip route add $to dev own; ip neigh add $to lladdr ${probeRoutes[0]?.tunnel?.mac} dev own; done`,
+        );
+        await sh('nft flush ruleset');
+        await expectOpen(db, birch);
+        await apply({ members });
+        await expectClosed(db, birch);
+        await shellIn(db, 'ip link delete own');
+      }
+    });
+
+    test("Docker's closed networks stay closed, also across hosts", async () => {
+      const close = (restriction: 'internal' | 'no-icc') =>
+        apply({
+          closedBridges: ['10.0.0.0/16', 'fd00:a::/64'].map((subnet) => ({
+            device: 'br-a',
+            subnet,
+            restriction,
+          })),
+        });
+      await close('internal');
+      await expectClosed(db, web);
+      await expectClosed(web, db);
+      for (const from of [sibling, birch]) await expectOpen(from, web);
+      await close('no-icc');
+      for (const from of [db, birch]) await expectClosed(from, web);
+      // A host marks its probes with the highest TTL.
+      await shellIn(birch, 'sysctl net.ipv4.ip_default_ttl=255 net.ipv6.conf.tunnel.hop_limit=255');
+      await expectProbeAnswers(birch, web);
+      await expectOpen(web, storage);
+    });
+
+    test('once birch is removed, only its answers to the hold-down probe pass', async () => {
+      const self: Attached = { ...host, addresses: ['10.0.1.1', 'fd00:a::101'] };
+      const paths = [
+        [birch, web],
+        [birch, self],
+        [web, birch],
+      ] as const;
+      await apply({ probeRoutes });
+      for (const [from, to] of paths) await expectOpen(from, to);
+      await apply({ probeRoutes, isAdmitted: () => false });
+      for (const [from, to] of paths) await expectClosed(from, to);
+      await expectProbeAnswers(host, birch);
+    });
+  });
+
+  test.skipIf(requires({ release }))(
+    'an upgrade from 0.4.0 interrupts neither traffic nor protection',
+    async () => {
+      const { tree } = await releaseBuild(release);
+      const old = createRequire(import.meta.url)(
+        `${tree}/packages/node-agent/dist/host/routes/index.js`,
+      );
+      const found = await host.inputs();
+      const networks = found.networks.map((each) =>
+        each.device === 'br-b' ? { ...each, usesDriver: true as const } : each,
+      );
+      const inputs = { ...found, networks };
+      await sh('nft flush ruleset');
+      expect((await old.applyState(old.desiredState(inputs), host.kernel)).failures).toEqual({});
+      // Without the agent's rules, containers would now be cut off, and other networks would reach them.
+      await inBoth('-A FORWARD -i br-a -j DROP');
+      const flows = [
+        [web, storage],
+        [neighbour, db],
+        [guest, db],
+      ] as const;
+      await expectOpen(web, storage);
+      const lost = async () => (await echoesIn(web, 'Out')) - (await echoesIn(storage));
+      const before = [await lost(), await echoesIn(db)];
+      const pings = flows.flatMap(([from, to]) =>
+        to.addresses.map((address) =>
+          spawn('nsenter', [`--net=${from.path}`, 'ping', '-i', '0.002', address], {
+            stdio: 'ignore',
+          }),
+        ),
+      );
+      const ended = pings.map((ping) => once(ping, 'exit'));
+      // Each flow sends more packets before each write, so that no intermediate state goes untested.
+      const run: KernelAccess['run'] = async (program, args, input) => {
+        if (program.endsWith('-restore') || args[0]?.startsWith('add'))
+          await untilSent(flows.map(([from]) => from));
+        return host.kernel.run(program, args, input);
+      };
+      try {
+        const { failures } = await applyState(desiredState(inputs), { ...host.kernel, run });
+        expect(failures).toEqual({});
+        await untilSent(flows.map(([from]) => from));
+      } finally {
+        for (const ping of pings) ping.kill();
+        await Promise.all(ended);
+      }
+      expect(await sh('iptables -S FORWARD')).toContain(`-j ${device}-forward`);
+      expect([await lost(), await echoesIn(db)]).toEqual(before);
+    },
+    1_200_000,
+  );
+});
+
+async function untilSent(senders: readonly Namespace[]): Promise<void> {
+  for (const sender of senders) {
+    const sent = await echoesIn(sender, 'Out');
+    await expect.poll(() => echoesIn(sender, 'Out'), { timeout: 20_000 }).toBeGreaterThan(sent + 4);
+  }
+}
+
+/** Sends what the hold-down probe sends, and expects "port unreachable". */
+async function expectProbeAnswers(from: Namespace, to: Attached): Promise<void> {
+  for (const address of to.addresses) {
+    const probe = `exec 3<>/dev/udp/${address}/9; echo >&3; read -t 20 -u 3`;
+    expect(await shellIn(from, `bash -c '${probe}' 2>&1 || :`)).toContain('Connection refused');
+  }
+}
