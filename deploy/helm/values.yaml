@@ -37,6 +37,7 @@ network:
 
 # More options of the agents, by their keys in docs/reference/cli.md, such as `hold-down: 12h`.
 # For nodes on several subnets, or in a cloud, set `routes: vxlan`: an unencrypted tunnel on UDP port 4710.
+# `routes: wireguard` encrypts that tunnel. Every node needs the kernel module wireguard.
 config: {}
 
 # Paths on the nodes. The defaults fit kubeadm, RKE2, and k3s with --flannel-backend=none.

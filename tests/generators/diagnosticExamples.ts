@@ -207,7 +207,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     networks: [{ detail }],
     machine: [{ detail }],
   },
-  route: routes,
+  route: { ...routes, encryption: [{ detail: 'birch has announced no WireGuard key' }] },
   'route-refused': { ...routes, all: [{ detail }] },
   forwarding: { off: [{ setting: 'net.ipv4.ip_forward' }] },
 };

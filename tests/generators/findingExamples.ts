@@ -67,6 +67,7 @@ export const findingExamples: Examples<FindingArguments> = {
     'ufw-blocks': [{ name: 'birch', port: 4710 }],
     'vpn-down': [{ device: 'wg0', address: '10.8.0.1' }],
     'other-endpoint': [{ name, address: '172.31.0.7', connected: '198.51.100.2' }],
+    'no-handshake': [{ name, address: '192.0.2.2', port: 4710 }],
     'modes-differ': [{ name, mode: 'host-gw', ownMode: 'vxlan on UDP port 4789' }],
     'no-answer': [{ name, addresses: ['10.244.1.2'], mode: 'host-gw', hint: '<hint>' }],
   },

@@ -1,5 +1,5 @@
 // The least of a system in which Hedgerow runs, made of Debian's files: a C library, a shell for the launcher, the `ip`
-// that writes routes, and `nft` and iptables for the firewall.
+// that writes routes, `wg` for the encrypted tunnel, and `nft` and iptables for the firewall.
 
 import { execFileSync } from 'node:child_process';
 import {
@@ -23,6 +23,7 @@ const programs: Readonly<Record<string, string>> = {
   'bin/dash': 'bin/dash',
   'bin/ip': 'usr/bin/ip',
   'sbin/bridge': 'usr/bin/bridge',
+  'usr/bin/wg': 'usr/bin/wg',
   'usr/sbin/nft': 'usr/bin/nft',
   'usr/sbin/xtables-legacy-multi': 'usr/bin/xtables-legacy-multi',
   'usr/sbin/xtables-nft-multi': 'usr/bin/xtables-nft-multi',

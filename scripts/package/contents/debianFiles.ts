@@ -1,5 +1,5 @@
 // Files of Debian that go along: the two libraries of its compiler that Node needs, and for the image a C library, a shell, the
-// `ip` that writes routes, `nft`, iptables, and the standard CNI plugins. Fetched once for each processor.
+// `ip` that writes routes, `wg`, `nft`, iptables, and the standard CNI plugins. Fetched once for each processor.
 
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -19,6 +19,7 @@ export const runtimePackages: readonly string[] = ['libgcc-s1', 'libstdc++6'];
 const imagePackages: readonly string[] = [
   'libc6',
   'dash',
+  'wireguard-tools',
   'iproute2',
   'libbpf1',
   'libbsd0',

@@ -49,7 +49,7 @@ Architecture: ${target.debian}
 Maintainer: The Hedgerow maintainers <maintainers@hedgerow.invalid>
 Installed-Size: ${size}
 Depends: libc6 (>= 2.28)
-Recommends: iproute2, nftables, iptables, containernetworking-plugins, dnsmasq-base
+Recommends: iproute2, nftables, iptables, containernetworking-plugins, dnsmasq-base, wireguard-tools
 Section: net
 Priority: optional
 Description: IP address management for containers, with no central datastore

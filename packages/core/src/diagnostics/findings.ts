@@ -81,6 +81,7 @@ export interface FindingArguments extends ContainerFindingArguments {
       readonly address: string;
       readonly connected: string;
     };
+    'no-handshake': { readonly name: string; readonly address: string; readonly port: number };
     'modes-differ': { readonly name: string; readonly mode: string; readonly ownMode: string };
     /** `hint`: what to check in this route mode. */
     'no-answer': {
@@ -453,6 +454,10 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       'other-endpoint': ({ name, address, connected }) => ({
         message: `the tunnel sends to ${name} at ${address} and gets no answer, but its agent is connected at ${connected}`,
         remedy: `if ${name} is behind NAT, forward the tunnel's UDP port to it, and run "hedgerow up --node-address ${connected}" there, or start its agent with that option`,
+      }),
+      'no-handshake': ({ name, address, port }) => ({
+        message: `WireGuard has no handshake with ${name} at ${address}`,
+        remedy: `allow UDP port ${port} between the hosts. If both are behind NAT, forward that port to one of them`,
       }),
       'modes-differ': ({ name, mode, ownMode }) => ({
         message: `${name} has routes: ${mode}, but this node has ${ownMode}`,

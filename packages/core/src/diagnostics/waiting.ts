@@ -162,7 +162,7 @@ export interface WaitingArguments {
     networks: Detail;
     machine: Detail;
   };
-  route: RouteArguments;
+  route: RouteArguments & { encryption: Detail };
   'route-refused': RouteArguments & { all: Detail };
   forwarding: { off: { readonly setting: string } };
 }
@@ -248,7 +248,7 @@ function unacknowledged(member: string, isConnected: boolean): string {
     : `${member} is not connected: start it, or run \`hedgerow forget ${member}\` if it is permanently off`;
 }
 
-const routeMessages: Catalogue<WaitingArguments>['route']['messages'] = {
+const routeMessages: Omit<Catalogue<WaitingArguments>['route']['messages'], 'encryption'> = {
   prefix: ({ prefix, detail }) => `the route to ${prefix} cannot be updated: ${detail}`,
   several: ({ count, detail }) => `${count} routes cannot be updated: ${detail}`,
 };
@@ -662,7 +662,11 @@ export const waits: Catalogue<WaitingArguments> = {
     ],
     next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
-    messages: routeMessages,
+    messages: {
+      ...routeMessages,
+      encryption: ({ detail }) =>
+        `${detail}, so container traffic between the two is dropped. Run \`hedgerow up --routes wireguard\` with this version on every host, or give all agents the same \`routes\``,
+    },
   },
   'route-refused': {
     title: 'This host rejects routes',

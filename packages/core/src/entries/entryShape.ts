@@ -41,6 +41,8 @@ const nameShape = /^[!-~]{0,253}$/;
 const storeShape = /^[!-~]{1,64}$/;
 const zoneShape = /^[!-~]{0,63}$/;
 const dialShape = /^[!-~]{1,256}$/;
+/** 32 bytes in canonical base64. `wg` refuses any other text, and with it the changes to all other peers. */
+const tunnelKeyShape = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 
 const entryKeys = ['type', 'body', 'writer', 'signature'];
 const recordKeys = ['network', 'pool', 'prefix', 'version', 'owner', 'predecessors', 'kind'];
@@ -138,7 +140,9 @@ function registerProblem(body: unknown): Problem {
 function memberProblem(body: unknown, writer: string): Problem {
   const withPools = isFields(body) && Object.hasOwn(body, 'inPools');
   const withDurable = isFields(body) && Object.hasOwn(body, 'durable');
-  if (!isFields(body) || !hasExactly(body, memberKeys, Number(withPools) + Number(withDurable))) {
+  const withKey = isFields(body) && Object.hasOwn(body, 'tunnelKey');
+  const optional = Number(withPools) + Number(withDurable) + Number(withKey);
+  if (!isFields(body) || !hasExactly(body, memberKeys, optional)) {
     return 'the body of an announcement has missing or unknown fields';
   }
   if (!matches(body.network, networkShape)) return 'the network is not a network id';
@@ -156,6 +160,8 @@ function memberProblem(body: unknown, writer: string): Problem {
   if (withPools && !isHostPrefixes(body.inPools)) {
     return `the addresses in pools are not at most ${maxHostPrefixes} prefixes, merged and sorted, of at most ${maxHostAddresses} addresses`;
   }
+  if (withKey && !matches(body.tunnelKey, tunnelKeyShape))
+    return 'the tunnel key of a member is not 32 bytes in base64';
   return withDurable ? durableProblem(body.durable) : undefined;
 }
 

@@ -34,7 +34,19 @@ export function canonicalRecordBytes(body: RecordBody): Uint8Array {
 /** Deterministic bytes of a member's announcement. */
 export function canonicalMemberBytes(body: MemberBody): Uint8Array {
   const { network, member, sequence, name, zone, store, nodeAddresses, dial, inPools } = body;
-  const fields = [memberTag, network, member, sequence, name, zone, store, nodeAddresses, dial];
+  const fields: unknown[] = [
+    memberTag,
+    network,
+    member,
+    sequence,
+    name,
+    zone,
+    store,
+    nodeAddresses,
+    dial,
+  ];
+  // A map, unlike the optional fields that may follow, so that no two announcements have the same bytes.
+  if (body.tunnelKey !== undefined) fields.push({ tunnelKey: body.tunnelKey });
   if (body.durable) {
     const { count, serial, isInheritable } = body.durable;
     return encode([...fields, inPools ?? null, count, serial, ...(isInheritable ? [true] : [])]);

@@ -59,6 +59,8 @@ export interface MemberBody {
     /** Present if the member's register may need feature level 4. It keeps older agents from joining. */
     readonly isInheritable?: true;
   };
+  /** The member's WireGuard public key in base64, while its tunnel is encrypted. Needs feature level 6. */
+  readonly tunnelKey?: string;
 }
 
 /**

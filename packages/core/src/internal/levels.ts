@@ -2,6 +2,7 @@
 export {
   checkpointLevel,
   durableLevel,
+  encryptionLevel,
   featureLevel,
   growthLevel,
   levelOfEntry,

@@ -18,11 +18,18 @@ import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 import { isPinStatement } from './pins.ts';
 
 /**
- * The level of this build. 0 is release 0.1.1. 1 adds migration fences, further pool properties and growing pools; 2
+ * The level that this build announces from its start.
+ * 0 is release 0.1.1. 1 adds migration fences, further pool properties and growing pools; 2
  * adds checkpoints; 3 adds handovers and the zones of pools; 4 adds `durable=only` pools, and durable addresses that
  * outlive their node; 5 adds values and updates of the names in such pools, isolated pools, and pinned blocks.
  */
 export const featureLevel = 5;
+
+/**
+ * The feature level needed to read a tunnel key in an announcement, and the highest that this build reads. An agent
+ * announces it only once a member uses the encrypted tunnel, so that it can return to 0.4.0 until then.
+ */
+export const encryptionLevel = 6;
 
 /** The feature level needed to read a register that records a handover. */
 export const handoverLevel = 3;
@@ -81,13 +88,14 @@ const fieldLevels: ReadonlyMap<string, number> = new Map([
  * build's.
  */
 export function levelOfPool(pool: Pool | Properties): number {
-  const levels = Object.keys(pool).map((field) => fieldLevels.get(field) ?? featureLevel + 1);
+  const levels = Object.keys(pool).map((field) => fieldLevels.get(field) ?? encryptionLevel + 1);
   return Math.max(0, ...levels);
 }
 
 /** The lowest level that can read an entry. */
 export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
+  if (entry.type === 'member' && entry.body.tunnelKey !== undefined) return encryptionLevel;
   if (entry.type === 'member' && entry.body.durable)
     return entry.body.durable.isInheritable ? inheritanceLevel : durableLevel;
   if (entry.type === 'register') return isPinStatement(entry) ? pinLevel : 0;

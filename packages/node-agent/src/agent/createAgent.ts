@@ -69,6 +69,8 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   // Find and withhold the addresses that are live without a claim, before any member can request space.
   parts.tasks.kernel.start?.();
   await parts.tasks.kernel.look();
+  // Open no block before the pools have their blackholes. After a boot, containers would otherwise send clear text.
+  if (parts.tunnel?.key !== undefined) await parts.routes?.settled();
   await nextTurn();
   await portSharingOf(options).release?.();
   const listening = await parts.transport.start();
@@ -95,6 +97,7 @@ export function createTasks(parts: Parts): Tasks {
   const lan = watchLan(parts, { kernel, telling });
   const announcing = announceAddresses(parts);
   const callees = {
+    announcing,
     kernel,
     telling,
     copies: watchCopies(parts),
@@ -116,7 +119,6 @@ export function createTasks(parts: Parts): Tasks {
   };
   return {
     ...callees,
-    announcing,
     requests: answerRequests(parts, callees),
     effects: runEffects(parts, callees),
     migrationHolds: watchHeld(parts),

@@ -45,10 +45,10 @@ export interface AgentOptions {
   readonly nodeAddresses?: readonly string[];
   /**
    * How the agent routes container traffic. `host-gw` keeps a kernel route for each remote prefix, and `vxlan` does so
-   * through a tunnel. `export` lists this node's blocks in `exportTable`.
+   * through a tunnel, which `wireguard` encrypts. `export` lists this node's blocks in `exportTable`.
    */
-  readonly routes?: 'none' | 'host-gw' | 'vxlan' | 'export';
-  /** The UDP port of the tunnel with `routes: vxlan`. It must be the same on all members. Default: 4710. */
+  readonly routes?: 'none' | 'host-gw' | 'vxlan' | 'wireguard' | 'export';
+  /** The UDP port of the tunnel with `routes: vxlan` or `wireguard`. It must be the same on all members. Default: 4710. */
   readonly tunnelPort?: number;
   /** The MTU of the tunnel device. Default: the uplink's, less the headers. */
   readonly tunnelMtu?: number;

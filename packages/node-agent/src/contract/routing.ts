@@ -1,7 +1,7 @@
 /** Defines the values, defaults and limits of the agent's routing options. */
 
 /** The values of the agent's option `routes`, which selects how container traffic reaches other nodes. */
-export const routeModes = ['none', 'host-gw', 'vxlan', 'export'] as const;
+export const routeModes = ['none', 'host-gw', 'vxlan', 'wireguard', 'export'] as const;
 
 /** The default of `tunnelPort`. */
 export const defaultTunnelPort = 4710;

@@ -27,8 +27,8 @@ export interface Status {
   /** Multiaddrs on which the agent listens. */
   readonly listen: readonly string[];
   /** Whether the agent writes routes to the containers of other nodes. */
-  readonly routes: 'none' | 'host-gw' | 'vxlan' | 'export';
-  /** The state of the tunnel. Present only with `routes: vxlan`. */
+  readonly routes: 'none' | 'host-gw' | 'vxlan' | 'wireguard' | 'export';
+  /** The state of the tunnel. Present only with `routes: vxlan` or `wireguard`. */
   readonly tunnel?: TunnelStatus;
   /** Present if the cluster has `durable=only` pools, which `pools` does not list. */
   readonly sharedNames?: SharedNamesStatus;
@@ -351,6 +351,8 @@ export interface NodeRoutes {
   readonly mode: string;
   /** The UDP port of the member's tunnel. */
   readonly port?: number;
+  /** True if the member's version has `routes: wireguard`. */
+  readonly canEncrypt?: boolean;
   /** Some pool addresses that are live on the member, as targets for the packet probe. */
   readonly addresses: readonly string[];
 }
@@ -361,6 +363,10 @@ export interface TunnelStatus {
   readonly device: string;
   /** The UDP port. */
   readonly port: number;
+  /** True with `routes: wireguard`. A VPN under the tunnel does not count. */
+  readonly encrypted?: boolean;
+  /** The members with which this node exchanges no container traffic, because only one of the two encrypts it. */
+  readonly inOtherMode?: readonly MemberId[];
   /** The pool addresses of the tunnel device, at most one per family. */
   readonly addresses: readonly string[];
   /** The tunnel's destination for each other member that owns space. */
@@ -372,6 +378,8 @@ export interface TunnelStatus {
     readonly inVpn: boolean;
     /** The remote addresses of the agent's connections to the member. */
     readonly connectedAt: readonly string[];
+    /** With `routes: wireguard`: whether a handshake with the member was recent at the last check, up to 30 s ago. */
+    readonly hasHandshake?: boolean;
   }[];
   /** The VPN interfaces that carry the tunnel, with this host's address on each. While one is down, its packets are dropped. */
   readonly vpn?: readonly {

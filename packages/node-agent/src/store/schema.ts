@@ -16,6 +16,9 @@ import { rowSums } from './rowSums.ts';
  */
 const schemaVersion = 11;
 
+/** The schema of a node that has announced feature level 6. It has the same tables, and only keeps 0.4.0 out. */
+const encryptionSchema = 12;
+
 /** The checksum column (see rowSums.ts). It has a default, because a schema migration could not add it otherwise. */
 const sum = 'sum INTEGER NOT NULL DEFAULT 0';
 
@@ -129,6 +132,7 @@ export function checkSchema(
   if (!found.ok) return found;
   const version = found.value;
   if (version === wanted) return ok(undefined);
+  if (version === encryptionSchema && wanted === schemaVersion) return ok(undefined);
   if (version === schemaOf623671a || version === exportedSchema) return notImported(path, version);
   const detail = `schema ${version}, known is ${wanted}`;
   if (version > wanted) return storageRefusal('storage-newer', path, detail);
@@ -142,6 +146,14 @@ export function checkSchema(
     for (const step of steps) database.exec(step);
     database.exec(`PRAGMA user_version = ${wanted}`);
   });
+}
+
+/** See `Store.markEncryption`. */
+export function markEncryption(database: DatabaseSync, path: string): Stored<void> {
+  const version = guarded(path, () => pragma(database, 'user_version'));
+  if (!version.ok) return version;
+  if (version.value >= encryptionSchema) return ok(undefined);
+  return durably(database, path, () => database.exec(`PRAGMA user_version = ${encryptionSchema}`));
 }
 
 function notImported(path: string, version: number): Stored<never> {

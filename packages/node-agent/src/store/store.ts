@@ -13,7 +13,7 @@ import { notesOf } from './notes.ts';
 import { registerRow } from './registerRow.ts';
 import { roomOf } from './room.ts';
 import { checkRows } from './rowSums.ts';
-import { checkSchema } from './schema.ts';
+import { checkSchema, markEncryption } from './schema.ts';
 import { tokensOf } from './tokens.ts';
 import type { Store, Write } from './types.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
@@ -100,6 +100,7 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
     ...checkpointRow(database, path),
     ...nameLogRows(database, path, background),
     ...notes,
+    markEncryption: () => markEncryption(database, path),
     ...tokensOf(database, path),
     reserveRoom: room.reserveRoom,
     close: () => background.close(options.releasesRoom ? () => database.close() : room.close),

@@ -116,6 +116,8 @@ export interface Store {
    * synced, so it survives a crash of the agent but perhaps not one of the machine.
    */
   putNotes(notes: Readonly<Record<string, string | undefined>>, lifetime?: 'boot'): Stored<void>;
+  /** Raises the schema, so that releases which cannot read tunnel keys refuse this database. */
+  markEncryption(): Stored<void>;
   /** All join tokens that this store knows. */
   tokens(): Stored<readonly KnownToken[]>;
   /** Records a token and, with `member`, that member's use of it. Existing rows are unchanged. */

@@ -69,6 +69,7 @@ function isSame(known: MemberBody, wanted: Omit<MemberBody, 'network' | 'member'
     known.name === wanted.name &&
     known.zone === wanted.zone &&
     known.store === wanted.store &&
+    known.tunnelKey === wanted.tunnelKey &&
     isSameList(known.nodeAddresses, wanted.nodeAddresses) &&
     isSameList(known.dial, wanted.dial) &&
     isSameList(known.inPools ?? [], wanted.inPools ?? [])

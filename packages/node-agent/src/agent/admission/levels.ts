@@ -5,7 +5,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { checkpointLevel, valueLevel } from '@hedgerow/core/internal/levels';
+import { checkpointLevel, encryptionLevel, valueLevel } from '@hedgerow/core/internal/levels';
 import { listed, shortId } from '../../support/text.ts';
 
 /** What a running agent knows about the other members. */
@@ -87,9 +87,9 @@ export function checkJoinerLevel(
   const needed = Math.max(replica.levels?.needed ?? 0, hasRevisions ? valueLevel : 0);
   const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
   if (!lacksCheckpoints && level >= needed) return ok(undefined);
-  const why = lacksCheckpoints
-    ? 'whose history has been replaced by a checkpoint'
-    : 'whose pools have settings or durable addresses';
+  let why = 'whose pools have settings or durable addresses';
+  if (needed >= encryptionLevel) why = 'whose members have WireGuard keys';
+  if (lacksCheckpoints) why = 'whose history has been replaced by a checkpoint';
   return refuse(
     'too-old',
     `This version of Hedgerow is too old for the cluster, ${why} that it cannot read. Upgrade Hedgerow on ` +

@@ -49,6 +49,7 @@ export async function openTransport(
         void tellRevoked(env, transport, peer);
         if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told, peer);
         parts().routes?.update();
+        parts().tunnel?.connected(peer);
         parts().tasks.dns.connected(peer);
       },
       onDisconnected: (peer, isSilent) => {

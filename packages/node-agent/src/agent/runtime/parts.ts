@@ -137,7 +137,14 @@ export interface Tunnel {
    * the agent has not yet applied its desired state for the first time.
    */
   family(): 4 | 6;
-  route(prefix: string, member: string, host: string): Route;
+  /** This member's WireGuard public key, if the tunnel is encrypted. */
+  readonly key: string | undefined;
+  /** Returns a route to a former member, which announced `key`. Throws if only one of the two encrypts. */
+  route(prefix: string, member: string, host: string, key?: string): Route;
+  /** Waits until these routes, which are in the kernel, can carry a probe to hosts that run. */
+  awaitHosts(routes: readonly Route[], signal: AbortSignal): Promise<void>;
+  /** Call it when a member's agent has connected. */
+  connected(member: string): void;
   /** The host address at which the member was last known to be reachable. */
   endpointOf(member: string): string | undefined;
   status(): TunnelStatus;

@@ -5,9 +5,10 @@
 
 import { existsSync } from 'node:fs';
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { levelOfPool } from '@hedgerow/core/internal/levels';
+import { encryptionLevel, levelOfPool } from '@hedgerow/core/internal/levels';
 import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
+import { defaultTunnelPort } from '../../contract/routing.ts';
 import { hostAddresses } from '../../host/machine/host.ts';
 import {
   applyState,
@@ -39,6 +40,7 @@ import {
   withDriverBridges,
 } from '../../host/network/index.ts';
 import { watchKernelEvents } from '../../host/network/kernel/kernelEvents.ts';
+import { tunnelKeyOf } from '../../identity/keys/index.ts';
 import { noBootId } from '../../rundir/index.ts';
 import { familyOf } from '../../support/addresses.ts';
 import type { Transport } from '../../transport/index.ts';
@@ -47,6 +49,7 @@ import type { Routes, StoredNode, Tunnel } from './parts.ts';
 import { TunnelTracker } from './tunnel.ts';
 import { releaseTunnelAddresses, tunnelAddresses } from './tunnelAddresses.ts';
 import { Underlay } from './underlay.ts';
+import { WireguardSessions } from './wireguardSessions.ts';
 
 interface Needs extends Pick<StoredNode, 'options' | 'log' | 'env' | 'shell' | 'bootId' | 'state'> {
   /** The cluster id. */
@@ -92,24 +95,35 @@ class Routing implements Routes {
   readonly #bridgeWatch: { close(): void };
   readonly #loop: KernelLoop;
   readonly #underlay: Underlay;
+  readonly #sessions: WireguardSessions | undefined;
   #probeRoutes: readonly Route[] = [];
   #lacksTunnelAddress = false;
+  #hasExpiredPeers = false;
   #lastRound: { readonly state: KernelState; readonly outcome: Outcome } | undefined;
   #removal: Promise<void> | undefined;
 
   constructor(needs: Needs) {
     this.#needs = needs;
     this.#underlay = new Underlay(needs);
-    this.tunnel = routeModeOf(needs.options).hasTunnel
-      ? new TunnelTracker(needs, this.#underlay)
-      : undefined;
+    const {
+      options,
+      network,
+      state: { key },
+    } = needs;
+    const { encrypts, hasTunnel } = routeModeOf(options);
+    const pair = encrypts ? tunnelKeyOf(key, network) : undefined;
+    const port = options.tunnelPort ?? defaultTunnelPort;
+    this.#sessions =
+      pair &&
+      new WireguardSessions({ network, self: key.member, port, key: pair.publicKey }, thisKernel);
+    this.tunnel = hasTunnel ? new TunnelTracker(needs, this.#underlay, this.#sessions) : undefined;
     this.#bridgeWatch = watchClosedBridges(needs.options.stateDir, () => this.update());
     let onFirewall: () => void;
     this.firewallWritten = new Promise((resolve) => {
       onFirewall = resolve;
     });
     this.#loop = new KernelLoop({
-      kernel: thisKernel,
+      kernel: { ...thisKernel, tunnelSecret: pair?.privateKey },
       watch: watchKernelEvents,
       periodMs: Math.min(30_000, 6 * needs.shell.state.tuning.heartbeatMs),
       desired: () => this.#desired(),
@@ -120,7 +134,7 @@ class Routing implements Routes {
         this.#report(state, outcome);
         // Run another round if an endpoint changed, because it may show that the tunnel runs over a VPN.
         if (this.#underlay.store()) this.update();
-        return this.#lacksTunnelAddress;
+        return this.#lacksTunnelAddress || this.#hasExpiredPeers;
       },
       onError: ({ message }) => {
         this.problems = [{ prefix: '', reason: message, isRefused: true }];
@@ -193,6 +207,8 @@ class Routing implements Routes {
     const allocated = this.tunnel && (await tunnelAddresses({ ...needs, pools }));
     this.#lacksTunnelAddress = allocated?.isComplete === false && shell.state.booted;
     const own = this.tunnel || this.#managesForwarding() ? hostAddresses(pools) : [];
+    const sessions = await this.#sessions?.inputs();
+    this.#hasExpiredPeers = sessions !== undefined && sessions.expired.length > 0;
     const paths = await this.#underlay.inputs(networks, own);
     return desiredState({
       ...clusterInputs(needs),
@@ -201,6 +217,8 @@ class Routing implements Routes {
       pools,
       networks,
       ...paths,
+      ...(sessions && { sessions }),
+      hasUsedEncryption: (needs.env.replica.levels?.of(shell.state.member) ?? 0) >= encryptionLevel,
       ...forwarding,
       otherRoutes,
       defaultHops: routers,
@@ -220,7 +238,13 @@ class Routing implements Routes {
     this.tunnel?.record(state, failures);
     if (failures['tunnel device'] === undefined)
       releaseTunnelAddresses(this.#needs, state.tunnel?.device.addresses);
-    const carriers: PartName[] = ['tunnel device', 'tunnel peers', 'routes'];
+    const carriers: PartName[] = [
+      'WireGuard device',
+      'tunnel device',
+      'WireGuard peers',
+      'tunnel peers',
+      'routes',
+    ];
     if (routeModeOf(options).exportsBlocks) carriers.push('blackholes');
     const node = { state: this.#needs.shell.state, env: this.#needs.env };
     this.problems = [

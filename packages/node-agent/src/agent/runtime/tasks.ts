@@ -77,6 +77,8 @@ export interface Tasks {
     look(): void;
   };
   readonly announcing: Task & {
+    /** Announces the feature level and the tunnel key, if a change of the replicated set has made them due. */
+    followLevels(): void;
     /**
      * Announces a new address of this host now. The kernel may already send the tunnel's packets from it, and other
      * members accept only announced senders.

@@ -10,9 +10,13 @@ import {
 } from '../../host/network/index.ts';
 import type { StoredNode, Tunnel } from './parts.ts';
 import type { Underlay } from './underlay.ts';
+import type { WireguardSessions } from './wireguardSessions.ts';
 
 /** Tracks the tunnel's state. It reports no addresses until the agent has first applied its desired state. */
 export class TunnelTracker implements Tunnel {
+  readonly key: string | undefined;
+  readonly #env: StoredNode['env'];
+  readonly #sessions: WireguardSessions | undefined;
   readonly #network: string;
   readonly #port: number;
   readonly #underlay: Underlay;
@@ -22,9 +26,13 @@ export class TunnelTracker implements Tunnel {
   #filterFailure: string | undefined;
 
   constructor(
-    { network, options }: Pick<StoredNode, 'options'> & { readonly network: string },
+    { network, options, env }: Pick<StoredNode, 'options' | 'env'> & { readonly network: string },
     underlay: Underlay,
+    sessions: WireguardSessions | undefined,
   ) {
+    this.key = sessions?.key;
+    this.#env = env;
+    this.#sessions = sessions;
     this.#underlay = underlay;
     this.#network = network;
     this.#port = options.tunnelPort ?? defaultTunnelPort;
@@ -45,9 +53,23 @@ export class TunnelTracker implements Tunnel {
     return family;
   }
 
-  route(prefix: string, member: string, host: string): Route {
+  route(prefix: string, member: string, host: string, key?: string): Route {
+    if ((key === undefined) !== (this.key === undefined))
+      throw new Error(
+        `only one of this node and the former owner of ${prefix} has routes: wireguard`,
+      );
     this.#router ??= throughTunnel(this.#network, this.#state?.routes);
-    return this.#router(prefix, member, host);
+    const route = this.#router(prefix, member, host);
+    return key && route.tunnel ? { ...route, tunnel: { ...route.tunnel, key } } : route;
+  }
+
+  async awaitHosts(routes: readonly Route[], signal: AbortSignal): Promise<void> {
+    const keys = routes.flatMap(({ tunnel }) => tunnel?.key ?? []);
+    await this.#sessions?.awaitHandshakes(keys, signal);
+  }
+
+  connected(member: string): void {
+    this.#sessions?.wake(member);
   }
 
   endpointOf(member: string): string | undefined {
@@ -58,15 +80,35 @@ export class TunnelTracker implements Tunnel {
   status(): TunnelStatus {
     const port = this.#port;
     const failure = this.#filterFailure;
+    const encrypted = this.key !== undefined;
+    const { endpoints = [], vpn = [] } = this.#underlay.status();
     const warning =
+      !encrypted &&
       failure &&
       `any machine that reaches UDP port ${port} can send packets to containers, because the agent cannot limit the port to members (${failure}). Install nftables, or add the rule that "hedgerow doctor" prints`;
     return {
       device: tunnelDevice(this.#network),
       port,
       addresses: this.#addresses,
-      ...this.#underlay.status(),
+      encrypted,
+      inOtherMode: this.#inOtherMode(),
+      endpoints: endpoints.map((each) => ({ ...each, ...this.#handshakeWith(each.member) })),
+      vpn,
       ...(warning && { warning }),
     };
+  }
+
+  #inOtherMode(): readonly string[] {
+    const { members, admissions, registers } = this.#env.replica;
+    return [...members.values()]
+      .filter(({ tunnelKey }) => (tunnelKey === undefined) !== (this.key === undefined))
+      .map(({ member }) => member)
+      .filter((member) => member !== this.#env.signer.member)
+      .filter((member) => admissions.isAdmitted(member) && !registers.isGone(member));
+  }
+
+  #handshakeWith(member: string): { readonly hasHandshake?: boolean } {
+    const key = this.#env.replica.members.get(member)?.tunnelKey;
+    return this.#sessions && key ? { hasHandshake: this.#sessions.has(key) } : {};
   }
 }

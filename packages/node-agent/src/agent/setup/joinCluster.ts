@@ -9,7 +9,7 @@ import {
   refuse,
 } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { featureLevel } from '@hedgerow/core/internal/levels';
+import { encryptionLevel } from '@hedgerow/core/internal/levels';
 import { decodeGenesis, provesAdmission } from '@hedgerow/core/membership';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../../identity/keys/index.ts';
 import {
@@ -100,7 +100,7 @@ export async function joinForKey(
     key: key.value,
     question: {
       ...questionOf(token.value, member),
-      level: featureLevel,
+      level: encryptionLevel,
       ...(request && { voucher: request.voucher }),
     },
     ...(signal === undefined ? {} : { signal }),

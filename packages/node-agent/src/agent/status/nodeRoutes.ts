@@ -1,4 +1,4 @@
-/** A member's mode of `routes`, and addresses at which `doctor` can probe it. No decision depends on the answer. */
+/** A member's mode of `routes`, and addresses at which `doctor` can probe it. No decision of the agent depends on the answer. */
 import { formatAddress, formatPrefix, overlaps, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
@@ -15,6 +15,7 @@ const maxAddresses = 16;
 const shape = z.object({
   mode: z.string().regex(/^[\w-]{1,32}$/),
   port: z.int().exactOptional(),
+  canEncrypt: z.boolean().exactOptional(),
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
@@ -45,7 +46,12 @@ export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Ne
   });
   const { port, addresses: own = [] } = tunnel?.status() ?? {};
   const addresses = [...own, ...containers.map(formatAddress)].slice(0, maxAddresses);
-  return encode({ mode: routeModeOf(options).name, ...(port && { port }), addresses });
+  return encode({
+    mode: routeModeOf(options).name,
+    ...(port && { port }),
+    canEncrypt: true,
+    addresses,
+  });
 }
 
 /** See `Agent.askRoutes`. Drops addresses that the member does not own, so that it cannot direct a probe elsewhere. */

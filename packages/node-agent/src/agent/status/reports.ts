@@ -148,7 +148,8 @@ function described<Told extends Waiting>(
   };
 }
 
-function routeWaiting({ prefix, reason: detail, isRefused }: RouteProblem): Waiting {
+function routeWaiting({ prefix, reason: detail, isRefused, isOtherMode }: RouteProblem): Waiting {
+  if (isOtherMode) return waiting('route', 'encryption', { detail });
   if (prefix === '') return waiting('route-refused', 'all', { detail });
   return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
 }

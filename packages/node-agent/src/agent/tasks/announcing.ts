@@ -5,7 +5,6 @@
 
 import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
-import { featureLevel } from '@hedgerow/core/internal/levels';
 import { hostAddresses, maxTold } from '../../host/machine/host.ts';
 import { ownInPools } from '../../host/machine/poolAddresses.ts';
 import { dialOf } from '../../host/machine/told.ts';
@@ -14,6 +13,7 @@ import { announcedEndpoints } from '../../host/network/tunnel/endpoint.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
+import { prepareOffer } from './encryptionLevel.ts';
 import { every } from './schedule.ts';
 
 type Needs = Pick<
@@ -35,6 +35,8 @@ type Needs = Pick<
 
 /** How often the addresses of this host are checked. */
 const lookMs = 30_000;
+/** The changes of the replicated set within this time share one check of all members' feature levels. */
+const followMs = 200;
 
 type Body = Extract<Input, { type: 'announce' }>['body'];
 
@@ -48,6 +50,9 @@ export function announceAddresses(
   let isRunning = false;
   let hosts: readonly string[] = [];
   let told = '';
+  let toldOffer = '';
+  let followed = '';
+  let followTimer: NodeJS.Timeout | undefined;
   let hadInPools: readonly Cidr[] = [];
   const mayTell = createAllowance();
   /**
@@ -60,14 +65,18 @@ export function announceAddresses(
     hosts = look();
     const body = bodyOf(parts, withVpn(parts, hosts), lookInPools());
     const text = JSON.stringify(body);
-    if (text === told || !(isUrgent(body) || mayTell())) return;
-    if (told !== '') {
+    const offer = prepareOffer(parts);
+    const hasNewAddresses = text !== told && (isUrgent(body) || mayTell());
+    if (!hasNewAddresses && JSON.stringify(offer) === toldOffer) return;
+    if (told !== '' && text !== told) {
       const { nodeAddresses, dial, inPools } = body;
       parts.log.info({ nodeAddresses, dial, inPools }, 'the addresses of this host changed');
     }
     told = text;
+    toldOffer = JSON.stringify(offer);
     hadInPools = body.inPools ?? [];
-    parts.shell.dispatch({ type: 'announce', body, level: featureLevel });
+    const { level, ...key } = offer;
+    parts.shell.dispatch({ type: 'announce', body: { ...body, ...key }, level });
     parts.routes?.update();
     parts.poolFiles.write();
   };
@@ -75,6 +84,15 @@ export function announceAddresses(
   return {
     look() {
       if (isRunning && look().some((address) => !hosts.includes(address))) tell();
+    },
+    followLevels() {
+      const now = `${parts.env.replica.size} ${parts.shell.state.booted}`;
+      if (!isRunning || now === followed) return;
+      followed = now;
+      followTimer ??= setTimeout(() => {
+        followTimer = undefined;
+        if (JSON.stringify(prepareOffer(parts)) !== toldOffer) tell();
+      }, followMs).unref();
     },
     start() {
       isRunning = true;
@@ -87,6 +105,7 @@ export function announceAddresses(
       isRunning = false;
       parts.events.off('pools', tell);
       timer.stop();
+      clearTimeout(followTimer);
     },
   };
 }

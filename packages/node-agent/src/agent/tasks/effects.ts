@@ -36,6 +36,7 @@ type Needs = DepartureNeeds &
 /** The other tasks that effects call. */
 type Callees = Pick<
   Tasks,
+  | 'announcing'
   | 'copies'
   | 'draining'
   | 'durable'
@@ -157,6 +158,7 @@ function portsOf(parts: Needs, tasks: Callees, onRegisterWrite: () => void): She
       hints.look();
       tasks.durable.look();
       tasks.copies.look();
+      tasks.announcing.followLevels();
       updateRoutes();
     },
     fail: (error) => {

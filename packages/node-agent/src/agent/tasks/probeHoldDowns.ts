@@ -1,6 +1,6 @@
 /**
  * Probes the addresses of a forgotten member before their hold-down ends. The probe uses this host's links and, with
- * `host-gw` or `vxlan`, a temporary route to the former owner. The reducer ends the hold-down of the blocks in which no
+ * `host-gw` or a tunnel, a temporary route to the former owner. The reducer ends the hold-down of the blocks in which no
  * address answered, unless the probe failed.
  */
 
@@ -16,7 +16,12 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
-import { type RecordId, recordId, type SignedRecord } from '@hedgerow/core/entries';
+import {
+  type MemberBody,
+  type RecordId,
+  recordId,
+  type SignedRecord,
+} from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
 import { bindingsOf } from '@hedgerow/core/internal/durable';
 import { addressOf } from '@hedgerow/core/internal/durableClaims';
@@ -315,7 +320,9 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
   });
   try {
     for (let at = 0; ways.some(({ routes }) => at < routes.length); at++) {
-      await parts.routes?.setTemporary(ways.flatMap(({ routes }) => routes[at] ?? []));
+      const temporary = ways.flatMap(({ routes }) => routes[at] ?? []);
+      await parts.routes?.setTemporary(temporary);
+      await parts.tunnel?.awaitHosts(temporary, round.signal);
       const targets = ways.flatMap(({ routes: { [at]: route }, targets: all }) =>
         route === undefined ? [] : all.map((target) => ({ ...target, via: route.via })),
       );
@@ -348,11 +355,11 @@ function routeTo(
   }
   const family = tunnel.family();
   const host = told.find((text) => isIP(text) === family);
-  const member = told.find((text) => isIP(text) === 0);
+  const [member, key] = told.filter((text) => isIP(text) === 0);
   if (host === undefined || member === undefined) return undefined;
   if (!tunnel.status().addresses.some((address) => isIP(address) === prefixOf(prefix).family))
     throw new Error(`the tunnel device has no address from which to probe ${prefix}`);
-  return tunnel.route(prefix, member, host);
+  return tunnel.route(prefix, member, host, key);
 }
 
 /** The first of a host's addresses that can be the next hop for this prefix. */
@@ -389,7 +396,7 @@ const mostOwners = 4;
 
 /**
  * Maps each record in hold-down to its former owners, latest first. Each owner is a list of its node addresses,
- * followed by its member id. The prefix of a handover maps to the handover's target in the same way.
+ * followed by its member id and any tunnel key. The prefix of a handover maps to the handover's target in the same way.
  */
 type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
@@ -411,9 +418,7 @@ function trackFormerHosts({ state, shell, env, log, tunnel }: Needs): () => Form
       // Also remember the host of a handover's target. If the target is forgotten, the VM's address enters hold-down,
       // and no record names the target as a former owner.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
-      const targets = target
-        ? [hostOf(promisedTo.member, target.nodeAddresses, tunnel)]
-        : known[prefix];
+      const targets = target ? [hostOf(target, tunnel)] : known[prefix];
       if (targets !== undefined) next[prefix] = targets;
       if (use !== 'resting') continue;
       if (known[record] === undefined) transfers ??= transfersIn(env.replica);
@@ -442,16 +447,15 @@ function transfersIn(replica: Replica): Transfers {
 }
 
 /**
- * Lists a member's host addresses, followed by its id. The tunnel's last working endpoint comes first, because the
+ * Lists a member's host addresses, followed by its id and any tunnel key. The tunnel's last working endpoint comes first, because the
  * hold-down probe uses the first suitable address.
  */
 function hostOf(
-  member: string,
-  announced: readonly string[],
+  { member, nodeAddresses: announced, tunnelKey }: MemberBody,
   tunnel: Needs['tunnel'],
 ): readonly string[] {
   const working = announced.filter((address) => address === tunnel?.endpointOf(member));
-  return [...new Set([...working, ...announced]), member];
+  return [...new Set([...working, ...announced]), member, ...(tunnelKey ? [tunnelKey] : [])];
 }
 
 function hostsOf(
@@ -465,7 +469,7 @@ function hostsOf(
   while (entry !== undefined && hosts.length < mostOwners) {
     const proof = entry.certificate && decodeProof(entry.certificate);
     const owner = proof?.ok ? replica.members.get(proof.value.owner) : undefined;
-    if (owner !== undefined) hosts.push(hostOf(owner.member, owner.nodeAddresses, tunnel));
+    if (owner !== undefined) hosts.push(hostOf(owner, tunnel));
     entry = transfers?.get(entry.body.predecessors[0] ?? '');
   }
   return hosts;

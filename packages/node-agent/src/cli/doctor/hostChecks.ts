@@ -86,7 +86,7 @@ function judgeFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
 
 /** One finding for each address family in which the member has a live address. */
 function judgeProbe(
-  { routes, tunnel }: Status,
+  { routes, tunnel, waiting }: Status,
   probe: Facts['probes'][number],
   paths: readonly Paths[],
   firewall: readonly ForwardChain[],
@@ -99,7 +99,11 @@ function judgeProbe(
   const way = (mode: string, port?: number): string =>
     port ? `${mode} on UDP port ${port}` : mode;
   const own = way(routes, tunnel?.port);
-  if (probe.port !== tunnel?.port) {
+  // The agent's status reports a member that differs in encryption.
+  const isOtherMode =
+    routeModeOf({ routes }).encrypts !== routeModeOf({ routes: probe.mode }).encrypts;
+  if (isOtherMode && waiting.some(({ cause }) => cause === 'encryption')) return [];
+  if (isOtherMode || probe.port !== tunnel?.port) {
     const mode = way(probe.mode, probe.port);
     return [fault('routing', 'modes-differ', { name, mode, ownMode: own })];
   }

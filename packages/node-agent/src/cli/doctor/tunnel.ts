@@ -11,20 +11,30 @@ export function checkTunnel({
   agent,
   probes,
 }: Pick<Facts, 'agent' | 'probes'>): readonly Finding[] {
-  const { endpoints = [], vpn = [] } = agent.status?.tunnel ?? {};
-  const peers = endpoints.map((endpoint) => {
-    const node = agent.nodes?.find(({ member }) => member === endpoint.member);
-    return { ...endpoint, name: node?.name || endpoint.member };
-  });
+  const {
+    endpoints = [],
+    vpn = [],
+    encrypted,
+    inOtherMode = [],
+    port = 0,
+  } = agent.status?.tunnel ?? {};
+  const peers = endpoints
+    .filter(({ member }) => !inOtherMode.includes(member))
+    .map((endpoint) => {
+      const node = agent.nodes?.find(({ member }) => member === endpoint.member);
+      return { ...endpoint, name: node?.name || endpoint.member };
+    });
   const findings = vpn.map(({ device, address, up }) =>
     up
       ? fine(`the tunnel uses the VPN on ${device} (${address})`)
       : fault('routing', 'vpn-down', { device, address }),
   );
-  for (const { name, address, connectedAt } of peers) {
+  for (const { name, address, connectedAt, hasHandshake } of peers) {
     const isSilent = probes.some(
       (probe) => probe.name === name && probe.addresses.length > 0 && probe.answered.length === 0,
     );
+    if (isSilent && hasHandshake === false)
+      findings.push(fault('routing', 'no-handshake', { name, address, port }));
     const connected = connectedAt.find((each) => isIP(each) === isIP(address));
     // Suggest another endpoint only for a silent member, and never with a VPN, because the tunnel would then bypass it.
     if (!isSilent || vpn.length > 0) continue;
@@ -39,5 +49,8 @@ export function checkTunnel({
         `${name} at ${address}${vpn.length > 0 && !inVpn ? ' (outside the VPN)' : ''}`,
     );
   if (peers.length > mostListed) listed.push('and the others in "hedgerow status --json"');
-  return [...findings, fine(`the tunnel sends to ${listed.join(', ')}`)];
+  return [
+    ...findings,
+    fine(`the ${encrypted ? 'encrypted ' : ''}tunnel sends to ${listed.join(', ')}`),
+  ];
 }

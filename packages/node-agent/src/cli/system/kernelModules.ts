@@ -1,6 +1,7 @@
 /** Finds missing kernel modules by using each in an empty network namespace. Lists of modules miss built-in and blocked ones. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { routeModeOf } from '../../host/network/index.ts';
 import { truthOf } from '../config/values.ts';
 import type { Host } from './host.ts';
 import { installAdvice } from './packages.ts';
@@ -15,7 +16,12 @@ export interface MissingModule {
   readonly remedy: string;
 }
 
-const trials: readonly (readonly [module: string, use: ModuleUse, command: string])[] = [
+type Trial = readonly [module: string, use: ModuleUse, command: string];
+
+/** A trial loads its module, so this one runs only on a host that is to encrypt. */
+export const wireguardTrial: Trial = ['wireguard', 'tunnel', 'ip link add trial type wireguard'];
+
+const usualTrials: readonly Trial[] = [
   ['veth', 'containers', 'ip link add trial type veth'],
   ['vxlan', 'tunnel', 'ip link add trial type vxlan id 1 dstport 4789'],
   ['xt_comment', 'forwarding', 'iptables -w -A FORWARD -m comment --comment trial'],
@@ -30,7 +36,10 @@ const unsupported = /Unknown device type|not supported|Couldn't load|No chain\/t
 /**
  * Finds missing kernel modules by using each in an empty network namespace. Returns none if it cannot run these tests.
  */
-export async function missingModules(host: Host): Promise<readonly MissingModule[]> {
+export async function missingModules(
+  host: Host,
+  trials: readonly Trial[] = usualTrials,
+): Promise<readonly MissingModule[]> {
   const tried = trials.map(async ([module, use, command]) => {
     const result = await host.exec('unshare', '--net', ...command.split(' '));
     if (result.ok || !unsupported.test(result.error.message)) return [];
@@ -54,7 +63,7 @@ export function neededModules(
 ): readonly MissingModule[] {
   const isUsed = {
     containers: true,
-    tunnel: routes === 'vxlan',
+    tunnel: routeModeOf({ routes: String(routes) }).hasTunnel,
     forwarding: truthOf(String(forwarding)),
   };
   return modules.filter(({ use }) => isUsed[use]);
@@ -67,8 +76,10 @@ export function checkModules(
 ): Result<void> {
   const [first] = neededModules(modules, options);
   if (first === undefined) return ok(undefined);
-  return refuse(
-    'install',
-    `The kernel cannot load the module ${first.module}: ${first.remedy}. Nothing was changed.`,
-  );
+  return refuse('install', `${moduleText(first)} Nothing was changed.`);
+}
+
+/** Describes a missing module and its remedy in one sentence. */
+export function moduleText({ module, remedy }: MissingModule): string {
+  return `The kernel cannot load the module ${module}: ${remedy}.`;
 }

@@ -12,6 +12,7 @@ interface Manager {
 const usualNames: Manager['names'] = {
   ip: 'iproute2',
   nft: 'nftables',
+  wg: 'wireguard-tools',
   unshare: 'util-linux',
   nsenter: 'util-linux',
 };

@@ -13,6 +13,7 @@ import type {
   PinStatus,
   PoolStatus,
   Status,
+  TunnelStatus,
 } from '../../contract/status.ts';
 import {
   addressCount,
@@ -88,16 +89,34 @@ function containersText(status: Status): readonly string[] {
   return ['Containers can start while this host has usable addresses left.'];
 }
 
-function selfText({ member, cluster, network, zone, version, upMs, listen }: Status): string {
+function selfText({
+  member,
+  cluster,
+  network,
+  zone,
+  version,
+  upMs,
+  listen,
+  tunnel,
+}: Status): string {
   const rows = [
     // The start of the cluster id distinguishes clusters with the same name.
     ['cluster', `${cluster}  ${network.slice(0, 23)}`],
     ['host', shortId(member)],
     ['zone', zone],
     ['listens', listen.join(', ')],
+    ['tunnel', tunnel ? tunnelText(tunnel) : ''],
     ['agent', `version ${version}, up ${timeText(upMs)}`],
   ];
   return table(rows.filter(([, value]) => value !== ''));
+}
+
+function tunnelText({ port, encrypted, vpn = [], endpoints = [] }: TunnelStatus): string {
+  if (encrypted) return `UDP port ${port}, encrypted with WireGuard`;
+  const [first] = vpn;
+  if (first && endpoints.every(({ inVpn }) => inVpn))
+    return `UDP port ${port}, inside the VPN on ${first.device}`;
+  return `UDP port ${port}, not encrypted`;
 }
 
 /** Describes the `durable=only` pools, and the members that store their names. */

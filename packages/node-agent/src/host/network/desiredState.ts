@@ -3,6 +3,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { familyOf } from '../../support/addresses.ts';
 import { noRulesBetweenPools, withRulesBetweenPools } from './firewall/betweenPools.ts';
 import { dnsTable, withDns } from './firewall/dnsRules.ts';
+import { withEncryption } from './firewall/encryption.ts';
 import { desiredForwarding } from './firewall/forwarding.ts';
 import { containerBridges, withIsolation } from './firewall/isolation.ts';
 import { masqueradeTable } from './firewall/masquerade.ts';
@@ -39,7 +40,8 @@ export function desiredState(inputs: KernelInputs): KernelState {
     ],
   };
   const guarded = withTransitRules(state, inputs);
-  return withDns(withIsolation(withRulesBetweenPools(guarded, inputs), inputs), inputs);
+  const isolated = withIsolation(withRulesBetweenPools(guarded, inputs), inputs);
+  return withEncryption(withDns(isolated, inputs), inputs);
 }
 
 /**

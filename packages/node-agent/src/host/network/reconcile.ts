@@ -14,13 +14,18 @@ import type { Repair, RouteProblem } from './kernel/repair.ts';
 import { planBlackholes } from './routes/blackholes.ts';
 import { planRoutes } from './routes/routes.ts';
 import type { KernelState } from './state.ts';
-import { planDevice, planPeers } from './tunnel/device.ts';
+import { carrierOf } from './tunnel/carrier.ts';
+import { planDevice, planPeers, tunnelDevice } from './tunnel/device.ts';
+import { planWireguard } from './tunnel/wireguardDevice.ts';
+import { planWireguardPeers } from './tunnel/wireguardPeers.ts';
 
 /** The parts of the kernel's network state, as messages name them. */
 export type PartName =
   | 'tunnel filter'
   | 'pool filter'
   | 'rules between pools'
+  | 'WireGuard device'
+  | 'WireGuard peers'
   | 'tunnel device'
   | 'tunnel peers'
   | 'blackholes'
@@ -49,7 +54,7 @@ export interface Part {
 
 /**
  * The parts of the kernel state, in the order in which they are written: the filters before the tunnel's port opens,
- * the device before its routes, and firewall rules before forwarding.
+ * blackholes before a replaced device loses its routes, the device before its routes, and firewall rules before forwarding.
  */
 const parts: readonly Part[] = [
   {
@@ -74,24 +79,39 @@ const parts: readonly Part[] = [
     plan: (kernel, { betweenPools }) => planTables(kernel, betweenPools ? [betweenPools] : []),
   },
   {
+    name: 'blackholes',
+    idleRounds: 20,
+    inputs: ({ blackholes }) => blackholes,
+    plan: async (kernel, { pools, blackholes }) =>
+      blackholes ? planBlackholes(kernel, pools, blackholes) : [],
+  },
+  {
+    name: 'WireGuard device',
+    idleRounds: 4,
+    inputs: ({ tunnel }) => tunnel?.device,
+    plan: (kernel, { network, tunnel }) => planWireguard(kernel, network, tunnel?.device),
+  },
+  {
     name: 'tunnel device',
     idleRounds: 4,
     inputs: ({ tunnel }) => tunnel?.device,
     plan: (kernel, { network, tunnel }) => planDevice(kernel, network, tunnel?.device),
   },
   {
+    name: 'WireGuard peers',
+    idleRounds: 4,
+    inputs: ({ tunnel }) => tunnel?.peers,
+    plan: async (kernel, { network, tunnel }) =>
+      tunnel?.peers
+        ? planWireguardPeers(kernel, carrierOf(tunnelDevice(network)), tunnel.peers)
+        : [],
+  },
+  {
     name: 'tunnel peers',
     idleRounds: 4,
     inputs: ({ tunnel, routes }) => tunnel && routes,
     plan: async (kernel, { network, tunnel, routes }) =>
-      tunnel ? planPeers(kernel, network, routes) : [],
-  },
-  {
-    name: 'blackholes',
-    idleRounds: 20,
-    inputs: ({ blackholes }) => blackholes,
-    plan: async (kernel, { pools, blackholes }) =>
-      blackholes ? planBlackholes(kernel, pools, blackholes) : [],
+      tunnel ? planPeers(kernel, network, routes, tunnel.device.key !== undefined) : [],
   },
   {
     name: 'routes',
@@ -176,8 +196,9 @@ export async function applyState(
     refusedRoutes: [],
   };
   for (const part of parts) {
-    // After a change to the tunnel device, check even parts that are not due, because a recreated device has no peers.
-    if (!isDue(part) && written['tunnel device'] === undefined) continue;
+    // After a change to a device, check even parts that are not due, because a recreated device has no peers.
+    const hasNewDevice = 'WireGuard device' in written || 'tunnel device' in written;
+    if (!isDue(part) && !hasNewDevice) continue;
     const fail = ({ message }: Error): void => {
       failures[part.name] ??= message;
     };

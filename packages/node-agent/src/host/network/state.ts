@@ -16,6 +16,7 @@ import type { Route } from './routes/kernel.ts';
 import type { DefaultHop, HostNetwork, HostRoute } from './routes/networks.ts';
 import type { TunnelSettings } from './tunnel/device.ts';
 import type { InterfaceAddress } from './tunnel/vpn.ts';
+import type { WireguardPeer } from './tunnel/wireguardPeers.ts';
 
 /** What identifies a cluster's rules: its id, and the prefixes of its pools. */
 export type Cluster = Pick<KernelState, 'network' | 'pools'>;
@@ -37,7 +38,12 @@ export interface Firewall {
 /** The part of the desired kernel state that the route mode decides. The tunnel's peers follow from `routes`. */
 export interface RoutingState extends DesiredRoutes {
   /** The VXLAN device and its filter. If this is absent, both are removed. */
-  readonly tunnel?: { readonly device: TunnelSettings; readonly filter: NftTable };
+  readonly tunnel?: {
+    readonly device: TunnelSettings;
+    readonly filter: NftTable;
+    /** The peers of the WireGuard device, if the tunnel is encrypted. */
+    readonly peers?: readonly WireguardPeer[];
+  };
   /** The blackhole routes with their policy rules. If this is undefined, both stay as they are. */
   readonly blackholes: Blackholes | undefined;
 }
@@ -90,7 +96,7 @@ export interface KernelInputs {
   readonly self: MemberId;
   readonly pools: readonly Pool[];
   readonly view: Pick<OwnershipView, 'pools' | 'pieces'>;
-  readonly members: ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'dial'>>;
+  readonly members: ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'dial' | 'tunnelKey'>>;
   readonly isAdmitted: (member: MemberId) => boolean;
   readonly isGone: (member: MemberId) => boolean;
   readonly hopTo: HopTo;
@@ -111,6 +117,20 @@ export interface KernelInputs {
   readonly vpn?: readonly InterfaceAddress[];
   /** The outer family in which the tunnel first worked, if no address is configured. */
   readonly tunnelFamily?: 4 | 6 | undefined;
+  /** The state of WireGuard. It is present exactly if the tunnel is encrypted. */
+  readonly sessions?: {
+    /** This member's public key. */
+    readonly key: string;
+    /** The last working endpoint of each key. */
+    readonly endpoints: ReadonlyMap<string, string>;
+    /**
+     * The keys whose session has ended. Their peers are removed, and the next round adds them again. WireGuard then
+     * tries the announced endpoint, and accepts handshakes from a host whose clock was set back.
+     */
+    readonly expired: readonly string[];
+  };
+  /** True if this node's tunnel may have been encrypted, so that the kernel may still have rules for it. */
+  readonly hasUsedEncryption?: boolean;
   /** The pool addresses that are allocated to the tunnel device. */
   readonly tunnelAddresses: readonly string[];
   /** Temporary routes to a forgotten member's blocks, to check before the hold-down ends whether its containers run. */

@@ -9,4 +9,5 @@ export {
 } from './agentKey.ts';
 export { loadAuthorityKey, loadKey, parseAuthorityKey, sealKey, writeKey } from './keyFile.ts';
 export { type KeyRing, readKeyRing, signKeyRing } from './keyRing.ts';
+export { tunnelKeyOf } from './tunnelKey.ts';
 export { createVerify, isMemberId, verify } from './verify.ts';

@@ -8,6 +8,7 @@ import { durableOption } from '../departures.ts';
 import type { CommandContext } from '../types.ts';
 import { reclaimCommand } from './abandon.ts';
 import { archiveOf, planDown } from './downPlan.ts';
+import { checkEncryption } from './encryption.ts';
 import { gatherDownFacts, gatherUpFacts } from './facts.ts';
 import { realHost } from './realHost.ts';
 import { explainFailure, report } from './report.ts';
@@ -28,6 +29,8 @@ export async function bringUp(context: CommandContext): Promise<Result<unknown>>
   if (!facts.ok) return facts;
   const plan = planUp(request.value, facts.value);
   if (!plan.ok) return plan;
+  const encryption = await checkEncryption(host, request.value, facts.value);
+  if (!encryption.ok) return encryption;
   const mustConfirm = !yes && io.ask !== undefined;
   const outcome = await runPlan(host, plan.value, { io, json: config.json, dryRun, mustConfirm });
   if (!outcome.ok) return explainFailure(context, outcome.error);

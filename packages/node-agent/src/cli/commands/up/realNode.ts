@@ -27,6 +27,7 @@ import { joinIfNeeded, memberHere } from '../join.ts';
 import type { Caller } from '../types.ts';
 import { waitForForwarding } from './forwardingWait.ts';
 import { removeKeptTokens } from './keptTokens.ts';
+import { checkMembersCanEncrypt } from './memberVersions.ts';
 
 /**
  * Returns the `LocalNode` for this machine. `timeout`, such as `2m`, limits each wait for the agent, and `watch` creates
@@ -62,6 +63,12 @@ export function realNode({ config, io }: Caller, timeout: string, watch: () => O
       const members = await callAgent(run, 'GET /v1/members');
       return members.ok ? members.value.filter(({ isGone }) => !isGone).length - 1 : undefined;
     },
+    async mustEncrypt() {
+      const status = await callAgent(run, 'GET /v1/status');
+      const { encrypted, inOtherMode = [] } = (status.ok && status.value.tunnel) || {};
+      return !encrypted && inOtherMode.length > 0;
+    },
+    checkMembersCanEncrypt: () => checkMembersCanEncrypt(run),
     durableCount: () => durableCount(run),
     async keepsDurable() {
       const report = await callAgent(run, 'GET /v1/leave');

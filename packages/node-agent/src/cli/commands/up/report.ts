@@ -47,7 +47,7 @@ export async function report(
     restartMs,
   );
   if (!status.ok) return status;
-  const doctor = await examineUntilSettled(context, status.value);
+  const doctor = await examineUntilSettled(context, status.value, facts.membership.hasRun);
   if (!doctor.ok) return doctor;
   return printClosingLines(context, facts, request, doctor.value);
 }
@@ -204,20 +204,22 @@ async function tokenToShow(
 async function examineUntilSettled(
   context: CommandContext,
   status: Status,
+  hasRun: boolean,
 ): Promise<Result<Diagnosis>> {
   const isHealthy = ({ problems }: Diagnosis): boolean => problems === 0;
-  const first = await examine(context, status);
+  const first = await examine(context, status, hasRun);
   if (!first.ok || isHealthy(first.value)) return first;
-  return waitFor(() => examine(context, status), isHealthy, settleMs);
+  return waitFor(() => examine(context, status, hasRun), isHealthy, settleMs);
 }
 
 async function examine(
   { config, io }: CommandContext,
   { routes }: Status,
+  hasRun: boolean,
 ): Promise<Result<Diagnosis>> {
   const host = hostToDiagnose({ config, io });
   const facts = await gatherFacts({ ...config, routes }, { binDirs, confDirs }, host);
-  return ok(diagnoseSetUp(facts));
+  return ok(diagnoseSetUp(facts, hasRun));
 }
 
 function stillToDo({ members }: Roster, key: string | undefined): readonly string[] {
@@ -234,6 +236,7 @@ function stillToDo({ members }: Roster, key: string | undefined): readonly strin
 }
 
 function tunnelText({ tunnel }: Status): string {
+  if (tunnel?.encrypted) return 'Traffic between hosts is encrypted with WireGuard.';
   const [vpn] = tunnel?.vpn ?? [];
   if (vpn === undefined || tunnel?.endpoints?.some(({ inVpn }) => !inVpn))
     return 'Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.';

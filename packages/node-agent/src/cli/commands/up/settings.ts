@@ -84,9 +84,14 @@ export function settingsSteps(settings: Settings, facts: SettingsFacts): readonl
     {
       title: `Write the agent's options to ${upConfigFile}`,
       explanation: ` (${values.join(', ') || 'none'})${turnsOn ? `. ${offlineText}` : ''}`,
-      run: (host) => writeSettings(host, upConfigFile, text),
+      run: (host) => storeSettings(host, settings),
     },
   ];
+}
+
+/** Stops the agent, and writes its options to up.yaml. */
+export function storeSettings(host: Host, settings: Settings): Promise<Result<unknown>> {
+  return writeSettings(host, upConfigFile, settingsText(settings));
 }
 
 async function writeSettings(host: Host, path: string, text: string): Promise<Result<unknown>> {

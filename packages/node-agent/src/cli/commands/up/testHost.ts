@@ -34,6 +34,8 @@ class State {
   ]);
   programs = new Set(['ip', 'nft', 'iptables', 'dockerd', 'podman', 'containerd', 'nomad']);
   isDockerStopped = false;
+  doOthersEncrypt = false;
+  hasOldMember = false;
   networks: Record<'docker' | 'podman', object[]> = { docker: [], podman: [] };
   dnsmasqVersion = '2.90';
   podmanInfo = 'netavark 5.4.2';
@@ -93,6 +95,9 @@ export class FakeHost implements Host {
     pools: async () => this.ask(this.state.pools as unknown as PoolReport[]),
     clusterId: async () => this.ask(member.network),
     peerCount: async () => this.state.agent && this.state.peers,
+    mustEncrypt: async () => this.state.doOthersEncrypt,
+    checkMembersCanEncrypt: async () =>
+      this.state.hasOldMember ? refuse('too-old', 'Upgrade birch.') : ok(undefined),
     durableCount: async () => this.state.durable,
     keepsDurable: async () => this.state.keepsDurable,
     containers: async () => this.state.containers,

@@ -7,6 +7,7 @@ import { checkFree, type UsedRange } from '../../system/ranges.ts';
 import { networkName, type Runtime } from '../../system/runtime.ts';
 import { agentStep } from './agentStep.ts';
 import { planDns } from './dns.ts';
+import { adoptingEncryption, encryptionNotices } from './encryption.ts';
 import type { UpFacts } from './facts.ts';
 import { forwardingStep } from './forwarding.ts';
 import { memberOutcome, planMembership } from './membership.ts';
@@ -39,12 +40,18 @@ export function planUp(request: UpRequest, facts: UpFacts): Result<Plan> {
   if (!membership.ok) return membership;
   const usable = runtimes.filter(({ obstacle }) => obstacle === undefined);
   const dns = planDns(settings.value, facts);
+  const start = agentStep(facts.hasService, usable, dns.isOn);
   return ok({
-    notices: [...membership.value.notices, ...warnings(facts), ...dns.notices],
+    notices: [
+      ...membership.value.notices,
+      ...warnings(facts),
+      ...dns.notices,
+      ...encryptionNotices(request, facts),
+    ],
     steps: [
       ...membership.value.steps,
       ...settingsSteps(dns.settings, facts.settings),
-      agentStep(facts.hasService, usable, dns.isOn),
+      adoptingEncryption(start, dns.settings, request, facts),
       ...dns.steps,
       ...networkSteps(usable, used, dns.isOn),
       forwardingStep(option, facts.settings),

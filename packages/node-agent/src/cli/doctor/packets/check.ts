@@ -72,11 +72,12 @@ function judgeMember(facts: Facts, { network, pool }: Sender, path: MemberPath):
   return [fine(`packets of ${fullSize} bytes from ${network} reach ${answered.at(-1)} on ${name}`)];
 }
 
-/** VXLAN adds at least this many bytes to a packet. */
-const tunnelOverhead = 50;
+/** The tunnel adds at least this many bytes to a packet. */
+const overheads = { plain: 50, encrypted: 130 } as const;
 
 function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): string {
   const [least] = routingLimits.tunnelMtu;
+  const tunnelOverhead = overheads[agent.status?.tunnel?.encrypted ? 'encrypted' : 'plain'];
   if (mtu < least && device === agent.status?.tunnel?.device)
     return `the tunnel needs an MTU of ${least}, so let both hosts fragment its packets: set the MTU of their uplinks to ${mtu + tunnelOverhead}`;
   if (device !== agent.status?.tunnel?.device)

@@ -26,7 +26,7 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
   if (isolation === undefined || isolation.closed.length === 0) return { name, chains: [] };
   const { closed, pools, uplinks, hasTunnel } = isolation;
   const [from, to] = [addressIn('saddr', closed), addressIn('daddr', closed)];
-  const [arrives, leaves] = [deviceIn('iifname', uplinks), deviceIn('oifname', uplinks)];
+  const arrives = deviceIn('iifname', uplinks);
   // Allow replies, and connections with destination NAT, which published ports and Kubernetes Services use.
   const allowed = ['ct state established,related', 'ct status dnat', ...addressIn('saddr', pools)];
   const otherNetworks = {
@@ -47,14 +47,23 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
       ...drops(from, [...arrives, 'fib saddr . iif oif missing']),
     ],
   };
-  // Drop pool traffic that would leave by an uplink. Blackhole routes outrank only the default route, and not a wide
-  // route such as 10.0.0.0/8.
-  const leaks = {
+  const leaks = leaksChain(closed, uplinks);
+  return { name, chains: hasTunnel ? [otherNetworks, forgedSources, leaks] : [otherNetworks] };
+}
+
+/**
+ * Returns the chain that drops pool traffic which would leave by an uplink. Blackhole routes outrank only the default
+ * route, and not a wide route such as 10.0.0.0/8.
+ */
+export function leaksChain(
+  closed: readonly string[],
+  uplinks: readonly string[],
+): NftTable['chains'][number] {
+  return {
     name: 'leaks',
     hook: 'type filter hook postrouting priority 0',
-    rules: drops(leaves, to),
+    rules: drops(deviceIn('oifname', uplinks), addressIn('daddr', closed)),
   };
-  return { name, chains: hasTunnel ? [otherNetworks, forgedSources, leaks] : [otherNetworks] };
 }
 
 /** Keeps a container from sending to the tunnel with the address of a member's host. */

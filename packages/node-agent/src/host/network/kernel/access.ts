@@ -13,6 +13,8 @@ export interface KernelAccess {
   /** Returns a file's text, or '' if it cannot be read. */
   readFile(path: string): string;
   writeFile(path: string, text: string): void;
+  /** The private key for the WireGuard device. It is not in the desired state, which is written to a file. */
+  readonly tunnelSecret?: string | undefined;
 }
 
 /** The exit status of a missing program, as in a shell. */

@@ -7,6 +7,8 @@ export interface RouteProblem {
   readonly reason: string;
   /** Set if the route fails because of a problem on this host, and not because of where the other node is. */
   readonly isRefused?: true;
+  /** Set if only one of the two nodes encrypts its traffic. The problem then stands for all of the owner's prefixes. */
+  readonly isOtherMode?: true;
 }
 
 /** Changes that are written together. */

@@ -5,12 +5,14 @@ import { hostGw } from './hostGw.ts';
 import type { RouteMode } from './mode.ts';
 import { none } from './none.ts';
 import { vxlan } from './vxlan.ts';
+import { wireguard } from './wireguard.ts';
 
 /** A name in `routeModes` that lacks its mode here does not compile. */
 const modes: Readonly<Record<RouteMode['name'], RouteMode>> = {
   none,
   'host-gw': hostGw,
   vxlan,
+  wireguard,
   export: exportMode,
 };
 

@@ -18,6 +18,7 @@ export const exportMode: RouteMode = {
   writesRoutes: true,
   routesToPeers: false,
   hasTunnel: false,
+  encrypts: false,
   exportsBlocks: true,
   desired(inputs) {
     const { options, pools, holdings } = inputs;

@@ -8,6 +8,7 @@ export const hostGw: RouteMode = {
   writesRoutes: true,
   routesToPeers: true,
   hasTunnel: false,
+  encrypts: false,
   exportsBlocks: false,
   desired: peerRouting,
 };

@@ -15,6 +15,8 @@ export interface RouteMode {
    */
   readonly routesToPeers: boolean;
   readonly hasTunnel: boolean;
+  /** True if traffic to other members is encrypted or dropped. */
+  readonly encrypts: boolean;
   /**
    * True if a routing daemon announces this node's blackhole routes, so that a block is unreachable until it has one.
    */

@@ -16,6 +16,7 @@ export const none: RouteMode = {
   writesRoutes: false,
   routesToPeers: false,
   hasTunnel: false,
+  encrypts: false,
   exportsBlocks: false,
   desired: () => noRouting,
 };

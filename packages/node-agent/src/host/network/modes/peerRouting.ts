@@ -1,6 +1,6 @@
-/** Computes the routes and blackhole routes that the modes `host-gw` and `vxlan` both need. */
+/** Computes the routes and blackhole routes that `host-gw` and the tunnels need. */
 import { formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
-import { type Blackholes, blackholeTable } from '../routes/blackholes.ts';
+import { blackholeTable } from '../routes/blackholes.ts';
 import { desiredRoutes, onlyRouted, type TunnelRouter } from '../routes/desired.ts';
 import { routableView } from '../routes/takeover.ts';
 import type { KernelInputs, RoutingState } from '../state.ts';
@@ -8,18 +8,44 @@ import type { KernelInputs, RoutingState } from '../state.ts';
 /** Routes to the space of other members, and blackholes for this node's. */
 export function peerRouting(inputs: KernelInputs, tunnel?: TunnelRouter): RoutingState {
   const { members, self, hopTo, isAdmitted, pools, networks, probeRoutes } = inputs;
-  const all = desiredRoutes(routableView(inputs), members, self, hopTo, isAdmitted, tunnel);
+  const all = desiredRoutes(
+    routableView(inputs),
+    members,
+    self,
+    hopTo,
+    isAdmitted,
+    tunnel,
+    (owner) => modeConflict(inputs, owner),
+  );
   const { routes, unroutable } = onlyRouted(all, pools, networks);
-  return { routes: [...routes, ...probeRoutes], unroutable, blackholes: blackholesOf(inputs) };
+  // Without a blackhole, traffic for a member that encrypts would follow the default route in clear text.
+  const barred = unroutable.filter(({ isOtherMode }) => isOtherMode).map(({ prefix }) => prefix);
+  const own = ownBlackholes(inputs);
+  const isKnown = own !== undefined || barred.length > 0;
+  const blackholes = { table: blackholeTable, prefixes: [...(own ?? []), ...barred] };
+  return {
+    routes: [...routes, ...probeRoutes],
+    unroutable,
+    blackholes: isKnown ? blackholes : undefined,
+  };
 }
 
-function blackholesOf({ holdings, pools, fenced }: KernelInputs): Blackholes | undefined {
-  const prefixes = holdings?.flatMap(({ pool: name, prefix, use }) => {
+/** Explains why a member gets no route, if only one of it and this node encrypts. */
+function modeConflict({ members, sessions }: KernelInputs, member: string): string | undefined {
+  const body = members.get(member);
+  const encrypts = sessions !== undefined;
+  if (body === undefined || encrypts === (body.tunnelKey !== undefined)) return undefined;
+  return encrypts
+    ? `${member} has announced no WireGuard key`
+    : `${member} accepts only encrypted traffic, and this node does not encrypt`;
+}
+
+function ownBlackholes({ holdings, pools, fenced }: KernelInputs): readonly string[] | undefined {
+  return holdings?.flatMap(({ pool: name, prefix, use }) => {
     const pool = pools.find((each) => each.name === name);
     if (pool === undefined || pool.routes === 'none' || use === 'resting') return [];
     // Add no blackhole during a migration or for excluded addresses, because machines behind the router may use them.
     if (fenced.includes(name)) return [];
     return subtract(prefixOf(prefix), (pool.exclude ?? []).map(prefixOf)).map(formatPrefix);
   });
-  return prefixes && { table: blackholeTable, prefixes };
 }

@@ -17,6 +17,7 @@ export const vxlan: RouteMode = {
   writesRoutes: true,
   routesToPeers: true,
   hasTunnel: true,
+  encrypts: false,
   exportsBlocks: false,
   desired(inputs) {
     const { network, probeRoutes } = inputs;
@@ -36,7 +37,8 @@ export const vxlan: RouteMode = {
   },
 };
 
-function deviceOf({
+/** Computes the settings of the VXLAN device. */
+export function deviceOf({
   options,
   self,
   hostAddresses,

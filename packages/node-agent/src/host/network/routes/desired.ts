@@ -37,6 +37,8 @@ interface Unroutable {
   readonly isUnannounced?: true;
   /** Set if every address that the owner announced belongs to this host or to another member. */
   readonly isAddressTaken?: true;
+  /** Set if only one of the owner and this node encrypts its traffic. */
+  readonly isOtherMode?: true;
 }
 
 /** Chooses the next hop among the addresses that a member announced in one family. Undefined if none leads to it. */
@@ -56,7 +58,7 @@ export interface DesiredRoutes {
 
 /**
  * Computes the routes to all prefixes that members other than `self` own. By default, the next hop is the owner's first
- * announced address. A revoked member gets no route.
+ * announced address. A revoked member gets no route, nor does one for which `conflictWith` gives a reason.
  */
 export function desiredRoutes(
   view: Pick<OwnershipView, 'pools' | 'pieces'>,
@@ -65,6 +67,7 @@ export function desiredRoutes(
   hopTo: HopTo = (_member, [first]) => first,
   isMember: (owner: MemberId) => boolean = () => true,
   tunnel?: TunnelRouter,
+  conflictWith: (owner: MemberId) => string | undefined = () => undefined,
 ): DesiredRoutes {
   const routes: Route[] = [];
   const unroutable: Unroutable[] = [];
@@ -72,12 +75,16 @@ export function desiredRoutes(
   for (const [owner, pieces] of Map.groupBy(all, (piece) => piece.owner)) {
     if (owner === self) continue;
     const addresses = members.get(owner)?.nodeAddresses;
+    const conflict = isMember(owner) ? conflictWith(owner) : undefined;
     for (const prefix of mergePrefixes(pieces.map((piece) => prefixOf(piece.prefix)))) {
       const text = formatPrefix(prefix);
       const family = tunnel?.family ?? prefix.family;
       const told = (addresses ?? []).filter((address) => isIP(address) === family);
       const via = isMember(owner) ? hopTo(owner, told) : undefined;
-      if (via !== undefined) routes.push(tunnel?.route(text, owner, via) ?? { prefix: text, via });
+      if (conflict !== undefined)
+        unroutable.push({ prefix: text, owner, reason: conflict, isOtherMode: true });
+      else if (via !== undefined)
+        routes.push(tunnel?.route(text, owner, via) ?? { prefix: text, via });
       else if (isMember(owner)) {
         const unheard = `${owner} has not announced its host address yet`;
         const reason = addresses === undefined ? unheard : noHop(owner, family, told);
@@ -95,15 +102,21 @@ export function desiredRoutes(
 
 /**
  * Returns the missing routes that an operator must repair. An unreachable member whose address another host has taken was
- * probably replaced, and is reported only as unreachable.
+ * probably replaced, and is reported only as unreachable. A member that differs in encryption is reported once.
  */
 export function routeProblems(
   unroutable: readonly Unroutable[],
   isUnreachable: (member: MemberId) => boolean,
-): readonly Pick<Unroutable, 'prefix' | 'reason'>[] {
+): readonly Pick<Unroutable, 'prefix' | 'reason' | 'isOtherMode'>[] {
+  const lastOf = new Map(unroutable.map((each) => [each.owner, each]));
   return unroutable
+    .filter((each) => !each.isOtherMode || lastOf.get(each.owner) === each)
     .filter(({ owner, isAddressTaken }) => !(isAddressTaken && isUnreachable(owner)))
-    .map(({ prefix, reason }) => ({ prefix, reason }));
+    .map(({ prefix, reason, isOtherMode }) => ({
+      prefix,
+      reason,
+      ...(isOtherMode && { isOtherMode }),
+    }));
 }
 
 function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string {

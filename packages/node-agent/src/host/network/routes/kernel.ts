@@ -156,5 +156,11 @@ export interface Route {
   /** The device of a fallback route, which yields to a routing daemon's route for the same prefix. */
   readonly fallbackOn?: string;
   /** For a route through a VXLAN device: the remote host and the MAC address that `via` stands for. */
-  readonly tunnel?: { readonly device: string; readonly host: string; readonly mac: string };
+  readonly tunnel?: {
+    readonly device: string;
+    readonly host: string;
+    readonly mac: string;
+    /** The WireGuard key of a former member that this route probes. */
+    readonly key?: string;
+  };
 }

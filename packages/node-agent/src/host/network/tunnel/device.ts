@@ -7,6 +7,7 @@ import { type KernelAccess, showRows } from '../kernel/access.ts';
 import { planTables } from '../kernel/nftables.ts';
 import { batchRepair, type Repair } from '../kernel/repair.ts';
 import type { Route } from '../routes/kernel.ts';
+import { carrierOf, innerPort, linkLocalOf } from './carrier.ts';
 
 /** The settings of a cluster's VXLAN device. */
 export interface TunnelSettings {
@@ -25,9 +26,12 @@ export interface TunnelSettings {
   readonly keepsSource?: boolean;
   /** The pool addresses of the VXLAN device. */
   readonly addresses: readonly string[];
+  /** This member's WireGuard public key. With it, the tunnel runs inside WireGuard, which sends the outer packets. */
+  readonly key?: string;
 }
 
-interface LinkRow {
+/** A row of `ip address show`. */
+export interface LinkRow {
   readonly ifname: string;
   readonly address?: string;
   readonly mtu: number;
@@ -36,7 +40,10 @@ interface LinkRow {
 }
 
 /** The outer IP, UDP and VXLAN headers and the inner Ethernet header, in bytes. */
-const overhead = { 4: 50, 6: 70 } as const;
+export const overhead = { 4: 50, 6: 70 } as const;
+
+/** The outer IP, UDP and WireGuard headers, in bytes. */
+const wireguardOverhead = { 4: 60, 6: 80 } as const;
 
 /** The name of a cluster's device and of its nftables table: `hedgerow` and the VXLAN id in hexadecimal. */
 export function tunnelDevice(network: string): string {
@@ -55,7 +62,7 @@ function digestOf(text: string): Buffer {
 /**
  * Derives the MAC address of a member's tunnel device. All members must agree on it, so this is part of the protocol.
  */
-function macOf(member: string): string {
+export function macOf(member: string): string {
   return `02${digestOf(member).toString('hex', 0, 5).replace(/../g, ':$&')}`;
 }
 
@@ -92,14 +99,10 @@ export async function planDevice(
   settings: TunnelSettings | undefined,
 ): Promise<readonly Repair[]> {
   if (settings === undefined) return planRemoval(kernel, tunnelDevice(network));
-  const { port, family, hosts, source, addresses } = settings;
+  const { addresses } = settings;
   const [device, mac] = [tunnelDevice(network), macOf(settings.self)];
   const links = await showRows<LinkRow>(kernel, 'ip address show');
-  const linkWith = (address: string | undefined): LinkRow | undefined =>
-    links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
-  const local =
-    settings.keepsSource || linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
-  const kind = `vxlan id ${tunnelId(network)} local ${local} dstport ${port} nolearning`;
+  const kind = `vxlan id ${tunnelId(network)} ${underlayOf(device, settings, links)} nolearning`;
   const found = links.find(({ ifname }) => ifname === device);
   // Keep the device only if its alias records the same settings. The kernel cannot change most of them, and does not
   // report all.
@@ -110,8 +113,7 @@ export async function planDevice(
   const creation = kept
     ? []
     : [`link add ${device} address ${mac} type ${kind}`, `link set ${device} alias "${kind}"`];
-  const uplink = hosts.map(linkWith).find((link) => link !== undefined && link.ifname !== 'lo');
-  const mtu = settings.mtu ?? Math.max(1280, (uplink?.mtu ?? 1500) - overhead[family]);
+  const mtu = mtuOf(settings, links);
   const present = kept?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
   const corrections = [
     ...(kept?.mtu === mtu && kept.flags.includes('UP') ? [] : [`link set ${device} mtu ${mtu} up`]),
@@ -124,6 +126,31 @@ export async function planDevice(
   ];
   // Run each stage in its own `ip` process, because a single one would remember the index of the deleted device.
   return [removal, creation, corrections].flatMap((lines) => batchRepair(kernel, 'ip', lines));
+}
+
+function linkWith(links: readonly LinkRow[], address: string | undefined): LinkRow | undefined {
+  return links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
+}
+
+/** Returns the arguments of `ip link add` that say where the VXLAN packets travel. */
+function underlayOf(device: string, settings: TunnelSettings, links: readonly LinkRow[]): string {
+  const { self, key, port, family, source, keepsSource } = settings;
+  if (key !== undefined)
+    return `local ${linkLocalOf(macOf(self))} dev ${carrierOf(device)} dstport ${innerPort(port)}`;
+  const local = keepsSource || linkWith(links, source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
+  return `local ${local} dstport ${port}`;
+}
+
+/** Returns the MTU of the VXLAN device: the configured one, or else the uplink's less all headers. */
+export function mtuOf(
+  { mtu, hosts, family, key }: TunnelSettings,
+  links: readonly LinkRow[],
+): number {
+  const uplink = hosts
+    .map((host) => linkWith(links, host))
+    .find((link) => link !== undefined && link.ifname !== 'lo');
+  const headers = key === undefined ? overhead[family] : wireguardOverhead[family] + overhead[6];
+  return mtu ?? Math.max(1280, (uplink?.mtu ?? 1500) - headers);
 }
 
 /**
@@ -139,12 +166,13 @@ async function planRemoval(kernel: KernelAccess, device: string): Promise<readon
   ];
 }
 
-function exists(kernel: KernelAccess, device: string): boolean {
+/** True if the host has this device. It starts no program. */
+export function exists(kernel: KernelAccess, device: string): boolean {
   return kernel.readFile('/proc/self/net/dev').includes(`${device}:`);
 }
 
 /** Reads the device's alias. `ip address` shows it only with `-details`, which fails for VXLAN with Ubuntu's `ip`. */
-async function aliasOf(kernel: KernelAccess, device: string): Promise<string | undefined> {
+export async function aliasOf(kernel: KernelAccess, device: string): Promise<string | undefined> {
   const [link] = await showRows<{ ifalias?: string }>(kernel, `ip link show dev ${device}`);
   return link?.ifalias;
 }
@@ -161,7 +189,7 @@ export async function endpointsInKernel(
   const found = new Map<string, string>();
   for (const { mac, dst } of entries) {
     const member = owners.get(mac);
-    if (member !== undefined) found.set(member, dst);
+    if (member !== undefined && dst !== linkLocalOf(mac)) found.set(member, dst);
   }
   return found;
 }
@@ -171,15 +199,17 @@ export async function planPeers(
   kernel: KernelAccess,
   network: string,
   routes: readonly Route[],
+  isEncrypted: boolean,
 ): Promise<readonly Repair[]> {
+  const carrier = isEncrypted ? ` via ${carrierOf(tunnelDevice(network))}` : '';
   const dev = `dev ${tunnelDevice(network)}`;
   const peers = routes.flatMap(({ via, tunnel }) => (tunnel ? [{ via, ...tunnel }] : []));
   const entries = await showRows<{ mac: string; dst: string }>(kernel, `bridge fdb show ${dev}`);
   const forwarding = entryChanges(
     'fdb',
     new Map(entries.map(({ mac, dst }) => [mac, dst])),
-    new Map(peers.map(({ mac, host }) => [mac, host])),
-    (host) => `${dev} dst ${host} self permanent`,
+    new Map(peers.map(({ mac, host }) => [mac, isEncrypted ? linkLocalOf(mac) : host])),
+    (host) => `${dev} dst ${host}${carrier} self permanent`,
   );
   const known = await showRows<{ dst: string; lladdr: string }>(
     kernel,

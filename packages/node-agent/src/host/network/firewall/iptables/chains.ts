@@ -6,7 +6,15 @@ import { tunnelDevice } from '../../tunnel/device.ts';
 export type Place = 'first' | 'last';
 
 /** The end of the name of one of the agent's chains. iptables leaves room for 13 characters. */
-export type ChainId = 'input' | 'pools' | 'forward' | 'transit' | 'docker' | 'nat' | 'raw';
+export type ChainId =
+  | 'input'
+  | 'output'
+  | 'pools'
+  | 'forward'
+  | 'transit'
+  | 'docker'
+  | 'nat'
+  | 'raw';
 
 /** The tables, in the order in which they are written. One that the kernel refuses stops only those after it. */
 export const tableNames = ['filter', 'nat', 'raw'] as const;
@@ -26,6 +34,7 @@ interface Hook {
 /** Chains with the same parent are listed in the order of their jumps. */
 const hooks: Readonly<Record<ChainId, Hook>> = {
   input: { table: 'filter', parent: 'INPUT', place: 'first' },
+  output: { table: 'filter', parent: 'OUTPUT', place: 'first' },
   pools: { table: 'filter', parent: 'FORWARD', place: 'first' },
   forward: { table: 'filter', parent: 'FORWARD', place: 'last' },
   transit: { table: 'filter', parent: 'FORWARD', place: 'last', isFinal: true },

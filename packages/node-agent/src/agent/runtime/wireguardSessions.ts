@@ -1,0 +1,115 @@
+/** Observes WireGuard's sessions with other hosts, and restarts those that WireGuard would not restart by itself. */
+import { createSocket } from 'node:dgram';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type KernelAccess, type KernelInputs, tunnelDevice } from '../../host/network/index.ts';
+import { carrierOf, innerPort, linkLocalOf } from '../../host/network/tunnel/carrier.ts';
+import { macOf } from '../../host/network/tunnel/device.ts';
+import { type ListedPeer, readWireguard } from '../../host/network/tunnel/wireguardPeers.ts';
+
+/** WireGuard uses a session for at most this long. With keepalives, it renews a working one earlier. */
+const sessionMs = 180_000;
+/** A running host without a session starts a handshake within this time, because its keepalive is due every 25 s. */
+const handshakeMs = 30_000;
+/** After a host has let the wait for a handshake pass, further batches of a probe do not wait for this long. */
+const silenceMs = 300_000;
+const pollMs = 1_000;
+
+interface Settings {
+  readonly network: string;
+  readonly self: string;
+  readonly port: number;
+  readonly key: string;
+}
+
+/** The sessions of one cluster's WireGuard device. */
+export class WireguardSessions {
+  /** This member's public key. */
+  readonly key: string;
+  readonly #settings: Settings;
+  readonly #kernel: KernelAccess;
+  readonly #device: string;
+  readonly #startedMs = performance.now();
+  /** The last working endpoint of each key, including those of removed members. */
+  readonly #endpoints = new Map<string, string>();
+  readonly #silentAtMs = new Map<string, number>();
+  #live: ReadonlySet<string> = new Set();
+
+  constructor(settings: Settings, kernel: KernelAccess) {
+    this.key = settings.key;
+    this.#settings = settings;
+    this.#kernel = kernel;
+    this.#device = carrierOf(tunnelDevice(settings.network));
+  }
+
+  /** Reads the sessions for the desired state. A missing device has none. */
+  async inputs(): Promise<NonNullable<KernelInputs['sessions']>> {
+    const peers = await this.#read().catch(() => []);
+    const expired = peers.filter((peer) => peer.handshakeMs > 0 && !this.#live.has(peer.key));
+    return {
+      key: this.key,
+      endpoints: this.#endpoints,
+      expired: expired.map(({ key }) => key),
+    };
+  }
+
+  /** True if this key had a session when the device was last read. */
+  has(key: string): boolean {
+    return this.#live.has(key);
+  }
+
+  /**
+   * Sends a datagram to a member that may have rebooted, and lost its session. WireGuard starts a handshake after 15 s
+   * without a reply to data, but expects no reply to keepalives. The member cannot start one if this host is behind NAT.
+   */
+  wake(member: string): void {
+    const addressOf = (id: string): string => `${linkLocalOf(macOf(id))}%${this.#device}`;
+    const { self, port } = this.#settings;
+    const socket = createSocket('udp6').unref();
+    // An error means that the device or the peer does not exist yet. Adding the peer starts a handshake too.
+    socket.on('error', () => socket.close());
+    socket.bind(0, addressOf(self), () =>
+      socket.send('', innerPort(port), addressOf(member), () => socket.close()),
+    );
+  }
+
+  /**
+   * Waits until each of these newly added peers has a session, or would have one if its host ran. Before that, the
+   * containers of a host behind NAT would look dead. Rejects if the device lacks a peer.
+   */
+  async awaitHandshakes(keys: readonly string[], signal: AbortSignal): Promise<void> {
+    const beganMs = performance.now();
+    const isKnownSilent = (key: string): boolean =>
+      beganMs - (this.#silentAtMs.get(key) ?? -Infinity) < silenceMs;
+    for (;;) {
+      const peers = await this.#read();
+      if (!keys.every((key) => peers.some((peer) => peer.key === key)))
+        throw new Error(`${this.#device} has no peer for the former owner yet`);
+      const awaited = keys.filter((key) => !this.has(key) && !isKnownSilent(key));
+      if (awaited.every((key) => performance.now() >= this.#deadlineMs(key, beganMs))) {
+        for (const key of awaited) this.#silentAtMs.set(key, performance.now());
+        return;
+      }
+      await sleep(pollMs, undefined, { signal });
+    }
+  }
+
+  /** A host whose endpoint is unknown must start the handshake. It may first use up a session from before this start. */
+  #deadlineMs(key: string, beganMs: number): number {
+    if (this.#endpoints.has(key)) return beganMs + handshakeMs;
+    return Math.max(beganMs, this.#startedMs + sessionMs) + handshakeMs;
+  }
+
+  async #read(): Promise<readonly ListedPeer[]> {
+    const { peers } = await readWireguard(this.#kernel, this.#device);
+    // A handshake seems to lie in the future if this host's clock was set back.
+    const live = peers.filter(
+      (peer) => peer.handshakeMs > 0 && Math.abs(Date.now() - peer.handshakeMs) < sessionMs,
+    );
+    this.#live = new Set(live.map(({ key }) => key));
+    for (const { key, endpoint } of live) {
+      if (endpoint !== undefined) this.#endpoints.set(key, endpoint);
+      this.#silentAtMs.delete(key);
+    }
+    return peers;
+  }
+}

@@ -1,0 +1,15 @@
+/** Finds out whether this host can run the encrypted tunnel. */
+import type { Host } from './host.ts';
+import { missingModules, moduleText, wireguardTrial } from './kernelModules.ts';
+import { installAdvice } from './packages.ts';
+
+/** Returns what the host lacks for `routes: wireguard`, with the remedy, as a sentence. It loads the kernel module. */
+export async function wireguardObstacle(host: Host): Promise<string | undefined> {
+  const [missing] = await missingModules(host, [wireguardTrial]);
+  if (missing !== undefined) return moduleText(missing);
+  if (!host.isInstalled('wg'))
+    return `The encrypted tunnel needs the program wg: ${installAdvice(host, ['wg'])}.`;
+  if (!host.exists('/proc/net/if_inet6'))
+    return 'The encrypted tunnel uses IPv6 internally, and this kernel runs without it: remove ipv6.disable=1 from its command line, and reboot.';
+  return undefined;
+}

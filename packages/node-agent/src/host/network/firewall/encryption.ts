@@ -1,0 +1,84 @@
+/** The rules of an encrypted tunnel: they admit it through the host's firewall, and keep other pool traffic off the uplink. Pure. */
+import type { NftTable } from '../kernel/nftables.ts';
+import { blackholeTable } from '../routes/blackholes.ts';
+import type { KernelInputs, KernelState } from '../state.ts';
+import { arrivalAddress, carrierOf, innerPort } from '../tunnel/carrier.ts';
+import { tunnelDevice } from '../tunnel/device.ts';
+import type { FirewallRule } from './iptables/chains.ts';
+import { closedPrefixes, uplinksOf } from './isolation.ts';
+import { leaksChain } from './poolFilter.ts';
+import { removedHostChains } from './removedHosts.ts';
+
+/**
+ * Returns the nftables table that lets only the tunnel packets of `senders` reach this host through WireGuard. Those of
+ * them that are `removed` from the cluster can only answer the hold-down probe.
+ */
+export function carrierFilter(
+  inputs: KernelInputs,
+  port: number,
+  senders: readonly string[],
+  removed: readonly string[],
+): NftTable {
+  const name = tunnelDevice(inputs.network);
+  const arrives = `iifname "${carrierOf(name)}"`;
+  const inTunnel = `${arrives} udp dport ${innerPort(port)}`;
+  const accepts =
+    senders.length > 0 ? [`${inTunnel} ip6 saddr { ${senders.join(', ')} } accept`] : [];
+  return {
+    name,
+    chains: [
+      ...removedHostChains(inputs, innerPort(port), removed),
+      {
+        name: 'input',
+        hook: 'type filter hook input priority 0',
+        rules: [...accepts, `${arrives} drop`],
+      },
+      // firewalld accepts translated packets in every zone, so this needs neither a change to it nor a reload.
+      {
+        name: 'admit',
+        hook: 'type nat hook prerouting priority -101',
+        rules: [`${inTunnel} dnat ip6 to ${arrivalAddress}`],
+      },
+    ],
+  };
+}
+
+/** Adds the rules that an encrypted tunnel needs beside its filter. */
+export function withEncryption(state: KernelState, inputs: KernelInputs): KernelState {
+  const { network, tunnel, firewall } = state;
+  if (tunnel?.device.key === undefined) {
+    // The rules of an earlier start are for IPv6, in which the cluster may have no pool.
+    const hasLeftovers = firewall !== undefined && inputs.hasUsedEncryption;
+    return hasLeftovers ? { ...state, firewall: { ...firewall, coversBothFamilies: true } } : state;
+  }
+  const closed = withoutLeaks({ ...state, tunnel }, inputs);
+  if (firewall === undefined || firewall.rules.length === 0) return closed;
+  const rules = [...firewall.rules, ...carrierRules(network, tunnel.device.port)];
+  return { ...closed, firewall: { ...firewall, rules } };
+}
+
+/** These rules pass the tunnel through ufw, which drops IPv6 in both directions if its IPv6 support is off. */
+function carrierRules(network: string, port: number): readonly FirewallRule[] {
+  const rest = `${carrierOf(tunnelDevice(network))} -p udp --dport ${innerPort(port)} -j ACCEPT`;
+  return [
+    { family: 6, chain: 'input', text: `-i ${rest}` },
+    { family: 6, chain: 'output', text: `-o ${rest}` },
+  ];
+}
+
+/** Drops pool traffic that has no route through the tunnel. With `forwarding: on`, `withIsolation` has done so. */
+function withoutLeaks(
+  state: KernelState & Required<Pick<KernelState, 'tunnel'>>,
+  inputs: KernelInputs,
+): KernelState {
+  const { tunnel, blackholes, forwarded } = state;
+  if (forwarded.length > 0) return state;
+  const uplinks = uplinksOf(inputs);
+  const closed = closedPrefixes(inputs, uplinks);
+  const chains = [...tunnel.filter.chains, leaksChain(closed, uplinks)];
+  return {
+    ...state,
+    tunnel: { ...tunnel, filter: { ...tunnel.filter, chains } },
+    blackholes: { table: blackholeTable, prefixes: [...closed, ...(blackholes?.prefixes ?? [])] },
+  };
+}

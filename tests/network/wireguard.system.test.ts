@@ -1,0 +1,155 @@
+// What a router between the hosts can read of the containers' traffic: nothing with `routes: wireguard`, and the
+// payload with `vxlan`. The clusters run side by side.
+
+import { readFileSync } from 'node:fs';
+import { afterAll, describe, expect, test } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { lastRelease, releaseBuild } from '../support/releases.ts';
+import { requires } from '../support/requires.ts';
+import { thisBuild } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+import { leftovers, type Member, type Pod, restart, startPod, statusOf } from './routedCluster.ts';
+import { binaries, delivers, doctor, on, Site } from './wireguardHosts.ts';
+
+const blocked = requires({ root: true, netns: true, binaries });
+const cleanup = createCleanup();
+afterAll(() => cleanup.run());
+
+async function untilDelivered(from: Pod, to: Pod): Promise<void> {
+  await until(`${from.name} reaches ${to.name}`, () => delivers(from, to.addresses), 60_000);
+}
+
+/** Takes a cluster through the faults while its containers send, and lists those during which the router saw the payload. */
+async function runFaults(mode: string) {
+  const site = await Site.create(cleanup);
+  const readable: string[] = [];
+  const finish = async (fault: string): Promise<void> => {
+    if (await site.sawPayload()) readable.push(fault);
+  };
+  const a = await site.addMember(await site.addHost('a'), [mode]);
+  const pa = await startPod(site.subnets, a);
+  const startTalking = async (member: Member): Promise<Pod> => {
+    const pod = await startPod(site.subnets, member);
+    site.keepSending(pod, pa.addresses);
+    site.keepSending(pa, pod.addresses);
+    await untilDelivered(pa, pod);
+    return pod;
+  };
+
+  const b = await site.addMember(await site.addHost('b'), [mode]);
+  await startTalking(b);
+  const c = await site.addMember(await site.addHost('c'), [mode]);
+  const pc = await startTalking(c);
+  await finish('join');
+
+  await site.cutPower(b);
+  await restart(b, mode);
+  const pb = await startTalking(b);
+  await finish('power cut');
+
+  await c.agent.stop();
+  await untilDelivered(pc, pb);
+  await finish('stopped agent');
+
+  for (const { host } of [a, b, c]) await on(host, 'nft flush ruleset');
+  await untilDelivered(pc, pb);
+  await finish('flushed firewall');
+
+  await a.node.json('member', 'revoke', 'c', '--yes');
+  await until('c is cut off', async () => !(await delivers(pc, pa.addresses)));
+  await untilDelivered(pa, pb);
+  await finish('revocation');
+  return { site, readable, a, b, c, pa, pb, pc };
+}
+
+describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 300_000 }, () => {
+  test('reads the payload of vxlan through every fault', async () => {
+    const { readable, a } = await runFaults('vxlan');
+    expect(readable).toEqual([
+      'join',
+      'power cut',
+      'stopped agent',
+      'flushed firewall',
+      'revocation',
+    ]);
+    expect((await a.node.cli('status')).stdout).toContain('UDP port 4710, not encrypted');
+  });
+
+  test('reads nothing of wireguard, also during a hold-down probe and without the device', async () => {
+    const { site, readable, a, b, c, pa, pb, pc } = await runFaults('wireguard');
+    expect(readable).toEqual([]);
+    const device = `${(await statusOf(a)).tunnel?.device}w`;
+    await until('a drops the peer', async () => !(await on(a.host, 'wg')).includes(c.host.address));
+    await until('c is forgotten', () => a.node.json('forget', 'c', '--yes'));
+
+    expect((await a.node.cli('status')).stdout).toContain('encrypted with WireGuard');
+    expect(await doctor(a)).toContain('on b answers through wireguard on UDP port 4710');
+    await on(
+      pa,
+      `ping -c2 -i0.2 -w30 -s3000 ${pb.addresses[0]} || ping -c1 -s3000 ${pb.addresses[0]}`,
+    );
+    // WireGuard changes some bits at both ends of a key.
+    const secret = (await on(a.host, `wg show ${device} private-key`)).slice(4, 36);
+    for (const path of [`${a.node.place.runDir}/kernel.json`, a.node.place.logFile])
+      expect(readFileSync(path, 'utf8')).not.toContain(secret);
+
+    const hasFound = ({ node }: Member): boolean =>
+      /continues: .* answered the probe via/.test(readFileSync(node.place.logFile, 'utf8'));
+    await until('the probe finds the removed host', () => [a, b].some(hasFound), 90_000);
+    for (const { addresses } of [pa, pb]) expect(await delivers(pc, addresses)).toBe(false);
+
+    // c has neither an agent nor firewall rules, while b's agent repairs the device.
+    for (const command of [`set ${device} down`, `delete ${device}`]) {
+      for (const { host } of [b, c]) await on(host, `ip link ${command}`);
+      expect(await delivers(pc, pa.addresses)).toBe(false);
+      await untilDelivered(pb, pa);
+    }
+    expect(await site.sawPayload()).toBe(false);
+  });
+
+  test('stops reading a running cluster of the last release that upgrades and switches', async () => {
+    const old = await releaseBuild(lastRelease);
+    const site = await Site.create(cleanup);
+    const a = await site.addMember(await site.addHost('a'), ['vxlan'], old);
+    const b = await site.addMember(await site.addHost('b'), ['vxlan'], old);
+    const [pa, pb] = await Promise.all([startPod(site.subnets, a), startPod(site.subnets, b)]);
+    site.keepSending(pa, pb.addresses);
+    // An upgrade alone leaves the way back open.
+    for (const programs of [thisBuild, old]) {
+      b.node.install(programs);
+      await restart(b, 'vxlan');
+    }
+    await untilDelivered(pa, pb);
+
+    // a switches too early. It withholds its key, which b would reject with every later update.
+    a.node.install(thisBuild);
+    await restart(a, 'wireguard');
+    expect(await site.sawPayload()).toBe(true);
+    await a.node.json('pool', 'set', 'six', 'exclude+=fd00:244::fff0');
+    await until('b follows', async () =>
+      JSON.stringify(await b.node.json('pool', 'ls')).includes('fff0'),
+    );
+    expect(await doctor(a)).toContain('b has announced no WireGuard key');
+
+    b.node.install(thisBuild);
+    await restart(b, 'vxlan');
+    await until('b drops its routes to a', async () =>
+      (await statusOf(b)).waiting.some(({ cause }) => cause === 'encryption'),
+    );
+    site.keepSending(pb, pa.addresses);
+    expect(await delivers(pb, pa.addresses)).toBe(false);
+    await restart(b, 'wireguard');
+    await untilDelivered(pa, pb);
+    expect(await site.sawPayload()).toBe(false);
+
+    await expect(site.addMember(await site.addHost('c'), ['vxlan'], old)).rejects.toThrow(
+      /too old/,
+    );
+    await restart(b, 'none');
+    await until('nothing is left', async () => (await leftovers(b)) === '');
+    await b.agent.stop();
+    b.node.install(old);
+    await b.node.start().ended;
+    expect(readFileSync(b.node.place.logFile, 'utf8')).toContain('schema 12');
+  });
+});

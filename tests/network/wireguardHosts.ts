@@ -1,0 +1,170 @@
+// Hosts for the encrypted tunnel, as network namespaces behind a router that records every packet.
+// On a kernel without WireGuard, their `ip` starts wireguard-go in its place.
+
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { Cleanup } from '../support/cleanup.ts';
+import { timing } from '../support/hostCluster.ts';
+import type { Host, Namespace } from '../support/namespaces.ts';
+import { mustRun, run } from '../support/run.ts';
+import { createSubnets, forward, type Subnets, shellIn } from '../support/subnets.ts';
+import { createHome, createNode, hedgerow, type Programs, thisBuild } from '../support/testNode.ts';
+import { unitRights } from '../support/unitRights.ts';
+import { until } from '../support/until.ts';
+import type { Member } from './routedCluster.ts';
+
+/** The programs that these hosts need. */
+export const binaries: string[] = ['ptp', 'nft', 'ping', 'tcpdump', 'wg', 'wireguard-go'];
+
+const pools = ['default=10.244.0.0/16,rest=1s', 'six=fd00:244::/112,block=122,rest=1s'];
+const payload = Buffer.from('top-secret');
+const pattern = ['-p', payload.toString('hex')];
+
+const ipWithWireguard = `#!/bin/sh
+PATH=\${PATH#*:}
+[ "$*" = "link add $3 type wireguard" ] || exec ip "$@"
+ip "$@" 2>/dev/null || exec setsid wireguard-go "$3" </dev/null >/dev/null 2>&1
+`;
+
+// All hosts give their device the same name, so each needs its own folder for wireguard-go's socket.
+const enterHost = `mount --bind "$0/sockets" /run/wireguard
+mount --bind "$0/boot_id" /proc/sys/kernel/random/boot_id
+PATH=$0/bin:$PATH exec "$@"`;
+
+const deleteDevices = `for device in $(ls /sys/class/net | grep hedgerow); do ip link delete $device; done`;
+
+/** Runs a shell script as a program of this host would, and resolves to its output. */
+export async function on({ enter }: Namespace, script: string): Promise<string> {
+  const [program = '', ...args] = enter;
+  return (await mustRun(program, [...args, 'sh', '-ec', script])).stdout;
+}
+
+/** What `doctor` prints on the member's host, in one line. */
+export function doctor({ host, node: { place } }: Member): Promise<string> {
+  return on(
+    host,
+    `${hedgerow} doctor --state ${place.stateDir} --run ${place.runDir} | tr -s ' \n' ' '`,
+  );
+}
+
+/** Sends the payload once to each address. True if all answer. */
+export async function delivers(from: Namespace, addresses: readonly string[]): Promise<boolean> {
+  const [program = '', ...args] = [...from.enter, 'ping', '-c1', '-W0.5', ...pattern];
+  const results = await Promise.all(addresses.map((address) => run(program, [...args, address])));
+  return results.every(({ code }) => code === 0);
+}
+
+/** A router with its hosts, which form one cluster. */
+export class Site {
+  readonly subnets: Subnets;
+  readonly #cleanup: Cleanup;
+  readonly #home: string;
+  #founder: Member | undefined;
+  #readBytes = 0;
+
+  private constructor(cleanup: Cleanup, home: string, subnets: Subnets) {
+    this.#cleanup = cleanup;
+    this.#home = home;
+    this.subnets = subnets;
+  }
+
+  /** Creates the router, and starts its capture. */
+  static async create(cleanup: Cleanup): Promise<Site> {
+    const home = createHome(cleanup);
+    const site = new Site(cleanup, home, await createSubnets(cleanup));
+    const capture = `tcpdump -i any -Z root -s 400 --immediate-mode -U -w ${home}/capture not tcp`;
+    site.#background(site.subnets.router, capture.split(' '));
+    await until('the capture runs', () => existsSync(`${home}/capture`));
+    return site;
+  }
+
+  /** Adds a host that forwards. */
+  async addHost(name: string): Promise<Host> {
+    const host = await this.subnets.addHost(name);
+    const folder = `${this.#home}/${host.name}`;
+    for (const path of ['/run/wireguard', `${folder}/sockets`, `${folder}/bin`])
+      mkdirSync(path, { recursive: true });
+    writeFileSync(`${folder}/bin/ip`, ipWithWireguard, { mode: 0o755 });
+    this.#newBootId(host);
+    await shellIn(host, `${forward} net.ipv6.conf.default.accept_dad=0`);
+    // wireguard-go ends with its device.
+    this.#cleanup.add(
+      `the devices of ${name}`,
+      async () => void (await shellIn(host, deleteDevices)),
+    );
+    return { ...host, enter: [...host.enter, 'sh', '-ec', enterHost, folder] };
+  }
+
+  /** Founds or joins the cluster, with the rights of the packaged unit. `mode` may be followed by other options. */
+  async addMember(
+    host: Host,
+    mode: readonly string[],
+    programs: Programs = thisBuild,
+  ): Promise<Member> {
+    const name = host.name.replace(/.*-/, '');
+    const node = await createNode(
+      this.#cleanup,
+      this.#home,
+      name,
+      [...host.enter, ...unitRights()],
+      '',
+    );
+    node.install(programs);
+    if (this.#founder === undefined) await node.init(...pools);
+    else
+      await node.join((await this.#founder.node.json<{ token: string }>('token', 'create')).token);
+    const member = { host, node, agent: node.start(...timing, '--routes', ...mode) };
+    await member.agent.untilReady();
+    this.#founder ??= member;
+    return member;
+  }
+
+  /** Leaves only the member's disk and its uplink. */
+  async cutPower({ host, node, agent }: Member): Promise<void> {
+    await agent.kill();
+    await shellIn(
+      host,
+      `for device in $(ls /sys/class/net | grep veth); do ip link delete $device; done
+      ${deleteDevices}
+      nft flush ruleset
+      for family in -4 -6; do ip $family rule flush protocol 104; ip $family route flush table 4710; done`,
+    );
+    rmSync(node.place.runDir, { recursive: true });
+    this.#newBootId(host);
+  }
+
+  /** Sends the payload to these addresses 20 times a second, until the test ends. */
+  keepSending(from: Namespace, addresses: readonly string[]): void {
+    for (const address of addresses)
+      this.#background(from, ['ping', '-i0.05', ...pattern, address]);
+  }
+
+  /** True if the router could read the payload in any packet since the last call. */
+  async sawPayload(): Promise<boolean> {
+    // This packet proves that the capture works, and has caught up.
+    const marker = Buffer.from(randomUUID().slice(0, 8));
+    await shellIn(this.subnets.router, `ping -c1 -p ${marker.toString('hex')} 198.18.1.2`);
+    const packets = await until('the capture has the marker', () => {
+      const unread = readFileSync(`${this.#home}/capture`).subarray(this.#readBytes);
+      return unread.includes(marker) && unread;
+    });
+    this.#readBytes += packets.length;
+    return packets.includes(payload);
+  }
+
+  #newBootId({ name }: Host): void {
+    writeFileSync(`${this.#home}/${name}/boot_id`, `${randomUUID()}\n`);
+  }
+
+  #background({ enter }: Namespace, command: readonly string[]): void {
+    const [program = '', ...args] = [...enter, ...command];
+    const child = spawn(program, args, { stdio: 'ignore' });
+    const ended = once(child, 'exit');
+    this.#cleanup.add(command.join(' '), async () => {
+      child.kill('SIGKILL');
+      await ended;
+    });
+  }
+}
