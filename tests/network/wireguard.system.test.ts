@@ -9,15 +9,11 @@ import { requires } from '../support/requires.ts';
 import { thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { leftovers, type Member, type Pod, restart, startPod, statusOf } from './routedCluster.ts';
-import { binaries, delivers, doctor, on, Site } from './wireguardHosts.ts';
+import { binaries, delivers, doctor, on, Site, untilDelivered } from './wireguardHosts.ts';
 
 const blocked = requires({ root: true, netns: true, binaries });
 const cleanup = createCleanup();
 afterAll(() => cleanup.run());
-
-async function untilDelivered(from: Pod, to: Pod): Promise<void> {
-  await until(`${from.name} reaches ${to.name}`, () => delivers(from, to.addresses), 60_000);
-}
 
 /** Takes a cluster through the faults while its containers send, and lists those during which the router saw the payload. */
 async function runFaults(mode: string) {

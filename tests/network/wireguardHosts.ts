@@ -13,7 +13,7 @@ import { createSubnets, forward, type Subnets, shellIn } from '../support/subnet
 import { createHome, createNode, hedgerow, type Programs, thisBuild } from '../support/testNode.ts';
 import { unitRights } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
-import type { Member } from './routedCluster.ts';
+import type { Member, Pod } from './routedCluster.ts';
 
 /** The programs that these hosts need. */
 export const binaries: string[] = ['ptp', 'nft', 'ping', 'tcpdump', 'wg', 'wireguard-go'];
@@ -54,6 +54,11 @@ export async function delivers(from: Namespace, addresses: readonly string[]): P
   const [program = '', ...args] = [...from.enter, 'ping', '-c1', '-W0.5', ...pattern];
   const results = await Promise.all(addresses.map((address) => run(program, [...args, address])));
   return results.every(({ code }) => code === 0);
+}
+
+/** Waits until the payload reaches all addresses of a container. */
+export async function untilDelivered(from: Pod, to: Pod): Promise<void> {
+  await until(`${from.name} reaches ${to.name}`, () => delivers(from, to.addresses), 60_000);
 }
 
 /** A router with its hosts, which form one cluster. */

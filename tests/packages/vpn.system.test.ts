@@ -1,4 +1,4 @@
-// docs/how-to/host-networking.md on two bare hosts, whose containers ping each other throughout. The router between the hosts would also
+// docs/reference/host-networking.md on two bare hosts, whose containers ping each other throughout. The router between the hosts would also
 // carry the tunnel, and counts each packet of the tunnel or of a container that it receives. The tests share the hosts, in order.
 
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
@@ -12,7 +12,7 @@ import { until } from '../support/until.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
 
-const page = openPage('how-to/host-networking.md');
+const page = openPage('reference/host-networking.md');
 const needs = {
   root: true,
   netns: true,

@@ -73,6 +73,7 @@ describe('at its bound', () => {
     ],
     ['addresses in pools', announced({ inPools: ['192.0.2.0/24'] })],
     ['prefixes in pools', announced({ inPools: scattered(maxHostPrefixes) })],
+    ['tunnel key', announced({ tunnelKey: `${'a'.repeat(42)}A=` })],
     ['long address', announced({ nodeAddresses: ['2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff'] })],
     ['long prefix', withBody({ prefix: '2001:db8:aaaa:bbbb:cccc:dddd:eeee:ffff/128' })],
   ])('%s: taken', (_, entry) => {
@@ -143,6 +144,8 @@ describe('beyond it', () => {
     ['addresses in pools', announced({ inPools: ['192.0.2.3/32', '192.0.2.1/32'] })],
     ['addresses in pools', announced({ inPools: ['192.0.2.1'] })],
     ['addresses in pools', announced({ inPools: [] })],
+    ['tunnel key', announced({ tunnelKey: `${'a'.repeat(43)}=` })],
+    ['tunnel key', announced({ tunnelKey: `${'a'.repeat(42)}A= remove` })],
     ['zone', announced({ zone: 'two words' })],
     ['name of a member', announced({ name: 'n'.repeat(254) })],
   ])('refused because of "%s"', (reason, entry) => {
@@ -209,6 +212,7 @@ describe('names and signatures', () => {
     { nodeAddresses: [] },
     { dial: [] },
     { inPools: ['192.0.2.1/32'] },
+    { tunnelKey: `${'a'.repeat(42)}A=` },
   ])('a changed %o is another announcement', (change) => {
     const changed = { ...memberBody, ...change };
     expect(memberEntryId(changed)).not.toBe(memberEntryId(memberBody));

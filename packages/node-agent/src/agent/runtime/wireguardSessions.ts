@@ -1,6 +1,5 @@
 /** Observes WireGuard's sessions with other hosts, and restarts those that WireGuard would not restart by itself. */
 import { createSocket } from 'node:dgram';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type KernelAccess, type KernelInputs, tunnelDevice } from '../../host/network/index.ts';
 import { carrierOf, innerPort, linkLocalOf } from '../../host/network/tunnel/carrier.ts';
 import { macOf } from '../../host/network/tunnel/device.ts';
@@ -89,7 +88,8 @@ export class WireguardSessions {
         for (const key of awaited) this.#silentAtMs.set(key, performance.now());
         return;
       }
-      await sleep(pollMs, undefined, { signal });
+      await new Promise((resolve) => setTimeout(resolve, pollMs).unref());
+      signal.throwIfAborted();
     }
   }
 

@@ -77,7 +77,7 @@ async function reports(
     note: (name: string) => ({ ok: true, value: notes[name] }),
     putNotes: (more: object) => ({ ok: true, value: Object.assign(notes, more) }),
   };
-  const members = new Map([['target', { nodeAddresses: ['10.0.0.3'] }]]);
+  const members = new Map([['target', { member: 'target', nodeAddresses: ['10.0.0.3'] }]]);
   for (const phase of [
     { use: 'committed', ...before },
     { use: 'resting', ...inherited },
@@ -192,7 +192,7 @@ it('probes behind the former owner although a checkpoint drops the record at onc
   const holding = { pool: 'p', prefix: '10.8.0.9/32', record: 'r', use: 'resting' };
   const body = { kind: 'reclaim', owner: 'heir', predecessors: [] };
   const entries = [{ type: 'ownership', body, certificate: new Uint8Array(1) }];
-  const members = new Map([['former', { nodeAddresses: ['10.0.0.3'] }]]);
+  const members = new Map([['former', { member: 'former', nodeAddresses: ['10.0.0.3'] }]]);
   const state = {
     member: 'heir',
     rests: new Map([[holding.prefix, 0]]),

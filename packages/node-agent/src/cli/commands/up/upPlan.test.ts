@@ -233,6 +233,7 @@ describe('networks', () => {
     expect(host.read(conflist)).toBe('edited');
     expect(host.err).toEqual([
       expect.stringContaining('names are off'),
+      expect.stringContaining('will not be encrypted'),
       expect.stringContaining(`cannot check ${userFile}`),
       expect.stringContaining(`kept ${conflist}`),
     ]);

@@ -1,0 +1,60 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { FakeKernel } from '../../host/network/testKernel.ts';
+import { WireguardSessions } from './wireguardSessions.ts';
+
+let kernel: FakeKernel;
+let sessions: WireguardSessions;
+beforeEach(() => {
+  vi.useFakeTimers();
+  kernel = new FakeKernel();
+  sessions = new WireguardSessions({ network: 'abcdef', self: 'alder', port: 1, key: 'A' }, kernel);
+  setHandshake(0);
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+function setHandshake(atMs: number): void {
+  const peer = `B\t(none)\t192.0.2.9:9\tfe80::1/128\t${Math.floor(atMs / 1_000)}\t0\t0\t25`;
+  kernel.outputs.set('wg show', `secret\tA\t1\toff\n${peer}`);
+}
+
+async function secondsWaited(): Promise<number> {
+  const beganMs = performance.now();
+  await Promise.all([
+    sessions.awaitHandshakes(['B'], new AbortController().signal),
+    vi.runAllTimersAsync(),
+  ]);
+  return (performance.now() - beganMs) / 1_000;
+}
+
+it('lets a probe wait for a late handshake', async () => {
+  setTimeout(() => setHandshake(Date.now()), 24_500);
+  expect(await secondsWaited()).toBe(25);
+});
+
+it('waits 30 s for a silent host, once for all batches', async () => {
+  setHandshake(Date.now());
+  await sessions.inputs();
+  setHandshake(0);
+  expect([await secondsWaited(), await secondsWaited()]).toEqual([30, 0]);
+});
+
+it('outwaits a session from before its start', async () => {
+  expect(await secondsWaited()).toBe(210);
+});
+
+it('fails the probe if the peer is missing', async () => {
+  await expect(sessions.awaitHandshakes(['C'], new AbortController().signal)).rejects.toThrow(
+    'no peer',
+  );
+});
+
+it.each([
+  [170, []],
+  [190, ['B']],
+  [-3_600, ['B']],
+])('with a handshake %i s ago, recreates the peers %j', async (seconds, expired) => {
+  setHandshake(Date.now() - seconds * 1_000);
+  expect(await sessions.inputs()).toMatchObject({ expired });
+});

@@ -1,0 +1,62 @@
+// `up` and the encrypted tunnel, on a fake host.
+import { must } from '@hedgerow/core';
+import { beforeEach, expect, it } from 'vitest';
+import { upConfigFile } from '../../config/places.ts';
+import { checkEncryption } from './encryption.ts';
+import { gatherUpFacts } from './facts.ts';
+import { FakeHost, refusalOf, token, up, upPlan } from './testHost.ts';
+
+const flags = { routes: 'wireguard' };
+
+let host: FakeHost;
+beforeEach(() => {
+  host = new FakeHost();
+  host.state.programs.add('wg');
+  host.write('/proc/net/if_inet6', '');
+});
+
+async function check(): Promise<string> {
+  const request = { waitMs: 0, pools: [], flags, env: {} };
+  return refusalOf(await checkEncryption(host, request, must(await gatherUpFacts(host, []))));
+}
+
+it('names the option only before it founds a cluster in the default mode', async () => {
+  expect(must(await upPlan(host)).notices.join()).toContain('--routes wireguard');
+  for (const request of [{ flags }, { token }])
+    expect(must(await upPlan(host, request)).notices.join()).not.toContain('wireguard');
+});
+
+it.each<[string, () => unknown]>([
+  ['modprobe wireguard', () => host.state.unknownLinks.push('wireguard')],
+  ['wireguard-tools', () => host.state.programs.delete('wg')],
+  ['ipv6.disable=1', () => host.remove('/proc/net/if_inet6')],
+])('refuses an unfit host without a change: %s', async (remedy, arrange) => {
+  expect(await check()).toBe('no refusal');
+  arrange();
+  host.changesLeft = 0;
+  expect(await check()).toContain(remedy);
+});
+
+it('asks for the versions of the members only on the first host that switches', async () => {
+  must(await up(host));
+  host.state.hasOldMember = true;
+  expect(await check()).toContain('too-old');
+  host.state.doOthersEncrypt = true;
+  expect(await check()).toBe('no refusal');
+});
+
+it('adopts the mode of the members, and creates no network until it can', async () => {
+  host.state.doOthersEncrypt = true;
+  host.state.programs.delete('wg');
+  expect(refusalOf(await up(host, { token }))).toContain('wireguard-tools');
+  expect(host.state.networks.docker).toEqual([]);
+  host.state.programs.add('wg');
+  must(await up(host));
+  expect(host.read(upConfigFile)).toContain('routes: wireguard');
+});
+
+it('keeps a mode that the user names, so that a cluster can switch back', async () => {
+  host.state.doOthersEncrypt = true;
+  must(await up(host, { token, flags: { routes: 'vxlan' } }));
+  expect(host.read(upConfigFile)).toContain('routes: vxlan');
+});

@@ -1,0 +1,89 @@
+import { expect, it } from 'vitest';
+import { desiredState } from '../desiredState.ts';
+import type { KernelInputs, KernelState } from '../state.ts';
+import { FakeKernel, testInputs } from '../testKernel.ts';
+import { planWireguardPeers } from '../tunnel/wireguardPeers.ts';
+
+const sessions = { key: 'own', endpoints: new Map<string, string>(), expired: [] };
+
+function membersWith(keys: Record<string, string>): KernelInputs['members'] {
+  return new Map(
+    Object.entries(keys).map(([member, tunnelKey], at) => [
+      member,
+      { nodeAddresses: [`192.0.2.${at + 2}`], dial: [], tunnelKey },
+    ]),
+  );
+}
+
+function stateOf(changes: Partial<KernelInputs>): KernelState {
+  return desiredState(testInputs({ options: { routes: 'wireguard' }, sessions, ...changes }));
+}
+
+it('drops the whole pool before it knows its space, also without forwarding', () => {
+  const { routes, blackholes } = stateOf({ holdings: undefined });
+  expect(routes).toEqual([]);
+  expect(blackholes?.prefixes).toContain('10.0.0.0/16');
+});
+
+it.each(['vxlan', 'host-gw'] as const)('%s drops traffic for a member that encrypts', (routes) => {
+  const state = desiredState(
+    testInputs({ options: { routes }, members: membersWith({ birch: 'B' }) }),
+  );
+  expect(state.routes).toEqual([]);
+  expect(state.blackholes?.prefixes).toContain('10.0.128.0/17');
+});
+
+it('has one peer for each key of a current member, with or without space', () => {
+  const { tunnel } = stateOf({
+    members: membersWith({
+      birch: 'B',
+      cedar: 'C',
+      copy: 'B',
+      twin: 'own',
+      gone: 'G',
+      revoked: 'R',
+      stale: 'S',
+    }),
+    isGone: (member) => member === 'gone',
+    isAdmitted: (member) => member !== 'revoked',
+    sessions: { ...sessions, expired: ['S'] },
+  });
+  expect(tunnel?.peers).toMatchObject([
+    { key: 'B', allowed: { length: 2 }, endpoint: '192.0.2.2:4710' },
+    { key: 'C', allowed: { length: 1 }, endpoint: '192.0.2.3:4710' },
+  ]);
+});
+
+it('probes a former member at the endpoint that it last used', () => {
+  const tunnel = {
+    device: 'hedgerowabcdef',
+    host: '192.168.0.2',
+    mac: '02:00:00:00:00:01',
+    key: 'G',
+  };
+  const state = stateOf({
+    probeRoutes: [{ prefix: '10.0.9.0/24', via: '240.0.0.1', tunnel }],
+    sessions: { ...sessions, endpoints: new Map([['G', '192.0.2.9:61000']]) },
+  });
+  expect(state.tunnel?.peers).toEqual([
+    { key: 'G', allowed: ['fe80::200:0:1/128'], endpoint: '192.0.2.9:61000' },
+  ]);
+});
+
+it('writes only differences, and keeps an endpoint that had a handshake', async () => {
+  const kernel = new FakeKernel();
+  const rows = Object.entries({ roamed: 5, silent: 0, removed: 5 }).map(
+    ([key, handshake]) => `${key}\t(none)\t192.0.2.9:9\tfe80::1/128\t${handshake}\t0\t0\t25`,
+  );
+  kernel.outputs.set('wg show', ['secret\town\t4710\toff', ...rows].join('\n'));
+  const wanted = ['roamed', 'silent'].map((key) => ({
+    key,
+    allowed: ['fe80::1/128'],
+    endpoint: '192.0.2.2:4710',
+  }));
+  const [repair] = await planWireguardPeers(kernel, 'w', wanted);
+  expect(repair?.changes).toEqual([
+    'wg set w peer removed remove',
+    'wg set w peer silent endpoint 192.0.2.2:4710',
+  ]);
+});
