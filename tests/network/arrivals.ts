@@ -20,15 +20,3 @@ export async function arrivals(
   const counters = await shellIn(at, 'nft list table inet seen; nft delete table inet seen');
   return [...counters.matchAll(/packets (\d+)/g)].map(([, count]) => count !== '0');
 }
-
-/** Returns a command that prints how many echo requests of both families its network namespace has received or sent. */
-export function countEchoes(direction: 'In' | 'Out' = 'In'): string {
-  const program = `/^Icmp: In/ { for (i = 1; i <= NF; i++) if ($i == "${direction}Echos") at = i }
-    /^Icmp: [0-9]/ { sum += $at } /^Icmp6${direction}Echos/ { sum += $2 } END { print sum }`;
-  return `awk '${program}' /proc/net/snmp /proc/net/snmp6`;
-}
-
-/** Runs that command in a namespace. */
-export async function echoesIn(at: Namespace, direction?: 'In' | 'Out'): Promise<number> {
-  return Number(await shellIn(at, countEchoes(direction)));
-}

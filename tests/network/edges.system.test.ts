@@ -18,7 +18,7 @@ import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
-import { echoesIn } from './arrivals.ts';
+import { echoesIn } from '../support/echoes.ts';
 import { type Attached, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
 
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables', 'ping'] };
@@ -147,7 +147,8 @@ describe.skipIf(requires(needs))('the edges of a host', () => {
     test("Docker's closed networks stay closed, also across hosts", async () => {
       const close = (restriction: 'internal' | 'no-icc') =>
         apply({
-          closedBridges: ['10.0.0.0/16', 'fd00:a::/64'].map((subnet) => ({
+          probeRoutes,
+closedBridges: ['10.0.0.0/16', 'fd00:a::/64'].map((subnet) => ({
             device: 'br-a',
             subnet,
             restriction,

@@ -1,6 +1,6 @@
 // The machines and containers around a host that must stay out, and a record of what their packets reach.
 
-import { countEchoes, echoesIn } from '../network/arrivals.ts';
+import { countEchoes, echoesIn } from '../support/echoes.ts';
 import type { Host, Namespace } from '../support/namespaces.ts';
 import { type Subnets, shellIn } from '../support/subnets.ts';
 import type { BareHost } from './bareHost.ts';

@@ -1,7 +1,7 @@
 // Hedgerow changes nothing that is reachable, blocked, resolved or stopped on a host in use. The tests share the host, in order.
 
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { countEchoes } from '../network/arrivals.ts';
+import { countEchoes } from '../support/echoes.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';

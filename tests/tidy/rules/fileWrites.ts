@@ -23,6 +23,7 @@ const VOLATILE: readonly string[] = [
   `${AGENT}host/dns/hostsFiles.ts`,
   `${AGENT}host/dns/podmanLabels.ts`,
   `${AGENT}host/leaks/sandboxes.ts`,
+  `${AGENT}host/network/firewall/ownForwarding.ts`,
   `${AGENT}host/network/published.ts`,
   `${AGENT}integrations/docker/names.ts`,
   // This writes in a temporary directory.

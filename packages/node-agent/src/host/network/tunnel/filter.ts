@@ -1,5 +1,5 @@
 /** Limits a cluster's tunnel to the host addresses of its members. VXLAN authenticates nothing, so a forged source address still passes. */
-import { addressIn } from '../firewall/poolFilter.ts';
+import { isIP } from 'node:net';
 import type { NftTable } from '../kernel/nftables.ts';
 import { tunnelDevice, tunnelId } from './device.ts';
 
@@ -14,7 +14,10 @@ export function tunnelPackets(network: string, port: number): string {
  */
 export function tunnelFilter(network: string, port: number, hosts: readonly string[]): NftTable {
   const match = tunnelPackets(network, port);
-  const accepts = addressIn('saddr', hosts).map((from) => `${match} ${from} accept`);
+  const accepts = Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
+    const members = hosts.filter((host) => isIP(host) === family);
+    return members.length === 0 ? [] : `${match} ${ip} saddr { ${members.join(', ')} } accept`;
+  });
   const rules = [...accepts, `${match} drop`];
   return {
     name: tunnelDevice(network),
