@@ -9,7 +9,8 @@ import {
   simulate,
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { SharedNames } from '../../packages/node-agent/src/agent/runtime/sharedNames.ts';
 import { devicePool } from '../../packages/node-agent/src/testing/nameLog/pool.ts';
 import {
   sharedNames,
@@ -28,7 +29,23 @@ const moveDisk: FaultEvent = {
     return `${node.name} restarts on another disk`;
   },
 };
-const faultEvents = [...survivableFaultEvents, moveDisk, sharedNames];
+/** Keeps all but two members from becoming voters for a minute, by losing their messages of the name log. */
+const twoVoters: FaultEvent = {
+  name: 'twoVoters',
+  hourly: () => 0,
+  draw: () => [],
+  play(cluster) {
+    const muted = cluster.nodes.slice(2).map(({ member }) => member);
+    const { receive } = SharedNames.prototype;
+    const spy = vi.spyOn(SharedNames.prototype, 'receive');
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementation(function (this: SharedNames, from, frame) {
+      if (cluster.nowMs > 60_000 || !muted.includes(from)) receive.call(this, from, frame);
+    });
+    return 'only two members vote';
+  },
+};
+const faultEvents = [...survivableFaultEvents, moveDisk, twoVoters, sharedNames];
 
 function at(seconds: number, name: string, args?: Parameters<typeof action>[2]): Action {
   const event = faultEvents.find((each) => each.name === name);
@@ -104,4 +121,28 @@ it('reports the loss when the majority that had the latest names is force-forgot
     at(220, 'forgetUnsafe'),
   ];
   play(5, actions, ['S23: a majority of the voters was lost']);
+});
+
+it('reports the loss when one of two voters was forgotten unawares, and outlives all others', () => {
+  const actions = [
+    at(0, 'twoVoters'),
+    at(50, 'partition', { apart: [1], lastsMs: 200_000 }),
+    at(130, 'wrongForget', { node: 0, other: 1 }),
+    at(240, 'outage', { dying: 0b11101, rebooting: 0 }),
+    at(280, 'forgetUnsafe'),
+  ];
+  play(5, actions, ['S23: half of the voters and another member were lost']);
+});
+
+it.each([
+  [3, 'forget'],
+  [4, 'forgetUnsafe'],
+])('needs no import when %d voters shrink to two by %s, and then lose one', (nodes, removal) => {
+  const cluster = play(nodes, [
+    at(40, 'outage', { dying: 0b1100, rebooting: 0 }),
+    at(120, removal),
+    at(200, 'outage', { dying: 0b10, rebooting: 0 }),
+    at(280, 'forgetUnsafe'),
+  ]);
+  expect(linesWith(cluster, /has applied entry/).at(-1)).not.toMatch(/node[1-3]/);
 });

@@ -9,4 +9,12 @@ export const nameLog: readonly Regression[] = [
   existing('logLongerWins'),
   existing('logTakesAnySnapshot'),
   existing('logLeaveBlocked'),
+  {
+    name: 'logMissesCensus',
+    says: 'a forgotten voter that outlives all other members allocates from its outdated table',
+    patches: [
+      { file: 'nameLog/census.ts', search: 'mayHaveMissedCensus(replica) ||', replace: '' },
+    ],
+    test: ['../../../tests/sim/sharedNames.slow.test.ts', 'forgotten unawares'],
+  },
 ];

@@ -58,6 +58,7 @@ export function censusRows(
   const mayHaveLost =
     isMajorityLost(replica, table.voters) ||
     isMajorityLost(replica, votersIn(inherited) ?? []) ||
+    mayHaveMissedCensus(replica) ||
     (head.at.index === 0 && replica.view.isCreatorGone);
   const staying = electorate.voters.filter(({ member }) => !contact(replica, member)?.isLeaving);
   const voters = (staying.length > 0 ? staying : electorate.voters).slice(0, maxVoters);
@@ -71,4 +72,16 @@ export function censusRows(
 
 function isMajorityLost(replica: Replica, voters: readonly Voter[]): boolean {
   return isMajority(voters, (voter) => isLost(replica, voter));
+}
+
+/**
+ * True if a voter was lost together with a member that did not vote. Half of the voters decide nothing alone. With that
+ * member, however, they may have had the quorum to forget the other half, and then continued after a census of their own.
+ */
+function mayHaveMissedCensus(replica: Replica): boolean {
+  const { voters } = replica.storage.table;
+  return voters
+    .filter((voter) => isLost(replica, voter))
+    .flatMap(({ member }) => replica.view.lostWith?.(member) ?? [])
+    .some((other) => voters.every(({ member }) => member !== other));
 }

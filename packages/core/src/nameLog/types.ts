@@ -110,6 +110,8 @@ export interface NameLogView {
   readonly members: readonly MemberId[];
   /** Returns `forced` for a force-forgotten member, and `gone` for one that left, was forgotten or was revoked. */
   departure(member: MemberId): 'gone' | 'forced' | undefined;
+  /** Returns the force-forgotten or revoked members that may have kept running beside this one. Default: none. */
+  readonly lostWith?: (member: MemberId) => readonly MemberId[];
   /** The pools with `durable=only`, by name. */
   readonly pools: ReadonlyMap<string, BookPool>;
   /** True if the first owner of a `durable=only` pool has departed. The table may have been lost with that member. */

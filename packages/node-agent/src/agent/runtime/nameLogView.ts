@@ -25,6 +25,7 @@ export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView 
   return {
     members: [...known].filter((member) => departureOf(node, member) === undefined),
     departure: (member) => departureOf(node, member),
+    lostWith: (member) => lostWith(node, [...known], member),
     pools: new Map(pools.map((pool) => [pool.name, bookPool(pool)])),
     isCreatorGone: pools.some(({ name }) => isCreatorGone(node, name)),
     allReadValues: () => membersBelow(env, env.signer.member, valueLevel).length === 0,
@@ -37,6 +38,26 @@ function departureOf({ env }: ViewSources, member: MemberId): ReturnType<NameLog
   const { registers, admissions } = env.replica;
   if (registers.isOverridden(member)) return 'forced';
   return registers.isGone(member) || admissions.isRevoked(member) ? 'gone' : undefined;
+}
+
+/**
+ * The replicated set does not say when a member departed. A lost member's last guardians show who ran beside it, and
+ * leave out the members that it had outlived. If none are known, its fellow guardians of other registers count.
+ */
+function lostWith(
+  { env }: ViewSources,
+  known: readonly MemberId[],
+  lost: MemberId,
+): readonly MemberId[] {
+  const { registers, admissions } = env.replica;
+  const isRemovedUnsealed = (member: MemberId): boolean =>
+    registers.isOverridden(member) || (admissions.isRevoked(member) && !registers.isGone(member));
+  const guardians = registers.latest(lost)?.members.map(({ member }) => member);
+  if (guardians !== undefined) return guardians.filter(isRemovedUnsealed);
+  const guarded = known.filter((owner) => registers.hasKept(lost, owner));
+  return known
+    .filter(isRemovedUnsealed)
+    .filter((member) => guarded.some((owner) => registers.hasKept(member, owner)));
 }
 
 function isCreatorGone(node: ViewSources, pool: string): boolean {

@@ -110,7 +110,10 @@ export class NameSafety {
     );
   }
 
-  /** A table may become unverified only if a majority of its voters was lost, or a founder before it had voters. */
+  /**
+   * A table may become unverified only if a majority of its voters was lost, or half of them and a member that did not
+   * vote, or a founder before the table had voters.
+   */
   #checkLoss({ name }: Machine): void {
     if (this.#isExcused) return;
     const cluster = this.#cluster;
@@ -123,7 +126,21 @@ export class NameSafety {
     });
     const what = `the table of ${name} is unverified`;
     if (isExplained) this.#excuse('a majority of the voters was lost', what);
+    else if (this.#isHalfLostWithOther(isLost))
+      this.#excuse('half of the voters and another member were lost', what);
     else this.contradicted(`${what}, although a majority of the voters survived`);
+  }
+
+  #isHalfLostWithOther(isLost: (member: string) => boolean): boolean {
+    return [...this.#statuses].some(([{ isGone, replica }, { voters }]) => {
+      if (isGone || voters.length === 0) return false;
+      if (voters.filter(isLost).length * 2 < voters.length) return false;
+      return this.#cluster.nodes.some(
+        ({ member }) =>
+          !voters.includes(member) &&
+          (replica?.registers.isOverridden(member) || replica?.admissions.isRevoked(member)),
+      );
+    });
   }
 
   #excuse(limit: string, what: string): void {
