@@ -11,3 +11,7 @@ it.each(sample(Object.entries(handingOver), 5))('%s', (_, situation) => {
 it.each(sample(interruptions, 33))('at the step %s, survives a %s of the %s', (...interruption) => {
   expect(interrupted(interruption)(testing)).toBe(undefined);
 });
+
+it("accepts a VM's addresses from a holder that has reused a grant counter", () => {
+  expect(handingOver.holderGrantedTwice(testing)).toBe(undefined);
+});

@@ -104,7 +104,7 @@ export const accepting: readonly Mutant[] = [
     'silentAboutRepeats',
     'a repeated grant is not acknowledged',
     accept,
-    "  send(turn, from, { type: 'ack', counter: accepted });",
+    "  send(turn, from, { type: 'ack', counter: hasReusedCounter(turn, from) ? counter : accepted });",
     '  if (accepted < 0) return;',
   ),
   mutant(

@@ -1,5 +1,6 @@
 // Situations for the handover of a VM's address, with the files and the code of the plugin. Each says what is wrong, or nothing.
 import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
+import { equivocate } from '../../../packages/core/src/testing/events/malice.ts';
 import { lookAtNames } from '../../../packages/core/src/testing/machine/names.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { start } from './following.ts';
@@ -251,6 +252,27 @@ function targetForgotten(isGranted: boolean): (all: Testing) => string | undefin
     if (!isTakenFrom(made, 4 * minute)) return 'the address never came back into use';
     return made.problem ?? cluster.violation?.message;
   };
+}
+
+/** A double grant uses up the counter under which the holder then grants the first of the VM's two addresses. */
+function holderGrantedTwice(all: Testing): string | undefined {
+  const pools = [
+    { ...lan, prefix: '10.32.0.0/26' },
+    { ...lan6, prefix: 'fd00::/122' },
+  ];
+  const made = midway(all, { pools, tuning: { ...tuning, reserveBlocks: 2 } });
+  const { cluster, holder, target, other } = made;
+  const accepted = (): number => target.disk.register.estate.in[holder.member] ?? 0;
+  const before = accepted();
+  const nodes = [holder, target, other].map((node) => cluster.nodes.indexOf(node));
+  cluster.tried.add('equivocate');
+  equivocate.play(cluster, nodes);
+  wait(cluster, 2_000);
+  if (accepted() === before) return 'the situation does not come about: no counter is used up';
+  endPod(holder);
+  const problem = made.problem ?? whyNotSettled(made, target);
+  if (problem !== undefined) return problem;
+  return holder.disk.register.estate.outbox.length > 0 ? 'a grant stays in the outbox' : undefined;
 }
 
 /** The target dies. The VM goes on where it was, and migrates elsewhere. */
@@ -510,4 +532,5 @@ export const handingOver = {
   targetCutOff: unknownToTarget(startCutOff, 'refused'),
   targetMissedName: unknownToTarget(startWithoutHolder, 'refused'),
   guestNameDropped: unknownToTarget(startWithoutName, 'migrates'),
+  holderGrantedTwice,
 };

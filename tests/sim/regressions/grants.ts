@@ -377,4 +377,16 @@ export const grants: readonly Regression[] = [
     ],
     test: ['cluster/supply/search.test.ts', 'skips an offered block'],
   },
+  {
+    name: 'handoverTakenForRepeat',
+    says: "after a double grant, the target acknowledges the grant of a VM's address without accepting it",
+    patches: [
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: 'message.counter <= last && endsHandover(turn, from, message)',
+        replace: 'false',
+      },
+    ],
+    situation: 'holderGrantedTwice',
+  },
 ];

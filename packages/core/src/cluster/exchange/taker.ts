@@ -2,7 +2,8 @@
  * The recipient's side of a grant. The cases, in the order in which they are tried:
  *
  * 1. It is not for this node, not by its sender, not of whole blocks of a known pool, or not validly signed: ignored.
- * 2. Its counter is at or below the last accepted one: acknowledged again, if it is the grant that was accepted.
+ * 2. Its counter is at or below the last accepted one: acknowledged again, if it is the grant that was accepted. One
+ *   that ends a running handover cannot be that grant, and counts as the next one.
  * 3. Its counter is beyond the next one: the missing grants are requested. A gap is never accepted.
  * 4. It is the next one, and the replicated set shows that the sender owned the space: accepted by one write to the
  *   register. The following grant need not wait for that write, so the dozens that a leaving member sends can share
@@ -17,15 +18,29 @@ import { covers, overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
-import { type Change, stamp } from '../../estate/index.ts';
-import { promiseOf } from '../../estate/promises.ts';
+import { type Change, containing, stamp } from '../../estate/index.ts';
+import { isSameTarget, promiseOf } from '../../estate/promises.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
 import { mayAccept } from '../register/index.ts';
 import { askForDiff, isPublished, isSigned } from '../replication/index.ts';
-import { type Durable, estateOf, raise, send, sliceOf, type Turn } from '../state/index.ts';
-import { acceptedFrom, intend, isAcknowledging, lastAccepting } from '../writes/index.ts';
+import {
+  blockKey,
+  type Durable,
+  estateOf,
+  raise,
+  send,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
+import {
+  acceptedFrom,
+  intend,
+  isAccepting,
+  isAcknowledging,
+  lastAccepting,
+} from '../writes/index.ts';
 import { deferIfUnable, isFull } from './ability.ts';
 import { hasRoomFor, validBindings } from './durable.ts';
 import { isPremature, refuseTooOld } from './generations.ts';
@@ -43,10 +58,38 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   const accepted = estateOf(turn.state).in[from] ?? 0;
   const last = Math.max(accepted, lastAccepting(turn.state, from));
   const stored = acceptedFrom(turn.state, from);
-  if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
+  if (message.counter <= last && endsHandover(turn, from, message))
+    renumber(turn, from, message, last + 1);
+  else if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
   else if (message.counter > last + 1) askForMissing(turn, from, last);
   else if (message.counter === last + 1) judge(turn, from, message);
   // The remaining grant counters need no action, because this node is already writing those grants' acceptance.
+}
+
+/**
+ * True for the grant of a block that this node still borrows under the same promise. This node cannot have accepted it
+ * before, because that ends the loan, and each handover has a new id.
+ */
+function endsHandover(turn: Turn, from: MemberId, { record, promisedTo }: Grant): boolean {
+  const { state } = turn;
+  const { pool, prefix } = record.body;
+  const key = blockKey(pool, prefix);
+  const promise = state.handovers?.loans.get(key)?.promise;
+  if (promise?.holder !== from || state.blocks.get(key)?.phase !== 'borrowed') return false;
+  if (!isSameTarget(promisedTo, { member: state.member, id: promise.id })) return false;
+  const isHeld = containing(estateOf(state).holdings, pool, prefixOf(prefix)) !== undefined;
+  return !isHeld && !isPublished(turn, record);
+}
+
+/**
+ * Accepts a handover's grant under the next counter, because a Byzantine or rolled-back donor has used its counter
+ * twice. A mere acknowledgement would leave the address of a running VM in no register. The donor gains nothing, because
+ * it could have sent that counter itself.
+ */
+function renumber(turn: Turn, from: MemberId, message: Grant, counter: number): void {
+  if (isAccepting(turn.state, message.record, from)) return;
+  partnerOf(turn, from).hasReusedCounter = true;
+  judge(turn, from, { ...message, counter });
 }
 
 /**
@@ -83,7 +126,12 @@ export function isTakeable({ state, env }: Turn, record: SignedRecord): boolean 
 /**
  * Acknowledges a repeated grant. A different grant under an old counter means that the sender's disk was rolled back.
  */
-function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepted: number): void {
+function acknowledgeAgain(
+  turn: Turn,
+  from: MemberId,
+  { record, counter }: Grant,
+  accepted: number,
+): void {
   const { view } = turn.env.replica;
   const known = isPublished(turn, record);
   const verdict = known ? 'active' : view.assess(record);
@@ -95,7 +143,15 @@ function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepte
     return;
   }
   if (!known) intend(turn, { kind: 'publish', entries: [record] });
-  send(turn, from, { type: 'ack', counter: accepted });
+  send(turn, from, { type: 'ack', counter: hasReusedCounter(turn, from) ? counter : accepted });
+}
+
+/**
+ * True if this node's counter may be ahead of the donor's, so that it would acknowledge grants that have not arrived.
+ * Each grant is then acknowledged under the donor's counter, when the donor repeats it.
+ */
+function hasReusedCounter({ state }: Turn, from: MemberId): boolean {
+  return state.partners.get(from)?.hasReusedCounter === true;
 }
 
 /** Accepts, defers or refuses the grant that is next in the order of its donor's grant counter. */
@@ -182,6 +238,7 @@ export function acknowledge(
   update: Update | undefined,
 ): void {
   if (counter < (estateOf(turn.state).in[from] ?? 0)) return;
+  if (hasReusedCounter(turn, from)) return;
   const ack = { type: 'ack' as const, counter };
   const published = update && { update: turn.env.replica.sent(update) };
   send(turn, from, { ...ack, ...published, ...(turn.state.isLeaving && { isLeaving: true }) });

@@ -295,6 +295,8 @@ export interface Partner {
   readonly waitingGrants: Map<number, Extract<Message, { type: 'grant' }>>;
   /** When this node last asked the member to send missing grants again. */
   askedAgainAtMs: number;
+  /** Set once the member has sent a handover's grant under a counter that it had used before. */
+  hasReusedCounter?: true;
   /** True if this node has reread its register since the member claimed more grants than the register shows. */
   isDoubtRead: boolean;
   /** When the member last asked this node, by a `survey`, which blocks it could spare. */

@@ -82,7 +82,14 @@ function whyUnprotected({ node, address }: Pod): string | undefined {
   return `a VM on ${name} has ${block}, which is neither committed there nor promised to it`;
 }
 
-function isAccepted({ registers }: World, from: string, to: string, counter: number): boolean {
+function isAccepted(
+  { registers, liars }: World,
+  from: string,
+  to: string,
+  counter: number,
+): boolean {
+  // A Byzantine donor may have used the counter for another grant, so its promise counts until it leaves the outbox.
+  if (liars.has(from)) return false;
   return registers.of(to).some((estate) => (estate.in[from] ?? 0) >= counter);
 }
 
