@@ -18,6 +18,12 @@ function thirdMember(): TestNode {
   return node;
 }
 
+/** Requests an address that `a` owns, and returns the reason that the plugin would print. */
+function obstacleOf(node: TestNode): string | undefined {
+  node.take({ type: 'wanted', pool: pool.name, requested: '10.0.0.9/32' });
+  return [...node.turn().state.requests.values()][0]?.obstacle?.detail;
+}
+
 /** True if the node sends a request for a block that `a` owns. */
 function requestsBlock(node: TestNode): boolean {
   const turn = node.turn();
@@ -93,4 +99,20 @@ it('is granted a burst of blocks, and no more until it accepts the first', () =>
   expect(donor.estate.out).toEqual({ b: 2 });
   ask(3, 1);
   expect(donor.estate.out).toEqual({ b: 3 });
+});
+
+it('explains in plain words that a fixed address waits for guardians', () => {
+  const node = thirdMember();
+  node.meets('a', 'b');
+  expect(obstacleOf(node)).toBe('this host is still waiting for other hosts to back up its state');
+});
+
+it("explains the owner's refusal of a fixed address in plain words", () => {
+  const node = running({ member: 'b' });
+  node.meets('a');
+  obstacleOf(node);
+  const why = { reason: 'quota', cause: 'published', message: 'the donor …' } as const;
+  const hint = { left: 0, better: [] };
+  node.hears('a', { type: 'refusal', pool: pool.name, block: '10.0.0.0/26', hint, ...why });
+  expect(obstacleOf(node)).toBe('that host has moved too many addresses recently');
 });

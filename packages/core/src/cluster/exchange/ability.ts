@@ -21,16 +21,18 @@ export function isFull(estate: Estate): boolean {
   );
 }
 
-/** Why this node could accept no grant now, or undefined if it could. */
+/** Why this node could accept no grant now, or undefined if it could. Users read this when a fixed address is refused. */
 export function whyNotAccepting(turn: Turn): string | undefined {
   const { state } = turn;
-  if (state.quarantined) return 'this node is in quarantine';
-  if (!state.booted) return 'this node has not confirmed what it owns';
-  if (estateOf(state).sealed) return 'this node is no longer a member';
-  if (!canTake(state)) return 'this node cannot reach a quorum of its guardians';
-  if (isStorageFailing(turn)) return 'this node cannot write to its database';
-  if (isFull(estateOf(state))) return "this node's space is too fragmented";
-  return mayAccept(turn) ? undefined : "this node's register needs guardians first";
+  if (state.quarantined) return 'this host has stopped allocating, to avoid duplicate addresses';
+  if (!state.booted) return 'this host has not finished starting';
+  if (estateOf(state).sealed) return 'this host is no longer part of the cluster';
+  if (!canTake(state)) return 'this host reaches too few other hosts';
+  if (isStorageFailing(turn)) return 'this host cannot write to its database';
+  if (isFull(estateOf(state))) return "this host's addresses are too scattered for it to take more";
+  return mayAccept(turn)
+    ? undefined
+    : 'this host is still waiting for other hosts to back up its state';
 }
 
 /** True from a failed write until its retry has succeeded, or until nothing is left to write. */

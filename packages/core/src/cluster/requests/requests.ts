@@ -146,10 +146,25 @@ const answerMs = 1_200;
 
 const disputed = 'its ownership is disputed: see `hedgerow dispute ls`';
 
+/** Replaces the owner's message for the causes that it words in terms of the protocol. */
+const ownerRefusals: ReadonlyMap<string | undefined, string> = new Map([
+  ['donor', 'that host is starting, reaches too few others, or cannot write to its database'],
+  ['rereading', 'that host is checking which addresses it owns'],
+  ['fragmented', "that host's addresses are too scattered for it to split off another"],
+  ['pool', 'this host has reached its quota of this pool'],
+  ['partners', 'that host has exchanged addresses with too many hosts'],
+  ['published', 'that host has moved too many addresses recently'],
+  ['unaccepted', 'this host has not accepted the addresses that it was sent earlier'],
+  ['requester-removed', 'this host is no longer part of the cluster'],
+  ['fence-unconfirmed', 'the pool is being migrated, and this host has not confirmed that yet'],
+  ['ahead', 'that host seems to run on an outdated copy of its disk'],
+  ['behind', 'this host seems to run on an outdated copy of its disk'],
+]);
+
 /** Returns why this node can open no block of the pool for a requested address, or undefined if it can. */
 function whyNotHere({ state }: Turn, pool: Pool): string | undefined {
   if (pool.disabled === true) return 'the pool is disabled';
-  if (isOutsideZone(state, pool.name)) return "the pool does not serve this node's zone";
+  if (isOutsideZone(state, pool.name)) return "the pool does not serve this host's zone";
   if (state.isLeaving) return 'this host is leaving the cluster';
   if (!canTake(state)) return 'this host reaches too few other hosts';
   if (!mayOpen(state)) return 'this host has not finished starting';
@@ -189,7 +204,8 @@ function obstacleThere(turn: Turn, request: AddressRequest): Obstacle {
     return { kind: 'unreachable', detail: ofGuardian.message };
   }
   if (ofOwner === undefined) return { kind: 'pending' };
-  const { cause, message: detail } = ofOwner;
+  const { cause, message } = ofOwner;
+  const detail = ownerRefusals.get(cause) ?? message;
   if (cause === 'in-use' || cause === 'hold-down') return { kind: cause };
   return { kind: cause === 'cooldown' ? 'idle' : 'refused', detail };
 }
