@@ -111,7 +111,11 @@ describe('replicas that serve no containers', () => {
     expect(laptop).toHaveLength(2);
     expect(all).toEqual([laptop, laptop, laptop]);
     expect(must(await cedar.showClusterAddress(laptop[0] ?? '')).holder?.pod).toBe('laptop');
-    expect(must(await cedar.listClusterAddresses()).addresses).toHaveLength(2);
+    const page = must(await cedar.listClusterAddresses());
+    expect(page.addresses).toHaveLength(2);
+    expect(page.reachability?.map(({ member }) => member).sort()).toEqual(
+      [alder, birch, cedar].map(({ member }) => member).sort(),
+    );
     expect(must(await cedar.poolTotals())[0]).toMatchObject({ inUse: '1', free: '251' });
     expect(must(alder.aboutForget('birch')).owned).toEqual([]);
   });

@@ -19,6 +19,8 @@ const containers = {
   cedar: ['grafana', 'mailer', 'prometheus', 'worker'],
 };
 
+const pinning = ['--offline-blocks=1', '--pin-blocks=on'];
+
 describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map', () => {
   const cleanup = createCleanup();
   const agents = new Map<string, AgentProcess>();
@@ -58,7 +60,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map
     const pools = ['default=10.244.0.0/16', 'vpn=10.8.0.0/24,durable=only'];
     await formCluster(hosts, pools, ({ name, node }) => {
       if (name === 'alder') alder = node;
-      const agent = node.start('--ui', '127.0.0.1:0', '--leak-collection', 'off');
+      const agent = node.start('--ui', '127.0.0.1:0', '--leak-collection', 'off', ...pinning);
       agents.set(name, agent);
       return agent.untilReady();
     });
@@ -93,6 +95,11 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map
   it('leads from an address to its place on the map', async () => {
     await click(addresses.get('proxy'));
     await untilShown('.details dd', 'proxy');
+  });
+
+  it('shows the pins of every host', async () => {
+    for (const text of ['boots alone: 10.244.', 'birch: 10.244.', 'cedar: 10.244.'])
+      await untilShown('.pins p', text);
   });
 
   it('lists the names of a durable=only pool', async () => {

@@ -7,7 +7,7 @@ const signs = [
   ['resting', 'cooldown or hold-down'],
   ['reserved', 'reserved or closed'],
   ['silent', 'owner unreachable'],
-  ['pinned', 'pinned by this or a forgotten host'],
+  ['pinned', 'pinned by a host'],
   ['disputed', 'disputed'],
 ] as const;
 

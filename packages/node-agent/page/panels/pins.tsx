@@ -1,23 +1,45 @@
 /** The pinned blocks of the shown pool, in the words of `hedgerow status`. */
 import type { PinRow, Snapshot } from '../../src/api/map/snapshot.ts';
-import { listed } from '../../src/support/text.ts';
+import { listed, plural } from '../../src/support/text.ts';
 import { pinLines } from '../../src/wording/pins.ts';
+import { nameOf } from '../words/names.ts';
+
+/** The pins of more other hosts than this are folded away at first. */
+const mostUnfolded = 4;
 
 export function Pins({ snapshot, pool }: { readonly snapshot: Snapshot; readonly pool: string }) {
   const pins = Object.values(snapshot.pins)
     .map((pin) => ({ ...pin, blocks: pin.blocks.filter((block) => block.pool === pool) }))
     .filter(({ blocks }) => blocks.length > 0);
   if (pins.length === 0) return null;
+  const isOfPeer = (pin: PinRow): boolean =>
+    !('command' in pin) && snapshot.members[pin.member]?.health !== 'here';
+  const ofPeers = pins.filter(isOfPeer);
   return (
     <section class="pins">
       <h2>Pinned blocks</h2>
-      {pins.flatMap((pin) => linesOf(pin).map((line) => <p key={pin.member + line}>{line}</p>))}
+      {pins
+        .filter((pin) => !isOfPeer(pin))
+        .flatMap((pin) => linesOf(pin).map((line) => <p key={pin.member + line}>{line}</p>))}
+      {ofPeers.length > 0 && (
+        <details open={ofPeers.length <= mostUnfolded}>
+          <summary>Pinned by {plural(ofPeers.length, 'other host')}</summary>
+          {ofPeers.map((pin) => (
+            <p key={pin.member}>
+              {nameOf(snapshot, pin.member)}: {prefixesOf(pin)}
+            </p>
+          ))}
+        </details>
+      )}
     </section>
   );
 }
 
 function linesOf(pin: PinRow): readonly string[] {
   if ('command' in pin) return pinLines(pin);
-  const prefixes = listed(pin.blocks.map(({ prefix }) => prefix));
-  return [`This host can use these addresses even if it boots alone: ${prefixes}`];
+  return [`This host can use these addresses even if it boots alone: ${prefixesOf(pin)}`];
+}
+
+function prefixesOf({ blocks }: PinRow): string {
+  return listed(blocks.map(({ prefix }) => prefix));
 }

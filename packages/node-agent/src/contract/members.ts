@@ -1,6 +1,7 @@
 /** The reports and methods for members. */
 
 import type { Result } from '@hedgerow/core';
+import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type {
   AdmissionBody,
@@ -28,6 +29,8 @@ export interface MemberReport {
   readonly byName?: string;
   /** The guardians of its register as far as this node knows, and their quorum. */
   readonly guardians?: { readonly members: readonly MemberId[]; readonly quorum: number };
+  /** The blocks that the member has announced as pinned. Absent if there are none, or if it has departed. */
+  readonly pinned?: readonly { readonly pool: string; readonly prefix: Cidr }[];
 }
 
 /** What an authority signs to revoke a member. */

@@ -75,13 +75,25 @@ async function showOnOwner(parts: QueryNeeds, text: string): Promise<Result<Clus
   return ok({ ...placed, ...reported, reportedBy: owner.member });
 }
 
+/** The page of a cluster whose pools are all `durable=only`. This node has every name, so a silent member is not missing. */
+async function onlyPage(parts: QueryNeeds, name: string): Promise<Result<AddressPage>> {
+  if (name !== '') return sharedPage(parts, name);
+  const asked = knownMembers(parts).map(async (member) => {
+    const reply = await askMember(parts, member, { type: 'list', name });
+    if (typeof reply === 'string' || reply.unreachable === undefined) return [];
+    return [{ member, unreachable: reply.unreachable }];
+  });
+  const [page, reports] = await Promise.all([sharedPage(parts, name), Promise.all(asked)]);
+  return page.ok ? ok({ ...page.value, reachability: reports.flat() }) : page;
+}
+
 async function listPage(
   parts: QueryNeeds,
   name = '',
   cursor?: string,
 ): Promise<Result<AddressPage>> {
-  if (cursor === sharedCursor || (!cursor && containerPools(parts).length === 0))
-    return sharedPage(parts, name);
+  if (cursor === sharedCursor) return sharedPage(parts, name);
+  if (!cursor && containerPools(parts).length === 0) return onlyPage(parts, name);
   const from = cursor ? decode(cursors, Buffer.from(cursor, 'base64url')) : { last: '', open: [] };
   if (from === undefined)
     return refuse('bad-option', 'The cursor is not valid. Pass `next` of the previous page.');

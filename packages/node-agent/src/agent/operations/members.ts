@@ -50,6 +50,7 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
     if (standing === undefined) return [];
     const { role, by } = standing;
     const set = registers.latest(member);
+    const pinned = registers.isGone(member) ? [] : (env.replica.pins?.of(member)?.blocks ?? []);
     return [
       {
         ...namedIn(env, member),
@@ -59,6 +60,7 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
         dial: members.get(member)?.dial ?? [],
         ...(by === undefined ? {} : { by, byName: nameOf(by) }),
         ...(set === undefined ? {} : { guardians: guardiansIn(set) }),
+        ...(pinned.length > 0 && { pinned }),
       },
     ];
   });

@@ -21,7 +21,7 @@ export interface Snapshot {
   readonly pools: Rows<Pick<PoolMap, 'prefix' | 'blockLength'>>;
   /** The pools with `durable=only`, by name. They have no blocks and no owners. */
   readonly durablePools: Rows<Pick<PoolMap, 'prefix'>>;
-  /** The blocks that the serving node and forgotten members pin, by member. */
+  /** The blocks that current and forgotten members pin, by member. */
   readonly pins: Rows<PinRow>;
   /** The members, by id. */
   readonly members: Rows<MemberRow>;

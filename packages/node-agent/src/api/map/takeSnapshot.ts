@@ -34,7 +34,7 @@ export function statusTables(
   const durablePools = status.sharedNames?.pools ?? [];
   return {
     durablePools: Object.fromEntries(durablePools.map(({ name, prefix }) => [name, { prefix }])),
-    pins: pinRows(status),
+    pins: pinRows(status, members),
     members: memberRows(status, members, nowMs),
     blocks: Object.fromEntries(
       status.pools.flatMap(({ name, holdings }) =>
@@ -45,8 +45,14 @@ export function statusTables(
   };
 }
 
-function pinRows({ member, name, offline, pins = [] }: Status): Snapshot['pins'] {
-  const all = [{ member, name, blocks: offline?.pinned ?? [] }, ...pins];
+function pinRows(
+  { member, name, offline, pins = [] }: Status,
+  members: readonly MemberReport[],
+): Snapshot['pins'] {
+  const others = members
+    .filter((each) => each.member !== member)
+    .map((each) => ({ member: each.member, name: each.name, blocks: each.pinned ?? [] }));
+  const all = [{ member, name, blocks: offline?.pinned ?? [] }, ...others, ...pins];
   return Object.fromEntries(
     all.filter(({ blocks }) => blocks.length > 0).map((pin) => [pin.member, pin]),
   );
