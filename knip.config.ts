@@ -58,6 +58,7 @@ const config: KnipConfig = {
       entry: [
         ...programsIn('tests'),
         'generators/main.ts',
+        'support/prefetch.ts',
         'compat/{record,recordUp,surfaceRecord}.ts',
         // Started by the tests of large imports.
         'agents/largeImport.fixture.ts',

@@ -45,6 +45,9 @@ export async function reopenApt(folder, { type, suite, arch }) {
     // Otherwise apt prefers an installed version that is newer than the suite's, and cannot download it.
     'Dir::State::status': '/dev/null',
     'Dir::Cache': join(folder, 'archives'),
+    // Container images turn these off, and apt then parses the lists again for each command.
+    'Dir::Cache::pkgcache': 'pkgcache.bin',
+    'Dir::Cache::srcpkgcache': 'srcpkgcache.bin',
     'APT::Sandbox::User': userInfo().username,
     'Acquire::Languages': 'none',
     // Without this a mirror out of reach is a warning, and the next command blames the list of sources.
