@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { compileCache } from '../support/compileCache.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 
@@ -11,7 +12,10 @@ const flag = '--conditions=hedgerow-source';
 const timeoutMs = 600_000;
 
 async function demo(...args: readonly string[]): Promise<string> {
-  const { stdout } = await mustRun(process.execPath, [flag, program, ...args], { timeoutMs });
+  const { stdout } = await mustRun(process.execPath, [flag, program, ...args], {
+    env: compileCache,
+    timeoutMs,
+  });
   return stdout;
 }
 

@@ -11,9 +11,9 @@ import { until } from '../support/until.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-const library = new URL('../../packages/node-agent/src/index.ts', import.meta.url);
+/** Uses the built library, which loads much faster than the sources. */
 const program = `
-  import { must, openIpam } from '${library}';
+  import { must, openIpam } from '@hedgerow/node-agent';
   const print = (_, line) => console.log(line);
   const log = { debug() {}, info: print, warn: print, error: print };
   must(await openIpam({ ...JSON.parse(process.argv[1]), log }));
@@ -29,13 +29,10 @@ it('founds one cluster although all replicas are killed at each step', async () 
   ]) {
     const children = [0, 1, 2].map((at) => {
       const own = JSON.stringify({ ...options, stateDir: volume(at) });
-      return spawn(
-        process.execPath,
-        ['--conditions=hedgerow-source', '--input-type=module', '-e', program, own],
-        {
-          stdio: ['ignore', 'pipe', 'inherit'],
-        },
-      );
+      return spawn(process.execPath, ['--input-type=module', '-e', program, own], {
+        cwd: import.meta.dirname,
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
     });
     const killAll = () => {
       for (const child of children) child.kill('SIGKILL');

@@ -36,13 +36,14 @@ async function open(name: string, more: Partial<IpamOptions>): Promise<Ipam> {
   return ipam;
 }
 
-/** Opens a replica in a process of its own, which then runs `script`. */
+/** Opens a replica of the built library in a process of its own, which then runs `script`. */
 function spawnReplica(options: IpamOptions, script: string): ChildProcess {
   const program = `
-    import { must, openIpam } from '${new URL('../../packages/node-agent/src/index.ts', import.meta.url)}';
+    import { must, openIpam } from '@hedgerow/node-agent';
     const ipam = must(await openIpam(${JSON.stringify(options)}));
     ${script}`;
-  const child = spawn(process.execPath, ['-C', 'hedgerow-source', '-e', program], {
+  const child = spawn(process.execPath, ['-e', program], {
+    cwd: import.meta.dirname,
     stdio: 'inherit',
   });
   cleanup.add(`the process of ${options.name}`, () => void child.kill('SIGKILL'));

@@ -1,4 +1,5 @@
 // The library works on the lowest Node of each range in its `engines`. `node:sqlite` in particular differs between minor versions.
+// The system tier runs the oldest of them, and the soak tier runs all.
 
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { root } from '../../scripts/setup/paths.mjs';
 import { fetchNode } from '../../scripts/setup/tools.mjs';
 import { createCleanup } from '../support/cleanup.ts';
 import { run } from '../support/run.ts';
+import { sample } from '../support/sample.ts';
 import { createHome } from '../support/testNode.ts';
 
 const library = join(root, 'packages/node-agent');
@@ -19,7 +21,7 @@ const timeoutMs = 600_000;
 const cleanup = createCleanup();
 afterAll(() => cleanup.run());
 
-describe.each(lowest)('Node %s', { timeout: timeoutMs }, (version) => {
+describe.each(sample(lowest, lowest.length))('Node %s', { timeout: timeoutMs }, (version) => {
   let node = '';
   beforeAll(async () => {
     const advice = 'Check the network with `npm ping`.';

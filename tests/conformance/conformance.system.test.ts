@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { compileCache } from '../support/compileCache.ts';
 import { requires } from '../support/requires.ts';
 import { run } from '../support/run.ts';
 import { formatPage } from './page.ts';
@@ -43,7 +44,9 @@ describe.skipIf(requires({ binaries: needed }))('the published page', () => {
 describe('the command line', () => {
   const main = fileURLToPath(new URL('main.ts', import.meta.url));
   const suite = (...args: readonly string[]): ReturnType<typeof run> =>
-    run(process.execPath, ['--disable-warning=ExperimentalWarning', main, ...args]);
+    run(process.execPath, ['--disable-warning=ExperimentalWarning', main, ...args], {
+      env: compileCache,
+    });
   const config = fileURLToPath(new URL('subjects/static.json', import.meta.url));
 
   test.each([

@@ -23,6 +23,9 @@ import { spentTokens } from './spentTokens.ts';
 import { createStand, type Stand, settled, stateOf } from './stand.ts';
 import { tryAttack } from './trial.ts';
 
+/** The pause is shorter than an attack, so that ADDs meet each one. */
+const briefly = { seconds: 0.3, pauseMs: 250 };
+
 const cleanup = createCleanup();
 let stand: Stand;
 let node: TestNode;
@@ -38,7 +41,7 @@ async function attacked(
   identity?: Identity,
 ): Promise<'nothing' | 'entries' | 'blocks'> {
   const names = Object.keys(these);
-  const assault = { names, seconds: 0.3, ...(identity && { identity }) };
+  const assault = { names, ...briefly, ...(identity && { identity }) };
   const outcome = await tryAttack(cleanup, stand, assault);
   expect(Object.keys(outcome.struck)).toEqual(names);
   expect(Object.entries(outcome.struck).filter(([, count]) => count === 0)).toEqual([]);
@@ -138,7 +141,7 @@ it('whoever stole the node that ran `init` ends no member that lives, and inheri
     order: { ...stand.order, targets },
   };
   const identity = { member: key.member, seed, proof: [] };
-  const assault = { names: ['heirs'], seconds: 0.3, identity };
+  const assault = { names: ['heirs'], ...briefly, identity };
   const { struck, changed } = await tryAttack(cleanup, left, assault);
   expect(struck.heirs).toBeGreaterThan(0);
   // Its entries are taken, as those of any member, and mean nothing.

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { Cleanup } from '../support/cleanup.ts';
+import { compileCache } from '../support/compileCache.ts';
 import type { Order } from './attacks/attack.ts';
 
 /** An attack under way. */
@@ -36,6 +37,7 @@ export function startAttack(
   const program = fileURLToPath(new URL('attacker.ts', import.meta.url));
   const args = ['--conditions=hedgerow-source', program, names.join(), `${seconds}`];
   const child = spawn(process.execPath, [...args, JSON.stringify(order)], {
+    env: { ...process.env, ...compileCache },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   // It stands for another machine: its own work must not take the processor from those that it attacks.

@@ -1,5 +1,6 @@
 // One attack on a cluster, and what it did.
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
 import type { Identity } from './attacks/identity.ts';
@@ -25,13 +26,15 @@ export interface Assault {
   readonly seconds: number;
   /** Who attacks, where somebody let it in. */
   readonly identity?: Identity;
+  /** The pause between rounds of ADDs. Without one, a busy machine leaves almost no CPU time to the attacker. */
+  readonly pauseMs?: number;
 }
 
 /** Attacks for so many seconds, then waits until the agents agree and hold no more connections than before. */
 export async function tryAttack(
   cleanup: Cleanup,
   stand: Stand,
-  { names, seconds, identity }: Assault,
+  { names, seconds, identity, pauseMs = 0 }: Assault,
 ): Promise<Outcome> {
   const before = useOf(stand);
   const open = await openIn(stand);
@@ -54,6 +57,7 @@ export async function tryAttack(
   while (!isOver) {
     look();
     await addsOn(stand, 3);
+    await sleep(pauseMs);
   }
   const lastedMs = performance.now() - begunMs;
   const after = useOf(stand);

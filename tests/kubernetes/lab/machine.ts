@@ -38,13 +38,15 @@ export interface MachineOptions {
 export const patienceMs = 600_000;
 
 const systemPath = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
+/** Kubernetes and containerd collect garbage less often, which saves CPU time and costs memory. */
+const goSettings = { GOGC: '300' };
 const namespaces = ['--net', '--mount', '--pid', '--uts', '--ipc', '--cgroup'];
 
 /** Boots a machine that has no network interface but loopback. */
 export async function boot({ name, disk, path, env }: MachineOptions): Promise<Machine> {
   mkdirSync(disk, { recursive: true });
   const cgroups = createCgroups(`hedgerow-lab-${process.pid}-${name}`);
-  const variables = { PATH: [...path, ...systemPath].join(':'), HOME: disk, ...env };
+  const variables = { PATH: [...path, ...systemPath].join(':'), HOME: disk, ...goSettings, ...env };
   const clean = ['env', '-i', ...Object.entries(variables).map((pair) => pair.join('='))];
   const script = ['bash', join(import.meta.dirname, 'boot.sh'), name, disk];
   const unshare = ['unshare', ...namespaces, '--fork', '--mount-proc', ...clean, ...script];
