@@ -1,8 +1,11 @@
-import { join, matchesGlob } from 'node:path';
+import { matchesGlob, relative } from 'node:path';
 import { defineConfig, type TestUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { Admission } from './scripts/test/admission.ts';
 import { isolatedPool } from './scripts/test/isolatedPool.ts';
+import { startOrder } from './scripts/test/order.ts';
 import { testFiles } from './scripts/test/tiers.mjs';
+import { compileCache as env } from './tests/support/compileCache.ts';
 
 /**
  * Node loads these modules itself, once per worker, with a large young generation. Simulations then take a third less
@@ -18,11 +21,12 @@ const SHARED: TestUserConfig = {
   ],
 };
 
-/** Node's compile cache, for workers and the programs that they start. Not for `hosts`, whose agents run in sandboxes. */
-const env = { NODE_COMPILE_CACHE: join(import.meta.dirname, 'node_modules/.cache/compiled') };
-
 /** For quick tests, which download nothing and must not depend on what else runs on the machine. */
 const pool = isolatedPool('private');
+
+/** `hosts` and `processes` share one queue, which starts more files while CPU is idle. Vitest's own pool has no such queue. */
+const admission = new Admission();
+const mostFiles = pool === 'forks' ? 4 : 8;
 
 interface Kind {
   readonly name: string;
@@ -40,7 +44,6 @@ const KINDS: readonly Kind[] = [
       'packages/core/src/replica/published.test.ts',
       'packages/node-agent/src/agent/tasks/probeHoldDowns.test.ts',
       'packages/node-agent/src/agent/runtime/shell.test.ts',
-      'tests/agents/unavailable.slow.test.ts',
     ],
     options: { maxWorkers: 2, pool },
   },
@@ -64,12 +67,17 @@ const KINDS: readonly Kind[] = [
     patterns: ['**/*.{system,soak}.test.ts'],
     // Many polls here start a program, which at the default of 50 ms would occupy a core.
     options: {
-      maxWorkers: 4,
-      pool: isolatedPool('shared'),
+      maxWorkers: mostFiles,
+      pool: isolatedPool('shared', admission),
       expect: { poll: { timeout: 60_000, interval: 250 } },
     },
   },
-  { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool, env }, overlaps: true },
+  {
+    name: 'processes',
+    patterns: ['**'],
+    options: { maxWorkers: mostFiles, pool: isolatedPool('private', admission), env },
+    overlaps: true,
+  },
 ];
 
 const filesByKind = Map.groupBy<Kind | undefined, string>(
@@ -81,12 +89,15 @@ function kindOf(file: string): Kind | undefined {
   return KINDS.find(({ patterns }) => patterns.some((glob) => matchesGlob(file, glob)));
 }
 
-/** The Kubernetes cluster and the systemd hosts under faults take minutes, mostly waiting. They start first, so that the other files run meanwhile. */
-class ClusterFirst extends BaseSequencer {
+/** Reorders the files of `hosts`. The other kinds keep vitest's order. */
+class HostsSequencer extends BaseSequencer {
   override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
-    const isCluster = ({ moduleId }: TestSpecification): number =>
-      Number(/\/(kubernetes\/cluster|systemd\/hosts)\.system\.test\.ts$/.test(moduleId));
-    return (await super.sort(specifications)).sort((a, b) => isCluster(b) - isCluster(a));
+    const pathOf = ({ moduleId }: TestSpecification) => relative(import.meta.dirname, moduleId);
+    const all = await super.sort(specifications);
+    const hosts = all.filter(({ project }) => project.name === 'hosts');
+    const order = startOrder(hosts.map(pathOf));
+    hosts.sort((a, b) => order.indexOf(pathOf(a)) - order.indexOf(pathOf(b)));
+    return [...hosts, ...all.filter((each) => !hosts.includes(each))];
   }
 }
 
@@ -98,7 +109,7 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     globalSetup: ['tests/support/leftovers.ts'],
     setupFiles: ['tests/support/propertySeed.ts'],
-    sequence: { sequencer: ClusterFirst },
+    sequence: { sequencer: HostsSequencer },
     testTimeout: 600_000,
     hookTimeout: 480_000,
     projects: KINDS.map((kind, order) => ({

@@ -4,9 +4,15 @@
  */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { ForksPoolWorker, type PoolOptions, type PoolRunnerInitializer } from 'vitest/node';
+import {
+  ForksPoolWorker,
+  type PoolOptions,
+  type PoolRunnerInitializer,
+  type WorkerRequest,
+} from 'vitest/node';
 import { root } from '../setup/paths.mjs';
 import { say } from '../setup/progress.mjs';
+import type { Admission } from './admission.ts';
 
 /** `private` also hides the machine's interfaces, routes and ports. Tests that download something need `shared`. */
 type Network = 'private' | 'shared';
@@ -41,17 +47,51 @@ class IsolatedWorker extends ForksPoolWorker {
   }
 }
 
-/** Falls back to the shared network, and then to vitest's own pool, where the machine allows no more. */
-export function isolatedPool(network: Network): PoolRunnerInitializer | 'forks' {
+/** Runs one file, once that is admitted. It holds back the request to run, because vitest limits how long `start` may take. */
+class QueuedWorker extends IsolatedWorker {
+  readonly #admitted: Promise<void>;
+  #leave = (): void => {};
+
+  constructor(options: PoolOptions, network: Network, admission: Admission) {
+    super(options, network);
+    this.#admitted = new Promise((resolve) => {
+      this.#leave = admission.enter(resolve);
+    });
+  }
+
+  override send(message: WorkerRequest): void {
+    if (message.type === 'stop') this.#leave();
+    if (message.type === 'run') void this.#admitted.then(() => super.send(message));
+    else super.send(message);
+  }
+
+  /** After a crash, vitest calls this without a request to stop. */
+  override stop(): Promise<void> {
+    this.#leave();
+    return super.stop();
+  }
+}
+
+/**
+ * Falls back to the shared network, and then to vitest's own pool, where the machine allows no more. With `admission`, each file
+ * needs a worker of its own.
+ */
+export function isolatedPool(
+  network: Network,
+  admission?: Admission,
+): PoolRunnerInitializer | 'forks' {
   const trial = spawnSync('unshare', [...unshareArguments(network), 'true'], { encoding: 'utf8' });
   if (trial.status === 0) {
     return {
       name: 'isolated',
-      createPoolWorker: (options) => new IsolatedWorker(options, network),
+      createPoolWorker: (options) =>
+        admission
+          ? new QueuedWorker(options, network, admission)
+          : new IsolatedWorker(options, network),
     };
   }
   if (network === 'shared') return 'forks';
   const reason = trial.error?.message ?? trial.stderr.trim();
   say(`cannot isolate the tests from this machine, whose addresses may disturb them: ${reason}`);
-  return isolatedPool('shared');
+  return isolatedPool('shared', admission);
 }

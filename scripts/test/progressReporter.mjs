@@ -1,11 +1,13 @@
 // A vitest reporter that shows where the time goes: a running total in logs and pipes, and the slowest files at the end.
 
+import { cpus } from 'node:os';
 import { say } from '../setup/progress.mjs';
+import { machineIdleMs } from './admission.ts';
 
 const EVERY_MS = 30_000;
 const SLOWEST = 15;
 
-/** Prints how many test files have finished, every 30 seconds, and then the time of each. The quick tier lists only the slowest. */
+/** Prints how many test files have finished and how idle the CPU was, every 30 seconds, and then the time of each. The quick tier lists only the slowest. */
 export default class ProgressReporter {
   #finished = 0;
   #timer;
@@ -13,9 +15,13 @@ export default class ProgressReporter {
   onTestRunStart(files) {
     if (process.stdout.isTTY) return;
     const began = Date.now();
+    let idleBeforeMs = machineIdleMs();
     this.#timer = setInterval(() => {
       const seconds = Math.round((Date.now() - began) / 1000);
-      say(`${this.#finished} of ${files.length} test files finished after ${seconds} s`);
+      const idleMs = machineIdleMs() - idleBeforeMs;
+      idleBeforeMs += idleMs;
+      const idle = `CPU ${Math.round((100 * idleMs) / (EVERY_MS * cpus().length))} % idle`;
+      say(`${this.#finished} of ${files.length} test files finished after ${seconds} s; ${idle}`);
     }, EVERY_MS).unref();
   }
 

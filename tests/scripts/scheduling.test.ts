@@ -1,0 +1,60 @@
+// When test files start, and in which order.
+
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { Admission } from '../../scripts/test/admission.ts';
+import { HEAVY, LONGEST, startOrder } from '../../scripts/test/order.ts';
+import { testFiles } from '../../scripts/test/tiers.mjs';
+
+describe('the admission of six files', () => {
+  let idleMs: number;
+  let started: number[];
+  let leave: readonly (() => void)[];
+
+  beforeEach(() => {
+    vi.useFakeTimers();
+    idleMs = 0;
+    started = [];
+    const admission = new Admission(() => idleMs);
+    leave = Array.from({ length: 6 }, (_, at) => admission.enter(() => started.push(at)));
+  });
+  afterEach(() => vi.useRealTimers());
+
+  it('keeps three running on a busy machine', () => {
+    vi.advanceTimersByTime(60_000);
+    expect(started).toEqual([0, 1, 2]);
+    leave[1]?.();
+    leave[1]?.();
+    expect(started).toEqual([0, 1, 2, 3]);
+  });
+
+  it('starts one more after idle time, and does not replace it on a busy machine', () => {
+    vi.advanceTimersByTime(60_000);
+    idleMs += 4_000;
+    vi.advanceTimersByTime(60_000);
+    expect(started).toEqual([0, 1, 2, 3]);
+    leave[3]?.();
+    expect(started).toEqual([0, 1, 2, 3]);
+  });
+
+  it('passes over a file that left while it waited', () => {
+    leave[3]?.();
+    leave[0]?.();
+    expect(started).toEqual([0, 1, 2, 4]);
+  });
+});
+
+describe('the order of the system tier', () => {
+  const files: readonly string[] = testFiles('system');
+
+  it('has every file once, also in a selection', () => {
+    for (const selected of [files, HEAVY, files.slice(0, 1)])
+      expect(startOrder(selected).toSorted()).toEqual(selected.toSorted());
+  });
+
+  it('begins with the longest files, and keeps the heavy ones apart', () => {
+    const order = startOrder(files);
+    expect(order.slice(0, LONGEST.length)).toEqual(LONGEST);
+    expect(order.filter((file) => HEAVY.includes(file))).toEqual(HEAVY);
+    for (const file of HEAVY) expect(HEAVY).not.toContain(order[order.indexOf(file) + 1]);
+  });
+});
