@@ -13,12 +13,12 @@ import {
 } from '../../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../../packages/node-agent/src/host/network/testKernel.ts';
 import { createCleanup } from '../support/cleanup.ts';
+import { echoesIn } from '../support/echoes.ts';
 import type { Namespace } from '../support/namespaces.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
-import { echoesIn } from '../support/echoes.ts';
 import { type Attached, createEdgeHost, type EdgeHost, edgePools } from './edgeHost.ts';
 
 const needs = { root: true, netns: true, binaries: ['nft', 'iptables', 'ping'] };
@@ -148,7 +148,7 @@ describe.skipIf(requires(needs))('the edges of a host', () => {
       const close = (restriction: 'internal' | 'no-icc') =>
         apply({
           probeRoutes,
-closedBridges: ['10.0.0.0/16', 'fd00:a::/64'].map((subnet) => ({
+          closedBridges: ['10.0.0.0/16', 'fd00:a::/64'].map((subnet) => ({
             device: 'br-a',
             subnet,
             restriction,

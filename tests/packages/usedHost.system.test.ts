@@ -1,8 +1,8 @@
 // Hedgerow changes nothing that is reachable, blocked, resolved or stopped on a host in use. The tests share the host, in order.
 
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { countEchoes } from '../support/echoes.ts';
 import { createCleanup } from '../support/cleanup.ts';
+import { countEchoes } from '../support/echoes.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { isSoak } from '../support/sample.ts';
