@@ -74,7 +74,7 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
     oldPackage = await releasePackage(release);
     host = await createUsedHost(cleanup, debian);
     expect(await host.record()).toEqual(undisturbed);
-    await expect.poll(host.reach, patience).toEqual(usualReach);
+    expect(await host.reach()).toEqual(usualReach);
   }, 1_800_000);
   afterEach(async () => {
     if (hasFirewall) expect(await host.record()).toEqual(undisturbed);
