@@ -25,10 +25,13 @@ export function withAuthorityKey(
 }
 
 /**
- * Loads the authority key that `--authority-key` names, or else the one in the state directory. Codes: `usage`, and
- * those of a key file. `key-missing` means that the flag is absent and the state directory has no key.
+ * Loads the authority key that `--authority-key` names, or else the one at `defaultPath` or in the state directory.
+ * Codes: `usage`, and those of a key file. `key-missing` means that the flag is absent and no key is there.
  */
-export async function authorityOf(context: CommandContext): Promise<Result<Signer>> {
+export async function authorityOf(
+  context: CommandContext,
+  defaultPath?: string,
+): Promise<Result<Signer>> {
   const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
   const [{ authorityKeyPath }, { loadAuthorityKey, signerOf }] = await Promise.all([
     import('../agent/index.ts'),
@@ -36,7 +39,7 @@ export async function authorityOf(context: CommandContext): Promise<Result<Signe
   ]);
   const streamed = await streamedKey(context);
   if (streamed !== undefined) return streamed.ok ? ok(signerOf(streamed.value)) : streamed;
-  const named = authorityKey ?? authorityKeyPath(context.config.state);
+  const named = authorityKey ?? defaultPath ?? authorityKeyPath(context.config.state);
   // Follow a symbolic link, because Kubernetes mounts the files of a Secret as links. Loading the key still checks the
   // owner and mode of the link's target.
   const isLink = existsSync(named) && lstatSync(named).isSymbolicLink();

@@ -10,6 +10,7 @@ import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
 import { forceCommand, keyLostText } from '../wording/removals.ts';
 import type { Caller, CommandContext } from './commands/types.ts';
+import { mountedKeyFile } from './config/places.ts';
 import { runbookPath } from './manual.ts';
 
 /** Every message about a force-forget includes this on a host that lacks the authority key. */
@@ -26,6 +27,12 @@ export async function storedKeyPath({ config }: Caller): Promise<string | undefi
   const { authorityKeyPath } = await import('../agent/index.ts');
   const path = authorityKeyPath(config.state);
   return existsSync(path) ? path : undefined;
+}
+
+/** Returns the key that a force-forget uses without `--authority-key`: the stored one, or that of the manager's pod. */
+export async function forceKeyPath(caller: Caller): Promise<string | undefined> {
+  const stored = await storedKeyPath(caller);
+  return stored ?? (existsSync(mountedKeyFile) ? mountedKeyFile : undefined);
 }
 
 /**
@@ -73,7 +80,7 @@ export async function checkQuorum(
   if (preview === undefined || preview.forceWith.length === 0) return ok(undefined);
   // Do not refuse with `--yes`, because a script may start a `forget` that waits for the guardians to return.
   if (yes && preview.hasGuardians) return ok(undefined);
-  const isKeyStored = (await storedKeyPath(context)) !== undefined;
+  const isKeyStored = (await forceKeyPath(context)) !== undefined;
   const command = forceCommand(preview.forceWith, isKeyStored);
   const why = notForgotten('needs-force', { member: nameOrId(report), command });
   if (isKeyStored || authorityKey) return refusedBecause(report, why);

@@ -34,7 +34,9 @@ export async function waitOutContact(
 
 function contactLeftMs({ preview, isConnected }: ForgetReport): number {
   // Do not wait for a force-forget once the member's connection has timed out, because it asks no guardian.
-  if (preview?.forceWith.length && !isConnected && !preview.forceObstacle) return 0;
+  const isForced = preview !== undefined && preview.forceWith.length > 0 && !isConnected;
+  // Without guardians, waiting removes no obstacle. The obstacle may be another member that the same command names.
+  if (isForced && (!preview.forceObstacle || !preview.hasGuardians)) return 0;
   return preview?.contactLeftMs ?? 0;
 }
 

@@ -15,3 +15,10 @@ test.each([
   expect(inValuesFor({ ...pod, HELM_RELEASE: 'hedgerow' })(advice)).toMatch(expected);
   expect(inValuesFor(pod)(advice)).toBe(advice);
 });
+
+test('names a runbook by its path in the repository only in a pod', () => {
+  const installed = 'Runbook: /usr/share/doc/hedgerow/docs/runbooks/clone.md';
+  for (const env of [pod, { ...pod, HELM_RELEASE: 'hedgerow' }])
+    expect(inValuesFor(env)(installed)).toBe('Runbook: docs/runbooks/clone.md');
+  expect(inValuesFor({})(installed)).toBe(installed);
+});

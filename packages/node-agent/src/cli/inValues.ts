@@ -1,4 +1,4 @@
-/** Adapts advice to the pods of the Helm chart, where values own the agents' options and the pools. */
+/** Adapts advice to Kubernetes pods. In those of the Helm chart, values own the agents' options and the pools. */
 
 const optionAdvice = [
   /(?:re)?start (?:the|this) agents? with --(routes|forwarding|hold-down-probe) ([\w-]+)/g,
@@ -9,11 +9,17 @@ const optionAdvice = [
 const poolAdvice =
   /([`"])hedgerow pool (?:add|set|grow) [^`"]*\1|run:? hedgerow pool set( \S+){2,4}$/gm;
 
-/** Returns the function that adapts a text. It changes nothing outside the chart's pods, which have the variable HELM_RELEASE. */
+/** Returns the function that adapts a text. It changes nothing outside a pod. The chart's pods have the variable HELM_RELEASE. */
 export function inValuesFor(
   env: Readonly<Record<string, string | undefined>>,
 ): (text: string) => string {
-  return env['HELM_RELEASE'] && env['KUBERNETES_SERVICE_HOST'] ? inValues : (text) => text;
+  if (!env['KUBERNETES_SERVICE_HOST']) return (text) => text;
+  return env['HELM_RELEASE'] ? (text) => inValues(inRepository(text)) : inRepository;
+}
+
+/** Names the manual's pages as in the repository, because the image has no program that shows a file. */
+function inRepository(text: string): string {
+  return text.replaceAll('/usr/share/doc/hedgerow/docs/', 'docs/');
 }
 
 function inValues(text: string): string {

@@ -5,7 +5,7 @@ import type { RecoveryStatus, Status } from '../contract/status.ts';
 import { isOutage, outageRoster, outageSteps } from '../wording/outageSteps.ts';
 import { chooseRemovals, mostHosts, type Removals, type Roster } from '../wording/removals.ts';
 import type { Caller } from './commands/types.ts';
-import { storedKeyPath } from './forgetAdvice.ts';
+import { forceKeyPath } from './forgetAdvice.ts';
 import { runbookPath } from './manual.ts';
 
 /** Returns the steps of `outageSteps` if missing hosts are the only fault, and otherwise the agent's plan. */
@@ -21,7 +21,7 @@ export async function stepsToShow(
   const roster = outageRoster(status, members.value);
   if (roster === undefined) return plan;
   const removals = await removalsOf(caller.config.run, roster);
-  const isKeyStored = (await storedKeyPath(caller)) !== undefined;
+  const isKeyStored = (await forceKeyPath(caller)) !== undefined;
   return outageSteps(roster, removals, { isKeyStored, isVerbose, locate: runbookPath });
 }
 

@@ -18,6 +18,7 @@ import {
   checkPreview,
   checkQuorum,
   findLost,
+  forceKeyPath,
   keyLost,
   keyNeeded,
   storedKeyPath,
@@ -188,7 +189,7 @@ async function ordersOf(
   context: CommandContext,
   lost: Reports,
 ): Promise<Result<{ readonly unsafe: { readonly orders: readonly Encoded<GiveUpOrder>[] } }>> {
-  const signer = await authorityOf(context);
+  const signer = await authorityOf(context, await forceKeyPath(context));
   if (!signer.ok && signer.error.code === 'key-missing')
     return refuse('key-missing', `Nothing was changed. ${keyNeeded}\n${keyLost()}`);
   if (!signer.ok) return signer;

@@ -11,3 +11,6 @@ export const upConfigFile = '/etc/hedgerow/up.yaml';
 
 /** The last file that `hedgerow up` writes, so its presence shows that `up` has finished. */
 export const upDoneFile = '/etc/hedgerow/up.done';
+
+/** Where the Kubernetes manager's pod mounts the authority key. */
+export const mountedKeyFile: string = '/etc/hedgerow-authority/authority.key';

@@ -11,6 +11,7 @@ import type { NodeAlarm } from '../../contract/status.ts';
 import { createAlarmPoll, createReporter, sayOnce } from '../controller/index.ts';
 import { hasReadyManager, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
 import { writeConditions } from './conditions.ts';
+import { createDrainLog, type DrainLog } from './drainLog.ts';
 import { type ForgetCommand, lossProblems } from './problems.ts';
 import { planRemoval, type Remover, removeDestroyed } from './removal.ts';
 import { type Roster, updateRoster } from './roster.ts';
@@ -42,6 +43,7 @@ interface Following {
 
 interface Run extends FollowOptions {
   readonly nodes: Following['nodes'];
+  readonly logDrains: DrainLog;
   /** The roster as it was last read or written. */
   stored: Roster | undefined;
   isRosterRead: boolean;
@@ -71,6 +73,7 @@ export function followNodes(options: FollowOptions): Following {
   const run: Run = {
     ...options,
     nodes: watchNodes(client, signal, warn, { onChange: () => run.wake.abort() }),
+    logDrains: createDrainLog(log),
     stored: undefined,
     isRosterRead: false,
     view: undefined,
@@ -111,14 +114,17 @@ async function orderDrains(run: Run): Promise<Result<unknown>> {
   const read = nodes ? await readView(run.runDir, nodes, run.stored) : ok(undefined);
   run.view = read.ok ? read.value : undefined;
   if (run.view === undefined) return read;
+  const { members } = run.view;
   const draining: MemberId[] = [];
   const deleted: MemberId[] = [];
-  for (const { member, name, isGone } of run.view.members) {
+  for (const { member, name, isGone } of members) {
     if (isGone) continue;
     if (run.view.deleted.has(member)) deleted.push(member);
     else if (run.view.nodes.get(name)?.isDraining) draining.push(member);
   }
-  return callAgent(run.runDir, 'POST /v1/drains', { draining, deleted });
+  const report = await callAgent(run.runDir, 'POST /v1/drains', { draining, deleted });
+  if (report.ok) run.logDrains(report.value, members);
+  return report;
 }
 
 async function keepRecording(run: Run): Promise<void> {

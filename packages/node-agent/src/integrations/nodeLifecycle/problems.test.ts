@@ -21,3 +21,13 @@ test('a node without a quorum gets one force-forget for all silent members', () 
     a: { code: 'no-quorum', message: expect.stringContaining('`force b,c`') },
   });
 });
+
+test('a force-forget for a deleted member names the owner, the lost quorum and the risk', () => {
+  const view = viewOf([silent('b'), silent('c')], ['a'], threeNodes);
+  const alone = member('a', { guardians: { members: ['a'], quorum: 1 } });
+  const members = [alone, silent('b'), silent('c')];
+  expect(lossProblems({ ...view, members }, ['c'], command).get('a')).toEqual({
+    code: 'node-deleted',
+    message: expect.stringMatching(/^no answer from c\. A quorum is lost.*`force b,c`.*Risk: /),
+  });
+});

@@ -18,10 +18,11 @@ export function lossProblems(
 ): ReadonlyMap<string, NodeAlarm> {
   const silent = silentIn(view);
   const forced = membersToForce(view, silent);
+  const names = (members: readonly MemberId[]): string =>
+    listed(view.members.filter(({ member }) => members.includes(member)).map(nameOrId));
   const advice = (members: readonly MemberId[]): string => {
-    const named = view.members.filter(({ member }) => members.includes(member));
     const command = forgetCommand(members, members === forced);
-    return `no answer from ${listed(named.map(nameOrId))}. If each such machine is destroyed, run \`${command}\`; if one still runs pods, that duplicates addresses`;
+    return `If each such machine is destroyed, run \`${command}\`, which can take 5 minutes. Risk: this cannot be undone, and if one still runs pods, two pods can get the same address`;
   };
   const problems = new Map<string, NodeAlarm>();
   const stranded = view.members.filter(
@@ -31,12 +32,15 @@ export function lossProblems(
     (each) => each.guardians && missedGuardians(each, silent).length === 0,
   );
   if (stranded.length > 0) {
-    const message = advice(plain ? [plain.member] : forced);
+    const message = plain
+      ? `no answer from ${nameOrId(plain)}. ${advice([plain.member])}`
+      : `no answer from ${listed(stranded.map(nameOrId))}. A quorum is lost, so only a force-forget of ${names(forced)} can reclaim the addresses. ${advice(forced)}`;
     problems.set(view.status.name, { code: 'node-deleted', message });
   }
   for (const each of view.members) {
     if (silent.has(each.member) || missedGuardians(each, silent).length === 0) continue;
-    problems.set(each.name, { code: 'no-quorum', message: advice(forced) });
+    const message = `no answer from ${names(forced)}. ${advice(forced)}`;
+    problems.set(each.name, { code: 'no-quorum', message });
   }
   return problems;
 }

@@ -6,6 +6,7 @@ import { runController } from '../../../integrations/controller/index.ts';
 import { openKubernetes } from '../../../integrations/kubernetes/index.ts';
 import { followNodes, rosterSecretOf } from '../../../integrations/nodeLifecycle/index.ts';
 import { inText } from '../../authority.ts';
+import { mountedKeyFile } from '../../config/places.ts';
 import { inValuesFor } from '../../inValues.ts';
 import { orderFromSecret, signerIn } from './secrets.ts';
 import type { Manager } from './setting.ts';
@@ -71,6 +72,6 @@ const mostNamed = 6;
 /** It names ids, because a new member can take a name before the operator reads the Event. */
 function forgetCommand(members: readonly string[], isForced: boolean): string {
   if (members.length > mostNamed) return 'hedgerow doctor';
-  const force = isForced ? ' --unsafe --authority-key /etc/hedgerow-authority/authority.key' : '';
+  const force = isForced ? ` --unsafe --authority-key ${mountedKeyFile}` : '';
   return `hedgerow forget ${members.join(' ')} --now --wait --yes${force}`;
 }
