@@ -45,5 +45,8 @@ fi
 
 # Tests name files in shared folders after their process id, so the worker gets an id that is unique on the machine.
 { echo $((outside_pid - 1)) >/proc/sys/kernel/ns_last_pid; } 2>/dev/null || :
-"$@"
-exit
+# Linux can share the CPU between sessions, and each service of a test host has one. In a common session, the other files would starve.
+setsid "$@" &
+# Ctrl-C does not reach that session, but the end of process 1 ends it.
+trap 'exit 1' HUP INT TERM
+wait $!
