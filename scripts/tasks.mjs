@@ -37,7 +37,7 @@ const TASKS = {
   api: (tools, args) => run(tools, 'tests/generators/main.ts', args),
   surface: (tools, args) => run(tools, 'tests/compat/surfaceRecord.ts', args),
   example: runExample,
-  prefetch: (tools) => run(tools, 'tests/support/prefetch.ts', []),
+  prefetch: (tools) => run(tools, 'tests/prefetch.ts', []),
   prepare,
   release: (tools, args) => run(tools, 'scripts/release/main.ts', args),
   setup: installHook,
