@@ -170,7 +170,6 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
     await birch.join(JSON.parse(await host.sh('hedgerow token create --json')).token);
     const agent = birch.start('--routes', 'vxlan');
     const asMember = ['a removed host > a Docker container', 'a removed host > a CNI container'];
-    await agent.untilReady();
     await expect.poll(host.reach, patience).toEqual([...usualReach, ...asMember]);
     // Its tunnel and routes stay.
     await agent.kill();

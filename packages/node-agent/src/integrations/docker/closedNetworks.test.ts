@@ -1,0 +1,52 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { readClosedBridges, watchClosedBridges } from '../../host/network/index.ts';
+import { ClosedNetworks } from './closedNetworks.ts';
+
+function network(Subnet: string, more: object = {}): object {
+  const IPAM = { Driver: 'hedgerow', Config: [{ Subnet }] };
+  return { Id: '0123456789abcdef', Driver: 'bridge', IPAM, ...more };
+}
+
+test('the agent learns of closed networks once they exist, and keeps them while Docker fails', async () => {
+  const stateDir = mkdtempSync(join(tmpdir(), 'closed-'));
+  const engine = join(stateDir, 'engine');
+  const Options = {
+    'com.docker.network.bridge.name': 'apart',
+    'com.docker.network.bridge.enable_icc': 'False',
+  };
+  const created = [
+    network('10.1.0.0/16', { Internal: true }),
+    network('10.2.0.0/16', { Options }),
+    network('10.3.0.0/16'),
+    network('10.4.0.0/16', { Internal: true, Driver: 'macvlan' }),
+  ];
+  const answers = ['[]', JSON.stringify(created), 'no JSON', '[]'];
+  const server = createServer((_request, response) => response.end(answers.shift()));
+  await once(server.listen(engine), 'listening');
+  const onChange = vi.fn();
+  const watch = watchClosedBridges(stateDir, onChange);
+  onTestFinished(() => {
+    watch.close();
+    server.close();
+    rmSync(stateDir, { recursive: true });
+  });
+  const closed = new ClosedNetworks(
+    { stateDir, engine, log: { warn: vi.fn() } },
+    new AbortController().signal,
+  );
+
+  await closed.follow('10.1.0.0/16');
+  await expect.poll(() => onChange).toHaveBeenCalled();
+  await closed.refresh();
+  expect(readClosedBridges(stateDir)).toEqual([
+    { device: 'apart', subnet: '10.2.0.0/16', restriction: 'no-icc' },
+    { device: 'br-0123456789ab', subnet: '10.1.0.0/16', restriction: 'internal' },
+  ]);
+  await closed.refresh();
+  expect(readClosedBridges(stateDir)).toEqual([]);
+});
