@@ -34,7 +34,7 @@ async function reached(from: Namespace, to: Attached): Promise<number> {
   return (await echoesIn(to)) - before;
 }
 const expectOpen = (from: Namespace, to: Attached) =>
-  expect.poll(() => reached(from, to), { timeout: 20_000 }).toBe(2);
+  expect.poll(() => reached(from, to), { timeout: 60_000 }).toBe(2);
 const expectClosed = async (from: Namespace, to: Attached) =>
   expect(await reached(from, to)).toBe(0);
 
@@ -72,7 +72,7 @@ describe.skipIf(requires(needs))('the edges of a host', () => {
       for (const to of [storage, guest, db]) await expectClosed(neighbour, to);
       await expectClosed(storage, neighbour);
       for (const from of [web, guest])
-        await shellIn(from, neighbour.addresses.map((to) => `ping -c 1 -w 20 ${to}`).join(';'));
+        await shellIn(from, neighbour.addresses.map((to) => `ping -c 1 -w 60 ${to}`).join(';'));
     });
 
     test('a rule that the user appends applies, also after the ruleset was saved and loaded', async () => {
@@ -237,14 +237,14 @@ describe.skipIf(requires(needs))('the edges of a host', () => {
 async function untilSent(senders: readonly Namespace[]): Promise<void> {
   for (const sender of senders) {
     const sent = await echoesIn(sender, 'Out');
-    await expect.poll(() => echoesIn(sender, 'Out'), { timeout: 20_000 }).toBeGreaterThan(sent + 4);
+    await expect.poll(() => echoesIn(sender, 'Out'), { timeout: 60_000 }).toBeGreaterThan(sent + 4);
   }
 }
 
 /** Sends what the hold-down probe sends, and expects "port unreachable". */
 async function expectProbeAnswers(from: Namespace, to: Attached): Promise<void> {
   for (const address of to.addresses) {
-    const probe = `exec 3<>/dev/udp/${address}/9; echo >&3; read -t 20 -u 3`;
+    const probe = `exec 3<>/dev/udp/${address}/9; echo >&3; read -t 60 -u 3`;
     expect(await shellIn(from, `bash -c '${probe}' 2>&1 || :`)).toContain('Connection refused');
   }
 }

@@ -235,10 +235,10 @@ export function repairedParts(
 export async function clearKernel(
   network: string,
   pools: readonly Pick<Pool, 'prefix'>[],
-  forwarding: OwnForwarding,
+  forwarding?: OwnForwarding,
 ): Promise<void> {
   const state = emptyState(network, pools);
-  await forwarding.release(state);
+  await forwarding?.release(state);
   const [failure] = Object.values((await applyState(state)).failures);
   if (failure !== undefined) throw new Error(failure);
 }
