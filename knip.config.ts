@@ -29,7 +29,7 @@ const config: KnipConfig = {
         'bench/{routes,main,bytes,churn,cluster,cni,crowd,docker,held,listing,liveMap,members,podman,replica,thousands,view,floor,weight}.ts',
         'bench/{checkpoints,guardianSets,zones,library,names,repair,replacements,simulator,unattended}.ts',
         'bench/{dns,drain,durable,idleBySize,ipam,nameLog,scale}.ts',
-        'bench/{singleBlocks,slowNodes}.ts',
+        'bench/{singleBlocks,slowNodes,throughput}.ts',
         'bench/{account,smallPool}.ts',
         'bench/account/probe.cjs',
         'bench/spawner/entry.ts',
@@ -58,7 +58,7 @@ const config: KnipConfig = {
       entry: [
         ...programsIn('tests'),
         'generators/main.ts',
-        'support/prefetch.ts',
+        'prefetch.ts',
         'compat/{record,recordUp,surfaceRecord}.ts',
         // Started by the tests of large imports.
         'agents/largeImport.fixture.ts',

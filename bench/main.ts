@@ -83,6 +83,10 @@ const parts: Readonly<Record<string, Part>> = {
   },
   sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
   routes: { file: 'routes.ts', what: 'the tunnel to 100 and 1,000 members, as root: seconds' },
+  throughput: {
+    file: 'throughput.ts',
+    what: 'the encrypted tunnel beside plain WireGuard, as root: two minutes',
+  },
   dns: { file: 'dns.ts', what: 'the delay and idle cost of names, as root: 15 minutes' },
   repair: {
     file: 'repair.ts',
@@ -142,6 +146,7 @@ Options of ipam: --names 50000
 Options of log: --idle 120
 Options of unattended: --days 7, --seed 1
 Options of simulator: --seeds 15
+Options of throughput: --runs 15
 Options of dns: --runs 10, --idle 600
 Options of repair: --runs 5
 Options of docker: --runs 300

@@ -21,7 +21,7 @@ export function summaryOf(report: string): string {
 These figures come from [the full report](${reportLink}), which has the command and set-up of every run. The runs used different
 machines and builds, so compare figures only within one run.
 
-${[peers, agent, library, meteredLink, repair, churn, idle, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
+${[peers, agent, library, meteredLink, repair, throughput, churn, idle, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
 `;
 }
 
@@ -159,6 +159,19 @@ function repair(report: string): string {
 
 In [a cluster of three](${link}), a deleted tunnel, route or firewall rule was back after at most ${slowest('back after, ms')} ms, or ${slowest('deleted again, ms')} ms if it was
 deleted again at once.
+Machine: ${machine}.`;
+}
+
+function throughput(report: string): string {
+  const title = 'Throughput of the encrypted tunnel';
+  const { text, rows, link, machine } = sourceOf(report, title);
+  const ratio = (column: string): string =>
+    cellOf(rows, column, { measure: 'ratio within a pair' });
+  return `## ${title}
+
+With \`--routes wireguard\`, one TCP stream between containers had ${ratio('median')} times the throughput of WireGuard set up by hand.
+[Method](${link}): this is the median of ${quote(text, /in (\d+ pairs of \d+ s runs)/)}, which ranged from ${ratio('lowest')} to ${ratio('highest')}.
+All hosts share one machine, and use ${quote(text, /Both use ([^.]+)/)}.
 Machine: ${machine}.`;
 }
 

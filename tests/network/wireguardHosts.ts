@@ -85,6 +85,11 @@ export class Site {
     return site;
   }
 
+  /** Creates the router alone, for benchmarks. */
+  static async createWithoutCapture(cleanup: Cleanup): Promise<Site> {
+    return new Site(cleanup, createHome(cleanup), await createSubnets(cleanup));
+  }
+
   /** Adds a host that forwards. */
   async addHost(name: string): Promise<Host> {
     const host = await this.subnets.addHost(name);
