@@ -42,6 +42,7 @@ export async function writeDebianPackage(file: string, build: Build): Promise<vo
   await quiet('dpkg-deb', [...how, '--build', top, file], { env });
 }
 
+/** wireguard-tools is only suggested, because it makes apt install a kernel on a host that has none of Debian's. */
 function controlText({ version, target }: Build, size: number): string {
   return `Package: hedgerow
 Version: ${version}
@@ -49,7 +50,8 @@ Architecture: ${target.debian}
 Maintainer: The Hedgerow maintainers <maintainers@hedgerow.invalid>
 Installed-Size: ${size}
 Depends: libc6 (>= 2.28)
-Recommends: iproute2, nftables, iptables, containernetworking-plugins, dnsmasq-base, wireguard-tools
+Recommends: iproute2, nftables, iptables, containernetworking-plugins, dnsmasq-base
+Suggests: wireguard-tools
 Section: net
 Priority: optional
 Description: IP address management for containers, with no central datastore
