@@ -64,3 +64,10 @@ it('counts a Docker container as stopped once its address of a pool is released'
   const { projects } = localNames({ ...place, root }, [{ ...row, container: 'm' }], isInPool);
   expect(projects).toEqual([{ name: 'shop', addresses: ['10.0.0.2'], stopped: ['job', 'db'] }]);
 });
+
+it('publishes no name of a Docker container before the driver has told its project', () => {
+  const starting = { ...row, network: 'docker', container: '02-00-00-00-00-01', pod: 'shop_db' };
+  const { list, projects } = localNames(place, [starting], () => true);
+  expect([...list.keys()]).toEqual([]);
+  expect(projects).toEqual([]);
+});

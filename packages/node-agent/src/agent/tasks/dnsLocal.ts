@@ -10,6 +10,7 @@ import {
   type DockerFile,
   endpointAddress,
   endpointKey,
+  isDockerEndpoint,
   type Neighbour,
   readDockerFile,
 } from '../../host/dns/dockerFile.ts';
@@ -99,8 +100,10 @@ function namedIn(
       const names = docker.names[key];
       if (names !== undefined)
         return [{ address, names, project: projectOf.get(key) ?? noProject }];
-      const labels = readPodmanLabels(place.root, container);
       // Publish no name before its project is known, or it would seem to collide with that project's other containers.
+      // Docker 29 sends the name with its request, but only the driver's file has the project.
+      if (isDockerEndpoint(network, container)) return [];
+      const labels = readPodmanLabels(place.root, container);
       if (labels === 'pending')
         return [{ address, names: [], project: noProject, isPending: true }];
       const own = pod === undefined ? [] : [fromDisplayName(pod)];

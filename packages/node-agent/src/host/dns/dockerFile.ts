@@ -40,6 +40,11 @@ export function endpointKey(mac: string, address: string): string {
   return `${mac.replaceAll(':', '-')} ${address}`;
 }
 
+/** True for an allocation of the Docker driver. A CNI network may have the same name, but no MAC address as a container id. */
+export function isDockerEndpoint(network: string, container: string): boolean {
+  return network === 'docker' && /^([\da-f]{2}-){5}[\da-f]{2}$/.test(container);
+}
+
 /** Returns the address in an `endpointKey`. */
 export function endpointAddress(key: string): string {
   return key.slice(key.indexOf(' ') + 1);
