@@ -73,6 +73,19 @@ export const warningExamples: Examples<WarningArguments> = {
       },
     ],
     hidden: [{ name: 'db', client: 'wiki-app-1', container: 'wiki-db-1' }],
+    ambiguous: [
+      {
+        name: 'db',
+        client: 'wiki-app-1',
+        container: 'wiki-db-1',
+        other: 'shop-db-1',
+        service: 'app',
+        link: 'db',
+      },
+    ],
+  },
+  'dns-copies': {
+    volume: [{ name: 'db.shop', hosts: ['alder', 'birch'], chosen: 'alder' }],
   },
   'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
   'state-copied': { unconfirmed: [{ members: ['birch'] }], 'no-peers': [{}] },

@@ -261,16 +261,17 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
   it('runs the Compose application of the Docker guide, through a reboot of both hosts', async () => {
     const guide = openPage('how-to/docker.md');
     const parts = [
-      [alder, 'db'],
-      [birch, 'app'],
+      [alder, 'shop'],
+      [birch, 'wiki'],
     ] as const;
     for (const [host, name] of parts) {
-      const text = shellWord(guide.file(`${name}/compose.yaml`));
-      await host.sh(`mkdir ${name}; cd ${name}; echo ${text} >compose.yaml; docker compose up -d`);
-      await host.sh(`sync ${name}/compose.yaml`);
+      const stock = shellWord(guide.file('compose.yaml'));
+      const override = shellWord(guide.file(`${name}/compose.override.yaml`));
+      await host.sh(`mkdir ${name}; cd ${name}; echo ${stock} >compose.yaml; echo ${override} >compose.override.yaml
+        docker compose up -d; sync *.yaml`);
     }
     const query =
-      'cd app; docker compose exec -T app timeout 5 wget -qO- http://db.shop.hedgerow.internal/hostname';
+      'cd wiki; docker compose exec -T app timeout 5 wget -qO- http://db.shop.hedgerow.internal/hostname';
     await until('app reaches db', () => birch.sh(query), 120_000);
     await Promise.all([alder.reboot(), birch.reboot()]);
     await until('app reaches db again', () => birch.sh(query), 240_000);
@@ -310,7 +311,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
   });
 
   it('reconnects stopped containers after a prune, beside a second network', async () => {
-    await alder.sh(`cd db; docker compose up -d; docker exec shop-db-1 touch /written
+    // A prune would also remove a project's own network, so this project has only ours.
+    const file = `{name: shop, services: {db: {image: busybox, command: httpd -f}}, networks: {default: {name: hedgerow, external: true}}}`;
+    await alder.sh(`mkdir db; cd db; echo '${file}' >compose.yaml; docker compose up -d; docker exec shop-db-1 touch /written
       docker compose stop -t 0`);
     await alder.sh(`docker run -d --name kept --network hedgerow --network-alias alias busybox httpd -f
       docker rm -f front web; docker kill kept; docker wait kept; docker network prune -f`);

@@ -77,6 +77,8 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/host-networking.md#saved-rulesets': ['nft list ruleset', '`doctor`'],
   'how-to/host-networking.md#vxlan': ['`nft`', '`doctor` prints the rule'],
   'how-to/monitoring.md#metrics-and-alerts': ['`server-down`', '--http'],
+  'how-to/names.md#one-service-on-several-hosts': ['`dns-copies`', 'hedgerow.replicas'],
+  'how-to/docker.md#compose': ['compose.override.yaml'],
   'how-to/names.md#short-names': ['`dns-conflict`', 'SERVICE.PROJECT'],
   'how-to/pools.md#isolate-a-pool': ['isolated=true', '--forwarding'],
   'how-to/troubleshooting.md#a-container-does-not-start': ['`no-allocation`', 'hedgerow up'],

@@ -1,8 +1,9 @@
-// Two Compose projects on two systemd hosts, set up as docs/how-to/docker.md teaches. Their clients run from the first test
-// to the last, and one answer from a wrong service fails the test that is running. The tests share the hosts, in order.
+// Compose projects on two systemd hosts. Their clients run from the first test to the last, and one answer from a wrong
+// service fails the test that is running. The tests share the hosts, in order.
 //
-//   alder   both projects' nginx, and the shop's Redis
-//   birch   both projects' application, and the wiki's Redis
+//           stock files with the guide's override   shop and wiki, wholly on the network hedgerow
+//   alder   blog, photos                            both projects' nginx, and the shop's Redis
+//   birch   tracker, photos again                   both projects' application, and the wiki's Redis
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { createCleanup } from '../../support/cleanup.ts';
@@ -21,10 +22,11 @@ import {
 } from '../systemd/site.ts';
 import { Client } from './client.ts';
 import { compose, crash, installProjects, type Project, ports } from './projects.ts';
+import { deployStock, relayPort } from './stock.ts';
 
 const binaries = [...(needs.binaries ?? []), 'curl'];
 
-describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two hosts', () => {
+describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts', () => {
   const cleanup = createCleanup();
   let site: Site;
   let alder: Server;
@@ -32,6 +34,16 @@ describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two h
   /** Each project has a client of its `proxy` and one of its `plain` nginx. */
   let shop: Record<'proxy' | 'plain', Client>;
   let wiki: Record<'proxy' | 'plain', Client>;
+  let stock: readonly Client[];
+
+  /** Returns a host's warnings about names. */
+  const warnings = async (server: Server): Promise<string> => {
+    const status = JSON.parse(await server.sh('hedgerow status --json'));
+    const notices: readonly { code: string; message: string }[] = status.notices ?? [];
+    return notices
+      .flatMap(({ code, message }) => (code.startsWith('dns-') ? message : []))
+      .join('\n');
+  };
 
   const startClient = (project: Project, nginx: 'proxy' | 'plain', query = ''): Client =>
     new Client(
@@ -47,7 +59,7 @@ describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two h
   };
 
   /** The shop's application may have a new address by then, so its plain nginx may fail. It must still reach no other service. */
-  const recovered = (): Promise<void> => served(shop.proxy, wiki.proxy, wiki.plain);
+  const recovered = (): Promise<void> => served(shop.proxy, wiki.proxy, wiki.plain, ...stock);
 
   const cutPower = async (server: Server): Promise<void> => {
     await unplug(site, server);
@@ -83,6 +95,20 @@ describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two h
     site.failure.signal.throwIfAborted();
   });
 
+  it('run from stock files and the override, without a warning', async () => {
+    await together(site, [deployStock(alder, 'blog'), deployStock(birch, 'tracker')]);
+    await together(site, [
+      deployStock(alder, 'photos'),
+      deployStock(birch, 'photos', 'photos-birch'),
+    ]);
+    const relay = `http://${alder.address}:${relayPort}/cgi-bin/relay`;
+    stock = ['blog', 'tracker', 'photos', 'photos-birch'].map(
+      (project) => new Client(site, project, `${relay}?${project}`, ['web', 'db']),
+    );
+    await served(...stock);
+    for (const server of site.servers) await expect.poll(() => warnings(server)).toBe('');
+  });
+
   it('serve a client of the bare name db while one project has it', async () => {
     await together(site, [compose(birch, 'shop', 'up -d app'), compose(alder, 'shop', 'up -d db')]);
     await compose(alder, 'shop', 'up -d proxy plain');
@@ -97,6 +123,22 @@ describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two h
     await compose(birch, 'wiki', 'up -d app db');
     await compose(alder, 'wiki', 'up -d proxy plain');
     await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
+  });
+
+  it('reach no other db while their private one is stopped', async () => {
+    const forEachDb = (words: string) =>
+      together(site, [
+        compose(alder, 'blog', `${words} db`),
+        compose(birch, 'tracker', `${words} db`),
+        ...site.servers.map((server) => compose(server, 'photos', `${words} db`)),
+      ]);
+    await forEachDb('stop');
+    const sinceMs = performance.now();
+    for (const client of stock)
+      await expect.poll(() => client.endedAt('web', sinceMs)).toBeGreaterThan(0);
+    await forEachDb('up -d --force-recreate');
+    await served(...stock);
+    for (const server of site.servers) expect(await warnings(server)).not.toMatch(/^in \S+-web-1/m);
   });
 
   it('keep their claim to the bare name while Docker is stopped, as in a shutdown', async () => {
@@ -128,7 +170,11 @@ describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two h
     await compose(alder, 'shop', 'rm -sf db');
     await compose(birch, 'wiki', 'up -d --force-recreate app db');
     await served(wiki.proxy, wiki.plain);
-    await compose(birch, 'shop', 'down');
+    await together(site, [
+      compose(birch, 'shop', 'down'),
+      compose(alder, 'photos', 'up -d --force-recreate'),
+      compose(birch, 'tracker', 'up -d --force-recreate'),
+    ]);
     await together(site, [compose(birch, 'shop', 'up -d app'), compose(alder, 'shop', 'up -d db')]);
     await recovered();
   });
@@ -152,6 +198,34 @@ describe.skipIf(requires({ ...needs, binaries }))('two Compose projects on two h
       (await alder.try('docker exec shop-proxy-1 true')).code === 0 ? [] : ['nginx does not run'],
     );
     await powerOn(birch);
-    await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain);
+    await served(shop.proxy, shop.plain, wiki.proxy, wiki.plain, ...stock);
+  });
+
+  it('are warned of a plain name without a link', async () => {
+    await alder.sh(`cd blog; echo '{services: {job: {image: stack, command: httpd -f, networks: [default, hedgerow]}}}' |
+      docker compose -f compose.yaml -f compose.override.yaml -f - up -d --no-deps job`);
+    await expect
+      .poll(() => warnings(alder))
+      .toContain('in blog-job-1, "db" may lead to blog-db-1 or to shop-db-1');
+  });
+
+  it("get their own host's copy of a service with a volume, in Docker and Podman", async () => {
+    // Only one copy of each has the volume, so that each runtime must report it.
+    const start = (runtime: string, name: string, options = ''): string =>
+      `${runtime} run -d --network hedgerow --network-alias ${name} ${options} busybox httpd -f`;
+    await together(site, [
+      alder.sh(`${start('docker', 'ledger', '-v /data')}; ${start('docker', 'queue')}`),
+      birch.sh(`${start('docker', 'ledger')}; ${start('podman', 'queue', '-v /data')}`),
+    ]);
+    for (const server of site.servers)
+      for (const name of ['ledger', 'queue'].map((each) => `${each}.hedgerow.internal`)) {
+        await expect.poll(() => warnings(server)).toContain(`${name} has a writable volume`);
+        const own = await server.sh(
+          `hedgerow names | awk '$1 == "${name}" && $3 == "${server.name}" { print $2 }'`,
+        );
+        await expect
+          .poll(() => server.sh(`getent ahostsv4 ${name} | cut -d' ' -f1 | sort -u`))
+          .toBe(own);
+      }
   });
 });

@@ -3,11 +3,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { run } from '../../support/run.ts';
 import { note, type Site } from '../systemd/site.ts';
-import type { Project } from './projects.ts';
 
 interface Answer {
   readonly askedAtMs: number;
-  /** The services that took part, from nginx to Redis. A request that fails has fewer than three. */
+  /** The services that took part, from the first to the database. A request that fails has fewer. */
   readonly services: readonly string[];
   /** The container of the application. */
   readonly replica: string | undefined;
@@ -29,10 +28,10 @@ export class Client {
   readonly #answers: Answer[] = [];
 
   /** Starts to send requests. The first wrong answer fails the site. */
-  constructor(site: Site, project: Project, url: string) {
+  constructor(site: Site, project: string, url: string, services = ['nginx', 'app', 'db']) {
     this.#site = site;
     this.#url = url;
-    this.#expected = ['nginx', 'app', 'db'].map((service) => `${project}/${service}`);
+    this.#expected = services.map((service) => `${project}/${service}`);
     const end = new AbortController();
     const running = this.#run(end.signal).catch((error) => site.failure.abort(error));
     site.cleanup.add(`the client of ${url}`, () => {
@@ -47,6 +46,11 @@ export class Client {
     const complete = last.filter(({ services }) => services.length === this.#expected.length);
     if (complete.length === streak) return [];
     return [`the last requests to ${this.#url} reached ${last.map(endOf).join(', ')}`];
+  }
+
+  /** Counts the requests since that time that got no further than this service. */
+  endedAt(service: string, sinceMs: number): number {
+    return this.#since(sinceMs).filter((answer) => endOf(answer).endsWith(`/${service}`)).length;
   }
 
   /** Counts the containers of the application that have answered since that time. */

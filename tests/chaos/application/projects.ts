@@ -3,6 +3,7 @@
 import { stringify } from 'yaml';
 import { openPage } from '../../callers/docPage.ts';
 import type { Server } from '../systemd/site.ts';
+import type { Stock } from './stock.ts';
 
 export type Project = 'shop' | 'wiki';
 
@@ -109,7 +110,11 @@ export async function installProjects(server: Server): Promise<void> {
 }
 
 /** Runs `docker compose` in the folder of a project. */
-export async function compose(server: Server, project: Project, words: string): Promise<void> {
+export async function compose(
+  server: Server,
+  project: Project | Stock,
+  words: string,
+): Promise<void> {
   await server.sh(`cd ${project}; docker compose ${words}`);
 }
 

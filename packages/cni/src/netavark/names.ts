@@ -32,9 +32,15 @@ export function searchDomains(
   return [...(hasOwnNetwork ? [podmanDomain] : []), ...searchList(port)];
 }
 
+/** One line each. The labels also get a file of their own, which is all that the agent of 0.4.0 reads. */
+const format = ['.Config.Labels', '.Mounts', '.NetworkSettings.Networks']
+  .map((field) => `{{json ${field}}}`)
+  .join('{{println}}');
+
 /** This runs in the background, because Podman answers only once the container has started. */
 const fetchScript = `exec </dev/null >/dev/null 2>&1; true >"$1.pending" || exit
-{ timeout 60 podman container inspect --format '{{json .Config.Labels}}' "$0" >"$1.pending"; mv "$1.pending" "$1"; } &`;
+{ timeout 60 podman container inspect --format '${format}' "$0" >"$1.details"
+  head -n 1 "$1.details" >"$1.pending"; mv "$1.pending" "$1"; } &`;
 
 /**
  * Fetches the container's labels for the agent, because Podman passes none to a driver. It skips a container whose only

@@ -84,6 +84,18 @@ export interface WarningArguments {
     shared: Rivalry;
     passed: Rivalry;
     hidden: { readonly name: string; readonly client: string; readonly container: string };
+    ambiguous: {
+      readonly name: string;
+      readonly client: string;
+      readonly container: string;
+      readonly other: string;
+      /** The client's Compose service and the link that it needs, if `container` belongs to its project. */
+      readonly service?: string;
+      readonly link?: string;
+    };
+  };
+  'dns-copies': {
+    volume: { readonly name: string; readonly hosts: readonly string[]; readonly chosen: string };
   };
   'server-down': { start: { readonly option: string; readonly detail: string } };
   'few-keys': { one: None; two: None };
@@ -453,8 +465,29 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
         remedy: `Stop any client of the former, and use full names, such as ${fullName(args)}. This warning ends within two days`,
       }),
       hidden: ({ name, client, container }) => ({
-        message: `in ${client}, "${name}" leads to ${name}.hedgerow.internal, and not to ${container} on its own network`,
-        remedy: `Remove the DNS option "ndots" from ${client}, and use full names for containers on other hosts`,
+        message: `in ${client}, "${name}" may lead to ${name}.hedgerow.internal, and not to ${container} on its own network`,
+        remedy: `Remove hedgerow.internal from the DNS search list of ${client}, and use full names for containers on other hosts`,
+      }),
+      ambiguous: ({ name, client, container, other, service, link }) => ({
+        message: `in ${client}, "${name}" may lead to ${container} or to ${other}, which belongs to another project`,
+        remedy:
+          link === undefined
+            ? `Use full names in ${client}, or rename one of the two. "hedgerow names" lists the full names`
+            : `Add "links: [${link}]" to the service ${service} in compose.override.yaml, and run "docker compose up -d"`,
+      }),
+    },
+  },
+  'dns-copies': {
+    title: 'A service with a writable volume runs on several hosts',
+    severity: 'warning',
+    impact: 'Clients on different hosts may write to different copies of the data.',
+    steps,
+    runbook: 'docs/how-to/names.md#one-service-on-several-hosts',
+    messages: {
+      volume: ({ name, hosts, chosen }) => ({
+        message: `${name}.hedgerow.internal has a writable volume and runs on ${names(hosts)}. Clients on this host get the copy on ${chosen}`,
+        remedy:
+          'Remove the outdated copy. Give separate installations different project names, and intended replicas the label "hedgerow.replicas=true"',
       }),
     },
   },

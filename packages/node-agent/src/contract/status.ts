@@ -340,7 +340,8 @@ export interface DnsName {
   readonly project?: string;
   /**
    * Whether this node answers with the address. `conflict`: more than one project claims the name. `omitted`: a limit
-   * is reached, or the member is unreachable and a reachable one has the name.
+   * is reached, the member is unreachable and a reachable one has the name, or this node serves another copy of a
+   * service with a writable volume.
    */
   readonly state: 'served' | 'conflict' | 'omitted';
 }

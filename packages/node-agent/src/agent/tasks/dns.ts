@@ -4,6 +4,7 @@
  */
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { formatAddress } from '@hedgerow/core/address';
 import { attachmentsPath } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -12,8 +13,10 @@ import { seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { DnsName } from '../../contract/status.ts';
 import type { NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
-import { dockerNamesPath, type Neighbour } from '../../host/dns/dockerFile.ts';
+import type { MemberRecords } from '../../host/dns/copies.ts';
+import { type DockerContainer, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
+import { recordsOf } from '../../host/dns/names.ts';
 import { prunePodmanLabels } from '../../host/dns/podmanLabels.ts';
 import { nameOrId } from '../../support/text.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
@@ -67,7 +70,7 @@ class NameService {
   });
   readonly #warnings: Record<Job, readonly Condition[]> = { read: [], write: [] };
   #table: NameTable | undefined;
-  #neighbours: readonly Neighbour[] = [];
+  #containers: readonly DockerContainer[] = [];
   #isConnecting = true;
   #isRunning = false;
   /** dnsmasq starts with the first hosts file, which must wait for the rules that close its port to other machines. */
@@ -170,10 +173,10 @@ class NameService {
     const rows = await this.#parts.runDirectory.listAddresses();
     const place = placeOf(this.#parts);
     const isInPool = (address: string): boolean => ownerOf(this.#parts, address) !== undefined;
-    const { list, projects, neighbours, isPending, warnings } = localNames(place, rows, isInPool);
+    const { list, projects, containers, isPending, warnings } = localNames(place, rows, isInPool);
     this.#exchange.publish(list, projects);
-    if (neighbours.length > 0 || this.#neighbours.length > 0) this.#write();
-    this.#neighbours = neighbours;
+    if (!isDeepStrictEqual(containers, this.#containers)) this.#write();
+    this.#containers = containers;
     if (isPending) setTimeout(this.#read, retryMs).unref();
     prunePodmanLabels(
       place.root,
@@ -198,7 +201,10 @@ class NameService {
       byMember: this.#exchange.byMember(),
       claims: this.#claims(),
       received: this.#exchange.takeClaims(),
-      neighbours: this.#neighbours,
+      containers: this.#containers,
+      self: state.member,
+      servedBefore: this.#table?.served ?? this.#servedAtStart(),
+      isInPool: (address) => ownerOf(this.#parts, address) !== undefined,
       nowMs: Date.now(),
       isReachable,
       hostOf: (member) => nameOrId(namedIn(env, member)),
@@ -206,6 +212,12 @@ class NameService {
     if (this.#mayServe) writeHosts(placeOf(this.#parts).root, this.#table.served);
     writeClaims(options.stateDir, this.#table.claims);
     return warnings;
+  }
+
+  #servedAtStart(): MemberRecords {
+    const { root } = placeOf(this.#parts);
+    const members = [...this.#exchange.byMember().keys()];
+    return new Map(members.map((member) => [member, recordsOf(readHosts(root, member))]));
   }
 
   #claims(): readonly NameClaim[] {

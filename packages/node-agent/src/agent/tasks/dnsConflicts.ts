@@ -2,8 +2,9 @@
 /// <reference lib="es2024.collection" />
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { NameClaim, Settlement } from '../../host/dns/claims.ts';
-import type { Neighbour } from '../../host/dns/dockerFile.ts';
-import type { NameRecord } from '../../host/dns/names.ts';
+import type { Copies } from '../../host/dns/copies.ts';
+import { type NameRecord, noProject } from '../../host/dns/names.ts';
+import type { Ambiguity } from '../../host/dns/plainNames.ts';
 
 /** The most warnings of one kind. `hedgerow names` shows all withheld names. */
 const mostWarnings = 8;
@@ -34,8 +35,13 @@ export function conflictWarnings(
       });
     });
   };
-  const inUse = [...withheld].filter(([, claims]) => claims.some(({ goneAt }) => !goneAt));
+  const inUse = [...withheld].filter(([, claims]) => isMissed(claims));
   return [...describe(new Map(inUse), 'shared'), ...describe(passed, 'passed')];
+}
+
+/** True if clients may miss a withheld name. Projects with networks of their own find their services there. */
+function isMissed(claims: readonly NameClaim[]): boolean {
+  return claims.some(({ goneAt }) => !goneAt) && claims.some((claim) => !claim.hasOwnNetwork);
 }
 
 /** Names the hosts on which a project has any of the names, or else those on which it had them. */
@@ -50,18 +56,53 @@ function rivalOf(
   return { project, hosts: [...new Set(members.map(hostOf))], isRemoved };
 }
 
-/** Warns of each container whose clients get another container for its short name, because they search our domain first. */
-export function hiddenWarnings(
-  neighbours: readonly Neighbour[],
-  records: readonly NameRecord[],
+/** Warns of the plain names that mean two projects to a client, unless `conflictWarnings` already names both. */
+export function ambiguityWarnings(
+  ambiguities: readonly Ambiguity[],
+  withheld: Rivals,
 ): readonly Condition[] {
-  if (neighbours.length === 0) return [];
-  const byName = Map.groupBy(records, ([name]) => name);
-  const warnings = neighbours.flatMap(({ client, container, names, addresses }) => {
-    const name = names.find((each) =>
-      byName.get(each.toLowerCase())?.every(([, address]) => !addresses.includes(address)),
-    );
-    return name === undefined ? [] : warning('dns-conflict', 'hidden', { name, client, container });
+  const unreported = ambiguities.filter(({ name, meant, other }) => {
+    const claims = withheld.get(name) ?? [];
+    const isClaimant = ({ project }: { project: string }): boolean =>
+      claims.some((claim) => claim.project === project);
+    return other === 'domain' || !isMissed(claims) || ![meant, other].every(isClaimant);
   });
-  return warnings.slice(0, mostWarnings);
+  // A client's own services come first, because it surely calls those by their plain names.
+  unreported.sort((a, b) => Number(isOwnService(b)) - Number(isOwnService(a)));
+  return unreported.slice(0, mostWarnings).map(({ client, name, meant, other }) => {
+    const args = { name, client: client.name, container: meant.name };
+    if (other === 'domain') return warning('dns-conflict', 'hidden', args);
+    const link = name === meant.service ? name : `${meant.service}:${name}`;
+    return warning('dns-conflict', 'ambiguous', {
+      ...args,
+      other: other.name,
+      ...(isOwnService({ client, meant }) && { service: client.service, link }),
+    });
+  });
+}
+
+function isOwnService({ client, meant }: Pick<Ambiguity, 'client' | 'meant'>): boolean {
+  return client.project !== noProject && client.project === meant.project;
+}
+
+/** Returns one warning for each stateful service that runs on several reachable hosts. */
+export function copyWarnings(
+  copies: ReadonlyMap<string, Copies>,
+  hostOf: (member: string) => string,
+): readonly Condition[] {
+  const byContainer = new Map<string, readonly [string, Copies]>();
+  for (const [name, each] of copies) {
+    const isFullName = name.endsWith(`.${each.project}`);
+    if (each.members.length > 1 && (isFullName || !byContainer.has(each.address)))
+      byContainer.set(each.address, [name, each]);
+  }
+  return [...byContainer.values()]
+    .slice(0, mostWarnings)
+    .map(([name, { members, chosen }]) =>
+      warning('dns-copies', 'volume', {
+        name,
+        hosts: members.map(hostOf).sort(),
+        chosen: hostOf(chosen),
+      }),
+    );
 }

@@ -66,12 +66,15 @@ const project = z.object({
   name: z.string().max(253),
   addresses: boundedList(z.string(), 2 * dnsLimits.addresses * dnsLimits.names),
   stopped: boundedList(z.string(), dnsLimits.names),
+  stateful: boundedList(z.string(), 2 * dnsLimits.addresses * dnsLimits.names).optional(),
+  hasOwnNetwork: z.boolean().optional(),
 });
 const claim = z.object({
   name: z.string(),
   project: z.string().max(253),
   members: boundedList(z.string().max(64), dnsLimits.members),
   wasServed: z.boolean(),
+  hasOwnNetwork: z.boolean().optional(),
   goneMs: z.number().nonnegative().optional(),
 });
 const replies = z.union([

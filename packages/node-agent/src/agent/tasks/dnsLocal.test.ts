@@ -57,7 +57,7 @@ it('counts a Docker container as stopped once its address of a pool is released'
   onTestFinished(() => rmSync(root, { recursive: true }));
   const names = { 'm 10.0.0.2': ['web'], 'm 10.0.0.3': ['db'], 'm 172.18.0.2': ['private'] };
   const shop = { name: 'shop', endpoints: Object.keys(names), stopped: ['job'] };
-  const details = { projects: [shop], neighbours: [] };
+  const details = { projects: [shop] };
   mkdirSync(`${root}/dns`);
   writeFileSync(dockerNamesPath(root), dockerFileText({ names, details }));
   const isInPool = (address: string) => address.startsWith('10.');

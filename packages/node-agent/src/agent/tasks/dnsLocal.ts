@@ -5,13 +5,13 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { aliasesOf } from '@hedgerow/core/internal/podNames';
 import type { AddressReport } from '../../contract/addresses.ts';
-import { withProject } from '../../host/dns/compose.ts';
+import { type Traits, withProject } from '../../host/dns/compose.ts';
 import {
+  type DockerContainer,
   type DockerFile,
   endpointAddress,
   endpointKey,
   isDockerEndpoint,
-  type Neighbour,
   readDockerFile,
 } from '../../host/dns/dockerFile.ts';
 import {
@@ -25,7 +25,8 @@ import {
   type Project,
   withinLimits,
 } from '../../host/dns/names.ts';
-import { readPodmanLabels } from '../../host/dns/podmanLabels.ts';
+import { addressesOf } from '../../host/dns/plainNames.ts';
+import { readPodmanLabels, readPodmanTraits } from '../../host/dns/podmanLabels.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 
 /** Returns the members whose containers this node serves in DNS, and a warning if the limit on members omits some. */
@@ -43,14 +44,14 @@ export interface LocalNames {
   readonly list: NameList;
   /** Undefined while the Docker driver is that of 0.3.0. */
   readonly projects: readonly Project[] | undefined;
-  readonly neighbours: readonly Neighbour[];
+  readonly containers: readonly DockerContainer[];
   /** True while the labels of a Podman container are awaited. */
   readonly isPending: boolean;
   /** Warnings about the omitted names. */
   readonly warnings: readonly Condition[];
 }
 
-interface Named {
+interface Named extends Partial<Traits> {
   readonly address: string;
   readonly project: string;
   readonly names: readonly string[];
@@ -73,7 +74,11 @@ export function localNames(
   );
   const all = listOf(records);
   const listed = new Set([...withinLimits(all).values()].flat());
-  const running = named.filter(({ address }) => listed.has(address));
+  const containers = docker.details?.containers ?? [];
+  const traits = traitsOf(containers, isInPool);
+  const running = named
+    .filter(({ address }) => listed.has(address))
+    .map((each) => ({ ...each, ...traits.get(each.address) }));
   const projects = docker.details && projectsOf(running, stoppedIn(docker, rows, isInPool));
   const list = withinLimits(all, Buffer.byteLength(JSON.stringify(projects ?? [])));
   const warnings: Condition[] = [];
@@ -81,8 +86,7 @@ export function localNames(
   if (invalid) warnings.push(warning('dns-incomplete', 'invalid', { name: invalid[0] }));
   if (list.size < all.size)
     warnings.push(warning('dns-incomplete', 'names', { count: all.size, limit: list.size }));
-  const neighbours = docker.details?.neighbours ?? [];
-  return { list, projects, neighbours, isPending: named.some((each) => each.isPending), warnings };
+  return { list, projects, containers, isPending: named.some((each) => each.isPending), warnings };
 }
 
 function namedIn(
@@ -108,7 +112,8 @@ function namedIn(
         return [{ address, names: [], project: noProject, isPending: true }];
       const own = pod === undefined ? [] : [fromDisplayName(pod)];
       const aliases = aliasesOf(nodeFiles, place, { network, containerId: container, ifname });
-      return [{ address, ...withProject(labels, [...own, ...aliases]) }];
+      const traits = aliases.length > 0 ? readPodmanTraits(place.root, container) : undefined;
+      return [{ address, ...traits, ...withProject(labels, [...own, ...aliases]) }];
     },
   );
 }
@@ -131,6 +136,20 @@ function stoppedIn(
   });
 }
 
+/** Returns the traits of Docker's containers by address. */
+function traitsOf(
+  containers: readonly DockerContainer[],
+  isInPool: (address: string) => boolean,
+): ReadonlyMap<string, Traits> {
+  return new Map(
+    containers.flatMap((container) => {
+      const addresses = addressesOf(container);
+      const hasOwnNetwork = container.networks.length > 1 && !addresses.every(isInPool);
+      return addresses.map((each) => [each, { isStateful: container.isStateful, hasOwnNetwork }]);
+    }),
+  );
+}
+
 function projectsOf(
   running: readonly Named[],
   ofDocker: readonly Pick<Project, 'name' | 'stopped'>[],
@@ -148,9 +167,17 @@ function projectsOf(
   return [...new Set([...runningOf.keys(), ...known.map(({ name }) => name)])]
     .filter((name) => name.length <= 253)
     .sort()
-    .map((name) => ({
-      name,
-      addresses: name === noProject ? [] : (runningOf.get(name) ?? []).map((each) => each.address),
-      stopped: (stoppedOf.get(name) ?? []).map(([, each]) => each),
-    }));
+    .map((name) => {
+      const own = runningOf.get(name) ?? [];
+      const stateful = own.filter((each) => each.isStateful).map((each) => each.address);
+      const addresses = name === noProject ? [] : own.map((each) => each.address);
+      const hasOwnNetwork = addresses.length > 0 && own.every((each) => each.hasOwnNetwork);
+      return {
+        name,
+        addresses,
+        stopped: (stoppedOf.get(name) ?? []).map(([, each]) => each),
+        ...(stateful.length > 0 && { stateful }),
+        ...(hasOwnNetwork && { hasOwnNetwork }),
+      };
+    });
 }

@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import { claimMs, type MemberNames, type NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
-import type { Neighbour } from '../../host/dns/dockerFile.ts';
+import { isStateful, type MemberRecords } from '../../host/dns/copies.ts';
+import type { DockerContainer } from '../../host/dns/dockerFile.ts';
+import type { Project } from '../../host/dns/names.ts';
 import { claimsToSend, receivedClaims, type SentClaim } from '../../host/dns/sentClaims.ts';
 import { nameTable } from './dnsTable.ts';
 
@@ -28,22 +30,36 @@ function stopped(project: string): MemberNames {
 const shop = runs('shop', '10.0.0.1');
 const blog = runs('blog', '10.0.1.1');
 
+function having(names: MemberNames, traits: Partial<Project>): MemberNames {
+  return { ...names, projects: names.projects?.map((each) => ({ ...each, ...traits })) };
+}
+
+const original = having(shop, { stateful: ['10.0.0.1'] });
+const copy = having(runs('shop', '10.0.1.1'), { stateful: ['10.0.1.1'] });
+/** The list of alder while it is unreachable after a power cut. */
+const cutOff = { ...original };
+
 /** Returns a host that sees the lists of alder and birch. It restarts between any two looks. */
-function createHost(neighbours: readonly Neighbour[] = [], startMs = 1) {
+function createHost(containers: readonly DockerContainer[] = [], startMs = 1, self = 'cedar') {
   const stateDir = mkdtempSync(`${tmpdir()}/claims-`);
   onTestFinished(() => rmSync(stateDir, { recursive: true }));
   let nowMs = startMs;
+  let servedBefore: MemberRecords = new Map();
   return (alder: MemberNames, birch: MemberNames, laterMs = 0, sent: readonly SentClaim[] = []) => {
     nowMs += laterMs;
     const table = nameTable({
       byMember: new Map(Object.entries({ alder, birch })),
       claims: readClaims(stateDir),
       received: receivedClaims(sent, nowMs),
-      neighbours,
+      containers,
+      self,
+      servedBefore,
+      isInPool: (address) => address.startsWith('10.'),
       nowMs,
-      isReachable: (member) => member !== 'alder' || alder !== shutDown,
+      isReachable: (member) => member !== 'alder' || ![shutDown, cutOff].includes(alder),
       hostOf: (member) => member,
     });
+    servedBefore = table.served;
     writeClaims(stateDir, table.claims);
     const records = [...table.served.values()].flat();
     return {
@@ -221,12 +237,109 @@ it('is not disturbed by a project that never ran, or by a host of 0.3.0', () => 
   expect(createHost()(shop, old).db).toEqual(['10.0.0.1', '10.0.1.1']);
 });
 
-it('warns if a name hides a container on the network of its client', () => {
-  const own = { client: 'wiki-app-1', container: 'wiki-db-1', names: ['wiki-db-1', 'db'] };
-  const saidWith = (address: string): string =>
-    createHost([{ ...own, addresses: [address] }])(shop, none).said;
-  expect(saidWith('172.18.0.2')).toMatch(/wiki-app-1, "db" .* not to wiki-db-1/);
-  expect(saidWith('10.0.0.1')).toBe('');
+it('withholds a name without a warning if both projects have their own network', () => {
+  const own = (names: MemberNames) => having(names, { hasOwnNetwork: true });
+  const look = createHost();
+  look(own(shop), none);
+  for (const alder of [own(shop), stopped('shop'), untold, none])
+    expect(look(alder, own(blog))).toMatchObject({ db: [], said: '' });
+  expect(look(shop, own(blog)).said).toContain('"db"');
+});
+
+/** `addresses` has one for each network, or '' while the container is stopped. */
+function container(
+  name: string,
+  addresses: Record<string, string>,
+  settings: Partial<DockerContainer> = {},
+): DockerContainer {
+  const [project = '', service = ''] = name.split('-');
+  const networks = Object.entries(addresses).map(([network, address]) => ({
+    name: network,
+    names: [name, service],
+    addresses: address === '' ? [] : [address],
+  }));
+  const defaults = { dependsOn: [], links: [], searchesDomain: false, isStateful: false };
+  return { name, project, service, networks, ...defaults, ...settings };
+}
+
+const shopDb = container('shop-db', { hedgerow: '10.0.0.1' });
+const wikiDb = container('wiki-db', { wiki: '172.18.0.2' });
+const wikiApp = container('wiki-app', { wiki: '172.18.0.3', hedgerow: '10.0.0.3' });
+const blogApp = container('blog-app', { blog: '172.19.0.3', hedgerow: '10.0.0.4' });
+
+it.each([
+  ['runs', wikiDb],
+  ['is stopped', container('wiki-db', { wiki: '' })],
+])('warns of a plain name of two projects while the private container %s', (_, db) => {
+  expect(createHost([shopDb, db, wikiApp])(shop, none)).toMatchObject({
+    said: expect.stringMatching(/^in wiki-app, "db" may lead to wiki-db or to shop-db[^\n]*$/),
+    remedies: expect.stringContaining('"links: [db]" to the service app'),
+  });
+  const searching = { ...wikiApp, searchesDomain: true };
+  expect(createHost([db, searching])(shop, none).said).toMatch(/wiki-app, "db" .* not to wiki-db/);
+});
+
+it('warns a client without a network of its own of a name that two other projects have', () => {
+  const proxy = container('edge-proxy', { hedgerow: '10.0.0.9' });
+  expect(createHost([proxy, wikiApp, blogApp])(none, none).said).toMatch(/^in edge-proxy, "app"/);
+});
+
+it.each([
+  ['is linked', [shopDb, wikiDb, { ...wikiApp, links: ['db'] }]],
+  ["is the client's own", [wikiApp, blogApp]],
+  [
+    "is not on the client's networks",
+    [shopDb, wikiDb, container('wiki-app', { wiki: '172.18.0.3' })],
+  ],
+  ['leads to the same container in our domain', [shopDb, { ...wikiApp, searchesDomain: true }]],
+  [
+    'belongs to a service that depends on the client',
+    [
+      shopDb,
+      wikiApp,
+      container('wiki-db', { wiki: '172.18.0.2' }, { dependsOn: ['init'] }),
+      container('wiki-init', { wiki: '' }, { dependsOn: ['app'] }),
+    ],
+  ],
+])('does not warn of a plain name that %s', (_, containers) => {
+  expect(createHost(containers)(shop, none).said).toBe('');
+});
+
+it.each([
+  ['alder', '10.0.0.1'],
+  ['birch', '10.0.1.1'],
+  ['cedar', '10.0.0.1'],
+])('%s serves one copy of a stateful service, and warns once', (self, address) => {
+  // A host of 0.4.0 reports no volumes.
+  for (const birch of [copy, runs('shop', '10.0.1.1')])
+    expect(createHost([], 1, self)(original, birch)).toMatchObject({
+      db: [address],
+      said: expect.stringMatching(/^db\.shop\.hedgerow\.internal .* on alder, birch[^\n]*$/),
+    });
+});
+
+it('a third host stays with the new copy when the old one returns', () => {
+  const look = createHost();
+  expect(look(original, none)).toMatchObject({ db: ['10.0.0.1'], said: '' });
+  expect(look(cutOff, copy)).toMatchObject({ db: ['10.0.1.1'], said: '' });
+  expect(look(original, copy)).toMatchObject({
+    db: ['10.0.1.1'],
+    said: expect.stringContaining('the copy on birch'),
+  });
+  expect(look(stopped('shop'), copy)).toMatchObject({ db: ['10.0.1.1'], said: '' });
+});
+
+it.each([
+  ['volume', '/data', true, true],
+  ['bind', '/var/lib/mysql', true, true],
+  ['volume', '/data', false, false],
+  ['bind', '/etc/nginx/nginx.conf', true, false],
+  ['bind', '/tmp/docker.sock', true, false],
+  ['tmpfs', '/data', true, false],
+])('a %s at %s with RW=%s holds state: %s', (Type, Destination, RW, expected) => {
+  const mounts = [{ Type, Destination, RW }];
+  expect(isStateful({}, mounts)).toBe(expected);
+  expect(isStateful({ 'hedgerow.replicas': 'true' }, mounts)).toBe(false);
 });
 
 it('serves at most 16,000 records, and warns of the rest', () => {

@@ -1,28 +1,29 @@
 /** Decides which of the members' DNS names this host serves, and explains the others. */
+/// <reference lib="es2024.collection" />
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../../contract/status.ts';
-import {
-  type MemberFacts,
-  type MemberNames,
-  type NameClaim,
-  settleClaims,
-} from '../../host/dns/claims.ts';
-import type { Neighbour } from '../../host/dns/dockerFile.ts';
+import { type MemberNames, type NameClaim, settleClaims } from '../../host/dns/claims.ts';
+import { type CopyFacts, chooseCopies, type MemberRecords } from '../../host/dns/copies.ts';
+import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import {
   dnsLimits,
   type NameRecord,
+  noProject,
   projectsByAddress,
   servedRecords,
 } from '../../host/dns/names.ts';
-import { conflictWarnings, hiddenWarnings } from './dnsConflicts.ts';
+import { ambiguitiesIn, type Published } from '../../host/dns/plainNames.ts';
+import { ambiguityWarnings, conflictWarnings, copyWarnings } from './dnsConflicts.ts';
 
-interface Inputs extends MemberFacts {
+interface Inputs extends CopyFacts {
   /** The claims of the previous table. */
   readonly claims: readonly NameClaim[];
   /** The claims that other members have sent since then. */
   readonly received: readonly NameClaim[];
-  readonly neighbours: readonly Neighbour[];
+  /** This host's Docker containers. */
+  readonly containers: readonly DockerContainer[];
+  isInPool(address: string): boolean;
   hostOf(member: MemberId): string;
 }
 
@@ -35,6 +36,26 @@ export interface NameTable {
   rows(): readonly DnsName[];
 }
 
+/** Returns a function that looks up served names. It indexes them at its first call, which few hosts ever make. */
+function lookupIn(
+  served: MemberRecords,
+  byMember: Inputs['byMember'],
+): (name: string) => readonly Published[] {
+  const withProjects = ([member, records]: [MemberId, readonly NameRecord[]]) => {
+    const projectOf = projectsByAddress(byMember.get(member)?.projects ?? []);
+    return records.map(([name, address]) => ({
+      name,
+      address,
+      project: projectOf.get(address) ?? noProject,
+    }));
+  };
+  let index: ReadonlyMap<string, readonly Published[]> | undefined;
+  return (name) => {
+    index ??= Map.groupBy([...served].flatMap(withProjects), (each) => each.name);
+    return index.get(name) ?? [];
+  };
+}
+
 /** Computes the table of DNS names. It is pure. */
 export function nameTable(inputs: Inputs): NameTable {
   const { byMember, hostOf } = inputs;
@@ -45,13 +66,25 @@ export function nameTable(inputs: Inputs): NameTable {
       records.filter(([name]) => !withheld.has(name)),
     ]),
   );
-  const served = servedRecords(undisputed, inputs.isReachable);
+  const copies = chooseCopies(undisputed, inputs);
+  const chosen = new Map(
+    [...undisputed].map(([member, records]) => [
+      member,
+      records.filter(([name]) => (copies.get(name)?.chosen ?? member) === member),
+    ]),
+  );
+  const served = servedRecords(chosen, inputs.isReachable);
+  const ambiguities = ambiguitiesIn(inputs.containers, {
+    isInPool: inputs.isInPool,
+    published: lookupIn(served, byMember),
+  });
   const records = [...undisputed.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
     ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
     ...conflictWarnings({ withheld, passed }, records, hostOf),
-    ...hiddenWarnings(inputs.neighbours, records),
+    ...ambiguityWarnings(ambiguities, withheld),
+    ...copyWarnings(copies, hostOf),
   ];
   const rowsOf = ([member, own]: [MemberId, MemberNames]): DnsName[] => {
     const projectOf = projectsByAddress(own.projects ?? []);

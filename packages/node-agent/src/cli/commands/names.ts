@@ -9,7 +9,7 @@ import type { CommandSpec } from './types.ts';
 const stateText: Readonly<Record<DnsName['state'], string>> = {
   served: 'yes',
   conflict: 'no: two projects claim it',
-  omitted: 'no: host unreachable, or over a limit',
+  omitted: 'no: host unreachable, second copy, or over a limit',
 };
 
 function namesText(all: readonly DnsName[]): string {

@@ -13,6 +13,8 @@ export interface NameClaim {
   readonly members: readonly string[];
   /** True if this host has resolved the name to the project, so that clients may depend on it. */
   readonly wasServed: boolean;
+  /** True if the project last ran with a network of its own on all those members, and so needs no short name of ours. */
+  readonly hasOwnNetwork?: boolean | undefined;
   /** Since when no container of the project has the name, in milliseconds since the epoch. */
   readonly goneAt?: number | undefined;
 }
@@ -121,10 +123,15 @@ function presentIn({ byMember, nowMs, isReachable }: MemberFacts): Present {
       for (const name of names) stopped.add(keyOf({ name, project }));
     }
     const projectOf = projectsByAddress(told.projects);
+    const withNetwork = new Set(
+      told.projects.flatMap((each) => (each.hasOwnNetwork ? each.name : [])),
+    );
     for (const [name, address] of told.records) {
       const claim = { name, project: projectOf.get(address) ?? noProject, wasServed: false };
-      const members = new Set(running.get(keyOf(claim))?.members).add(member);
-      running.set(keyOf(claim), { ...claim, members: [...members] });
+      const earlier = running.get(keyOf(claim));
+      const members = new Set(earlier?.members).add(member);
+      const hasOwnNetwork = withNetwork.has(claim.project) && earlier?.hasOwnNetwork !== false;
+      running.set(keyOf(claim), { ...claim, members: [...members], hasOwnNetwork });
     }
   }
   const unreachable = new Set([...byMember.keys()].filter((member) => !isReachable(member)));
@@ -137,7 +144,8 @@ function presentIn({ byMember, nowMs, isReachable }: MemberFacts): Present {
  */
 function renewed({ goneAt, ...claim }: NameClaim, present: Present): NameClaim {
   const running = present.running.get(keyOf(claim));
-  if (running !== undefined) return { ...claim, members: running.members };
+  if (running !== undefined)
+    return { ...claim, members: running.members, hasOwnNetwork: running.hasOwnNetwork };
   const isKept =
     present.stopped.has(keyOf(claim)) ||
     wentWithHost({ ...claim, goneAt }, present) ||
@@ -160,7 +168,11 @@ function merged(own: NameClaim | undefined, received: NameClaim, present: Presen
   if (own === undefined) return other;
   const isLater = (received.goneAt ?? 0) > (own.goneAt ?? Number.POSITIVE_INFINITY) + toleranceMs;
   const longer = other.goneAt === undefined || isLater ? other : own;
-  return { ...longer, wasServed: own.wasServed || other.wasServed };
+  return {
+    ...longer,
+    wasServed: own.wasServed || other.wasServed,
+    hasOwnNetwork: own.hasOwnNetwork ?? other.hasOwnNetwork,
+  };
 }
 
 function ageOf({ goneAt }: NameClaim, { nowMs }: Present): number {

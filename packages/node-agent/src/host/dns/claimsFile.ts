@@ -10,6 +10,7 @@ const shape = z.array(
     project: z.string(),
     members: z.array(z.string()),
     wasServed: z.boolean(),
+    hasOwnNetwork: z.boolean().optional(),
     goneAt: z.number().optional(),
   }),
 );

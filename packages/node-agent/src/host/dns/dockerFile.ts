@@ -4,13 +4,24 @@ import { textOrEmpty } from '../../support/files.ts';
 /** This maps each `endpointKey` to the container's name, followed by its aliases. */
 export type DockerNames = Readonly<Record<string, readonly string[]>>;
 
-/** A container that shares a network with `client`, which tries short names in our domain before it asks Docker. */
-export interface Neighbour {
-  readonly client: string;
-  readonly container: string;
-  readonly names: readonly string[];
-  /** The container's addresses on all its networks. */
-  readonly addresses: readonly string[];
+/** A running or stopped container, with the facts that decide where its names lead. */
+export interface DockerContainer {
+  readonly name: string;
+  readonly project: string;
+  /** Its Compose service, or '' outside Compose. */
+  readonly service: string;
+  /** The services that it lists under `depends_on` or `links`. */
+  readonly dependsOn: readonly string[];
+  /** The names that it resolves through a link, and so only to the linked container. */
+  readonly links: readonly string[];
+  /** True if its search list has our domain. */
+  readonly searchesDomain: boolean;
+  readonly isStateful: boolean;
+  readonly networks: readonly {
+    readonly name: string;
+    readonly names: readonly string[];
+    readonly addresses: readonly string[];
+  }[];
 }
 
 /** The content of the file. The driver of 0.3.0 writes no `details`. */
@@ -25,7 +36,8 @@ export interface DockerFile {
           /** The names of its stopped containers. */
           readonly stopped: readonly string[];
         }[];
-        readonly neighbours: readonly Neighbour[];
+        /** The driver of 0.4.0 omits them. */
+        readonly containers?: readonly DockerContainer[];
       }
     | undefined;
 }
@@ -61,7 +73,7 @@ export function readDockerFile(runDir: string): DockerFile {
     const { details, ...names } = JSON.parse(textOrEmpty(dockerNamesPath(runDir)));
     return { names, details };
   } catch {
-    return { names: {}, details: { projects: [], neighbours: [] } };
+    return { names: {}, details: { projects: [] } };
   }
 }
 

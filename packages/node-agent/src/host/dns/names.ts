@@ -15,6 +15,10 @@ export interface Project {
   readonly addresses: readonly string[];
   /** The names of its stopped containers. */
   readonly stopped: readonly string[];
+  /** The addresses of its containers that have a writable volume, and are not declared as replicas. */
+  readonly stateful?: readonly string[] | undefined;
+  /** True if each of its running containers is also on a network that is not Hedgerow's. */
+  readonly hasOwnNetwork?: boolean | undefined;
 }
 
 /** The containers outside Compose count as one project with this name. */

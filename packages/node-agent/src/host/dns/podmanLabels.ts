@@ -3,7 +3,8 @@ import { existsSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { podmanLabelsPath } from '@hedgerow/core/internal/podNames';
 import { namesIn, textOrEmpty } from '../../support/files.ts';
-import type { Labels } from './compose.ts';
+import type { Labels, Traits } from './compose.ts';
+import { isStateful } from './copies.ts';
 
 /** After this long, a container whose labels have not arrived counts as having none. */
 const patienceMs = 15_000;
@@ -27,13 +28,31 @@ export function readPodmanLabels(runDir: string, container: string): Labels | 'p
   }
 }
 
+/** Returns a container's traits, if the driver has fetched them with its labels. */
+export function readPodmanTraits(runDir: string, container: string): Traits | undefined {
+  const text = textOrEmpty(`${podmanLabelsPath(runDir, container)}.details`).trim();
+  try {
+    const [labels, mounts, networks] = text.split(/\n+/).map((line) => JSON.parse(line));
+    return {
+      isStateful: isStateful(labels ?? {}, mounts ?? []),
+      hasOwnNetwork: Object.keys(networks ?? {}).length > 1,
+    };
+  } catch {
+    return undefined;
+  }
+}
+
 /** Removes the old files of all containers but these. */
 export function prunePodmanLabels(runDir: string, containers: readonly string[]): void {
   const prefix = podmanLabelsPath(runDir, '');
   const wanted = new Set(containers.map((container) => podmanLabelsPath(runDir, container)));
   for (const name of namesIn(dirname(prefix))) {
     const path = join(dirname(prefix), name);
-    if (name.startsWith(basename(prefix)) && !wanted.has(path) && ageOf(path) > keptMs)
+    if (
+      name.startsWith(basename(prefix)) &&
+      !wanted.has(path.replace(/\.details$/, '')) &&
+      ageOf(path) > keptMs
+    )
       rmSync(path, { force: true });
   }
 }

@@ -66,7 +66,7 @@ it('adds SERVICE.PROJECT only for the containers of a service', patience, async 
         'm 10.0.0.3': ['image'],
       },
       details: {
-        neighbours: [],
+        containers: expect.any(Array),
         projects: [
           {
             name: 'shop',
@@ -103,15 +103,24 @@ it.each(['hangs', 'fails'] as const)(
   },
 );
 
-it('reports the neighbours of a container that searches our domain first', patience, async () => {
-  const hostConfig = { DnsSearch: ['hedgerow.internal'], DnsOptions: ['ndots:1'] };
+it('reports the dependencies, search list and names of each container', patience, async () => {
+  const hostConfig = { DnsSearch: ['hedgerow.internal'] };
   const list = await dockerWith({
-    app: { address: '172.18.0.2', hostConfig },
+    app: {
+      address: '172.18.0.2',
+      hostConfig,
+      labels: { 'com.docker.compose.depends_on': 'db:service_started:true,mq' },
+    },
     own: { address: '172.18.0.3', aliases: ['db'] },
   });
   await expect
-    .poll(async () => (await list()).file.details?.neighbours, patience)
-    .toEqual([
-      { client: 'app', container: 'own', names: ['own', 'db'], addresses: ['172.18.0.3'] },
+    .poll(async () => (await list()).file.details?.containers, patience)
+    .toMatchObject([
+      { name: 'app', searchesDomain: true, dependsOn: ['db', 'mq'] },
+      {
+        name: 'own',
+        searchesDomain: false,
+        networks: [{ name: 'net', names: ['own', 'db'], addresses: ['172.18.0.3'] }],
+      },
     ]);
 });

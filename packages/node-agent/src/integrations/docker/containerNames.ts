@@ -2,8 +2,9 @@
 /// <reference lib="es2024.collection" />
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
-import { type Labels, withProject } from '../../host/dns/compose.ts';
-import { type DockerFile, endpointKey, type Neighbour } from '../../host/dns/dockerFile.ts';
+import { type Labels, serviceOf, withProject } from '../../host/dns/compose.ts';
+import { isStateful, type Mount } from '../../host/dns/copies.ts';
+import { type DockerContainer, type DockerFile, endpointKey } from '../../host/dns/dockerFile.ts';
 import { get } from './engine.ts';
 
 interface Endpoint {
@@ -11,6 +12,8 @@ interface Endpoint {
   readonly IPAddress?: string;
   readonly GlobalIPv6Address?: string;
   readonly Aliases?: readonly string[] | null;
+  /** Each has the form CONTAINER or CONTAINER:ALIAS. */
+  readonly Links?: readonly string[] | null;
 }
 
 interface Attached {
@@ -23,6 +26,7 @@ interface Listed extends Attached {
   readonly Names?: readonly string[] | null;
   readonly State?: string;
   readonly Labels?: Labels | null;
+  readonly Mounts?: readonly Mount[] | null;
 }
 
 interface Inspected extends Attached {
@@ -30,7 +34,6 @@ interface Inspected extends Attached {
   readonly Config?: { readonly Hostname?: string };
   readonly HostConfig?: {
     readonly DnsSearch?: readonly string[] | null;
-    readonly DnsOptions?: readonly string[] | null;
   };
 }
 
@@ -42,8 +45,7 @@ interface Attachment {
   readonly names: readonly string[];
   readonly mac: string;
   readonly addresses: readonly string[];
-  /** True if the container tries a short name in our domain before it asks Docker for it. */
-  readonly searchesFirst: boolean;
+  readonly settings: Omit<DockerContainer, 'name' | 'project' | 'networks'>;
 }
 
 /** A listing waits this long for one container. Docker does not answer while it starts or stops that container. */
@@ -116,7 +118,7 @@ function attachmentsOf(
       ...withProject(labels, [...own, ...aliases]),
       mac: endpoint.MacAddress ?? '',
       addresses: [endpoint.IPAddress, endpoint.GlobalIPv6Address].flatMap((each) => each || []),
-      searchesFirst: searchesFirst(inspected),
+      settings: settingsOf(row, inspected),
     };
   });
 }
@@ -127,10 +129,17 @@ function composeAliases(labels: Labels): readonly string[] {
   return service && labels['com.docker.compose.oneoff'] === 'False' ? [service] : [];
 }
 
-function searchesFirst(inspected: Inspected | undefined): boolean {
-  const { DnsSearch, DnsOptions } = inspected?.HostConfig ?? {};
-  const isSearched = (DnsSearch ?? []).some((domain) => domain.replace(/\.$/, '') === dnsDomain);
-  return isSearched && (DnsOptions ?? []).some((option) => /^ndots:[1-9]/.test(option));
+function settingsOf(row: Listed, inspected: Inspected | undefined): Attachment['settings'] {
+  const labels = row.Labels ?? {};
+  const endpoints = Object.values(inspected?.NetworkSettings?.Networks ?? {});
+  const links = endpoints.flatMap(({ Links }) => Links ?? []);
+  const domains = inspected?.HostConfig?.DnsSearch ?? [];
+  return {
+    ...serviceOf(labels),
+    links: [...new Set(links.map((link) => link.replace(/.*[:/]/, '').toLowerCase()))],
+    searchesDomain: domains.some((domain) => domain.replace(/\.$/, '') === dnsDomain),
+    isStateful: isStateful(labels, row.Mounts ?? []),
+  };
 }
 
 function fileOf(attachments: readonly Attachment[]): DockerFile {
@@ -142,17 +151,20 @@ function fileOf(attachments: readonly Attachment[]): DockerFile {
     endpoints: all.flatMap(keysOf),
     stopped: [...new Set(all.flatMap((each) => (each.addresses.length > 0 ? [] : each.names)))],
   }));
-  const neighbours = neighboursOf(attachments.filter(({ addresses }) => addresses.length > 0));
-  return { names: Object.fromEntries(names), details: { projects, neighbours } };
+  const containers = containersOf(attachments);
+  return { names: Object.fromEntries(names), details: { projects, containers } };
 }
 
-function neighboursOf(running: readonly Attachment[]): readonly Neighbour[] {
-  const byContainer = Map.groupBy(running, ({ container }) => container);
-  const clients = running.filter((each) => each.searchesFirst);
-  return running.flatMap(({ container, network, names }) => {
-    const client = clients.find((each) => each.network === network && each.container !== container);
-    if (client === undefined) return [];
-    const addresses = byContainer.get(container)?.flatMap((each) => each.addresses) ?? [];
-    return { client: client.container, container, names, addresses };
-  });
+function containersOf(attachments: readonly Attachment[]): readonly DockerContainer[] {
+  const containers = new Map<string, DockerContainer>();
+  for (const { container: name, project, settings, network, names, addresses } of attachments) {
+    const earlier = containers.get(name);
+    containers.set(name, {
+      name,
+      project: earlier?.project || project,
+      ...settings,
+      networks: [...(earlier?.networks ?? []), { name: network, names, addresses }],
+    });
+  }
+  return [...containers.values()];
 }

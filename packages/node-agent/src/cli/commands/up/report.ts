@@ -30,6 +30,9 @@ const settleMs = 15_000;
 
 const namesNote = `A container named web on this network resolves as web.${dnsDomain}.`;
 
+const composeNote =
+  "With Compose, keep each project's own network, and add this one only to services that talk across hosts: see docs/how-to/docker.md#compose.";
+
 const hiddenTokenNote =
   'With a token from a file or HEDGEROW_TOKEN, "up" prints none, because its output may be logged.';
 
@@ -93,7 +96,7 @@ export async function printClosingLines(
     ...nextHostLines(roster, next, flags),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
-    ...(isReady && existsSync(dnsProbePath(config.run)) ? [namesNote] : []),
+    ...(isReady && existsSync(dnsProbePath(config.run)) ? [namesNote, composeNote] : []),
   ];
   const hosts = roster.members.map(nameOrId);
   const result = {

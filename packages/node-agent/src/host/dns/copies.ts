@@ -1,0 +1,92 @@
+/**
+ * Keeps a name from spreading one client's writes over two copies of a database. If containers with a writable volume
+ * have one name on several members, a host serves only one member's. It is pure.
+ */
+import type { MemberFacts } from './claims.ts';
+import type { Labels } from './compose.ts';
+import { type NameRecord, noProject } from './names.ts';
+
+/** A mount, as Docker and Podman report it. */
+export interface Mount {
+  readonly Type?: string;
+  readonly Destination?: string;
+  readonly RW?: boolean;
+}
+
+/** Bind mounts at these paths are settings, sockets, logs or devices, even if they lack `:ro`. */
+const withoutData = /^\/(etc|run|var\/run|var\/log|dev|proc|sys)(\/|$)|\.sock$/;
+
+/** True if a container has a writable volume, and no label that declares its copies to be replicas. */
+export function isStateful(labels: Labels, mounts: readonly Mount[]): boolean {
+  if (labels['hedgerow.replicas']?.toLowerCase() === 'true') return false;
+  return mounts.some(
+    ({ Type, Destination = '', RW }) =>
+      RW && (Type === 'volume' || (Type === 'bind' && !withoutData.test(Destination))),
+  );
+}
+
+/** The copies of one name. */
+export interface Copies {
+  readonly project: string;
+  /** The reachable members that have the name. */
+  readonly members: readonly string[];
+  /** The member whose copy this host serves. */
+  readonly chosen: string;
+  /** The address of one stateful container, which tells the names of one service from those of another. */
+  readonly address: string;
+}
+
+/** The records of each member. */
+export type MemberRecords = ReadonlyMap<string, readonly NameRecord[]>;
+
+/** What a host needs to choose among copies. */
+export interface CopyFacts extends MemberFacts {
+  readonly self: string;
+  /** The records that this host has served so far. */
+  readonly servedBefore: MemberRecords;
+}
+
+/**
+ * Chooses a copy for each stateful name on several members: this host's own, or else the one that it served so far, or
+ * else that of the member with the lowest id. One stateful copy suffices, because 0.4.0 reports no volumes.
+ */
+export function chooseCopies(
+  records: MemberRecords,
+  { byMember, self, servedBefore, isReachable }: CopyFacts,
+): ReadonlyMap<string, Copies> {
+  const stateful = new Map<string, Pick<Copies, 'project' | 'address'>>();
+  for (const [member, own] of records) {
+    const projects = byMember.get(member)?.projects ?? [];
+    const projectOf = new Map(
+      projects.flatMap(({ name, stateful = [] }) => stateful.map((each) => [each, name])),
+    );
+    for (const [name, address] of own)
+      if (projectOf.has(address) && !stateful.has(name))
+        stateful.set(name, { project: projectOf.get(address) ?? noProject, address });
+  }
+  const [present, former] = [membersOf(stateful, records), membersOf(stateful, servedBefore)];
+  const copies = new Map<string, Copies>();
+  for (const [name, container] of stateful) {
+    const all = [...(present.get(name) ?? [])].sort();
+    const members = all.filter((member) => isReachable(member));
+    const candidates = members.length > 0 ? members : all;
+    const chosen =
+      candidates.find((member) => member === self) ??
+      candidates.find((member) => former.get(name)?.has(member)) ??
+      candidates[0];
+    if (all.length > 1 && chosen !== undefined) copies.set(name, { ...container, members, chosen });
+  }
+  return copies;
+}
+
+/** Maps each of these names to the members that have it. */
+function membersOf(
+  names: ReadonlyMap<string, unknown>,
+  records: MemberRecords,
+): ReadonlyMap<string, ReadonlySet<string>> {
+  const members = new Map<string, Set<string>>();
+  for (const [member, own] of records)
+    for (const [name] of own)
+      if (names.has(name)) members.set(name, new Set(members.get(name)).add(member));
+  return members;
+}

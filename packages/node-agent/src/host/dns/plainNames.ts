@@ -1,0 +1,114 @@
+/**
+ * Finds the plain names, such as `db`, that mean two projects to one Docker container. The order of its networks does
+ * not matter: while the container on the first network is stopped, Docker answers from the next. It is pure.
+ */
+/// <reference lib="es2024.collection" />
+import type { DockerContainer } from './dockerFile.ts';
+import { noProject } from './names.ts';
+
+/** A container that a name in our domain leads to. */
+export interface Published {
+  readonly project: string;
+  readonly address: string;
+}
+
+/** `client` may get `other` when it asks for `name`, which `meant` has too. */
+export interface Ambiguity {
+  readonly client: DockerContainer;
+  readonly name: string;
+  readonly meant: DockerContainer;
+  /** `domain` stands for the name in our domain, which the client has in its search list. */
+  readonly other: DockerContainer | 'domain';
+}
+
+/** What the agent knows beyond Docker's containers. */
+export interface Surroundings {
+  isInPool(address: string): boolean;
+  published(name: string): readonly Published[];
+}
+
+interface Holder {
+  readonly name: string;
+  readonly network: string;
+  readonly container: DockerContainer;
+}
+
+/** Lists a container's addresses on all its networks. A stopped container has none. */
+export function addressesOf({ networks }: DockerContainer): readonly string[] {
+  return networks.flatMap(({ addresses }) => addresses);
+}
+
+function isRunning(container: DockerContainer): boolean {
+  return addressesOf(container).length > 0;
+}
+
+/** Checks each running container that is on one of our networks, or searches our domain. */
+export function ambiguitiesIn(
+  containers: readonly DockerContainer[],
+  { isInPool, published }: Surroundings,
+): readonly Ambiguity[] {
+  const byName = [...Map.groupBy(containers.flatMap(holdersOf), ({ name }) => name)];
+  const contested = byName.filter(
+    ([, holders]) => new Set(holders.map(({ container }) => container.project)).size > 1,
+  );
+  return containers.filter(isRunning).flatMap((client) =>
+    (client.searchesDomain ? byName : contested).flatMap(([name, holders]): Ambiguity[] => {
+      const visible = holders
+        .filter(({ network }) => client.networks.some((each) => each.name === network))
+        .map(({ container }) => container);
+      if (visible.includes(client)) return [];
+      const meant = visible.find(({ project }) => project === client.project) ?? visible[0];
+      if (meant === undefined) return [];
+      if (client.searchesDomain && leadsElsewhere(published(name), meant))
+        return [{ client, name, meant, other: 'domain' }];
+      const other = visible.find((each) => each.project !== meant.project && isRunning(each));
+      if (other === undefined || client.links.includes(name)) return [];
+      return mayCall(client, meant, containers, isInPool) ? [{ client, name, meant, other }] : [];
+    }),
+  );
+}
+
+/** Docker resolves no names on its default network, `bridge`. */
+function holdersOf(container: DockerContainer): readonly Holder[] {
+  return container.networks
+    .filter((network) => network.name !== 'bridge')
+    .flatMap(({ name: network, names }) =>
+      names.map((name) => ({ name: name.toLowerCase(), network, container })),
+    );
+}
+
+function leadsElsewhere(published: readonly Published[], meant: DockerContainer): boolean {
+  if (!isRunning(meant)) return published.some(({ project }) => project !== meant.project);
+  const own = addressesOf(meant);
+  return published.length > 0 && published.every(({ address }) => !own.includes(address));
+}
+
+/**
+ * True if a client on one of our networks may call `meant` by a plain name. Within a project, a service does not call
+ * those that depend on it. It calls other projects that way only if it has no network but ours.
+ */
+function mayCall(
+  client: DockerContainer,
+  meant: DockerContainer,
+  containers: readonly DockerContainer[],
+  isInPool: Surroundings['isInPool'],
+): boolean {
+  const addresses = addressesOf(client);
+  if (!addresses.some(isInPool)) return false;
+  if (meant.project === client.project)
+    return !dependenciesOf(meant, containers).has(client.service);
+  return client.project !== noProject && isRunning(meant) && addresses.every(isInPool);
+}
+
+/** Returns the services on which a container depends, directly or through others. */
+function dependenciesOf(
+  { project, dependsOn }: DockerContainer,
+  containers: readonly DockerContainer[],
+): ReadonlySet<string> {
+  const found = new Set(dependsOn);
+  for (const service of found) {
+    const next = containers.find((each) => each.project === project && each.service === service);
+    for (const further of next?.dependsOn ?? []) found.add(further);
+  }
+  return found;
+}

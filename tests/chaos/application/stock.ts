@@ -1,0 +1,67 @@
+// Three Compose files that know nothing of Hedgerow, each with a private `db`, and the override of the Docker guide.
+
+import { parse, stringify } from 'yaml';
+import { openPage } from '../../callers/docPage.ts';
+import type { Server } from '../systemd/site.ts';
+
+/** Docker asks `blog_default` before `hedgerow`, and the networks of the others after it. */
+export type Stock = 'blog' | 'photos' | 'tracker';
+
+/** The blog publishes this port, and relays `/cgi-bin/relay?PROJECT` to the full name of that project's `web`. */
+export const relayPort = 8083;
+
+const server = (folder: string) => ({
+  image: 'stack',
+  command: `httpd -f -h /srv/${folder}`,
+  restart: 'always',
+  stop_signal: 'SIGKILL',
+});
+const web = { ...server('web'), volumes: ['.:/srv:ro'], depends_on: ['db'] };
+const db = { ...server('db'), volumes: ['.:/srv:ro', 'data:/data'] };
+
+const layouts: Record<Stock, object> = {
+  blog: { services: { web: { ...web, ports: [`${relayPort}:80`] }, db } },
+  photos: { name: 'photos', services: { web, db } },
+  tracker: {
+    services: { web: { ...web, networks: ['front', 'back'] }, db: { ...db, networks: ['back'] } },
+    networks: { front: {}, back: { internal: true } },
+  },
+};
+
+function override(stock: Stock, project: string): string {
+  const guide = parse(openPage('how-to/docker.md').file('wiki/compose.override.yaml'));
+  const joined = { ...guide.services.app, ...(stock === 'tracker' && { networks: ['hedgerow'] }) };
+  return stringify({
+    ...guide,
+    ...(project !== stock && { name: project }),
+    services: { web: joined },
+  });
+}
+
+function cgi(...lines: readonly string[]): string {
+  return ['#!/bin/sh', ...lines, 'echo'].join('\n');
+}
+
+function ask(name: string, seconds: number): string {
+  return `timeout ${seconds} wget -SO- http://${name}/cgi-bin/visit 2>&1 | grep -o 'Answered-By: .*'`;
+}
+
+/** Installs and starts a stock file in the folder `stock`. `project` is the name of this installation. */
+export async function deployStock(
+  host: Server,
+  stock: Stock,
+  project: string = stock,
+): Promise<void> {
+  const files = {
+    'compose.yaml': stringify({ ...layouts[stock], volumes: { data: {} } }),
+    'compose.override.yaml': override(stock, project),
+    'web/cgi-bin/relay': cgi(ask('web.$QUERY_STRING.hedgerow.internal', 4)),
+    'web/cgi-bin/visit': cgi(ask('db', 1), `echo Answered-By: ${project}/web`),
+    'db/cgi-bin/visit': cgi(`echo Answered-By: ${project}/db`),
+  };
+  const writes = Object.entries(files).map(([path, text]) => `cat >${path} <<'END'\n${text}\nEND`);
+  await host.sh(`mkdir -p ${stock}/{web,db}/cgi-bin; cd ${stock}
+    ${writes.join('\n')}
+    chmod +x */cgi-bin/*
+    docker compose up -d; sync -f .`);
+}
