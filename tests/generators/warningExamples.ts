@@ -86,6 +86,7 @@ export const warningExamples: Examples<WarningArguments> = {
   },
   'dns-copies': {
     volume: [{ name: 'db.shop', hosts: ['alder', 'birch'], chosen: 'alder' }],
+    stopped: [{ name: 'db.shop', hosts: ['alder', 'birch'], chosen: 'alder' }],
   },
   'server-down': { start: [{ option: 'http', detail: 'EADDRINUSE' }] },
   'state-copied': { unconfirmed: [{ members: ['birch'] }], 'no-peers': [{}] },

@@ -32,6 +32,8 @@ type Rivalry = {
   readonly projects: readonly Rival[];
   readonly example?: string;
 };
+/** `chosen` is the one of `hosts` whose copy this host uses. */
+type Copies = { readonly name: string; readonly hosts: readonly string[]; readonly chosen: string };
 
 /** The arguments of each cause of each warning. */
 export interface WarningArguments {
@@ -94,9 +96,7 @@ export interface WarningArguments {
       readonly link?: string;
     };
   };
-  'dns-copies': {
-    volume: { readonly name: string; readonly hosts: readonly string[]; readonly chosen: string };
-  };
+  'dns-copies': { volume: Copies; stopped: Copies };
   'server-down': { start: { readonly option: string; readonly detail: string } };
   'few-keys': { one: None; two: None };
 }
@@ -488,6 +488,10 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
         message: `${name}.hedgerow.internal has a writable volume and runs on ${names(hosts)}. Clients on this host get the copy on ${chosen}`,
         remedy:
           'Remove the outdated copy. Give separate installations different project names, and intended replicas the label "hedgerow.replicas=true"',
+      }),
+      stopped: ({ name, hosts, chosen }) => ({
+        message: `${name}.hedgerow.internal has copies on ${names(hosts)}, and does not resolve on ${chosen} while the copy there is stopped`,
+        remedy: 'Start that container, or remove it so that clients get another copy',
       }),
     },
   },

@@ -203,6 +203,7 @@ class NameService {
       received: this.#exchange.takeClaims(),
       containers: this.#containers,
       self: state.member,
+      copiesBefore: this.#table?.copies ?? new Map(),
       servedBefore: this.#table?.served ?? this.#servedAtStart(),
       isInPool: (address) => ownerOf(this.#parts, address) !== undefined,
       nowMs: Date.now(),

@@ -98,8 +98,8 @@ export function copyWarnings(
   }
   return [...byContainer.values()]
     .slice(0, mostWarnings)
-    .map(([name, { members, chosen }]) =>
-      warning('dns-copies', 'volume', {
+    .map(([name, { members, chosen, isStopped }]) =>
+      warning('dns-copies', isStopped ? 'stopped' : 'volume', {
         name,
         hosts: members.map(hostOf).sort(),
         chosen: hostOf(chosen),

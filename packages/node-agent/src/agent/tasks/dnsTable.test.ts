@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { expect, it, onTestFinished } from 'vitest';
 import { claimMs, type MemberNames, type NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
-import { isStateful, type MemberRecords } from '../../host/dns/copies.ts';
+import { isStateful } from '../../host/dns/copies.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import type { Project } from '../../host/dns/names.ts';
 import { claimsToSend, receivedClaims, type SentClaim } from '../../host/dns/sentClaims.ts';
-import { nameTable } from './dnsTable.ts';
+import { type NameTable, nameTable } from './dnsTable.ts';
 
 const none: MemberNames = { records: [], projects: [] };
 /** The last list of alder before it became unreachable. */
@@ -39,12 +39,12 @@ const copy = having(runs('shop', '10.0.1.1'), { stateful: ['10.0.1.1'] });
 /** The list of alder while it is unreachable after a power cut. */
 const cutOff = { ...original };
 
-/** Returns a host that sees the lists of alder and birch. It restarts between any two looks. */
+/** Returns a host that sees the lists of alder and birch. It rereads its claims at each look. */
 function createHost(containers: readonly DockerContainer[] = [], startMs = 1, self = 'cedar') {
   const stateDir = mkdtempSync(`${tmpdir()}/claims-`);
   onTestFinished(() => rmSync(stateDir, { recursive: true }));
   let nowMs = startMs;
-  let servedBefore: MemberRecords = new Map();
+  let previous: NameTable | undefined;
   return (alder: MemberNames, birch: MemberNames, laterMs = 0, sent: readonly SentClaim[] = []) => {
     nowMs += laterMs;
     const table = nameTable({
@@ -53,13 +53,14 @@ function createHost(containers: readonly DockerContainer[] = [], startMs = 1, se
       received: receivedClaims(sent, nowMs),
       containers,
       self,
-      servedBefore,
+      servedBefore: previous?.served ?? new Map(),
+      copiesBefore: previous?.copies ?? new Map(),
       isInPool: (address) => address.startsWith('10.'),
       nowMs,
       isReachable: (member) => member !== 'alder' || ![shutDown, cutOff].includes(alder),
       hostOf: (member) => member,
     });
-    servedBefore = table.served;
+    previous = table;
     writeClaims(stateDir, table.claims);
     const records = [...table.served.values()].flat();
     return {
@@ -316,6 +317,24 @@ it.each([
       db: [address],
       said: expect.stringMatching(/^db\.shop\.hedgerow\.internal .* on alder, birch[^\n]*$/),
     });
+});
+
+it('a host waits for its stopped copy until that is removed', () => {
+  const look = createHost([], 1, 'alder');
+  look(original, copy);
+  look(stopped('shop'), copy);
+  expect(look(stopped('shop'), copy)).toMatchObject({
+    db: [],
+    said: expect.stringContaining('is stopped'),
+  });
+  expect(look(original, copy).db).toEqual(['10.0.0.1']);
+  expect(look(none, copy)).toMatchObject({ db: ['10.0.1.1'], said: '' });
+});
+
+it('a host follows a service that is stopped there and then started elsewhere', () => {
+  const look = createHost([], 1, 'alder');
+  look(original, none);
+  expect(look(stopped('shop'), copy)).toMatchObject({ db: ['10.0.1.1'], said: '' });
 });
 
 it('a third host stays with the new copy when the old one returns', () => {

@@ -4,7 +4,12 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { DnsName } from '../../contract/status.ts';
 import { type MemberNames, type NameClaim, settleClaims } from '../../host/dns/claims.ts';
-import { type CopyFacts, chooseCopies, type MemberRecords } from '../../host/dns/copies.ts';
+import {
+  type Copies,
+  type CopyFacts,
+  chooseCopies,
+  type MemberRecords,
+} from '../../host/dns/copies.ts';
 import type { DockerContainer } from '../../host/dns/dockerFile.ts';
 import {
   dnsLimits,
@@ -31,6 +36,7 @@ interface Inputs extends CopyFacts {
 export interface NameTable {
   readonly served: ReadonlyMap<MemberId, readonly NameRecord[]>;
   readonly claims: readonly NameClaim[];
+  readonly copies: ReadonlyMap<string, Copies>;
   readonly warnings: readonly Condition[];
   /** Lists all names, including those that this host does not serve. */
   rows(): readonly DnsName[];
@@ -99,5 +105,5 @@ export function nameTable(inputs: Inputs): NameTable {
   };
   const rows = (): readonly DnsName[] =>
     [...byMember].flatMap(rowsOf).sort((a, b) => a.name.localeCompare(b.name));
-  return { served, claims, warnings, rows };
+  return { served, claims, copies, warnings, rows };
 }

@@ -32,6 +32,8 @@ export interface Copies {
   readonly members: readonly string[];
   /** The member whose copy this host serves. */
   readonly chosen: string;
+  /** True if that is this host's copy, and it is stopped. The name then does not resolve here. */
+  readonly isStopped?: true;
   /** The address of one stateful container, which tells the names of one service from those of another. */
   readonly address: string;
 }
@@ -44,13 +46,39 @@ export interface CopyFacts extends MemberFacts {
   readonly self: string;
   /** The records that this host has served so far. */
   readonly servedBefore: MemberRecords;
+  /** The result of the previous `chooseCopies`. */
+  readonly copiesBefore: ReadonlyMap<string, Copies>;
+}
+
+/** Chooses a copy for each stateful name on several members. */
+export function chooseCopies(
+  records: MemberRecords,
+  facts: CopyFacts,
+): ReadonlyMap<string, Copies> {
+  return new Map([...runningCopies(records, facts), ...stoppedCopies(records, facts)]);
+}
+
+/** This host's copy keeps its clients while it is stopped, or each restart would send their writes to another. */
+function stoppedCopies(
+  records: MemberRecords,
+  { byMember, self, copiesBefore, isReachable }: CopyFacts,
+): ReadonlyMap<string, Copies> {
+  const stopped = new Set(byMember.get(self)?.projects?.flatMap((each) => each.stopped));
+  const present = membersOf(copiesBefore, records);
+  const copies = new Map<string, Copies>();
+  for (const [name, before] of copiesBefore) {
+    const running = [...(present.get(name) ?? [])].filter((member) => isReachable(member));
+    if (before.chosen === self && stopped.has(name) && !running.includes(self))
+      copies.set(name, { ...before, members: [self, ...running], isStopped: true });
+  }
+  return copies;
 }
 
 /**
- * Chooses a copy for each stateful name on several members: this host's own, or else the one that it served so far, or
- * else that of the member with the lowest id. One stateful copy suffices, because 0.4.0 reports no volumes.
+ * Chooses this host's copy, or else the one that it served so far, or else that of the member with the lowest id. One
+ * stateful copy suffices, because 0.4.0 reports no volumes.
  */
-export function chooseCopies(
+function runningCopies(
   records: MemberRecords,
   { byMember, self, servedBefore, isReachable }: CopyFacts,
 ): ReadonlyMap<string, Copies> {
