@@ -3,6 +3,7 @@
 
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
+import { checkMembersCanEncrypt } from '../../packages/node-agent/src/cli/commands/up/memberVersions.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { lastRelease, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
@@ -110,11 +111,15 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 300
     const b = await site.addMember(await site.addHost('b'), ['vxlan'], old);
     const [pa, pb] = await Promise.all([startPod(site.subnets, a), startPod(site.subnets, b)]);
     site.keepSending(pa, pb.addresses);
-    // An upgrade alone leaves the way back open.
-    for (const programs of [thisBuild, old]) {
-      b.node.install(programs);
-      await restart(b, 'vxlan');
-    }
+    // An upgrade, and a switch that `up` refuses, leave the way back open.
+    b.node.install(thisBuild);
+    await restart(b, 'vxlan');
+    await until('the check of up names the older member', async () => {
+      const checked = await checkMembersCanEncrypt(b.node.place.runDir);
+      return !checked.ok && checked.error.message.includes('Upgrade a,');
+    });
+    b.node.install(old);
+    await restart(b, 'vxlan');
     await untilDelivered(pa, pb);
 
     // a switches too early. It withholds its key, which b would reject with every later update.

@@ -7,6 +7,7 @@ import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
 import { forwardingSwitches } from '../../host/machine/forwarding.ts';
 import { routeModeOf } from '../../host/network/index.ts';
+import { carrierOf, innerPort } from '../../host/network/tunnel/carrier.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
@@ -110,6 +111,8 @@ function judgeProbe(
   let hint =
     'check that its containers have a default route. Use routes: vxlan if the network between the hosts drops pool addresses';
   if (tunnel) hint = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
+  if (tunnel?.encrypted && tunnel.endpoints?.every(({ hasHandshake }) => hasHandshake))
+    hint = `check that both firewalls accept UDP port ${innerPort(tunnel.port)} on ${carrierOf(tunnel.device)}. firewalld needs StrictForwardPorts=no`;
   if (routeModeOf({ routes }).exportsBlocks)
     hint = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
   const underlay = tunnel?.endpoints?.some(({ address }) => isIP(address) === 6) ? 6 : 4;

@@ -29,6 +29,10 @@ it('names the option only before it founds a cluster in the default mode', async
 it.each<[string, () => unknown]>([
   ['modprobe wireguard', () => host.state.unknownLinks.push('wireguard')],
   ['wireguard-tools', () => host.state.programs.delete('wg')],
+  [
+    'StrictForwardPorts',
+    () => host.write('/etc/firewalld/firewalld.conf', 'StrictForwardPorts=yes'),
+  ],
   ['ipv6.disable=1', () => host.remove('/proc/net/if_inet6')],
 ])('refuses an unfit host without a change: %s', async (remedy, arrange) => {
   expect(await check()).toBe('no refusal');

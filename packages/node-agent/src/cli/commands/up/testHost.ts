@@ -168,6 +168,7 @@ export class FakeHost implements Host {
     if (program === 'ip') return ok(JSON.stringify(this.state.routes));
     if (program === 'docker' || program === 'podman') return this.engine(program, args);
     if (program === 'systemctl') return this.systemctl(args);
+    if (line === 'firewall-cmd --state') return done;
     if (program !== 'sh') throw new Error(`Unexpected command: ${line}`);
     const [script = '', action] = args;
     this.change();
