@@ -19,6 +19,8 @@ const usualNames: Manager['names'] = {
 
 const debian = {
   dnsmasq: 'dnsmasq-base',
+  // This package recommends a kernel, which apt would install beside a provider's own.
+  wg: '--no-install-recommends wireguard-tools',
   'cni-plugins': 'containernetworking-plugins',
   'kernel-modules': 'linux-image-$(uname -r)',
 };
