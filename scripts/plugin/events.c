@@ -22,6 +22,8 @@ enum { RTNLGRP_IPV6_IFADDR = 9, RTNLGRP_IPV6_ROUTE = 11, RTNLGRP_IPV6_RULE = 19,
 enum { RTM_NEWLINK = 16, RTM_DELLINK, RTM_NEWADDR = 20, RTM_DELADDR, RTM_NEWROUTE = 24, RTM_DELROUTE };
 enum { RTM_NEWNEIGH = 28, RTM_DELNEIGH, RTM_GETNEIGH, RTM_NEWNETCONF = 80, RTM_DELNETCONF };
 enum { IFLA_IFNAME = 3, IFLA_WIRELESS = 11, RTA_DST = 1, NDA_MASTER = 9, NETCONFA_FORWARDING = 2, NETCONFA_PROXY_NEIGH = 5 };
+enum { IFLA_EVENT = 44, IFLA_EVENT_FEATURES = 2 };
+enum { NFT_MSG_NEWRULE = 6, NFT_MSG_DELRULE = 8, NFT_MSG_NEWGEN = 15, NFTA_TABLE = 1, NFTA_RULE_CHAIN = 2 };
 enum { RT_SCOPE_LINK = 253, RT_TABLE_MAIN = 254, RT_TABLE_LOCAL = 255, RTN_BLACKHOLE = 6, NUD_PERMANENT = 0x80, IPT_SO_GET_INFO = 64 };
 
 /** What changed, as bits, and the line that reports it. */
@@ -72,6 +74,9 @@ typedef struct {
 static int link_matters(const Header *message) {
   const char *name = attribute_of(message, LINK_PART, IFLA_IFNAME);
   if (name && strncmp(name, "veth", 4) == 0) return 0;
+  // A bridge announces its offload features whenever it gains or loses a port.
+  const uint32_t *event = attribute_of(message, LINK_PART, IFLA_EVENT);
+  if (event && *event == IFLA_EVENT_FEATURES) return 0;
   return !attribute_of(message, LINK_PART, IFLA_WIRELESS);
 }
 
@@ -102,6 +107,30 @@ static int setting_matters(const Header *message) {
   return !attribute_of(message, ID_PART, NETCONFA_FORWARDING) || !attribute_of(message, ID_PART, NETCONFA_PROXY_NEIGH);
 }
 
+static int has_name(const Header *message, int attribute, const char *name) {
+  const char *found = attribute_of(message, ID_PART, attribute);
+  return found && strcmp(found, name) == 0;
+}
+
+static int mentions(const Header *message, const char *text) {
+  size_t length = strlen(text);
+  for (size_t at = 0; at + length <= message->length; at++)
+    if (memcmp((const char *)message + at, text, length) == 0) return 1;
+  return 0;
+}
+
+/** Docker writes rules for each container: in its own nftables tables, or in its chains DOCKER and the raw table. */
+static int firewall_matters(const Header *message) {
+  int type = message->type & 0xff;
+  // This message ends each transaction, whose changes have their own.
+  if (type == NFT_MSG_NEWGEN || has_name(message, NFTA_TABLE, "docker-bridges")) return 0;
+  if (type != NFT_MSG_NEWRULE && type != NFT_MSG_DELRULE) return 1;
+  if (has_name(message, NFTA_RULE_CHAIN, "DOCKER")) return 0;
+  if (!has_name(message, NFTA_TABLE, "raw")) return 1;
+  // The names of the agent's chain and of its jump's target end like this. The agent never moves that jump.
+  return mentions(message, "-raw");
+}
+
 static int matters(const Header *message) {
   switch (message->type) {
   case RTM_NEWLINK: case RTM_DELLINK: return link_matters(message);
@@ -110,14 +139,14 @@ static int matters(const Header *message) {
   case RTM_NEWNEIGH: case RTM_DELNEIGH: return neighbour_matters(message);
   case RTM_NEWNETCONF: return setting_matters(message);
   case RTM_GETNEIGH: case RTM_DELNETCONF: return 0;
-  // Policy rules and nftables.
+  // Policy rules.
   default: return 1;
   }
 }
 
 static int change_of(const Header *message) {
+  if (message->type >> 8 == NFNL_SUBSYS_NFTABLES) return firewall_matters(message) ? FIREWALL_CHANGE : 0;
   if (!matters(message)) return 0;
-  if (message->type >> 8 == NFNL_SUBSYS_NFTABLES) return FIREWALL_CHANGE;
   if (message->type == RTM_NEWNETCONF) return ROUTING_CHANGE;
   if (message->type != RTM_NEWROUTE && message->type != RTM_DELROUTE) return ANY_CHANGE;
   const Route *route = (const void *)(message + 1);

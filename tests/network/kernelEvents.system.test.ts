@@ -40,6 +40,8 @@ const deletable = [
   `bridge fdb add ${mac} dev tunnel dst 192.0.2.2 self permanent`,
   'nft add table inet filter',
 ];
+const raw = 'iptables-nft -t raw';
+const ownRawChain = `${raw} -N hedgerowabcdef-raw; ${raw} -A PREROUTING -j hedgerowabcdef-raw`;
 const changes: readonly (readonly [change: string, before: string])[] = [
   ...deletable.map((command) => [command.replace(' add ', ' delete '), command] as const),
   ...['iptables-nft', 'iptables-legacy', 'ip6tables-legacy -t nat'].map(
@@ -49,6 +51,9 @@ const changes: readonly (readonly [change: string, before: string])[] = [
     (name) => [`sysctl net.${name}=0`, `sysctl net.${name}=1`] as const,
   ),
   ['ip link set tunnel mtu 1300', ''],
+  ...['-F PREROUTING', '-A hedgerowabcdef-raw -j DROP'].map(
+    (change) => [`${raw} ${change}`, ownRawChain] as const,
+  ),
 ];
 
 function scopeOf(change: string): string {
@@ -137,6 +142,26 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('kernel events'
     await untilDrained(listener);
     child.stdin?.end();
     expect(await once(child, 'close')).toEqual([0, null]);
+    expect(reports()).toBe(0);
+  });
+
+  test("ignores a container's bridge port, and Docker's rules for it", async () => {
+    const { child, listener, reports, sh } = await startWatch(
+      `ip link add hedgerow0 address ${mac} up type bridge
+      ip link add veth0 up master hedgerow0 type veth peer name veth1; ip link set veth1 up
+      ${ownRawChain}; iptables-nft -N DOCKER
+      until ip link show hedgerow0 | grep 'state UP'; do sleep 0.1; done`,
+    );
+    await sh(`ip link add veth2 up master hedgerow0 type veth peer name veth3; ip link set veth3 up
+      for verb in -A -D; do
+        ${raw} $verb PREROUTING -d 10.1.0.2 ! -i hedgerow0 -j DROP
+        iptables-nft $verb DOCKER -d 10.1.0.2 -j ACCEPT
+      done
+      nft add table ip docker-bridges
+      ip link delete veth2`);
+    await untilDrained(listener);
+    child.stdin?.end();
+    await once(child, 'close');
     expect(reports()).toBe(0);
   });
 
