@@ -3,7 +3,6 @@
  * off, the task starts no timer and queries no member.
  */
 import { dirname } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { formatAddress } from '@hedgerow/core/address';
 import { attachmentsPath } from '@hedgerow/core/claims';
@@ -18,6 +17,7 @@ import { type DockerContainer, dockerNamesPath } from '../../host/dns/dockerFile
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
 import { recordsOf } from '../../host/dns/names.ts';
 import { prunePodmanLabels } from '../../host/dns/podmanLabels.ts';
+import { Pace } from '../../support/pace.ts';
 import { nameOrId } from '../../support/text.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { locate, ownerIn } from '../operations/addressViews.ts';
@@ -30,9 +30,9 @@ import { localNames, servedMembers } from './dnsLocal.ts';
 import { type NameTable, nameTable } from './dnsTable.ts';
 import { every, inSequence } from './schedule.ts';
 
-/** The delay before the DNS names are updated, so that one update covers several changes. */
+/** The delay before the DNS names are updated, so that one update covers several changes. Lists from Docker's driver and from members are complete, and do not wait. */
 const batchMs = 100;
-/** The agent waits this long after it has read the claims or written the files, which bounds the cost of a burst. */
+/** During a long burst, the agent reads the claims and writes the files at these intervals, which bounds the cost. */
 const pauseMs = { read: 350, write: 1000 };
 /**
  * How often the agent rereads its claims and asks one member for its DNS names. Events normally trigger the updates, so
@@ -61,8 +61,10 @@ class NameService {
   readonly #parts: Parts;
   readonly #exchange: NameExchange;
   readonly #watches: readonly TreeWatch[];
-  readonly #read = this.#batched('read', () => this.#readClaims());
-  readonly #write = this.#batched('write', () => this.#writeFiles());
+  readonly #readAfter = this.#batched('read', () => this.#readClaims());
+  readonly #writeAfter = this.#batched('write', () => this.#writeFiles());
+  readonly #read = (): void => this.#readAfter(batchMs);
+  readonly #write = (): void => this.#writeAfter(batchMs);
   readonly #refresh = every(refreshMs, () => {
     this.#exchange.askNext();
     this.#read();
@@ -83,12 +85,12 @@ class NameService {
       query: (member, question) => parts.transport.query(member, question),
       ownerOf: (address) => ownerOf(parts, address),
       claims: () => (this.#isRunning ? this.#claims() : []),
-      onChange: this.#write,
+      onChange: () => this.#writeAfter(0),
     });
     const place = placeOf(parts);
     this.#watches = [
       new TreeWatch(attachmentsPath(place), 2, this.#read),
-      new TreeWatch(dirname(dockerNamesPath(place.root)), 0, this.#read),
+      new TreeWatch(dirname(dockerNamesPath(place.root)), 0, () => this.#readAfter(0)),
     ];
   }
 
@@ -142,10 +144,14 @@ class NameService {
   }
 
   /**
-   * Returns a function that schedules `work`, and merges the calls within `batchMs` into one run. `work` returns the
+   * Returns a function that schedules `work`, and merges the calls during its delay into one run. `work` returns the
    * warnings that apply until its next run.
    */
-  #batched(job: Job, work: () => Promise<readonly Condition[]> | readonly Condition[]): () => void {
+  #batched(
+    job: Job,
+    work: () => Promise<readonly Condition[]> | readonly Condition[],
+  ): (delayMs: number) => void {
+    const pace = new Pace(pauseMs[job]);
     let isScheduled = false;
     const run = inSequence(async () => {
       if (!this.#isRunning) return;
@@ -155,7 +161,7 @@ class NameService {
         this.#fail(job, error as Error);
         schedule(retryMs);
       }
-      await sleep(pauseMs[job], undefined, { ref: false });
+      await pace.pause();
     });
     const schedule = (delayMs: number): void => {
       if (!this.#isRunning || isScheduled) return;
@@ -165,7 +171,7 @@ class NameService {
         void run(false);
       }, delayMs).unref();
     };
-    return () => schedule(batchMs);
+    return schedule;
   }
 
   async #readClaims(): Promise<readonly Condition[]> {

@@ -2,7 +2,6 @@
  * Exchanges the DNS names of containers between members. A member always sends its whole list, so the next list makes
  * up for a lost message. Lists are untrusted: a node serves only valid names for addresses that the sender owns.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberId } from '@hedgerow/core/crypto';
 import * as z from 'zod';
@@ -16,6 +15,7 @@ import {
   recordsOf,
 } from '../../host/dns/names.ts';
 import { claimsToSend, mostSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
+import { Pace } from '../../support/pace.ts';
 import type { Transport } from '../../transport/index.ts';
 import { boundedList, decode } from '../operations/addressQueries.ts';
 import { inSequence } from './schedule.ts';
@@ -40,12 +40,13 @@ interface Source {
   /** A cache of the DNS records in `list` whose addresses the member owns. */
   owned?: readonly NameRecord[] | undefined;
   readonly ask: (flag: boolean) => Promise<void>;
+  readonly pace: Pace;
   /** This counts the retries since the member last replied. */
   retries: number;
   retryTimer?: NodeJS.Timeout | undefined;
 }
 
-/** A node waits this long between two questions to one member, however often that member announces a change. */
+/** A node asks a member that keeps announcing changes only at this interval. */
 const askPauseMs = 250;
 /** After a question without a reply, the pause before the next attempt doubles between these bounds. */
 const retryMs = { first: 2000, longest: 300_000 };
@@ -113,6 +114,7 @@ export class NameExchange {
       this.#sources.set(member, {
         list: stored(member),
         ask: inSequence(() => this.#fetch(member)),
+        pace: new Pace(askPauseMs),
         retries: 0,
       });
       void this.ask(member);
@@ -232,7 +234,7 @@ export class NameExchange {
       this.#store(member, listOf(recordsOf(new Map(sent.names))), sent.projects);
       if (source.claims.length > 0) this.#cluster.onChange();
     }
-    await sleep(askPauseMs, undefined, { ref: false });
+    await source?.pace.pause();
   }
 
   /** Replaces a member's list of DNS names, and returns true if the list has changed. */

@@ -119,7 +119,7 @@ async function give(
   const lastingMac = mac.startsWith(generatedMac) ? undefined : mac;
   const isUnknown = name === '' && requested === undefined;
   const previousName = isUnknown
-    ? await state.unnamed.nameFor(id.pool, lastingMac)
+    ? await state.unnamed.nameFor(id, lastingMac)
     : withoutTaskId(name);
   const given = await allocateInSubnet(state, id, {
     attachment: attachmentOf(id, mac),

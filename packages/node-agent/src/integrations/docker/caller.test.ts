@@ -6,23 +6,35 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { type Caller, findCaller } from './caller.ts';
 
+const ours = { NetworkID: 'ours', IPAddress: '10.0.0.2' };
+const other = { NetworkID: 'other', IPAddress: '172.17.0.2' };
+const clues = {
+  select: (all: readonly string[]) => new Set(all.filter((name) => name.startsWith('old'))),
+  isOnNetwork: (address: string) => address === ours.IPAddress,
+};
+
 /** Searches among containers whose names begin with `old` or `new` if they are stopped. Only `old` ones are wanted. */
-async function search(names: readonly string[], locked: readonly string[]): Promise<Caller> {
+async function search(
+  names: readonly string[],
+  locked: readonly string[],
+  asked: string[] = [],
+): Promise<Caller> {
   const home = mkdtempSync(join(tmpdir(), 'hg-caller-'));
   const listed = names.map((name) => ({
     Id: name,
     Names: [`/parent/alias-${name}`, `/${name}`],
     State: /^(old|new)/.test(name) ? 'exited' : 'running',
+    NetworkSettings: { Networks: { net: /attached/.test(name) ? ours : other } },
   }));
   const server = createServer(({ url = '' }, response) => {
     const id = /^\/containers\/(.+)\/json$/.exec(url)?.[1];
+    if (id) asked.push(id);
     const inspected = { Name: `/${id}`, State: {}, HostConfig: {} };
     if (!locked.includes(id ?? 'list')) response.end(JSON.stringify(id ? inspected : listed));
   });
   await new Promise<void>((resolve) => server.listen(join(home, 'sock'), resolve));
-  const select = (all: readonly string[]) => new Set(all.filter((name) => name.startsWith('old')));
   try {
-    return await findCaller(join(home, 'sock'), select, new AbortController().signal);
+    return await findCaller(join(home, 'sock'), clues, new AbortController().signal);
   } finally {
     server.closeAllConnections();
     server.close();
@@ -50,7 +62,15 @@ it.each([
   expect(await search(names, locked)).toEqual(caller);
 });
 
+it('inspects no container that already runs on the network', async () => {
+  const attached = Array.from({ length: 300 }, (_, at) => `attached${at}`);
+  const candidates = ['new-once-attached', 'old', 'running'];
+  const asked: string[] = [];
+  expect(await search([...attached, ...candidates], ['old'], asked)).toEqual({ name: 'old' });
+  expect(asked.sort()).toEqual(candidates);
+});
+
 it('names nobody if Docker does not listen', async () => {
   const { signal } = new AbortController();
-  expect(await findCaller('/nonexistent/sock', (all) => new Set(all), signal)).toBe('unknown');
+  expect(await findCaller('/nonexistent/sock', clues, signal)).toBe('unknown');
 });

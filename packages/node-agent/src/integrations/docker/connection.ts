@@ -61,5 +61,5 @@ async function connectUnlessStopped(socket: string): Promise<Duplex> {
   return connect(socket);
 }
 
-/** Every request to Docker uses this agent. It keeps connections open, so that a poll need not ask systemd again. */
-export const engineAgent: Agent = new EngineAgent({ keepAlive: true, maxFreeSockets: 2 });
+/** Every request to Docker uses this agent. It keeps connections open, so that neither a poll nor the parallel requests of `findCaller` ask systemd again. */
+export const engineAgent: Agent = new EngineAgent({ keepAlive: true, maxFreeSockets: 12 });

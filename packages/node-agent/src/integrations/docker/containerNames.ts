@@ -6,6 +6,7 @@ import { type Labels, serviceOf, withProject } from '../../host/dns/compose.ts';
 import { isStateful, type Mount } from '../../host/dns/copies.ts';
 import { type DockerContainer, type DockerFile, endpointKey } from '../../host/dns/dockerFile.ts';
 import { get } from './engine.ts';
+import type { Changed } from './events.ts';
 
 interface Endpoint {
   readonly MacAddress?: string;
@@ -58,26 +59,60 @@ export class ContainerNames {
   readonly #known = new Map<string, Inspected>();
   /** The containers whose inspection has not returned. */
   readonly #pending = new Set<string>();
+  readonly #attachments = new Map<string, readonly Attachment[]>();
+  /** The running containers that Docker did not inspect at the last attempt. */
+  readonly #unanswered = new Set<string>();
+  /** The containers that have never run. Compose connects them to further networks, which causes no event. */
+  readonly #created = new Set<string>();
 
   constructor(engine: string) {
     this.#engine = engine;
   }
 
-  /** Throws if Docker does not list its containers. `isComplete` is false if a running container could not be inspected. */
-  async list(signal: AbortSignal): Promise<{ file: DockerFile; isComplete: boolean }> {
-    const rows = (await get(this.#engine, '/containers/json?all=1', signal)) as readonly Listed[];
-    const ids = new Set(rows.map(({ Id }) => Id));
-    for (const id of this.#known.keys()) if (!ids.has(id)) this.#known.delete(id);
-    const attachments: Attachment[] = [];
-    let isComplete = true;
-    for (const row of rows) {
-      const isRunning = !stoppedStates.has(row.State);
-      const isDue = isRunning || !this.#known.has(row.Id);
-      const isFresh = isDue && (await this.#inspect(row.Id, signal));
-      if (isRunning && !isFresh) isComplete = false;
-      attachments.push(...attachmentsOf(row, this.#known.get(row.Id), isFresh));
+  /**
+   * Reads the `changed` containers again, and returns the names of all. Throws if Docker does not list them.
+   * `isComplete` is false if a running container could not be inspected.
+   */
+  async list(
+    signal: AbortSignal,
+    changed: Changed = 'all',
+  ): Promise<{ file: DockerFile; isComplete: boolean }> {
+    const due =
+      changed === 'all'
+        ? changed
+        : [...new Set([...changed, ...this.#unanswered, ...this.#created])];
+    const rows = await this.#rowsOf(due, signal);
+    const listed = new Set(rows.map(({ Id }) => Id));
+    for (const id of due === 'all' ? [...this.#attachments.keys(), ...this.#known.keys()] : due) {
+      if (listed.has(id)) continue;
+      this.#known.delete(id);
+      this.#attachments.delete(id);
     }
-    return { file: fileOf(attachments), isComplete };
+    this.#unanswered.clear();
+    this.#created.clear();
+    for (const row of rows) await this.#read(row, signal);
+    const file = fileOf([...this.#attachments.values()].flat());
+    return { file, isComplete: this.#unanswered.size === 0 };
+  }
+
+  async #rowsOf(ids: Changed, signal: AbortSignal): Promise<readonly Listed[]> {
+    if (ids !== 'all' && ids.length === 0) return [];
+    const filter =
+      ids === 'all' ? '' : `&filters=${encodeURIComponent(JSON.stringify({ id: ids }))}`;
+    return (await get(
+      this.#engine,
+      `/containers/json?all=1${filter}`,
+      signal,
+    )) as readonly Listed[];
+  }
+
+  async #read(row: Listed, signal: AbortSignal): Promise<void> {
+    const isRunning = !stoppedStates.has(row.State);
+    const isDue = isRunning || !this.#known.has(row.Id);
+    const isFresh = isDue && (await this.#inspect(row.Id, signal));
+    if (isRunning && !isFresh) this.#unanswered.add(row.Id);
+    if (row.State === 'created') this.#created.add(row.Id);
+    this.#attachments.set(row.Id, attachmentsOf(row, this.#known.get(row.Id), isFresh));
   }
 
   /** Returns true if Docker answered in time. A later answer serves the next listing. */

@@ -78,7 +78,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const closed = new ClosedNetworks(options, end.signal);
   const server = createCallServer(
     async (path, said) => {
-      if (path === '/IpamDriver.RequestAddress') names.changed();
+      if (path === '/IpamDriver.RequestAddress') names.resume();
       const answer = await answerCall(state, path, said);
       // Only the answer to a successful `RequestPool` has this field.
       if (!(answer && 'Pool' in answer)) return answer;

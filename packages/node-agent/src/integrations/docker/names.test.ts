@@ -44,7 +44,7 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
 
   await expectNames(['first', 'db']);
   container.Name = '/renamed';
-  streams[0]?.write('{}');
+  streams[0]?.write('{}\n');
   await expectNames(['renamed', 'db']);
   streams[0]?.destroy();
   container.Name = '/restarted';
@@ -55,4 +55,57 @@ it('keeps the names of containers current while names are on', { timeout: 120_00
   container.Config.Hostname = 'chosen';
   writeHosts(runDir, new Map());
   await expectNames(['restarted', 'chosen', 'db']);
+});
+
+it('reads only the container that an event names, beside 300 others', {
+  timeout: 120_000,
+}, async () => {
+  const runDir = mkdtempSync(`${tmpdir()}/names-`);
+  const engine = `${runDir}/docker.sock`;
+  const ids = new Set(Array.from({ length: 300 }, (_, at) => `c${at}`));
+  const read: string[] = [];
+  let stream: ServerResponse | undefined;
+  function describe(Id: string): object {
+    read.push(Id);
+    const Networks = { hedgerow: { MacAddress: Id, IPAddress: '10.0.0.2' } };
+    return { Id, Name: `/${Id}`, NetworkSettings: { Networks } };
+  }
+  const docker = createServer(({ url = '' }, response) => {
+    const { pathname, searchParams } = new URL(url, 'http://docker');
+    const wanted: string[] = JSON.parse(searchParams.get('filters') ?? '{}').id ?? [...ids];
+    if (pathname === '/events') stream = response;
+    else if (pathname === '/containers/json')
+      response.end(JSON.stringify(wanted.filter((id) => ids.has(id)).map(describe)));
+    else response.end(JSON.stringify(describe(pathname.split('/')[2] ?? '')));
+  }).listen(engine);
+  await once(docker, 'listening');
+  writeHosts(runDir, new Map());
+  const end = new AbortController();
+  const follower = new NameFollower({ runDir, engine, log: { warn: () => undefined } });
+  const following = follower.run(end.signal);
+  onTestFinished(async () => {
+    end.abort();
+    await following;
+    docker.close();
+    rmSync(runDir, { recursive: true });
+  });
+  const expectAllNamed = (): Promise<void> =>
+    expect
+      .poll(() => Object.values(readDockerNames(runDir)).flat(), { timeout: 30_000 })
+      .toEqual([...ids]);
+  await expectAllNamed();
+  ids.add('missed');
+  stream?.flushHeaders();
+  await expectAllNamed();
+
+  read.length = 0;
+  ids.add('new');
+  follower.resume();
+  stream?.write('{"Type":"network","Action":"connect",');
+  stream?.write('"Actor":{"ID":"net","Attributes":{"container":"new"}}}\n');
+  await expectAllNamed();
+  ids.delete('c7');
+  stream?.write('{"Type":"container","Action":"destroy","Actor":{"ID":"c7"}}\n');
+  await expectAllNamed();
+  expect(new Set(read)).toEqual(new Set(['new']));
 });

@@ -1,9 +1,9 @@
 /**
- * Tells the agent the names of Docker's containers. Each update lists all containers, so a missed event leaves no
- * outdated name behind.
+ * Tells the agent the names of Docker's containers. An update reads the containers that Docker's events name, or all
+ * of them if an event may have been missed.
  */
 import { existsSync, rmSync } from 'node:fs';
-import { type ClientRequest, request } from 'node:http';
+import type { ClientRequest } from 'node:http';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { agentPath } from '@hedgerow/core/claims';
@@ -11,9 +11,10 @@ import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { Log } from '../../contract/log.ts';
 import { dockerFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
+import { Pace } from '../../support/pace.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
-import { engineAgent } from './connection.ts';
 import { ContainerNames } from './containerNames.ts';
+import { type Changed, subscribe } from './events.ts';
 
 interface Options {
   readonly runDir: string;
@@ -21,20 +22,14 @@ interface Options {
   readonly log: Pick<Log, 'warn'>;
 }
 
-/** The driver collects Docker's events for this long, and then lists the containers once. */
-const batchMs = 200;
+/** During a long burst of events, the driver lists containers at this interval. */
+const gapMs = 200;
 /** The driver waits this long before it retries a failed listing of the containers. */
 const retryMs = 2000;
-/** The driver lists the containers again this long after Docker could not inspect one of them. */
+/** The driver asks again this long after Docker could not inspect a container. */
 const incompleteMs = 5000;
 /** In case it missed an event, the driver lists the containers this often. */
 const refreshMs = 600_000;
-
-const filters = {
-  type: ['container', 'network'],
-  event: ['start', 'die', 'destroy', 'rename', 'connect', 'disconnect'],
-};
-const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(filters))}`;
 
 /**
  * Keeps the file with the DNS names of Docker's containers current. While the agent's option `dns` is off, the follower
@@ -46,8 +41,10 @@ export class NameFollower {
   readonly #containers: ContainerNames;
   #events: ClientRequest | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** True if the driver must list Docker's containers again. It does so only while the option `dns` is on. */
-  #isDue = true;
+  #incompleteTimer: NodeJS.Timeout | undefined;
+  readonly #pace = new Pace(gapMs);
+  /** The containers that the driver must list again. It does so only while the option `dns` is on. */
+  #due: Changed | undefined = 'all';
   #lastFailure = '';
   #wake = (): void => undefined;
 
@@ -66,24 +63,27 @@ export class NameFollower {
       });
       await this.#update(signal).catch((error: Error) => signal.aborted || this.#fail(error));
       await woken;
-      await sleep(batchMs, undefined, { signal }).catch(() => undefined);
     }
     this.#watch.stop();
     this.#unsubscribe();
   }
 
-  /** Schedules a new listing of the containers, for example after Docker has sent an event or requested an address. */
-  changed(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
+  /** Call it when Docker shows that it runs. The follower then subscribes at once, if it has lost Docker's events. */
+  resume(): void {
+    if (this.#events === undefined) this.#schedule('all');
+  }
+
+  #schedule(changed: Changed): void {
+    if (this.#due === 'all') return;
+    this.#due = changed === 'all' ? changed : [...(this.#due ?? []), ...changed];
     this.#wake();
   }
 
   async #update(signal: AbortSignal): Promise<void> {
     const { runDir } = this.#options;
     const path = dockerNamesPath(runDir);
-    const wasDue = this.#isDue;
-    this.#isDue = false;
+    const due = this.#due;
+    this.#due = undefined;
     // Create the subdirectory, so that the driver can watch it. A watch on the run directory itself would wake the
     // driver each time that the agent rewrites agent.json.
     if (existsSync(agentPath(runDir))) ensureDirectory(dirname(path));
@@ -91,36 +91,40 @@ export class NameFollower {
     if (!existsSync(dnsProbePath(runDir))) {
       this.#unsubscribe();
       if (existsSync(path)) rmSync(path);
-      this.#isDue = true;
+      this.#due = 'all';
       return;
     }
-    if (!wasDue) return;
-    this.#listAfter(refreshMs);
+    if (due === undefined) return;
+    if (due === 'all') this.#listAfter(refreshMs);
     this.#events ??= this.#subscribe();
-    const { file, isComplete } = await this.#containers.list(signal);
+    const { file, isComplete } = await this.#containers.list(signal, due);
     replaceFile(path, dockerFileText(file));
-    if (!isComplete) this.#listAfter(incompleteMs);
+    clearTimeout(this.#incompleteTimer);
+    if (!isComplete)
+      this.#incompleteTimer = setTimeout(() => this.#schedule([]), incompleteMs).unref();
+    await sleep(this.#pace.count(performance.now()), undefined, { signal });
   }
 
   #subscribe(): ClientRequest {
-    const events = subscribe(this.#options.engine, () => this.changed());
+    const events = subscribe(this.#options.engine, (changed) => this.#schedule(changed));
     return events.on('close', () => {
       if (this.#events !== events) return;
       this.#events = undefined;
-      this.#isDue = false;
+      this.#due = undefined;
       this.#listAfter(retryMs);
     });
   }
 
   #unsubscribe(): void {
     clearTimeout(this.#timer);
+    clearTimeout(this.#incompleteTimer);
     this.#events?.destroy();
     this.#events = undefined;
   }
 
   #listAfter(delayMs: number): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.changed(), delayMs).unref();
+    this.#timer = setTimeout(() => this.#schedule('all'), delayMs).unref();
   }
 
   #fail({ message }: Error): void {
@@ -132,16 +136,4 @@ export class NameFollower {
     this.#lastFailure = message;
     this.#listAfter(retryMs);
   }
-}
-
-/**
- * Subscribes to Docker's events. Calls `onChange` once the stream is open, and after each event. The request is
- * destroyed when the stream ends.
- */
-function subscribe(socketPath: string, onChange: () => void): ClientRequest {
-  const call = request({ socketPath, path: eventsPath, agent: engineAgent }, (response) => {
-    response.on('data', onChange).on('close', () => call.destroy());
-    onChange();
-  });
-  return call.on('error', () => call.destroy()).end();
 }

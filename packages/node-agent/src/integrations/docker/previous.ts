@@ -9,6 +9,7 @@ import type { Allocator } from '../../allocator/index.ts';
 import { PreviousNames } from '../../allocator/previous.ts';
 import { findCaller } from './caller.ts';
 import { readAllNetworks } from './engine.ts';
+import type { PoolId } from './poolId.ts';
 
 /**
  * After a search without a result, requests that follow each other this closely get none. Docker is then starting many
@@ -50,13 +51,15 @@ export class UnnamedContainers {
    * The name by which to look up the previous address for Docker's open request: the container's, or else `mac`. That is
    * the request's MAC address, unless Docker is known to have generated it.
    */
-  async nameFor(pool: string, mac: string | undefined): Promise<string | undefined> {
+  async nameFor({ pool, network }: PoolId, mac: string | undefined): Promise<string | undefined> {
     const { engine, signal } = this.#options;
     this.#isInBurst &&= performance.now() - this.#answeredMs < burstGapMs;
     if (this.#isInBurst || (mac && this.#previous.known(pool, [mac]).length > 0)) return mac;
     const select = (names: readonly string[]): ReadonlySet<string> =>
       new Set(this.#previous.known(pool, names));
-    const caller = await findCaller(engine, select, signal);
+    const isOnNetwork = (address: string, holder: string): boolean =>
+      this.#macAt(address, network) === holder;
+    const caller = await findCaller(engine, { select, isOnNetwork }, signal);
     this.#isInBurst = caller === 'unknown';
     return typeof caller === 'object' ? caller.name : mac;
   }
@@ -92,10 +95,12 @@ export class UnnamedContainers {
     this.#learnAfter(Math.min(this.#pauseMs + pauseStepMs, longestPauseMs));
   }
 
-  /** The MAC address of the Docker container to which the address is allocated. */
-  #macAt(address: string): string | undefined {
+  /** The MAC address of the Docker container to which the address is allocated, by any network or by `network`. */
+  #macAt(address: string, network?: string): string | undefined {
     const holder = this.#options.allocator.holder(address);
     if (!holder.ok || holder.value?.network !== this.#options.network) return undefined;
-    return holder.value.attachment.container.replaceAll('-', ':');
+    const { attachment } = holder.value;
+    if (network !== undefined && !attachment.interface.startsWith(`${network}.`)) return undefined;
+    return attachment.container.replaceAll('-', ':');
   }
 }

@@ -1,0 +1,14 @@
+import { expect, it } from 'vitest';
+import { Pace } from './pace.ts';
+
+it('delays only a long burst, and saves up no more during a long quiet time', () => {
+  const pace = new Pace(100);
+  for (let nowMs of [0, 3_600_000]) {
+    const delays = Array.from({ length: 9 }, () => {
+      const delayMs = pace.count(nowMs);
+      nowMs += delayMs;
+      return delayMs;
+    });
+    expect(delays).toEqual([0, 0, 0, 0, 0, 0, 100, 100, 100]);
+  }
+});
