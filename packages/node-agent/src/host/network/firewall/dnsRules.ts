@@ -58,20 +58,27 @@ const domainChain: NftTable['chains'][number] = { name: 'domain', rules: domainR
 export function dnsTable(network: string, pools?: readonly string[]): NftTable {
   const name = `${tunnelDevice(network)}_dns`;
   if (pools === undefined) return { name, chains: [] };
-  const inspect = `udp dport 53 goto ${domainChain.name}`;
   // Also divert queries from Docker's other bridges, because a container with a second network may send them there.
   const origins = [...addressIn('saddr', pools), 'iifname "br-*"', 'iifname "docker0"'];
-  const byHook = { output: [inspect], prerouting: origins.map((from) => `${from} ${inspect}`) };
+  const containers = {
+    name: 'containers',
+    rules: origins.map((from) => `${from} goto ${domainChain.name}`),
+  };
+  const byHook = { output: domainChain, prerouting: containers };
   // The priorities put these chains just ahead of the raw and nat tables of iptables.
-  const chains = Object.entries(byHook).flatMap(([hook, rules]) => [
-    { name: `inspect_${hook}`, hook: `type filter hook ${hook} priority -301`, rules },
+  const chains = Object.entries(byHook).flatMap(([hook, next]) => [
+    {
+      name: `inspect_${hook}`,
+      hook: `type filter hook ${hook} priority -301`,
+      rules: [`udp dport 53 goto ${next.name}`],
+    },
     {
       name: `divert_${hook}`,
       hook: `type nat hook ${hook} priority -101`,
       rules: [`udp dport 53 ct original zone ${zone} redirect to :${dnsPort}`],
     },
   ]);
-  return { name, chains: [domainChain, ...chains] };
+  return { name, chains: [domainChain, containers, ...chains] };
 }
 
 /** Matches the rules with which 0.3.0 diverted queries, as nft prints them. It is also a POSIX extended expression. */

@@ -19,13 +19,20 @@ interface Isolation {
   readonly outerPackets?: string | undefined;
 }
 
+const noRouteBack = 'fib saddr . iif oif missing';
+
+const memberSources: NftTable['chains'][number] = {
+  name: 'member_sources',
+  rules: drops(['meta iifkind "bridge"', 'meta iifkind "veth"'], [noRouteBack]),
+};
+
 /** Returns the nftables table that isolates the pools. With nothing to protect it has no chains, so it is removed. */
 export function poolFilter(network: string, isolation?: Isolation): NftTable {
   const device = tunnelDevice(network);
   const name = `${device}_pools`;
   if (isolation === undefined || isolation.closed.length === 0) return { name, chains: [] };
   const { closed, pools, uplinks, hasTunnel } = isolation;
-  const [from, to] = [addressIn('saddr', closed), addressIn('daddr', closed)];
+  const to = addressIn('daddr', closed);
   const arrives = deviceIn('iifname', uplinks);
   // Allow replies, and connections with destination NAT, which published ports and Kubernetes Services use.
   const allowed = ['ct state established,related', 'ct status dnat', ...addressIn('saddr', pools)];
@@ -37,18 +44,34 @@ export function poolFilter(network: string, isolation?: Isolation): NftTable {
       ...drops(['meta iifkind "bridge"'], to),
     ],
   };
-  // Drop packets with a forged pool source before connection tracking, so that they cannot join a connection.
-  const forgedSources = {
-    name: 'forged_sources',
-    hook: 'type filter hook prerouting priority -300',
-    rules: [
-      ...forgedMembers(isolation),
-      ...deviceIn('iifname', ['lo', device, bridgeName]).map((match) => `${match} accept`),
-      ...drops(from, [...arrives, 'fib saddr . iif oif missing']),
-    ],
+  if (!hasTunnel) return { name, chains: [otherNetworks] };
+  return {
+    name,
+    chains: [otherNetworks, ...forgedSources(device, isolation), leaksChain(closed, uplinks)],
   };
-  const leaks = leaksChain(closed, uplinks);
-  return { name, chains: hasTunnel ? [otherNetworks, forgedSources, leaks] : [otherNetworks] };
+}
+
+/**
+ * Drops packets with a forged source before connection tracking, so that they cannot join a connection. Established flows
+ * must pass these chains too, so the first rules sort out the common packets.
+ */
+function forgedSources(device: string, isolation: Isolation): NftTable['chains'] {
+  const { closed, uplinks } = isolation;
+  const checks = [...deviceIn('iifname', uplinks), noRouteBack];
+  const poolSources = {
+    name: 'pool_sources',
+    rules: checks.map((check) => `${check} counter drop`),
+  };
+  const rules = [
+    ...forgedMembers(isolation),
+    ...deviceIn('iifname', ['lo', device, bridgeName]).map((match) => `${match} accept`),
+    ...addressIn('saddr', closed).map((match) => `${match} goto ${poolSources.name}`),
+  ];
+  return [
+    memberSources,
+    poolSources,
+    { name: 'forged_sources', hook: 'type filter hook prerouting priority -300', rules },
+  ];
 }
 
 /**
@@ -70,8 +93,7 @@ export function leaksChain(
 function forgedMembers({ outerPackets, uplinks }: Isolation): readonly string[] {
   if (outerPackets === undefined) return [];
   const fromInside = [outerPackets, ...uplinks.map((uplink) => `iifname != "${uplink}"`)].join(' ');
-  const fromContainers = ['bridge', 'veth'].map((kind) => `${fromInside} meta iifkind "${kind}"`);
-  return drops(fromContainers, ['fib saddr . iif oif missing']);
+  return [`${fromInside} jump ${memberSources.name}`];
 }
 
 /** Returns one nftables address match for each family among the prefixes. */

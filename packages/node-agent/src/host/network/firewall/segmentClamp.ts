@@ -7,7 +7,7 @@ import { familyOf } from '../../../support/addresses.ts';
 import type { NftTable } from '../kernel/nftables.ts';
 import { tunnelDevice } from '../tunnel/device.ts';
 
-const clamp = 'tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu';
+const clamp = 'tcp option maxseg size set rt mtu';
 
 /** Returns the nftables table that clamps the TCP segment size of containers. Without routed pools it is removed. */
 export function clampTable(
@@ -17,6 +17,11 @@ export function clampTable(
   const rules = pools
     .filter(({ routes }) => routes !== 'none')
     .map(({ prefix }) => `${familyOf(prefix) === 4 ? 'ip' : 'ip6'} saddr ${prefix} ${clamp}`);
-  const chain = { name: 'forward', hook: 'type filter hook forward priority -150', rules };
-  return { name: `${tunnelDevice(network)}_mss`, chains: rules.length > 0 ? [chain] : [] };
+  const forward = {
+    name: 'forward',
+    hook: 'type filter hook forward priority -150',
+    rules: ['tcp flags & (syn | rst) == syn goto handshakes'],
+  };
+  const chains = [{ name: 'handshakes', rules }, forward];
+  return { name: `${tunnelDevice(network)}_mss`, chains: rules.length > 0 ? chains : [] };
 }
