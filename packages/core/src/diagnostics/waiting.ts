@@ -665,7 +665,7 @@ export const waits: Catalogue<WaitingArguments> = {
     messages: {
       ...routeMessages,
       encryption: ({ detail }) =>
-        `${detail}, so container traffic between the two is dropped. Run \`hedgerow up --routes wireguard\` with this version on every host, or give all agents the same \`routes\``,
+        `${detail}, so container traffic between the two is dropped. To finish the switch, run \`hedgerow up --routes MODE\` with the same mode and version on every host`,
     },
   },
   'route-refused': {

@@ -4,6 +4,7 @@ const optionAdvice = [
   /(?:re)?start (?:the|this) agents? with --(routes|forwarding|hold-down-probe) ([\w-]+)/g,
   /run "hedgerow up --([a-z-]+) (\w+)", or set that option in config\.yaml/g,
   /on both hosts, run: hedgerow up --([a-z-]+) (\w+)/g,
+  /run `hedgerow up --(routes) (MODE)` with the same mode and version on every host/g,
 ];
 /** A pool command in quotes, or at the end of a line. */
 const poolAdvice =

@@ -239,7 +239,7 @@ function stillToDo({ members }: Roster, key: string | undefined): readonly strin
 }
 
 function tunnelText({ tunnel }: Status): string {
-  if (tunnel?.encrypted) return 'Traffic between hosts is encrypted with WireGuard.';
+  if (tunnel?.encrypted) return 'Container traffic between hosts is encrypted with WireGuard.';
   const [vpn] = tunnel?.vpn ?? [];
   if (vpn === undefined || tunnel?.endpoints?.some(({ inVpn }) => !inVpn))
     return 'Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.';
