@@ -25,16 +25,17 @@ export function refuse<Code extends string>(
   return { ok: false, error: { code, message } };
 }
 
-/** A refusal as an exception. `must` throws it. */
+/** A refusal as an exception. `must` throws it. It also has the refusal's further fields, such as `cause`. */
 export class RefusalError extends Error {
   override readonly name = 'RefusalError';
   /** The stable code of the refusal. */
   readonly code: string;
 
   /** The error's message starts with the code. */
-  constructor({ code, message }: Refusal) {
+  constructor({ code, message, ...details }: Refusal) {
     super(`${code}: ${message}`);
     this.code = code;
+    Object.assign(this, details, { name: this.name });
   }
 }
 

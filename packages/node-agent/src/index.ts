@@ -51,6 +51,7 @@ export type {
   DurableEvent,
   DurableList,
   DurableQuery,
+  DurableRelease,
   DurableRequest,
   DurableSelector,
   DurableUpdate,
@@ -70,6 +71,7 @@ export type {
   IpamErrorCode,
   IpamList,
   IpamOptions,
+  IpamRelease,
   IpamRemoval,
   IpamRequest,
   IpamResult,
@@ -118,4 +120,5 @@ export type {
 } from './contract/status.ts';
 export type { Prepared, TokenReport, TokenWish } from './contract/tokens.ts';
 export { createAgent } from './library/createAgent.ts';
+export { isIpamError } from './library/isIpamError.ts';
 export { openIpam } from './library/openIpam.ts';

@@ -8,11 +8,12 @@ import type { BookPool } from '../book/types.ts';
 import { must, ok, type Result, refuse } from '../result.ts';
 import { chooseAddress } from './choose.ts';
 import type { Draft } from './draft.ts';
+import { release } from './release.ts';
 import { bindingOf } from './rows.ts';
 import type { NameBinding, NameCommand, NameOutcome, NameRefusal, NameRequest } from './types.ts';
 import { update } from './update.ts';
 import { isSameValue, skipLostRevisions } from './values.ts';
-import { checkUnbound, refuseDisabled, unbind, type Workspace } from './workspace.ts';
+import { checkUnbound, refuseDisabled, type Workspace } from './workspace.ts';
 
 type Command<Type> = Extract<NameCommand, { type: Type }>;
 type Choice = Result<NameBinding, NameRefusal>;
@@ -132,17 +133,4 @@ function freeAddress(
   const address = chooseAddress(draft, pool, excluded);
   if (address !== undefined) return ok(address);
   return refuse('full', `pool ${pool.name} has no free address; release some, or grow the pool`);
-}
-
-function release(space: Workspace, { pools, name, address }: Command<'release'>): NameOutcome {
-  const { draft } = space;
-  const released: NameBinding[] = [];
-  for (const pool of pools) {
-    const held =
-      name === undefined ? draft.byAddress(pool, address ?? '') : draft.byName(pool, name);
-    if (held === undefined || (address !== undefined && held.address !== address)) continue;
-    unbind(space, held);
-    released.push(bindingOf(held));
-  }
-  return ok(released);
 }

@@ -14,8 +14,8 @@ export function subjectsOf(draft: Draft, command: NameCommand): readonly string[
     case 'update':
       return keysOf([command.name, command.newName]);
     case 'release': {
-      const { pools, name, address } = command;
-      const names = pools.map((pool) => name ?? draft.byAddress(pool, address ?? '')?.name);
+      const { name, address } = command.conditional ?? command;
+      const names = command.pools.map((pool) => name ?? draft.byAddress(pool, address ?? '')?.name);
       return keysOf(names, address);
     }
     case 'suspend':

@@ -45,11 +45,27 @@ export interface NameUpdate {
   readonly ifRevision?: number | undefined;
 }
 
+/** Removes the bindings that match all given fields. */
+export interface NameRelease {
+  readonly type: 'release';
+  readonly pools: readonly string[];
+  readonly name?: string | undefined;
+  readonly address?: AddressText | undefined;
+  /**
+   * Replaces `name` and `address` in a conditional release. A replica of 0.4.0 drops this field, and with it the
+   * selection, so it releases nothing and returns an empty list. Newer leaders refuse with `unknown-name` if nothing
+   * matches, so that the sender can tell the two apart.
+   */
+  readonly conditional?:
+    | (Pick<NameRelease, 'name' | 'address'> & { readonly ifRevision: number })
+    | undefined;
+}
+
 /**
  * One atomic, linearizable operation.
  * - `allocate` serves all requests or none, and returns their bindings in order.
  * - `update` makes all its changes or none, and returns the name's bindings.
- * - `release` returns the bindings that it removed, which match all given fields.
+ * - `release` returns the bindings that it removed.
  * - `read` returns nothing. After its answer, the local table has every change that was decided before the call.
  * - `recover` is a `read` that also permits a census which may lose changes.
  * - `suspend` stops automatic allocation, because changes may have been lost, and `resume` permits it again.
@@ -61,12 +77,7 @@ export type NameCommand =
       readonly requests: readonly NameRequest[];
       readonly exclude?: readonly Cidr[] | undefined;
     }
-  | {
-      readonly type: 'release';
-      readonly pools: readonly string[];
-      readonly name?: string | undefined;
-      readonly address?: AddressText | undefined;
-    }
+  | NameRelease
   | { readonly type: 'read' | 'recover' | 'suspend' | 'resume' };
 
 /** Why a command changed nothing. With `has-other`, the name has an address or a value other than the requested one. */

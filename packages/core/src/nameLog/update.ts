@@ -4,7 +4,13 @@ import { ok, type Result, refuse } from '../result.ts';
 import { type BoundRow, bindingOf } from './rows.ts';
 import type { NameOutcome, NameRefusal, NameUpdate } from './types.ts';
 import { isSameValue } from './values.ts';
-import { checkUnbound, refuseDisabled, unbind, type Workspace } from './workspace.ts';
+import {
+  checkUnbound,
+  refuseDisabled,
+  refuseRevision,
+  unbind,
+  type Workspace,
+} from './workspace.ts';
 
 /** Adds the changes of an update to the draft, and returns the name's bindings. A refused update adds none. */
 export function update(space: Workspace, command: NameUpdate): NameOutcome {
@@ -19,10 +25,7 @@ export function update(space: Workspace, command: NameUpdate): NameOutcome {
   if (held[0] === undefined) return repeatedRename(command, rivals);
   const { revision = 0 } = held[0];
   if (ifRevision !== undefined && ifRevision !== revision)
-    return refuse(
-      'wrong-revision',
-      `${quote(name)} is at revision ${revision}, not ${ifRevision}; look it up again`,
-    );
+    return refuseRevision(held[0], ifRevision);
   if (rivals.length > 0)
     return refuse(
       'name-taken',

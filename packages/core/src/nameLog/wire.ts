@@ -65,6 +65,8 @@ const row: z.ZodType<Row> = z.discriminatedUnion('kind', [
 const entry = position.extend({ rows: z.array(row) });
 const accepted = z.object({ term: counter, entry }).optional();
 
+const selection = z.object({ name: name.optional(), address: address.optional() });
+
 const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('allocate'),
@@ -91,11 +93,10 @@ const command: z.ZodType<NameCommand> = z.discriminatedUnion('type', [
     moves: z.array(z.object({ pool, address })).optional(),
     ifRevision: counter.optional(),
   }),
-  z.object({
+  selection.extend({
     type: z.literal('release'),
     pools,
-    name: name.optional(),
-    address: address.optional(),
+    conditional: selection.extend({ ifRevision: counter }).optional(),
   }),
   z.object({ type: z.enum(['read', 'recover', 'suspend', 'resume']) }),
 ]);

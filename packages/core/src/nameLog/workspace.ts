@@ -20,6 +20,17 @@ export function refuseDisabled(pool: string): Result<never, NameRefusal> {
   return refuse('disabled', `pool ${pool} is disabled; enable it, or use another pool`);
 }
 
+/** The refusal of a conditional command whose name has another revision. */
+export function refuseRevision(
+  { name, revision = 0 }: NameBinding,
+  ifRevision: number,
+): Result<never, NameRefusal> {
+  return refuse(
+    'wrong-revision',
+    `${quote(name)} is at revision ${revision}, not ${ifRevision}; look it up again`,
+  );
+}
+
 /** Returns the requested address, unless a name has it. Code: `taken`. */
 export function checkUnbound(
   draft: Draft,

@@ -4,7 +4,7 @@ import type {
   DurableAllocation,
   DurableList,
   DurableQuery,
-  DurableSelector,
+  DurableRelease,
   DurableUpdate,
 } from '../contract/durable.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
@@ -27,7 +27,7 @@ export interface DurableRoutes {
     readonly DurableAllocation[]
   >;
   'POST /v1/durable/find': Route<Omit<DurableQuery, 'signal'>, DurableList>;
-  'POST /v1/durable/release': Route<Omit<DurableSelector, 'signal'>, readonly DurableAllocation[]>;
+  'POST /v1/durable/release': Route<Omit<DurableRelease, 'signal'>, readonly DurableAllocation[]>;
 }
 
 const text = z.string();
@@ -93,6 +93,7 @@ export const durable: Handlers<DurableRoutes> = {
       name: text.optional(),
       pools: z.array(text).optional(),
       address: text.optional(),
+      ifRevision: z.number().optional(),
     }),
     run: (agent, selector, signal) => agent.releaseDurable({ ...selector, signal }),
   },

@@ -48,6 +48,15 @@ export interface DurableSelector {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** The argument of `Agent.releaseDurable`. */
+export interface DurableRelease extends DurableSelector {
+  /**
+   * Releases only in `durable=only` pools, and only if the name still has this `revision`. Further codes:
+   * `wrong-revision` and `too-old`, after which nothing was released.
+   */
+  readonly ifRevision?: number | undefined;
+}
+
 /** The argument of `Agent.findDurable`. Without `name` and `address`, it selects all allocations of the pools. */
 export interface DurableQuery extends DurableSelector {
   /** Without a quorum, answer from this replica's last state instead of refusing. Default: false. */
@@ -93,7 +102,7 @@ export interface DurableMethods {
    */
   allocateDurable(request: DurableRequest): Promise<Result<readonly DurableAllocation[]>>;
   /** Releases durable allocations of this node and of `durable=only` pools, and returns them; an empty list is not an error. Codes: `not-ready`, `unconfirmed`. */
-  releaseDurable(selector: DurableSelector): Promise<Result<readonly DurableAllocation[]>>;
+  releaseDurable(selector: DurableRelease): Promise<Result<readonly DurableAllocation[]>>;
   /**
    * The durable allocations of this node and of `durable=only` pools. Without a quorum, the latter are marked as `stale`. Code:
    * `not-ready`, if this node has not confirmed its register within 5 s, or a stale list would be empty.

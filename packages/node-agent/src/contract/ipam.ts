@@ -9,10 +9,13 @@ import type {
   DurableImportReport,
 } from './durableFiles.ts';
 
+/** Lets optional fields be `undefined`, also under `exactOptionalPropertyTypes`. */
+type OrUndefined<T> = { [Key in keyof T]: T[Key] | undefined };
+
 /** Options of `openIpam`. An empty state directory also needs `replicas` and `secret`, or else `create` or `join`. */
 export interface IpamOptions
   extends Pick<
-    AgentOptions,
+    OrUndefined<AgentOptions>,
     | 'zone'
     | 'listen'
     | 'advertise'
@@ -21,7 +24,6 @@ export interface IpamOptions
     | 'runDir'
     | 'http'
     | 'log'
-    | 'tuning'
     | 'adopt'
     | 'alone'
   > {
@@ -47,6 +49,8 @@ export interface IpamOptions
   readonly join?: string | undefined;
   /** The display name of a new cluster. Default: `ipam`. */
   readonly cluster?: string | undefined;
+  /** Overrides the protocol's timers and limits. */
+  readonly tuning?: OrUndefined<NonNullable<AgentOptions['tuning']>> | undefined;
   /** Cancels the opening. It has no effect afterwards. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -99,22 +103,22 @@ export interface IpamError extends Refusal<IpamErrorCode> {
 export type IpamResult<T> = Result<T, IpamError>;
 
 /** An address and the name that holds it. */
-export interface IpamAllocation extends Allocation {
+export interface IpamAllocation<Value = unknown> extends Allocation {
   readonly name: string;
   /** The name's JSON value, if it has one. It is the same in all pools. */
-  readonly value?: unknown;
+  readonly value?: Value;
   /** Grows when the name is updated, or is released and allocated again. It is the same in all pools. */
   readonly revision: number;
 }
 
 /** A change that `Ipam.watch` reports. An update reports each binding that it ends as `released`, then all of the name's as `allocated`. */
-export interface IpamChange extends IpamAllocation {
+export interface IpamChange<Value = unknown> extends IpamAllocation<Value> {
   readonly type: 'allocated' | 'released';
 }
 
 /** The answer of `Ipam.list`. */
-export interface IpamList {
-  readonly allocations: readonly IpamAllocation[];
+export interface IpamList<Value = unknown> {
+  readonly allocations: readonly IpamAllocation<Value>[];
   /** True if no quorum confirmed the list, so it may lack recent changes. */
   readonly stale: boolean;
 }
@@ -128,25 +132,25 @@ export interface IpamScope {
 }
 
 /** The options of `Ipam.allocate`. */
-export interface IpamRequest extends IpamScope {
+export interface IpamRequest<Value = unknown> extends IpamScope {
   /** Allocate exactly these addresses, at most one per pool. */
-  readonly requested?: readonly string[];
+  readonly requested?: readonly string[] | undefined;
   /** Maps a pool in `pools` to the pools to try, in order, when that pool has no free address. Requires `pools`. */
-  readonly fallbackPools?: Readonly<Record<string, readonly string[]>>;
+  readonly fallbackPools?: Readonly<Record<string, readonly string[]>> | undefined;
   /** Records a device that already uses the `requested` addresses. Default: false. */
-  readonly adopt?: boolean;
+  readonly adopt?: boolean | undefined;
   /** How long to wait for a quorum, in milliseconds. The default leaves time to recover from a replica's failure. */
-  readonly waitMs?: number;
+  readonly waitMs?: number | undefined;
   /** Up to 1,024 bytes of JSON to store with a new name. An existing name without this value is refused with `held`. */
-  readonly value?: unknown;
+  readonly value?: Value | undefined;
 }
 
 /** The options of `Ipam.update`. It needs `name`, `value` or `requested`, and keeps what is omitted. */
-export interface IpamUpdate {
+export interface IpamUpdate<Value = unknown> {
   /** The name that takes over the addresses and the value. It must not exist. */
   readonly name?: string | undefined;
   /** Replaces the whole value. Its JSON may have up to 1,024 bytes. */
-  readonly value?: unknown;
+  readonly value?: Value | undefined;
   /** New addresses, each of which replaces the name's address in the same pool. */
   readonly requested?: readonly string[] | undefined;
   /** Changes the name only if it still has this `revision`. */
@@ -155,6 +159,12 @@ export interface IpamUpdate {
   readonly waitMs?: number | undefined;
   /** Ends the wait with `aborted`, or with `unconfirmed` if the change may still take effect. */
   readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of `Ipam.release`. */
+export interface IpamRelease extends IpamScope {
+  /** Releases the name only if it still has this `revision`, and otherwise refuses with `wrong-revision`. */
+  readonly ifRevision?: number | undefined;
 }
 
 /** The options of `Ipam.remove`. */
@@ -167,7 +177,7 @@ export interface IpamRemoval extends Pick<IpamScope, 'signal'> {
 }
 
 /** A running replica. Every replica answers for every name, and sees all changes that were confirmed before the call. */
-export interface Ipam extends AsyncDisposable {
+export interface Ipam<Value = unknown> extends AsyncDisposable {
   /** The member id of this replica. */
   readonly id: string;
   /** The underlying agent, for its status, members, alarms and pools. */
@@ -175,29 +185,32 @@ export interface Ipam extends AsyncDisposable {
   /** Returns the name's address in each pool, and allocates those that it lacks. A name has 1 to 256 bytes of UTF-8. */
   allocate(
     name: string,
-    options?: IpamRequest,
-  ): Promise<IpamResult<readonly [IpamAllocation, ...IpamAllocation[]]>>;
+    options?: IpamRequest<Value>,
+  ): Promise<IpamResult<readonly [IpamAllocation<Value>, ...IpamAllocation<Value>[]]>>;
   /**
    * Changes a name's value, its addresses or the name itself, in all its pools at once, and returns its allocations.
    * Codes: those of `allocate`, `unknown-name`, `name-taken` and `wrong-revision`.
    */
   update(
     name: string,
-    options: IpamUpdate,
-  ): Promise<IpamResult<readonly [IpamAllocation, ...IpamAllocation[]]>>;
+    options: IpamUpdate<Value>,
+  ): Promise<IpamResult<readonly [IpamAllocation<Value>, ...IpamAllocation<Value>[]]>>;
   /** Returns the name's addresses, or an empty list. */
-  lookup(name: string, options?: IpamScope): Promise<IpamResult<readonly IpamAllocation[]>>;
-  /** Releases the name's addresses and returns them. A name without any is not an error. */
-  release(name: string, options?: IpamScope): Promise<IpamResult<readonly IpamAllocation[]>>;
+  lookup(name: string, options?: IpamScope): Promise<IpamResult<readonly IpamAllocation<Value>[]>>;
+  /** Releases the name's addresses and returns them. A name without any is not an error, even with `ifRevision`. */
+  release(
+    name: string,
+    options?: IpamRelease,
+  ): Promise<IpamResult<readonly IpamAllocation<Value>[]>>;
   /** Lists all allocations. With `allowStale`, a replica without a quorum returns its last state instead of `not-ready`. */
   list(
     options?: IpamScope & { readonly allowStale?: boolean | undefined },
-  ): Promise<IpamResult<IpamList>>;
+  ): Promise<IpamResult<IpamList<Value>>>;
   /**
    * Reports the changes of all replicas from this call on, and buffers those that are not read yet. The iteration ends when `signal`
    * aborts or the replica closes. A replica that was far behind reports only the net changes.
    */
-  watch(options?: IpamScope): IpamResult<AsyncIterableIterator<IpamChange>>;
+  watch(options?: IpamScope): IpamResult<AsyncIterableIterator<IpamChange<Value>>>;
   /** Returns all allocations as the text of a JSON or CSV file. */
   export(options?: DurableExportOptions): Promise<IpamResult<string>>;
   /**
@@ -217,7 +230,7 @@ export interface Ipam extends AsyncDisposable {
    * Returns the secret with which new replicas `join` for `ttlMs` (default: 24 hours). They receive this replica's authority key, so
    * that each can invite and remove replicas.
    */
-  invite(options?: { readonly ttlMs?: number }): Promise<IpamResult<string>>;
+  invite(options?: { readonly ttlMs?: number | undefined }): Promise<IpamResult<string>>;
   /**
    * Permanently removes the replica with this name or id, which may be this one. A running replica leaves, and an unreachable one is
    * forgotten. All names keep their addresses. After `unconfirmed`, the removal continues: repeat the call to wait again.

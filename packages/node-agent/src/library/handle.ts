@@ -19,6 +19,7 @@ import { becomeOperator, createInvitation, type Membership } from './invitation.
 import { removeReplicas } from './removeReplica.ts';
 import { setPool } from './setPool.ts';
 import { watchChanges } from './watchChanges.ts';
+import { withoutUndefined } from './withoutUndefined.ts';
 
 const scopeKinds = { pools: 'a list of texts?', signal: 'an AbortSignal?' } as const;
 
@@ -40,6 +41,7 @@ const kinds = {
     waitMs: 'a number?',
     signal: 'an AbortSignal?',
   },
+  release: { ...scopeKinds, ifRevision: 'a number?' },
   list: { ...scopeKinds, allowStale: 'true or false?' },
   export: exportKinds,
   import: importKinds,
@@ -84,7 +86,9 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
     async invite(options = {}) {
       const given = check(options, { ttlMs: 'a number?' });
       return withPublicCode(
-        given.ok ? withKeyAdvice(createInvitation(agent, membership, options)) : given,
+        given.ok
+          ? withKeyAdvice(createInvitation(agent, membership, withoutUndefined(options)))
+          : given,
       );
     },
     async remove(replica, options = {}) {
@@ -128,8 +132,7 @@ function addressMethods(
       inPools(options, kinds.allocate, async (pools) => {
         const fallbacks = checkFallbacks(poolNames(), options);
         if (!fallbacks.ok) return fallbacks;
-        const { signal, ...rest } = options;
-        const request = { ...rest, ...(signal && { signal }), name, pools };
+        const request = { ...withoutUndefined(options), name, pools };
         const allocated = options.pools
           ? agent.allocateDurable(request)
           : allocateSkippingDisabled(agent, request);
@@ -148,7 +151,7 @@ function addressMethods(
         return found.ok ? ok(found.value.allocations) : found;
       }),
     release: (name, options = {}) =>
-      inPools(options, scopeKinds, async (pools) => {
+      inPools(options, kinds.release, async (pools) => {
         const named = checkName(name);
         return named.ok ? (agent.releaseDurable({ ...options, name, pools }) as Named) : named;
       }),

@@ -19,9 +19,13 @@ const firstStartMs = 60_000;
  * Starts a replica of an allocator inside this program. It reopens the replica in `stateDir`, without waiting for the others. If that
  * directory is empty, it joins or founds a cluster as `replicas`, `join` or `create` says, and waits until the replica is part of the quorum.
  * A refusal leaves nothing running, and the call is safe to repeat.
+ *
+ * `Value` is the type of the names' values. Only the compiler checks it.
  */
-export async function openIpam(options: IpamOptions): Promise<IpamResult<Ipam>> {
-  return withPublicCode(await open(options), 'cannot-start');
+export async function openIpam<Value = unknown>(
+  options: IpamOptions,
+): Promise<IpamResult<Ipam<Value>>> {
+  return withPublicCode(await open(options), 'cannot-start') as IpamResult<Ipam<Value>>;
 }
 
 async function open(options: IpamOptions): Promise<Result<Ipam>> {

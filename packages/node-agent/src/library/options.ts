@@ -12,6 +12,7 @@ import { withPublicCode } from './errors.ts';
 import { type Invitation, parseInvitation } from './invitation.ts';
 import { parseDurablePools } from './poolSpecs.ts';
 import { type ReplicaList, replicaListOf } from './replicas/list.ts';
+import { withoutUndefined } from './withoutUndefined.ts';
 
 /** The parsed options of `openIpam`. */
 export interface Settings {
@@ -64,10 +65,13 @@ export function settingsOf(options: IpamOptions): Result<Settings> {
     secret,
     cluster,
     signal,
-    name,
+    tuning,
     ...forAgent
   } = options;
-  const agent = agentOptionsOf({ ...forAgent, ...(name !== undefined && { name }) });
+  const agent = agentOptionsOf({
+    ...withoutUndefined(forAgent),
+    ...(tuning && { tuning: withoutUndefined(tuning) }),
+  });
   if (!agent.ok) return agent;
   const pools = parseDurablePools(specs);
   if (!pools.ok) return pools;

@@ -8,13 +8,14 @@ import type {
   DurableList,
   DurableMethods,
   DurableQuery,
+  DurableRelease,
   DurableRequest,
-  DurableSelector,
   DurableUpdateMethods,
 } from '../../contract/durable.ts';
 import { checkHolderName, labelOf } from '../../support/holderNames.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools, durablePools } from '../runtime/poolKinds.ts';
+import { releaseAtRevision } from './conditionalRelease.ts';
 import { requestKinds, selectorKinds } from './durable.ts';
 import { type Binding, checkExactly } from './guard.ts';
 import { allocateShared, findShared, releaseShared, type SharedQuery } from './sharedNames.ts';
@@ -24,11 +25,16 @@ type Needs = Pick<Parts, 'env' | 'pools' | 'shell' | 'sharedNames'>;
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
 const queryKinds: OptionKinds<DurableQuery> = { ...selectorKinds, allowStale: 'true or false?' };
+const releaseKinds: OptionKinds<DurableRelease> = { ...selectorKinds, ifRevision: 'a number?' };
 
 const eachOnce = refuse('bad-option', 'Name at least one pool, and each only once.');
 const noValues = refuse(
   'bad-option',
   'Only a durable=only pool stores values. Use such a pool, or omit `value`.',
+);
+const noRevisions = refuse(
+  'bad-option',
+  'Only names in durable=only pools have revisions. Select only such pools, or omit `ifRevision`.',
 );
 
 /** Extends `local`, the methods for ordinary pools, to `durable=only` pools. */
@@ -85,13 +91,20 @@ async function allocate(parts: Needs, local: DurableMethods, request: DurableReq
   return allocateShared(parts, request, chains.map(poolsOf));
 }
 
-async function release(parts: Needs, local: DurableMethods, selector: DurableSelector): Outcome {
-  const given = checkExactly(selector, selectorKinds);
-  const split = given.ok ? byKind(parts, selector) : given;
+async function release(parts: Needs, local: DurableMethods, request: DurableRelease): Outcome {
+  const given = checkExactly(request, releaseKinds);
+  if (!given.ok) return given;
+  const { ifRevision, ...selector } = request;
+  const split = byKind(parts, selector);
   if (!split.ok) return split;
   const { shared, own } = split.value;
   if (selector.name === undefined && selector.address === undefined)
     return refuse('bad-option', 'Specify the name or the address to release.');
+  if (ifRevision !== undefined) {
+    const namesOrdinaryPool = selector.pools !== undefined && own.pools.length > 0;
+    if (namesOrdinaryPool || shared.pools.length === 0) return noRevisions;
+    return releaseAtRevision(parts, shared, ifRevision);
+  }
   const first = shared.pools.length > 0 ? await releaseShared(parts, shared) : ok([]);
   if (!first.ok || own.pools.length === 0) return first;
   const second = await local.releaseDurable(own);

@@ -64,14 +64,20 @@ function checkUpdate(update: DurableUpdate): Result<unknown> {
   const { name, newName, value, requested = [], ifRevision = 0, waitMs = 0 } = update;
   if (newName === undefined && value === undefined && requested.length === 0)
     return refuse('bad-option', 'Specify a new value, a new name or a requested address.');
-  if (!Number.isSafeInteger(ifRevision) || ifRevision < 0)
-    return refuse(
-      'bad-option',
-      `\`ifRevision\` must be the \`revision\` of an allocation, not ${ifRevision}.`,
-    );
+  const revision = checkRevision(ifRevision);
+  if (!revision.ok) return revision;
   if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
   const named = checkHolderName(name);
   return named.ok && newName !== undefined ? checkHolderName(newName) : named;
+}
+
+/** Refuses a number that cannot be a revision. Code: `bad-option`. */
+export function checkRevision(ifRevision: number): Result<void> {
+  if (Number.isSafeInteger(ifRevision) && ifRevision >= 0) return ok(undefined);
+  return refuse(
+    'bad-option',
+    `\`ifRevision\` must be the \`revision\` of an allocation, not ${ifRevision}.`,
+  );
 }
 
 function digestOf(fields: object): string {

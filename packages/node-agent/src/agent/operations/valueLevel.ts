@@ -15,7 +15,7 @@ const pollMs = 50;
 /** Refuses while a member may be unable to read values. Codes: `too-old`, `version-unknown`. */
 export function checkValuesWork(parts: Needs): Result<void> {
   if (parts.sharedNames.table.revision > 0) return ok(undefined);
-  return checkLevel(parts, valueLevel, 'A value or an update of a name');
+  return checkLevel(parts, valueLevel, 'A value, an update or a conditional release of a name');
 }
 
 /** Like `checkValuesWork`, but first waits briefly for missing announcements. Further code: `aborted`. */
