@@ -220,9 +220,8 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     for (const server of site.servers)
       for (const name of ['ledger', 'queue'].map((each) => `${each}.hedgerow.internal`)) {
         await expect.poll(() => warnings(server)).toContain(`${name} has a writable volume`);
-        const own = await server.sh(
-          `hedgerow names | awk '$1 == "${name}" && $3 == "${server.name}" { print $2 }'`,
-        );
+        const row = new RegExp(`${name} +(\\S+) +${server.name} `);
+        const own = row.exec(await server.sh('hedgerow names'))?.[1];
         await expect
           .poll(() => server.sh(`getent ahostsv4 ${name} | cut -d' ' -f1 | sort -u`))
           .toBe(own);

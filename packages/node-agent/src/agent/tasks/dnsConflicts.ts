@@ -67,9 +67,12 @@ export function ambiguityWarnings(
       claims.some((claim) => claim.project === project);
     return other === 'domain' || !isMissed(claims) || ![meant, other].every(isClaimant);
   });
-  // A client's own services come first, because it surely calls those by their plain names.
-  unreported.sort((a, b) => Number(isOwnService(b)) - Number(isOwnService(a)));
-  return unreported.slice(0, mostWarnings).map(({ client, name, meant, other }) => {
+  // A client's own services come first, because it surely calls those by plain names. Of other names, one client suffices.
+  const others = new Map(
+    unreported.filter((each) => !isOwnService(each)).map((each) => [each.name, each]),
+  );
+  const reported = [...unreported.filter(isOwnService), ...others.values()];
+  return reported.slice(0, mostWarnings).map(({ client, name, meant, other }) => {
     const args = { name, client: client.name, container: meant.name };
     if (other === 'domain') return warning('dns-conflict', 'hidden', args);
     const link = name === meant.service ? name : `${meant.service}:${name}`;

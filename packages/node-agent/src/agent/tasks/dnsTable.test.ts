@@ -282,7 +282,10 @@ it.each([
 
 it('warns a client without a network of its own of a name that two other projects have', () => {
   const proxy = container('edge-proxy', { hedgerow: '10.0.0.9' });
-  expect(createHost([proxy, wikiApp, blogApp])(none, none).said).toMatch(/^in edge-proxy, "app"/);
+  const second = container('edge-cron', { hedgerow: '10.0.0.8' });
+  expect(createHost([second, proxy, wikiApp, blogApp])(none, none).said).toMatch(
+    /^in edge-proxy, "app"[^\n]*$/,
+  );
 });
 
 it.each([
