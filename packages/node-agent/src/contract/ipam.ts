@@ -97,6 +97,8 @@ export interface IpamError extends Refusal<IpamErrorCode> {
   readonly cause?: string;
   /** With the code `conflict`, every row that cannot be imported. */
   readonly conflicts?: readonly DurableConflict[];
+  /** With the code `bad-pool` from `import`, what to pass to `setPool`, in this order, so that the pools match the backup. */
+  readonly pools?: readonly string[];
 }
 
 /** A value, or an error with one of a fixed set of codes. */
