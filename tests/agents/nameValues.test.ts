@@ -1,6 +1,6 @@
 // Tests values and updates of names, with real replicas on loopback.
 import { join } from 'node:path';
-import { type Ipam, type IpamOptions, must, openIpam } from '@hedgerow/node-agent';
+import { type Ipam, type IpamOptions, isIpamError, must, openIpam } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { quick } from '../support/embedded.ts';
@@ -53,6 +53,62 @@ it('stores a value with a new name, and never overwrites it in an allocation', a
   expect(must(await a.allocate('laptop'))[0]).not.toHaveProperty('value');
   expect(JSON.stringify(logged)).toContain('laptop');
   expect(JSON.stringify(logged)).not.toContain(value.owner);
+});
+
+it('releases a name only at the given revision', async () => {
+  const [{ revision: old, address }] = must(await a.allocate('lease', { value: 1 }));
+  const renewed = must(await b.update('lease', { value: 2 }));
+  const { revision } = renewed[0];
+  for (const ifRevision of [0, old])
+    expect(await a.release('lease', { ifRevision })).toMatchObject(refused('wrong-revision'));
+  for (const ifRevision of [-1, 1.5, null, '1'] as number[])
+    expect(await a.release('lease', { ifRevision })).toMatchObject(refused('bad-option'));
+  expect(await b.agent.releaseDurable({ address, ifRevision: old })).toMatchObject(
+    refused('wrong-revision'),
+  );
+  expect(must(await b.release('lease', { ifRevision: revision }))).toEqual(renewed);
+  expect(must(await b.release('lease', { ifRevision: revision }))).toEqual([]);
+
+  const [again] = must(await a.allocate('lease'));
+  expect(await b.release('lease', { ifRevision: revision })).toMatchObject(
+    refused('wrong-revision'),
+  );
+  must(await b.release('lease', { ifRevision: again.revision, pools: ['six'] }));
+  expect(must(await a.release('lease'))).toMatchObject([{ pool: 'vpn' }]);
+});
+
+it('throws the details of a refusal, and recognizes its code', async () => {
+  const error = await a
+    .import('name,address\nfar,192.0.2.1\n')
+    .then(must)
+    .catch((thrown: unknown) => thrown);
+  expect(isIpamError(error, 'bad-file', 'conflict') && error.conflicts).toMatchObject([
+    { name: 'far' },
+  ]);
+  expect(isIpamError(error)).toBe(true);
+  expect(isIpamError(error, 'taken')).toBe(false);
+  expect(isIpamError(Object.assign(new Error(), { code: 'conflict' }))).toBe(false);
+});
+
+it('treats an undefined option as absent', async () => {
+  const own = await open('unset', {
+    create: true,
+    zone: undefined,
+    peers: undefined,
+    http: undefined,
+    log: undefined,
+    tuning: { heartbeatMs: undefined },
+  });
+  const unset = {
+    requested: undefined,
+    fallbackPools: undefined,
+    adopt: undefined,
+    waitMs: undefined,
+  };
+  expect(must(await own.allocate('laptop', unset))).toHaveLength(2);
+  expect(must(await own.release('laptop', { ifRevision: undefined }))).toHaveLength(2);
+  must(await own.invite({ ttlMs: undefined }));
+  await own.close();
 });
 
 it('returns every kind of JSON value as it was stored', async () => {

@@ -12,7 +12,8 @@ export function drawChange(
   random: Random,
 ): Change {
   const name = pick(random, names);
-  if (method === 'release') return { method, name };
+  const ifRevision = random.chance(0.5) ? lastRevision(completed, name) : undefined;
+  if (method === 'release') return { method, name, ifRevision };
   const requested = random.chance(0.3) ? `10.8.0.${2 + random.below(4)}` : undefined;
   const fresh = random.below(1_000_000);
   if (method === 'allocate')
@@ -24,7 +25,6 @@ export function drawChange(
       )
     : undefined;
   const value = newName && random.chance(0.5) ? undefined : fresh;
-  const ifRevision = random.chance(0.5) ? lastRevision(completed, name) : undefined;
   const change = { method, name, requested, value, newName, ifRevision };
   return { ...change, renameId: newName && JSON.stringify(change) };
 }

@@ -35,6 +35,7 @@ function parseHeld(text = ''): Held | undefined {
 }
 
 const created = '1-2 allocate a x/v/1 value=v';
+const renewed = `${created}; 3-4 update a x/w/2 value=w`;
 const renaming = `${created}; 3-?4 update a newName=b renameId=r`;
 
 test.each([
@@ -64,6 +65,14 @@ test.each([
   [
     'a revision that an unconfirmed update used',
     `${created}; 3-?4 update a value=w; 5-6 update a ifRevision=1 refusal=wrong-revision; 7-8 lookup a x/w/2`,
+  ],
+  [
+    'a repeated conditional release',
+    `${created}; 3-4 release a x/v/1 ifRevision=1; 5-6 release a ifRevision=1`,
+  ],
+  [
+    'a refused release of a renewed name',
+    `${renewed}; 5-6 release a ifRevision=1 refusal=wrong-revision`,
   ],
 ])('accepts %s', (_, text) => {
   expect(findViolation(parse(text))).toBeUndefined();
@@ -107,6 +116,15 @@ test.each([
   [
     'a refusal of the right revision',
     `${created}; 3-4 update a ifRevision=1 refusal=wrong-revision`,
+  ],
+  ['a release of a renewed name', `${renewed}; 5-6 release a x/w/2 ifRevision=1`],
+  [
+    'an unconfirmed release of a renewed name',
+    `${renewed}; 5-? release a ifRevision=1; 6-7 lookup a`,
+  ],
+  [
+    'a refused release at the right revision',
+    `${created}; 3-4 release a ifRevision=1 refusal=wrong-revision`,
   ],
 ])('rejects %s, and names the call', (_, text) => {
   const history = parse(text);

@@ -39,7 +39,7 @@ export function observe(table: Table, name: string, held: Held | undefined): Tab
 /** Returns the table after a change that succeeds, or undefined if it cannot. */
 export function perform(table: Table, change: Change): Table | undefined {
   const { method, name, requested, value } = change;
-  if (method === 'release') return without(table, name);
+  if (method === 'release') return release(table, change);
   if (method === 'update') return update(table, change);
   return table.rows.has(name) ? table : put(table, name, { address: requested, value });
 }
@@ -50,7 +50,7 @@ export function answer(table: Table, call: AnsweredChange): Table | undefined {
   if (refusal !== undefined) return isJustified(table, call) ? table : undefined;
   if (method === 'release') {
     const seen = observe(table, name, held);
-    return seen && without(seen, name);
+    return seen && release(seen, call);
   }
   if (held === undefined || !fulfils(held, call)) return undefined;
   const next = perform(table, call);
@@ -64,11 +64,20 @@ function fulfils(held: Held, { requested = held.address, value = held.value }: C
   return requested === held.address && value === held.value;
 }
 
+function meetsCondition({ revision }: Row, { ifRevision }: Change): boolean {
+  return ifRevision === undefined || revision === undefined || revision === ifRevision;
+}
+
+function release(table: Table, change: Change): Table | undefined {
+  const row = table.rows.get(change.name);
+  return row === undefined || meetsCondition(row, change) ? without(table, change.name) : undefined;
+}
+
 function update(table: Table, change: Change): Table | undefined {
   const { name, newName = name, ifRevision, renameId } = change;
   const row = table.rows.get(name);
   if (row === undefined) return isRepeatedRename(table, change) ? table : undefined;
-  if (ifRevision !== undefined && ifRevision !== (row.revision ?? ifRevision)) return undefined;
+  if (!meetsCondition(row, change)) return undefined;
   if (newName !== name && table.rows.has(newName)) return undefined;
   const { requested: address = row.address, value = row.value } = change;
   const isSame = newName === name && address === row.address && value === row.value;
@@ -80,7 +89,7 @@ function isRepeatedRename({ rows }: Table, { newName = '', renameId }: Change): 
   return renameId !== undefined && rows.get(newName)?.renameId === renameId;
 }
 
-/** Judges the refusals that only `update` has, and accepts all others. */
+/** Judges the refusals that concern names and revisions, and accepts all others. */
 function isJustified(table: Table, call: AnsweredChange): boolean {
   const { name, newName = name, ifRevision, refusal } = call;
   const row = table.rows.get(name);

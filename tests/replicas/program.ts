@@ -10,6 +10,7 @@ import {
 } from '@hedgerow/node-agent';
 import { serve } from '../support/remote.ts';
 import type { Change } from './history.ts';
+import { type Lease, leaseService } from './leaseService.ts';
 
 /** A call about addresses. `list` ignores the name. */
 export interface Request extends Omit<Change, 'method'> {
@@ -34,7 +35,8 @@ async function perform(request: Request): Promise<IpamResult<readonly IpamAlloca
   const options = { value, signal, ...(requested && { requested: [requested] }) };
   if (method === 'allocate') return ipam.allocate(name, options);
   if (method === 'update') return ipam.update(name, { ...options, name: newName, ifRevision });
-  if (method !== 'list') return ipam[method](name, { signal });
+  if (method === 'release') return ipam.release(name, { signal, ifRevision });
+  if (method === 'lookup') return ipam.lookup(name, { signal });
   const listed = await ipam.list({ signal });
   return listed.ok ? { ok: true, value: listed.value.allocations } : listed;
 }
@@ -42,6 +44,8 @@ async function perform(request: Request): Promise<IpamResult<readonly IpamAlloca
 const functions = {
   open,
   perform,
+  ...leaseService(() => ipam as Ipam<Lease>),
+  setPool: async (spec: string) => must(await ipam.setPool(spec)),
   invite: async () => must(await ipam.invite()),
   remove: async (name: string) => must(await ipam.remove(name)),
   voters: () => ipam.agent.status().sharedNames?.voters,

@@ -13,7 +13,7 @@ export const programFile = 'src/replicas/program.ts';
 export async function createProject(home: string): Promise<string> {
   const project = join(home, 'project');
   await installInProject(project, await packLibraries(home));
-  for (const file of ['replicas/program.ts', 'support/remote.ts'])
+  for (const file of ['replicas/program.ts', 'replicas/leaseService.ts', 'support/remote.ts'])
     cpSync(join(import.meta.dirname, '..', file), join(project, 'src', file));
   writeFileSync(join(project, 'src/package.json'), '{ "type": "module" }');
   return project;

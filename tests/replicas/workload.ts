@@ -66,6 +66,7 @@ export async function record(
 
 /** The refusals that other callers can cause. */
 function conflictsOf({ method, requested, value }: Request): readonly string[] {
+  if (method === 'release') return ['wrong-revision'];
   const taken = requested ? ['taken'] : [];
   if (method === 'update') return [...taken, 'unknown-name', 'name-taken', 'wrong-revision'];
   return requested || value !== undefined ? [...taken, 'held'] : [];

@@ -15,6 +15,13 @@ export const nameValues: readonly Mutant[] = [
     'false',
   ),
   bySeeds(
+    'releaseIgnoresRevision',
+    'a release ignores its condition',
+    'nameLog/release.ts',
+    'revision !== ifRevision',
+    'false',
+  ),
+  bySeeds(
     'valueKeepsRevision',
     'an update gets no new revision',
     'nameLog/update.ts',

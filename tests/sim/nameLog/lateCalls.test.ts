@@ -59,6 +59,17 @@ describe('an abandoned call', () => {
     expect(namesOn(a)).toEqual(['x']);
   });
 
+  it('frees no name that was confirmed again at the same revision', () => {
+    const { world, a, b, c, allocate } = cluster(3);
+    allocate(c, 'x', { value: '1' });
+    const conditional = { name: 'x', ifRevision: 1 };
+    const deliver = abandon(world, c, { type: 'release', pools: ['vpn'], conditional });
+    allocate(b, 'x');
+    expect(a.log?.table.byName('vpn', 'x')?.revision).toBe(1);
+    deliver();
+    expect(namesOn(a)).toEqual(['x']);
+  });
+
   it.each([
     ['that changed nothing', {}],
     ['that the leader no longer remembers', { tailRows: 0 }],

@@ -50,6 +50,10 @@ export function simulateNameLog(seed: number): Run {
   counts
     .set('answered calls', checker.answered)
     .set('answered updates', updates.completed.filter(({ method }) => method === 'update').length)
+    .set(
+      'answered conditional releases',
+      updates.completed.filter((call) => call.method === 'release' && call.ifRevision).length,
+    )
     .set('reported losses', Number(checker.hasReportedLoss));
   return { violation, trace, counts };
 }

@@ -1,4 +1,4 @@
-// Callers that store values, rename and move a few names, each with an address in two pools. Renames tie the names together, so the
+// Callers that store values, rename, move and release a few names, each with an address in two pools. Renames tie the names together, so the
 // checker of tests/replicas judges their history as a whole.
 import { isDeepStrictEqual } from 'node:util';
 import type {
@@ -116,6 +116,8 @@ export class Updates {
   #commandOf(change: Change): NameCommand {
     const { method: type, name, requested: address, newName, ifRevision } = change;
     const value = JSON.stringify(change.value);
+    if (type === 'release' && ifRevision !== undefined)
+      return { type, pools, conditional: { name, ifRevision } };
     if (type === 'release') return { type, name, pools };
     if (type === 'allocate')
       return {
