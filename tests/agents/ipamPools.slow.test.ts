@@ -73,6 +73,18 @@ it('refuses a pool that it cannot set as written, and changes nothing', async ()
   expect(a.agent.pools()).toEqual(before);
 });
 
+it('refuses a gateway that a name holds, on any replica', async () => {
+  const a = await found('vpn=10.218.0.0/24,gateway=10.218.0.9');
+  const b = await open('b', { join: must(await a.invite()) });
+  must(await a.allocate('laptop', { requested: ['10.218.0.1'] }));
+  for (const gateway of ['10.218.0.1', 'default'])
+    expect(await b.setPool(`vpn=10.218.0.0/24,gateway=${gateway}`)).toMatchObject(refused('taken'));
+  expect(b.agent.pools()[0]?.gateway).toBe('10.218.0.9');
+  must(await a.release('laptop'));
+  must(await b.setPool('vpn=10.218.0.0/24,gateway=10.218.0.1'));
+  expect(b.agent.pools()[0]?.gateway).toBe('10.218.0.1');
+});
+
 it('sets the range of a pool that is written as one', async () => {
   const a = await found('vpn=10.218.0.0/24');
   must(await a.setPool('vpn=10.218.0.100-10.218.0.200/24'));

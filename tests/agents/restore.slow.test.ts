@@ -49,6 +49,14 @@ const laterSettings = fc.oneof(
   settings.map((each) => `${each},disabled=true`),
 );
 
+/** Keeps the pools of the new cluster, although the backup has other settings. */
+const columns = { poolDefinitions: '' };
+
+async function rowsOf(ipam: Ipam): Promise<object[]> {
+  const rows: object[] = JSON.parse(must(await ipam.export()));
+  return rows.map((row) => ({ ...row, poolDefinitions: undefined }));
+}
+
 test('every export restores whole, and a dry run predicts the import', () =>
   fc.assert(
     fc.asyncProperty(
@@ -59,15 +67,19 @@ test('every export restores whole, and a dry run predicts the import', () =>
         const [old, fresh] = await Promise.all([found(vpn + first, six), found(vpn + later, six)]);
         const rows = 2 * (await fill(old)).length;
         const backup = must(await old.export({ format }));
-        const predicted = await fresh.import(backup, { adopt: true, dryRun: true });
+        const options = { adopt: true, columns };
+        const predicted = await fresh.import(backup, { ...options, dryRun: true });
         expect(must(predicted)).toEqual({ added: rows, unchanged: 0 });
-        expect(await fresh.import(backup, { adopt: true })).toEqual(predicted);
-        expect(must(await fresh.export({ format }))).toBe(backup);
+        expect(await fresh.import(backup, options)).toEqual(predicted);
+        expect(await rowsOf(fresh)).toEqual(await rowsOf(old));
         expect(must(await fresh.lookup('peer-2'))).toMatchObject([
           { value: 'a,"b"' },
           { value: 'a,"b"' },
         ]);
-        expect(must(await fresh.import(backup))).toEqual({ added: 0, unchanged: rows });
+        expect(must(await fresh.import(backup, { columns }))).toEqual({
+          added: 0,
+          unchanged: rows,
+        });
         await Promise.all([old.close(), fresh.close()]);
       },
     ),
@@ -80,6 +92,44 @@ test('every export restores whole, and a dry run predicts the import', () =>
       ],
     },
   ));
+
+test.each([
+  ['json', 'vpn=10.8.0.0/27', 'has the gateway 10.8.0.1 instead of 10.8.0.17'],
+  ['csv', vpn, 'is 10.8.0.16/28 instead of 10.8.0.0/27'],
+] as const)('a %s backup of a grown pool says what %s lacks', async (format, spec, difference) => {
+  const [old, fresh] = await Promise.all([found(vpn), found(spec)]);
+  must(await old.allocate('laptop'));
+  must(await old.setPool('vpn=10.8.0.0/27'));
+  must(
+    await old.setPool('vpn=10.8.0.0/27,exclude+=10.8.0.5,static=10.8.0.7,range=10.8.0.3-10.8.0.29'),
+  );
+  must(await old.setPool(`${six},exclude=fd08::5,disabled=true`));
+  const backup = must(await old.export({ format }));
+  const outcome = await fresh.import(backup, { adopt: true });
+  expect(outcome).toMatchObject({
+    error: { code: 'bad-pool', message: expect.stringContaining(difference) },
+  });
+  expect(await rowsOf(fresh)).toEqual([]);
+  const repairs = outcome.ok ? [] : (outcome.error.pools ?? []);
+  for (const repair of repairs) must(await fresh.setPool(repair));
+  must(await fresh.import(backup, { adopt: true }));
+  expect(must(await fresh.export({ format }))).toBe(backup);
+  expect(new Set(await fill(fresh))).toEqual(new Set(await fill(old)));
+});
+
+test('a backup imports after its pool has grown, and its definitions found a cluster', async () => {
+  const old = await found(vpn);
+  must(await old.allocate('laptop'));
+  const early = must(await old.export());
+  must(await old.setPool('vpn=10.8.0.0/27'));
+  expect(must(await old.import(early)).unchanged).toBe(1);
+  const backup = must(await old.export());
+  const fresh = await found(...JSON.parse(backup)[0].poolDefinitions);
+  expect(must(await fresh.import(backup)).added).toBe(1);
+  expect(await fresh.import(backup.replace('gateway=', 'gate='))).toMatchObject({
+    error: { code: 'bad-file' },
+  });
+});
 
 test('gateway=none frees the first address only for a request', async () => {
   const ipam = await found(`${vpn},gateway=none`);

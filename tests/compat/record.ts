@@ -190,7 +190,7 @@ async function allocateDurable(first: TestNode, second: TestNode): Promise<Recor
   await askSocket(first.place, '/v1/durable/update', { name: 'phone', value: { owner: 'ada' } });
   await until('the VM has an address', () => second.json('addr', 'add', 'vm', '--pool=added'));
   const { stdout } = await second.cli('addr', 'export');
-  return JSON.parse(stdout);
+  return JSON.parse(stdout, (key, value) => (key === 'poolDefinitions' ? undefined : value));
 }
 
 async function answersOf(agent: AgentProcess): Promise<Record<string, unknown>> {

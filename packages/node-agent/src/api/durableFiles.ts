@@ -26,7 +26,7 @@ const pools = z.array(z.string()).optional();
 const flag = z.boolean().optional();
 const title = z.string().optional();
 const columns = z
-  .strictObject({ name: title, address: title, pool: title, value: title })
+  .strictObject({ name: title, address: title, pool: title, value: title, poolDefinitions: title })
   .optional();
 
 /** The handlers of the routes for files of durable allocations. */

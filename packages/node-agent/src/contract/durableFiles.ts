@@ -31,13 +31,14 @@ export interface DurableImportOptions {
    * `durable=only` pools still have, as a completed export does.
    */
   readonly complete?: boolean | undefined;
-  /** The CSV columns or JSON fields to read, as in `{ name: 'DNS name' }`. An empty title ignores `pool` or `value`. */
+  /** The CSV columns or JSON fields to read, as in `{ name: 'DNS name' }`. An empty title ignores `pool`, `value` or `poolDefinitions`. */
   readonly columns?:
     | {
         readonly name?: string | undefined;
         readonly address?: string | undefined;
         readonly pool?: string | undefined;
         readonly value?: string | undefined;
+        readonly poolDefinitions?: string | undefined;
       }
     | undefined;
   /** The encoding of bytes that are neither UTF-8 nor UTF-16, such as `windows-1252`. */
@@ -68,6 +69,8 @@ export interface DurableConflict {
 export interface DurableImportRefusal extends Refusal {
   /** With the code `conflict`, every row that cannot be imported. */
   readonly conflicts?: readonly DurableConflict[];
+  /** With the code `bad-pool`, what to pass to `Ipam.setPool`, in this order, so that the pools match the backup. */
+  readonly pools?: readonly string[];
 }
 
 /** The agent's methods for files of durable allocations. */
@@ -80,7 +83,7 @@ export interface DurableFileMethods {
   /**
    * Allocates each address of a JSON or CSV file to its name, and releases nothing. `data` is the file's content.
    *
-   * Codes: `bad-file`, `limit` and `conflict`, after which nothing was changed, and those of `allocateDurable`, after which some rows may have
+   * Codes: `bad-file`, `bad-pool`, `limit` and `conflict`, after which nothing was changed, and those of `allocateDurable`, after which some rows may have
    * been imported. The call is safe to repeat.
    */
   importDurable(

@@ -102,8 +102,8 @@ export interface PoolMethods {
   pools(): readonly PoolReport[];
   /**
    * Prepares what the authority `writer` signs to change a pool. A change looks like `gateway=192.0.2.254`. Codes: `unknown-pool`,
-   * `bad-pool`, `not-authority`, `same`, `ownerless` for addresses that no node could allocate, and `too-old` or `version-unknown`
-   * for a setting that the agent of some member may not know.
+   * `bad-pool`, `not-authority`, `same`, `ownerless` for addresses that no node could allocate, `taken` for a gateway that a name holds
+   * in a `durable=only` pool, and `too-old` or `version-unknown` for a setting that the agent of some member may not know.
    */
   planPool(name: string, changes: readonly string[], writer: MemberId): Result<PoolPlan>;
   /**

@@ -64,9 +64,12 @@ async function changePool(
   const plan = planProperties(call, pool.name, spec);
   // An earlier prefix is no error, so that a program can repeat its calls after the pool has grown further.
   if (hasHadPrefix(current, pool)) {
-    if (!plan.ok) return plan;
+    // This replica may not know yet that the holder of the gateway was released.
+    if (!plan.ok) return plan.error.code === 'taken' ? moveGateway(call, pool.name, spec) : plan;
     if (plan.value === undefined) return ok(undefined);
-    return agent.publishMembership([encodeEntry(signProperties(signer, plan.value.change))]);
+    const { before, after } = plan.value;
+    const isMoved = after.gateway !== before.gateway && after.gateway !== 'none';
+    return isMoved ? moveGateway(call, pool.name, spec) : publish(call, plan.value);
   }
   if (!covers(prefixOf(pool.prefix), prefixOf(current.prefix)))
     return refuse(
@@ -80,6 +83,33 @@ async function changePool(
       `One call cannot both grow pool ${pool.name} and change its properties. Call setPool('${pool.name}=${pool.prefix}') first.`,
     );
   return addSpace(call, () => agent.planGrowth(pool.name, pool.prefix, signer.member));
+}
+
+function publish({ agent, signer }: Call, { change }: PoolPlan): Result<void> {
+  return agent.publishMembership([encodeEntry(signProperties(signer, change))]);
+}
+
+/** Makes a change that moves the gateway, unless a name holds the new one. */
+async function moveGateway(call: Call, name: string, spec: string): Promise<Result<void>> {
+  const { agent, signal } = call;
+  const scope = { pools: [name], signal };
+  // The plan checks this replica's copy of the names, which any lookup brings up to date.
+  const current = await agent.findDurable({ ...scope, name: agent.member });
+  if (!current.ok) return current;
+  const plan = planProperties(call, name, spec);
+  if (!plan.ok) return plan;
+  if (plan.value === undefined) return ok(undefined);
+  const published = publish(call, plan.value);
+  if (!published.ok) return published;
+  // Pool changes are not in the name log, so an allocation that was under way may have got the address.
+  const { gateway: address } = plan.value.after;
+  const late = await agent.findDurable({ ...scope, address });
+  const [holder] = late.ok ? late.value.allocations : [];
+  if (holder === undefined) return ok(undefined);
+  return refuse(
+    'taken',
+    `${address} is now the gateway of pool ${name}, but ${JSON.stringify(holder.name)} got it at the same moment. Move that name with update() before the gateway uses the address.`,
+  );
 }
 
 /** Plans the change to the properties that `spec` lists. Returns undefined if the pool already has them. */

@@ -4,9 +4,11 @@ import { type Address, compareAddress, parseAddress } from '@hedgerow/core/addre
 import type { DurableMethods } from '../../contract/durable.ts';
 import type { DurableExportOptions } from '../../contract/durableFiles.ts';
 import { formatFile } from '../../support/durableFile/durableFile.ts';
+import { formatDefinition } from '../../support/durableFile/poolDefinitions.ts';
 import type { Row } from '../../support/durableFile/rows.ts';
 import { eachInTurns, sortInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { allPools } from '../runtime/poolKinds.ts';
 import { poolsNamed } from './durableRouting.ts';
 import { checkExactly } from './guard.ts';
 
@@ -39,9 +41,24 @@ export async function exportFile(
     rows.push({ ...row, parsed: must(parseAddress(row.address)) }),
   );
   const sorted = await sortInTurns(rows, (one, other) => compareAddress(one.parsed, other.parsed));
-  const text = await formatFile(sorted, format);
+  const text = await formatFile(withDefinitions(parts, sorted, options), format);
   if (text !== undefined) return ok(text);
   return refuse('limit', 'The file would be too large to import. Export one pool at a time.');
+}
+
+/** Adds the definitions of the exported pools to the first row. It omits ordinary pools that have no row. */
+function withDefinitions(
+  parts: Parts,
+  rows: readonly Row[],
+  { pools, discarded }: DurableExportOptions,
+): readonly Row[] {
+  const [first] = rows;
+  if (first === undefined || discarded) return rows;
+  const poolDefinitions = allPools(parts)
+    .filter(({ name }) => pools?.includes(name) ?? true)
+    .filter(({ name, durable }) => durable || rows.some(({ pool }) => pool === name))
+    .map(formatDefinition);
+  return rows.with(0, { ...first, poolDefinitions });
 }
 
 function discardedRows(parts: Parts, { pools }: DurableExportOptions): Result<readonly Row[]> {

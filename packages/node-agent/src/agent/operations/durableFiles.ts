@@ -21,6 +21,7 @@ import { poolsNamed } from './durableRouting.ts';
 import { type Binding, checkExactly } from './guard.ts';
 import { type ClusterQueries, findObstacles } from './importObstacles.ts';
 import { type Addition, type Existing, planImport } from './importPlan.ts';
+import { checkDefinitions } from './importPools.ts';
 import { type Content, type Imported, withRecovery } from './importRecovery.ts';
 import { change } from './sharedNames.ts';
 
@@ -47,6 +48,7 @@ const columnKinds: OptionKinds<Columns> = {
   address: 'a text?',
   pool: 'a text?',
   value: 'a text?',
+  poolDefinitions: 'a text?',
 };
 
 /** How many conflicts the message of a refusal lists. */
@@ -81,6 +83,8 @@ async function importFile(context: Context, data: string | Uint8Array): Imported
   const rows = await parseFile(data, encoding, { columns, capacity: capacityOf(pools.value) });
   if (!rows.ok) return rows;
   const content = { rows: rows.value, pools: pools.value };
+  const defined = checkDefinitions(parts, content);
+  if (!defined.ok) return defined;
   return withRecovery(parts, content, options, () => importRows(context, content));
 }
 

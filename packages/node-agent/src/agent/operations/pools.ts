@@ -57,7 +57,7 @@ import type {
 } from '../../contract/pools.ts';
 import { isGiven } from '../../host/machine/poolAddresses.ts';
 import { suggest } from '../../support/suggest.ts';
-import { addressCount } from '../../support/text.ts';
+import { addressCount, escapeInvisible } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { restMsOf } from '../runtime/assemble.ts';
 import { stepsFor } from '../runtime/audience.ts';
@@ -89,7 +89,7 @@ function listPools(parts: Needs): readonly PoolReport[] {
 
 /** See `Agent.planPool`. */
 function planPool(
-  parts: Needs,
+  parts: Needs & Pick<Parts, 'sharedNames'>,
   name: string,
   changes: readonly string[],
   writer: MemberId,
@@ -119,6 +119,8 @@ function planPool(
   // Validate again, because a grown pool's retained reserved addresses count against the limit on exclusions.
   const sound = parseProperties(next, []);
   if (!sound.ok) return refuseUnchanged(sound.error);
+  const free = checkGateway(parts, before, after);
+  if (!free.ok) return free;
   const [lost] = pool.durable ? [] : ownerless(parts, pool, next);
   if (lost !== undefined) {
     const text = formatPrefix(lost);
@@ -144,6 +146,21 @@ function planPool(
       ...dualStackNotes(allPools(parts), pool, next),
     ],
   });
+}
+
+/** Refuses to move the gateway of a `durable=only` pool to an address that a name holds, as far as this node knows. */
+function checkGateway(
+  { sharedNames }: Pick<Parts, 'sharedNames'>,
+  before: PoolReport,
+  { name, durable, gateway = 'none' }: PoolReport,
+): Result<void> {
+  const isMoved = durable && gateway !== 'none' && gateway !== before.gateway;
+  const holder = isMoved ? sharedNames.table.byAddress(name, gateway) : undefined;
+  if (holder === undefined) return ok(undefined);
+  return unchanged(
+    'taken',
+    `${gateway} cannot become the gateway of pool ${name}, because "${escapeInvisible(holder.name)}" holds it. Release that name, or choose another address.`,
+  );
 }
 
 /** Refuses settings that some member's agent could not read, and names them. Codes: those of `checkLevel`. */

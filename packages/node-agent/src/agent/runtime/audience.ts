@@ -5,18 +5,27 @@ import type { AgentOptions } from '../../contract/agent.ts';
 
 interface Steps {
   readonly status: string;
+  readonly ignoreDefinitions: string;
+  addPool(spec: string): string;
+  changePool(pool: string, prefix: string, settings: readonly string[]): string;
   grow(pool: string, prefix: string): string;
   forget(member: string): string;
 }
 
 const commands: Steps = {
   status: '"hedgerow status"',
+  ignoreDefinitions: '--column poolDefinitions=',
+  addPool: (spec) => `run "hedgerow pool add ${spec}"`,
+  changePool: (pool, _, settings) => `run "hedgerow pool set ${pool} ${settings.join(' ')}"`,
   grow: (pool, prefix) => `run "hedgerow pool grow ${pool} ${prefix}"`,
   forget: (member) => `run "hedgerow forget ${member}"`,
 };
 
 const calls: Steps = {
   status: 'agent.status()',
+  ignoreDefinitions: "columns: { poolDefinitions: '' }",
+  addPool: (spec) => `call setPool('${spec}')`,
+  changePool: (pool, prefix, settings) => `call setPool('${pool}=${prefix},${settings.join(',')}')`,
   grow: (pool, prefix) => `call setPool('${pool}=${prefix}')`,
   forget: (member) => `call remove('${member}')`,
 };

@@ -5,6 +5,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { nameOfLabel } from '../holderNames.ts';
 import { escapeInvisible } from '../text.ts';
+import { roundingProblem } from './numbers.ts';
 
 /** A spreadsheet may turn text that matches these patterns into a formula, a number, a truth value or a date. */
 const convertible = [
@@ -34,22 +35,27 @@ export function nameOfCell(cell: string): string {
  */
 export function cellOfValue(json: string | undefined): string {
   if (json === undefined) return '';
-  return escapeInvisible(/^[{[]/.test(json) ? json : `'${json}`);
+  // A spreadsheet that splits at semicolons ignores quotes in the middle of a line, so it would run what follows one as a formula.
+  const whole = json.replaceAll(';', '\\u003b');
+  return escapeInvisible(/^[{[]/.test(whole) ? whole : `'${whole}`);
 }
 
 /**
- * Reads a cell as JSON. An empty cell has no value, and plain text, such as a description, is a string. In the column
- * that an export writes, text that only starts like JSON is a damaged value.
+ * Reads a cell of the column `title`. An empty cell has no value, and plain text is a string. A column such as "Notes" holds
+ * only strings, objects and lists. In the column that an export writes, text that only starts like JSON is a damaged value.
  */
-export function valueOfCell(cell: string, isExportColumn: boolean): Result<unknown> {
+export function valueOfCell(cell: string, title: string): Result<unknown> {
   if (cell === '') return ok(undefined);
   const json = cell.replace(/^'/, '');
+  if (title.toLowerCase() !== 'value' && !/^[{[]/.test(json)) return ok(cell);
   try {
     const value: unknown = JSON.parse(json);
     // Keep the text if a number would change it, as for the version 1.10 or a long serial number.
-    return ok(typeof value === 'number' && `${value}` !== json ? cell : value);
+    if (typeof value === 'number' && `${value}` !== json) return ok(cell);
+    const rounding = roundingProblem(json);
+    return rounding ? refuse('bad-file', rounding) : ok(value);
   } catch {
-    if (!isExportColumn || !/^([{["]|$)/.test(json)) return ok(cell);
+    if (title !== 'value' || !/^([{["]|$)/.test(json)) return ok(cell);
     return refuse(
       'bad-file',
       'is not valid JSON, or is cut off. Correct that row. If the column holds plain text, rename it and choose it with `columns`',

@@ -19,18 +19,21 @@ interface Cells {
   readonly cells: readonly string[];
 }
 
-/** Yields the header and the rows. There is a column `value` only if a name has one. */
+/** Yields the header and the rows. The columns `value` and `poolDefinitions` appear only if a row has that field. */
 export function* formatCsv(rows: readonly Row[]): Generator<string> {
-  const hasValues = rows.some(({ value }) => value !== undefined);
-  yield stringify([fields.filter((field) => hasValues || field !== 'value')]);
-  for (const { name, address, pool, value } of rows) {
+  const optional = (['value', 'poolDefinitions'] as const).filter((field) =>
+    rows.some((row) => row[field] !== undefined),
+  );
+  yield stringify([['name', 'address', 'pool', ...optional]]);
+  for (const { name, address, pool, value, poolDefinitions } of rows) {
     // Also quote cells with a semicolon, because in some locales a spreadsheet would start a new cell there.
-    yield stringify([[cellOf(name), address, cellOf(pool)]], {
-      quoted_match: ';',
-      eof: !hasValues,
-    });
-    // Quote every value, so that an import can tell whether the last one is complete.
-    if (hasValues) yield `,"${cellOfValue(value).replaceAll('"', '""')}"\n`;
+    yield stringify([[cellOf(name), address, cellOf(pool)]], { quoted_match: ';', eof: false });
+    const cells = {
+      value: cellOfValue(value),
+      poolDefinitions: poolDefinitions ? cellOf(poolDefinitions.join(' ')) : '',
+    };
+    // Quote all of these cells, so that an import can tell whether the last one is complete.
+    yield `${optional.map((field) => `,"${cells[field].replaceAll('"', '""')}"`).join('')}\n`;
   }
 }
 
@@ -75,7 +78,7 @@ function addRow(
   { row, cells }: Cells,
   list: RowList,
 ): Result<void> {
-  const [name = '', address = '', pool = '', cell = ''] = fields.map((field) =>
+  const [name = '', address = '', pool = '', cell = '', definitions = ''] = fields.map((field) =>
     cells[at[field]]?.trim(),
   );
   if (name + address === '') return ok(undefined);
@@ -83,9 +86,13 @@ function addRow(
     return badFile(
       `row ${row} has more cells than the header. Put double quotes around a cell that contains ${JSON.stringify(delimiter)}`,
     );
-  const value = valueOfCell(cell, titles[at.value] === 'value');
+  const value = valueOfCell(cell, titles[at.value] ?? '');
   if (!value.ok) return badFile(`the value in row ${row} ${value.error.message}`);
-  return list.add({ row, name: nameOfCell(name), address, pool: nameOfCell(pool) }, value.value);
+  const poolDefinitions = definitions === '' ? [] : nameOfCell(definitions).split(/\s+/);
+  return list.add(
+    { row, name: nameOfCell(name), address, pool: nameOfCell(pool), poolDefinitions },
+    value.value,
+  );
 }
 
 /** Parses one slice in each turn, from the header on. The caller must stop at a refusal. */

@@ -22,6 +22,7 @@ export function isCut({ titles, at }: Header, { cells, previous, file }: Ending)
   const cell = cells[column] ?? '';
   const above = previous?.[column];
   if (column < Math.max(at.name, at.address, at.value)) return true;
+  if (column < at.poolDefinitions && previous === undefined) return true;
   if (cells.length < titles.length) {
     // People omit optional cells when they type a file, so a short row is complete if the previous one is as short.
     const isSuspect = previous
@@ -33,6 +34,7 @@ export function isCut({ titles, at }: Header, { cells, previous, file }: Ending)
   // An export quotes every value, even a missing one, so an empty cell without quotes may have lost its value.
   if (column === at.value)
     return cell === '' && titles[column] === 'value' && allRowsEndInQuotes(file);
+  if (column === at.poolDefinitions) return cell === '' && allRowsEndInQuotes(file);
   if (column === at.pool) return cell === '' && Boolean(above);
   return column === at.address && above?.includes('/') === true && mayContinue(cell);
 }

@@ -77,7 +77,7 @@ function positionsOf(field: Field, titles: readonly string[], columns: Columns):
   const taken = Object.values(columns).map((title) => wordOf(title ?? ''));
   const matches = (title: string): boolean =>
     chosen === undefined
-      ? fieldOf(title) === field && !taken.includes(wordOf(title))
+      ? fieldOf(title) === wordOf(field) && !taken.includes(wordOf(title))
       : wordOf(title) === wordOf(chosen);
   return titles.flatMap((title, at) => (matches(title) ? at : []));
 }

@@ -162,6 +162,55 @@ test.each(['[old] laptop', "'[old] laptop", '{tbd}', '"Bob" laptop', "'"])(
   },
 );
 
+test('no part of a value becomes a cell where CSV is split at semicolons', async () => {
+  const row = { name: 'a', address: '10.8.0.2', pool: 'vpn', value: '{";@k":"\\\\;=1+1;"}' };
+  const text = (await formatFile([row], 'csv')) ?? '';
+  expect(text).not.toContain(';');
+  expect(must(await parseFile(text))).toMatchObject([row]);
+});
+
+test.each(['101', '1.5', 'true', 'null', '"Bob"'])('the note %s stays text', async (text) => {
+  const file = `name,address,Notes\na,10.8.0.2,"${text.replaceAll('"', '""')}"`;
+  const rows = await parseFile(file, undefined, { columns: { value: 'Notes' } });
+  expect(must(rows)).toMatchObject([{ value: JSON.stringify(text) }]);
+});
+
+const filesWith = (json: string): string[] => [
+  `[{"id":89490200001234567891,"name":"a","address":"10.8.0.2","value":{"sim":${json}}}]`,
+  `name,address,value\na,10.8.0.2,"{""sim"":${json.replaceAll('"', '""')}}"\n`,
+];
+
+test.each(['89490200001234567891', '-9007199254740993', '0.12345678901234567891', '1e-400'])(
+  'the number %s is refused instead of rounded',
+  async (number) => {
+    for (const file of filesWith(number))
+      expect(await parseFile(file)).toMatchObject({
+        error: { code: 'bad-file', message: expect.stringContaining(`the number ${number},`) },
+      });
+  },
+);
+
+test.each(['"89490200001234567891"', '9007199254740991', '0.10000000000000001', '1.50E+300'])(
+  '%s is imported',
+  async (json) => {
+    const value = JSON.stringify({ sim: JSON.parse(json) });
+    for (const file of filesWith(json))
+      expect(must(await parseFile(file))).toMatchObject([{ value }]);
+  },
+);
+
+test.each([1, 2])('pool definitions survive in %i rows, and a cut is refused', async (count) => {
+  const poolDefinitions = ['007=10.8.0.0/24,gateway=none', 'six=fd08::/64'];
+  const rows = [
+    { name: 'laptop', address: '10.8.0.2', pool: '007', poolDefinitions },
+    { name: 'phone', address: '10.8.0.125', pool: '007' },
+  ].slice(0, count);
+  const text = ((await formatFile(rows, 'csv')) ?? '').trimEnd();
+  expect(must(await parseFile(text))).toMatchObject(rows);
+  for (let end = text.lastIndexOf('\n') + 2; end < text.length; end += 1)
+    expect((await parseFile(text.slice(0, end))).ok, text.slice(0, end)).toBe(false);
+});
+
 test('every cut inside the header is refused', async () => {
   const header = 'name,address,pool,value\n';
   expect(must(await parseFile(header))).toEqual([]);

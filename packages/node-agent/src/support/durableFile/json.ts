@@ -3,6 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { jsonItems } from '../jsonItems.ts';
 import { escapeInvisible } from '../text.ts';
 import type { Steps } from '../turns.ts';
+import { roundingProblem } from './numbers.ts';
 import { maxRowBytes, type RowList, rowTooLarge } from './rowList.ts';
 import { badFile, type Columns, fields, type Row } from './rows.ts';
 
@@ -14,8 +15,14 @@ export const notAList: Result<never> = badFile(`it must be a list, such as [${ex
 /** Yields one row per line, so that two exports can be compared with `diff`. */
 export function* formatJson(rows: readonly Row[]): Generator<string> {
   yield '[';
-  for (const [at, { name, address, pool, value }] of rows.entries()) {
-    const entry = JSON.stringify({ name, address, pool, value: value && JSON.parse(value) });
+  for (const [at, { name, address, pool, value, poolDefinitions }] of rows.entries()) {
+    const entry = JSON.stringify({
+      name,
+      address,
+      pool,
+      value: value && JSON.parse(value),
+      poolDefinitions,
+    });
     yield `${at === 0 ? '' : ','}\n  ${escapeInvisible(entry)}`;
   }
   yield '\n]\n';
@@ -31,6 +38,8 @@ export function* parseJson(bytes: Buffer, columns: Columns, list: RowList): Step
       if (item.length > maxRowBytes) return rowTooLarge(row);
       const entry = new Map(Object.entries(JSON.parse(item.toString()) ?? {}));
       for (const title of entry.keys()) unseen.delete(title);
+      const rounding = roundingIn(item, columns.value ?? 'value');
+      if (rounding) return badFile(`the value in entry ${row} ${rounding}`);
       const added = addEntry(entry, row, columns, list);
       if (!added.ok) return added;
       yield;
@@ -46,17 +55,34 @@ export function* parseJson(bytes: Buffer, columns: Columns, list: RowList): Step
     : ok(undefined);
 }
 
+/** Checks the numbers in one field of a valid entry. Those in ignored fields may be of any length. */
+function roundingIn(item: Buffer, title: string): string | undefined {
+  const text = item.toString();
+  if (!text.startsWith('{') || roundingProblem(text) === undefined) return undefined;
+  for (const member of jsonItems(item, '{}')) {
+    const field = `{${member}}`;
+    const problem = roundingProblem(field);
+    if (problem && Object.hasOwn(JSON.parse(field), title)) return problem;
+  }
+  return undefined;
+}
+
 function addEntry(
   entry: ReadonlyMap<string, unknown>,
   row: number,
   columns: Columns,
   list: RowList,
 ): Result<void> {
-  const [name, address, pool, value] = fields.map((field) => entry.get(columns[field] ?? field));
+  const [name, address, pool, value, definitions] = fields.map((field) =>
+    entry.get(columns[field] ?? field),
+  );
+  const poolDefinitions = definitions ?? [];
+  if (!Array.isArray(poolDefinitions) || poolDefinitions.some((each) => typeof each !== 'string'))
+    return badFile(`entry ${row} needs a list of strings as "poolDefinitions"`);
   const texts = { name: name ?? '', address, pool: pool ?? '' };
   const wrong = (['name', 'address', 'pool'] as const).find(
     (key) => typeof texts[key] !== 'string',
   );
-  if (wrong === undefined) return list.add({ ...(texts as Row), row }, value);
+  if (wrong === undefined) return list.add({ ...(texts as Row), row, poolDefinitions }, value);
   return badFile(`entry ${row} needs a string as "${columns[wrong] ?? wrong}", as in ${example}`);
 }

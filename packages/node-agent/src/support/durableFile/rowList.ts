@@ -7,11 +7,14 @@ import { badFile, type NumberedRow } from './rows.ts';
 export const maxRowBytes: number = 1024 * 1024;
 /** No valid name, address and pool have this many characters together. */
 const maxCharacters = 512;
+/** The most distinct pool definitions in a file, which may be several exports that were joined. */
+const maxDefinitions = 1024;
 
 /** Collects the rows of a file. */
 export class RowList {
   readonly rows: NumberedRow[] = [];
   readonly #addresses = new Set<string>();
+  readonly #definitions = new Set<string>();
   readonly #capacity: number;
 
   /** `capacity` is the most addresses that the import could allocate. */
@@ -20,7 +23,10 @@ export class RowList {
   }
 
   /** Adds a row with its parsed value, if it has one. Codes: `limit`, `bad-file`. */
-  add({ row, name, address, pool }: NumberedRow, value: unknown): Result<void> {
+  add(
+    { row, name, address, pool, poolDefinitions = [] }: NumberedRow,
+    value: unknown,
+  ): Result<void> {
     if (name.length + address.length + pool.length > maxCharacters)
       return badFile(`row ${row} has a name, address or pool that is too long. Correct that row`);
     this.#addresses.add(address);
@@ -32,8 +38,24 @@ export class RowList {
       );
     const encoded = value === undefined ? ok(undefined) : encodeValue(value);
     if (!encoded.ok) return badFile(`row ${row}: ${encoded.error.message.replace(/\.$/, '')}`);
-    this.rows.push({ row, name, address, pool, value: encoded.value });
+    const unseen = this.#addDefinitions(poolDefinitions);
+    if (this.#definitions.size > maxDefinitions)
+      return badFile(
+        `it has more than ${maxDefinitions} pool definitions. Import one export at a time`,
+      );
+    const added = { row, name, address, pool, value: encoded.value };
+    this.rows.push(unseen.length > 0 ? { ...added, poolDefinitions: unseen } : added);
     return ok(undefined);
+  }
+
+  /** Returns the definitions that no earlier row had. */
+  #addDefinitions(definitions: readonly string[]): readonly string[] {
+    const unseen: string[] = [];
+    for (const definition of definitions) {
+      if (!this.#definitions.has(definition)) unseen.push(definition);
+      this.#definitions.add(definition);
+    }
+    return unseen;
   }
 }
 

@@ -2,7 +2,7 @@
 import { type Result, refuse } from '@hedgerow/core';
 
 /** The fields of a row, in the order of an export. */
-export const fields = ['name', 'address', 'pool', 'value'] as const;
+export const fields = ['name', 'address', 'pool', 'value', 'poolDefinitions'] as const;
 
 export type Field = (typeof fields)[number];
 
@@ -16,6 +16,8 @@ export interface Row {
   readonly pool: string;
   /** The name's value as JSON text. */
   readonly value?: string | undefined;
+  /** The pools of the whole file. They are a field of its first row, because readers expect every entry to be an address. */
+  readonly poolDefinitions?: readonly string[];
 }
 
 /** A row with its position in the file, counted from 1. */
