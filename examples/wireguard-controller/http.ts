@@ -22,12 +22,18 @@ export class HttpError extends Error {
 
 /** The codes for which a retry cannot help. All others become 503. */
 const statuses: Partial<Record<IpamErrorCode, number>> = {
+  ambiguous: 400,
+  'bad-file': 400,
   'bad-name': 400,
   'bad-option': 400,
   'bad-pool': 400,
   'bad-request': 400,
   'bad-value': 400,
+  'unknown-member': 404,
   'unknown-name': 404,
+  'cannot-remove': 409,
+  conflict: 409,
+  taken: 409,
   held: 409,
   'name-taken': 409,
   'wrong-revision': 409,
@@ -35,7 +41,8 @@ const statuses: Partial<Record<IpamErrorCode, number>> = {
   limit: 507,
 };
 
-const maxBodyBytes = 4096;
+/** A backup is the largest body. */
+const maxBodyBytes = 256 * 1024 * 1024;
 
 /** Creates the server, which does not listen yet. */
 export function createApi(routes: Routes, token: string): Server {
@@ -68,7 +75,7 @@ async function readBody(request: IncomingMessage): Promise<Body> {
   const isSmall = Number(request.headers['content-length']) <= maxBodyBytes;
   const body = isSmall ? await json(request).catch(() => undefined) : undefined;
   if (typeof body === 'object' && body !== null) return body as Body;
-  throw new HttpError(400, `Send a JSON object with a Content-Length of up to ${maxBodyBytes}.`);
+  throw new HttpError(400, `Send JSON with a Content-Length of up to ${maxBodyBytes}.`);
 }
 
 function statusOf(error: unknown): number {

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { must, openIpam } from 'hedgerow';
 import { createApi } from './http.ts';
+import { recoveryRoutesOf } from './recovery.ts';
 import { routesOf } from './routes.ts';
 
 function required(name: string): string {
@@ -33,7 +34,7 @@ function restart(): void {
 ipam.agent.on('left', restart);
 ipam.agent.on('alarm', ({ code }) => code === 'forgotten' && restart());
 
-const server = createApi(routesOf(ipam), token).listen(8080);
+const server = createApi({ ...routesOf(ipam), ...recoveryRoutesOf(ipam) }, token).listen(8080);
 console.log('serving on port 8080');
 
 await once(process.off('SIGTERM', exit), 'SIGTERM');
