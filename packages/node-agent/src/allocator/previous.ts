@@ -1,6 +1,6 @@
 /** Reads and completes the record of previous addresses, for a driver that learns a container's name only after its ADD. */
 import { nameKey } from '@hedgerow/core/internal/nameFiles';
-import { previousOf, remember } from '@hedgerow/core/internal/previous';
+import { previousOf, previousPath, remember } from '@hedgerow/core/internal/previous';
 import { enter, type Ground, nodeHost } from './ground.ts';
 import { locate } from './held.ts';
 
@@ -25,6 +25,8 @@ export class PreviousNames {
     if (!found.ok) return;
     const { place, pool } = found.value;
     const keys = names.map((name) => this.#keyOf(name));
+    // During an upgrade from 0.3.0, the driver gets here before the agent has created this directory.
+    nodeHost.files.mkdir(previousPath(place, pool.name));
     remember(nodeHost.files, place, pool.name, found.value.address, keys);
   }
 

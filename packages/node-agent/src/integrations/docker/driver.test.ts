@@ -1,5 +1,5 @@
 // The driver on its socket, beside an agent that runs, and without one.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { Agent as HttpAgent, request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { encodeEntry, signAddition } from '@hedgerow/core/entries';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type Agent, createAgent, initCluster } from '../../agent/index.ts';
 import { type Allocator, openAllocator } from '../../allocator/index.ts';
+import { PreviousNames } from '../../allocator/previous.ts';
 import { silent } from '../../contract/log.ts';
 import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';
 import { type Driver, startDriver } from './driver.ts';
@@ -75,6 +76,15 @@ it('introduces itself as Docker wants it', async () => {
   const spaces = { LocalDefaultAddressSpace: 'docker', GlobalDefaultAddressSpace: 'docker' };
   expect(await call('GetDefaultAddressSpaces')).toEqual(spaces);
   expect(await call('NetworkDriver.CreateNetwork')).toHaveProperty('Err');
+});
+
+it('records previous addresses in a run directory of 0.3.0, which has no folder for them', async () => {
+  await call('RequestAddress', bodies.container(await networkOn('fd00::/112'), newMac()));
+  const [folder = 'missing'] = globSync(`${runDir}/*/pools/six/previous`);
+  rmSync(folder, { recursive: true });
+  const previous = new PreviousNames(runDir, 'docker');
+  for (const address of held()) previous.record(address, ['old']);
+  expect(previous.known('six', ['old'])).toEqual(['old']);
 });
 
 it('ends each connection with its answer: Docker repeats a call without its content where one has ended', async () => {
