@@ -8,7 +8,7 @@ import { heldBy } from './setting.ts';
 
 const RUN = ['run', '--detach', '--network', 'bridged'];
 const SLEEP = ['localhost/busybox', 'sleep', '100000'];
-const binaries = ['podman', 'crun', 'bridge', 'ptp'];
+const binaries = ['podman', 'crun', 'bridge', 'ptp', 'dnsname', 'dnsmasq'];
 
 describeCaller(
   'podman on a bridge',
@@ -27,6 +27,34 @@ describeCaller(
       await setting.host.must('podman', ['stop', '--time', '0', name]);
       await expectNothingHeld(setting);
       await caller.remove(name);
+      await expectNothingHeld(setting);
+    });
+
+    it("prefers a name on a network of Podman's own", async () => {
+      const { setting, caller } = stage();
+      const { host } = setting;
+      const ipam = {
+        type: 'hedgerow-ipam',
+        pools: ['default'],
+        dns: { search: ['hedgerow.internal'] },
+      };
+      const named = { cniVersion: '1.0.0', name: 'named', plugins: [{ type: 'ptp', ipam }] };
+      await host.write('/etc/cni/net.d/30-named.conflist', JSON.stringify(named));
+      await host.must('sh', [
+        '-c',
+        'rm -f /etc/resolv.conf; echo nameserver 127.0.0.1 >/etc/resolv.conf',
+      ]);
+      await host.must('podman', ['network', 'create', '--subnet', '10.89.7.0/24', 'inner']);
+      await host.must('podman', ['run', '--detach', '--network=inner', '--name=db', ...SLEEP]);
+      const both = ['run', '--rm', '--network=named', '--network=inner', 'localhost/busybox'];
+      const script = 'busybox cat /etc/resolv.conf; busybox nslookup -type=a db.dns.podman';
+      // Podman orders the search domains of the two networks anew at each start.
+      for (let start = 0; start < 4; start++) {
+        const { stdout } = await host.must('podman', [...both, 'busybox', 'sh', '-c', script]);
+        expect(stdout).toMatch(/^search dns\.podman .*hedgerow\.internal/m);
+        expect(stdout).toContain('Address: 10.89.7.2');
+      }
+      await caller.remove('db');
       await expectNothingHeld(setting);
     });
 

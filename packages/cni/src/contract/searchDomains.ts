@@ -1,7 +1,9 @@
 /** Builds the DNS search list of a container that resolves the names of other containers. */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import type { Port } from '../port.ts';
-import type { JsonObject } from './fields.ts';
+import { podIn } from './cniArgs.ts';
+import { isObject, type JsonObject } from './fields.ts';
+import { networkFiles } from './source.ts';
 
 /**
  * Returns the host's search domains, followed by the domain of containers. Podman would put the host's domains last,
@@ -13,9 +15,27 @@ export function searchList(port: Pick<Port, 'readText'>): readonly string[] {
   return [...domains.filter((domain) => domain !== '.' && domain !== dnsDomain), dnsDomain];
 }
 
-/** Adds the host's domains to an `ipam.dns` that searches only the domain of containers. */
-export function withHostDomains(port: Pick<Port, 'readText'>, dns: JsonObject): JsonObject {
+/**
+ * Returns the domains in which the plugin `dnsname` resolves the containers of Podman's own networks. Podman attaches a
+ * container's networks and joins their search lists in random order. So our list must begin with these domains, although
+ * the container may turn out to have no such network.
+ */
+function podmanDomains(port: Port): readonly string[] {
+  // Podman passes a name without a namespace.
+  const name = podIn(port.env('CNI_ARGS') ?? '');
+  if (name === undefined || name.includes('/')) return [];
+  return networkFiles(port.files)
+    .flatMap(({ config }) => config.plugins)
+    .filter(isObject)
+    .flatMap(({ type, domainName }) =>
+      type === 'dnsname' && typeof domainName === 'string' && domainName !== '' ? domainName : [],
+    );
+}
+
+/** Adds the domains of Podman and the host to an `ipam.dns` that searches only the domain of containers. */
+export function withHostDomains(port: Port, dns: JsonObject): JsonObject {
   const { search } = dns;
   const isOnlyOurs = Array.isArray(search) && search.length === 1 && search[0] === dnsDomain;
-  return isOnlyOurs ? { ...dns, search: searchList(port) } : dns;
+  if (!isOnlyOurs) return dns;
+  return { ...dns, search: [...new Set([...podmanDomains(port), ...searchList(port)])] };
 }

@@ -1,22 +1,34 @@
-/** Finds the file of an invalid configuration, for error messages. Runtimes pass its content, but not its path. */
+/** Reads the host's network configuration files. Runtimes pass the content of one, but not its path. */
 import type { Files } from '@hedgerow/core/claims';
 import { type JsonObject, parseObject } from './fields.ts';
 
 const confDir = '/etc/cni/net.d';
 const maxFileBytes = 65_536;
 
+/** A file in the usual directory. `config` is empty if the file is not valid. */
+interface NetworkFile {
+  readonly path: string;
+  readonly config: JsonObject;
+}
+
+/** Reads the network configurations in the usual directory, and skips unreadable ones. */
+export function networkFiles(files: Files): readonly NetworkFile[] {
+  const names = files.readdir(confDir);
+  return (typeof names === 'string' ? [] : names)
+    .filter((name) => /\.(conflist|conf|json)$/.test(name))
+    .sort()
+    .flatMap((name) => {
+      const path = `${confDir}/${name}`;
+      const read = files.readText(path, maxFileBytes);
+      return typeof read === 'string' ? [] : { path, config: parseObject(read.text) };
+    });
+}
+
 /** The network's name, and its file if that is in the usual directory. Empty for a configuration without a name. */
 export function sourceOf(files: Files, { name }: JsonObject): string {
   if (typeof name !== 'string' || !/^[\w.-]{1,253}$/.test(name)) return '';
-  const names = files.readdir(confDir);
-  const paths = (typeof names === 'string' ? [] : names)
-    .filter((each) => /\.(conflist|conf|json)$/.test(each))
-    .map((each) => `${confDir}/${each}`)
-    .filter((path) => definesNetwork(files, path, name));
-  return ` (network ${name}${paths.length === 0 ? '' : `, in ${paths.sort().join(' or ')}`})`;
-}
-
-function definesNetwork(files: Files, path: string, name: string): boolean {
-  const read = files.readText(path, maxFileBytes);
-  return typeof read !== 'string' && parseObject(read.text).name === name;
+  const paths = networkFiles(files).flatMap(({ path, config }) =>
+    config.name === name ? path : [],
+  );
+  return ` (network ${name}${paths.length === 0 ? '' : `, in ${paths.join(' or ')}`})`;
 }

@@ -1,6 +1,6 @@
 // Values as templates write them, and where a wrong one comes from.
 import { expect, test } from 'vitest';
-import { createTestNode } from '../testPort.ts';
+import { createTestNode, envOf } from '../testPort.ts';
 import { add, config, ipv4Block } from './testVerbs.ts';
 
 test('a quoted waitMs counts as its number', () => {
@@ -52,4 +52,20 @@ test.each([
   if (resolvConf !== undefined) node.files.writeText('/etc/resolv.conf', resolvConf);
   const dns = { options: ['ndots:1'], search };
   expect(add(node, 'c', { dns }).answer?.dns).toEqual({ ...dns, search: expected });
+});
+
+const dnsname = '{"plugins":[null,{"type":"dnsname","domainName":"dns.podman"}]}';
+
+test.each([
+  ['K8S_POD_NAME=web', dnsname, ['dns.podman', ours]],
+  ['K8S_POD_NAME=web', '{"plugins":[{"type":"bridge"}]}', [ours]],
+  ['K8S_POD_NAME=web', '{"plugins":', [ours]],
+  ['K8S_POD_NAME=web;K8S_POD_NAMESPACE=shop', dnsname, [ours]],
+  ['', dnsname, [ours]],
+])('with CNI_ARGS %j, beside the networks %s, the search list is %j', (CNI_ARGS, text, search) => {
+  const node = createTestNode(ipv4Block);
+  for (const path of ['/etc', '/etc/cni', '/etc/cni/net.d']) node.files.mkdir(path);
+  for (const name of ['a', 'b']) node.files.writeText(`/etc/cni/net.d/${name}.conflist`, text);
+  const added = node.call({ ...envOf('ADD', 'c'), CNI_ARGS }, config({ dns: { search: [ours] } }));
+  expect(added.answer?.dns).toEqual({ search });
 });
