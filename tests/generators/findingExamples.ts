@@ -109,6 +109,7 @@ export const findingExamples: Examples<FindingArguments> = {
     'strict-forward-ports': [{}],
     unnamed: [{ address: '10.244.0.2' }],
     stale: [{ name: 'web', detail: 'ENOTFOUND' }],
+    internal: [{ name: 'worker', server: '10.72.0.1' }, { name: 'worker' }],
     'name-server': [
       { name: 'web', detail: 'ETIMEOUT', servers: ['fe80::1%eth0'] },
       { name: 'web', detail: 'ENOTFOUND', servers: ['172.18.0.53'] },

@@ -44,6 +44,7 @@ export interface ContainerFindingArguments {
     'strict-forward-ports': None;
     unnamed: { readonly address: string };
     stale: Named & { readonly detail: string };
+    internal: Named & { readonly server?: string };
     'name-server': Named & { readonly detail: string; readonly servers: readonly string[] };
   };
   'kernel-module': { missing: Remedied & { readonly module: string } };
@@ -193,6 +194,14 @@ export const containerFindings: Catalogue<ContainerFindingArguments, Wording> = 
       stale: ({ name, detail }) => ({
         message: `dnsmasq serves outdated names: it answers ${name}.hedgerow.internal with ${detail}`,
         remedy: 'run "systemctl restart hedgerow-dns"',
+      }),
+      internal: ({ name, server }) => ({
+        message: `the container ${name} resolves no name in hedgerow.internal, because its internal network has no route to a name server`,
+        remedy:
+          server === undefined
+            ? 'connect the container to a network that is not internal'
+            : `recreate it with "--dns ${server}" or, in Compose, "dns: ${server}"`,
+        severity: 'warning',
       }),
       'name-server': ({ name, detail, servers }) => ({
         message: `${name}.hedgerow.internal resolves on this host, but not in its own container, which asks ${servers.join(', ')}: ${detail}`,

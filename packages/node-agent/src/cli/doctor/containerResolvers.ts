@@ -11,6 +11,8 @@ export interface RunningContainer {
   readonly servers: readonly string[];
   /** Its IPv4 default gateway, in the kernel's notation. Undefined if it has none. */
   readonly gateway: string | undefined;
+  /** True if it has no default route in either family, as on an internal network. */
+  readonly isInternal: boolean;
 }
 
 const mostBytes = 65_536;
@@ -53,7 +55,9 @@ export function runningContainers(
     if (allocation === undefined) continue;
     const servers = serversIn(read(`/proc/${pid}/root/etc/resolv.conf`));
     const gateway = /^\S+\t0{8}\t(\w+)/m.exec(read(`/proc/${pid}/net/route`))?.[1];
-    found.unshift({ pid, allocation, servers, gateway });
+    const hasIpv6Gateway = /^0{32} 00 .* (?!lo$)\S+$/m.test(read(`/proc/${pid}/net/ipv6_route`));
+    const isInternal = gateway === undefined && !hasIpv6Gateway;
+    found.unshift({ pid, allocation, servers, gateway, isInternal });
   }
   return found;
 }

@@ -32,6 +32,9 @@ function judgeLookups({
   // A network's failure already explains those of its containers.
   const isExplained = ofNetworks.some(({ level }) => level !== 'ok');
   const ofContainers = isExplained ? [] : judgeContainers(names?.containers ?? []);
+  // The probe of a network asks the gateway, which the containers of an internal network do not.
+  if (!isExplained && names?.containers.some(({ outcome }) => outcome === 'internal'))
+    return [resolves('this host'), ...ofContainers];
   return [resolves('this host'), ...ofNetworks, ...ofContainers];
 }
 
@@ -48,6 +51,10 @@ function judgeContainers(lookups: readonly ContainerLookup[]): readonly Finding[
     if (each.outcome === 'resolves') return [];
     if (each.outcome === 'unnamed')
       return fault('dns-lookup', 'unnamed', { address: each.address });
+    if (each.outcome === 'internal') {
+      const { name, server } = each;
+      return fault('dns-lookup', 'internal', { name, ...(server && { server }) });
+    }
     const { name, detail } = each;
     if (each.outcome === 'stale') return fault('dns-lookup', 'stale', { name, detail });
     return fault('dns-lookup', 'name-server', { name, detail, servers: each.servers });

@@ -57,29 +57,32 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
   );
   if (unnamed && !isLimited) return [{ outcome: 'unnamed', address: unnamed.allocation.address }];
   const samples = new Map<string, Promise<ContainerLookup>>();
-  for (const container of running.filter(asksOutside)) {
-    const { allocation, servers, gateway } = container;
+  const clients = running
+    .filter(asksOutside)
+    .sort((a, b) => Number(a.isInternal) - Number(b.isInternal));
+  for (const container of clients) {
+    const { allocation, servers, gateway, isInternal } = container;
     const own = namesOf.get(allocation.address)?.find(({ state }) => state === 'served');
-    const key = `${gateway} ${servers}`;
+    // On an internal network the result depends on each container's `--dns`, which Docker's own server hides.
+    const key = isInternal ? allocation.address : `${gateway} ${servers}`;
     if (own !== undefined && !samples.has(key) && samples.size < mostLookups)
       samples.set(key, lookUpIn(container, [own.name, own.address], host));
   }
   return Promise.all(samples.values());
 }
 
-/** False for a container that has no name server, runs its own, or is on an internal network. */
-function asksOutside({ servers: [first], gateway, allocation }: RunningContainer): boolean {
-  if (first === undefined || (gateway === undefined && allocation.address.includes('.')))
-    return false;
+/** False for a container that has no name server, or runs its own. */
+function asksOutside({ servers: [first] }: RunningContainer): boolean {
+  if (first === undefined) return false;
   return first === dockerServer || !/^(127\.|::1$)/.test(first);
 }
 
 async function lookUpIn(
-  { pid, servers }: RunningContainer,
+  { pid, servers, isInternal }: RunningContainer,
   record: NameRecord,
   host: Host,
 ): Promise<ContainerLookup> {
-  const [name] = record;
+  const [name, address] = record;
   const fromHost = await lookUp(onHost, ['127.0.0.1'], record);
   if (fromHost.failure !== undefined) return { outcome: 'stale', name, detail: fromHost.failure };
   const enter = ['nsenter', `--net=/proc/${pid}/ns/net`];
@@ -87,6 +90,18 @@ async function lookUpIn(
   const { failure } = await lookUp({ exec }, servers, record);
   // A container that has ended meanwhile says nothing about names.
   if (failure === undefined || !host.exists(`/proc/${pid}/ns/net`)) return { outcome: 'resolves' };
+  if (isInternal) {
+    const server = await bridgeAddressFor(address);
+    return { outcome: 'internal', name, ...(server && { server }) };
+  }
   const forwardedTo = servers[0] === dockerServer ? serversIn(host.read('/etc/resolv.conf')) : [];
   return { outcome: 'name-server', name, detail: failure, servers: [...servers, ...forwardedTo] };
+}
+
+/** Returns this host's address on the link of a container. Undefined if it has none there. */
+async function bridgeAddressFor(address: string): Promise<string | undefined> {
+  const route = await onHost.exec(['ip', 'route', 'get', address]);
+  return route.ok && !route.value.includes(' via ')
+    ? / src (\S+)/.exec(route.value)?.[1]
+    : undefined;
 }

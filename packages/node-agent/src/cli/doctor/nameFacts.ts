@@ -7,6 +7,8 @@ export type ContainerLookup =
   | { readonly outcome: 'unnamed'; readonly address: string }
   /** The agent has the name, but the host's dnsmasq does not answer with it. */
   | { readonly outcome: 'stale'; readonly name: string; readonly detail: string }
+  /** The container has no route to its name server. `server` is the host's address on its network. */
+  | { readonly outcome: 'internal'; readonly name: string; readonly server?: string }
   /** The name resolves on the host, but not in the container. */
   | {
       readonly outcome: 'name-server';
