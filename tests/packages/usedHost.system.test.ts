@@ -30,6 +30,8 @@ const up = 'hedgerow up --skip containerd --pool default=10.244.0.0/16,rest=0s';
 const startWeb =
   'docker run -d --name web --network hedgerow --restart always --stop-timeout 4 busybox httpd -f';
 const lookUp = 'getent ahostsv4 web.hedgerow.internal';
+/** systemd-resolved answers this, because the name is not in /etc/hosts. */
+const lookUpOwnName = 'getent ahostsv4 alder | head -1';
 const restartUnits = `for unit in $(ls /usr/lib/systemd/system | grep ^hedgerow); do
     systemctl reset-failed; systemctl restart $unit
   done
@@ -83,7 +85,10 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
   afterAll(() => cleanup.run(), timeout);
 
   it('after up', async () => {
+    const own = await host.sh(lookUpOwnName);
+    expect(own).toMatch(/^(?!127\.)\d/);
     await host.sh(`${install}; ${up}; ${startWeb}`);
+    expect(await host.sh(lookUpOwnName)).toBe(own);
     expect(await untilResolved()).toContain('10.244.');
   });
 
@@ -111,6 +116,18 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
     }
   });
 
+  it('after it follows the advice of doctor for names on an internal network', async () => {
+    await host.sh(`docker network create --ipam-driver hedgerow --subnet 10.73.0.0/16 --internal closed
+      docker run -d --name db --network closed busybox sleep 999`);
+    const { stdout } = await host.try('hedgerow doctor');
+    const advised = await host.try(
+      'docker run --rm --network closed --dns 10.73.0.1 busybox ping -c 1 db.hedgerow.internal',
+    );
+    await host.sh('docker rm -f db; docker network rm closed');
+    expect(stdout).toMatch(/db resolves no name.*--dns\s+10\.73\.0\.1/s);
+    expect(advised.stdout, advised.stderr).toContain('(10.73.');
+  });
+
   it('after it saves the whole ruleset, and follows any advice of doctor', async () => {
     await host.sh('nft list ruleset >/etc/nftables.conf');
     const [repair = 'true'] = /sed -Ei .*/.exec((await host.try('hedgerow doctor')).stdout) ?? [];
@@ -118,6 +135,16 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
   });
 
   it('after a lookup while dnsmasq is down', lookUpWithoutDnsmasq);
+
+  it('with only fallback name servers', async () => {
+    const reconfigure = (edit: string) =>
+      host.sh(`sed -i '${edit}' /etc/systemd/resolved.conf
+        systemctl reset-failed; systemctl restart systemd-resolved; systemctl start hedgerow-resolved`);
+    await reconfigure('/^FallbackDNS=/d; s/^DNS=/FallbackDNS=/');
+    await untilResolved();
+    expect.soft(await host.record()).toEqual(undisturbed);
+    await reconfigure('s/^FallbackDNS=/FallbackDNS=\\nDNS=/');
+  });
 
   it('after a restart of each unit', async () => {
     await host.sh(restartUnits);
@@ -159,8 +186,12 @@ describe.skipIf(requires(needs))('a host in use stays as it was', { timeout }, (
       await host.sh(`nft flush chain ip nat mesh; ${up} --skip containerd,docker
         ${runtimeRules}; ${up}; ${startWeb}; ${nativeRule}`);
     } else await host.sh(`${up}; ${startWeb}`);
+    const address = await host.sh('docker exec web hostname -i');
     await host.sh(`${install}; hedgerow status --wait ready`);
     await until('the agent has replaced its rules', () => host.sh('hedgerow doctor'));
+    expect(await host.sh('ip address show hedgerow-dns')).not.toContain('169.254.');
+    await host.sh('docker restart -t 0 web');
+    expect(await host.sh('docker exec web hostname -i')).toBe(address);
     await lookUpWithoutDnsmasq();
   });
 

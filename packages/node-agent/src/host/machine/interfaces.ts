@@ -19,7 +19,7 @@ export interface Interfaces {
 
 /** Interface names that container and VM software uses, and that never name a link between hosts. */
 const containerNames =
-  /^(docker|veth|cali|cilium|lxc|flannel|cni|cbr|kube-|nodelocaldns|podman|virbr|vnet|weave|hedgerow[0-9a-f]{6}w?$|vxlan\.calico|tunl\d|br-[0-9a-f]{12}$)/;
+  /^(docker|veth|cali|cilium|lxc|flannel|cni|cbr|kube-|nodelocaldns|podman|virbr|vnet|weave|hedgerow[0-9a-f]{6}w?$|hedgerow-dns$|vxlan\.calico|tunl\d|br-[0-9a-f]{12}$)/;
 /** The names of bridge ports that lead to containers or VMs. */
 const guestPorts = /^(veth|vnet|tap|lxc|cali|fwpr|vxlan|dummy)/;
 
