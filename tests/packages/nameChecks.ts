@@ -1,6 +1,9 @@
 // Checks of container names on one host with Docker, Podman and aardvark-dns, after `up`. Each leaves the host as it found it.
 
 import { expect } from 'vitest';
+import { openPage } from '../callers/docPage.ts';
+import type { Namespace } from '../support/namespaces.ts';
+import { shellIn } from '../support/subnets.ts';
 import type { BareHost } from './bareHost.ts';
 
 const patience = { timeout: 90_000, interval: 500 };
@@ -103,4 +106,22 @@ export async function checkDoctor(host: BareHost): Promise<void> {
   await host.sh('systemctl restart hedgerow-docker');
   await expectOutput(host, 'hedgerow doctor', healthy);
   await host.sh('docker rm -f both');
+}
+
+/** By the guide, a machine on the host's link resolves the container `web`, and reaches it at that address, on whichever host it runs. */
+export async function checkLaptop(host: BareHost, laptop: Namespace, web: string): Promise<void> {
+  const guide = openPage('how-to/host-networking.md');
+  const scriptAfter = (end: string): string =>
+    guide
+      .after(end)
+      .replaceAll('192.168.1.50', host.address.replace(/\d+$/, '1'))
+      .replaceAll('192.168.1.10', host.address)
+      .replace('nslookup', 'busybox nslookup');
+  const rules = scriptAfter('On the host:');
+  await host.sh(rules);
+  expect(await shellIn(laptop, scriptAfter('On the laptop:'))).toContain(`Address: ${web}`);
+  await shellIn(laptop, `ping -c 1 -w 20 ${web}`);
+  await host.sh(rules.replaceAll(' -I ', ' -D '));
+  await expect(shellIn(laptop, `ping -c 1 -W 0.3 ${web}`)).rejects.toThrow();
+  await shellIn(laptop, 'ip route del 10.245.0.0/16');
 }

@@ -15,7 +15,7 @@ import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
-import { checkDoctor, checkProjects, checkSearchOrder } from './nameChecks.ts';
+import { checkDoctor, checkLaptop, checkProjects, checkSearchOrder } from './nameChecks.ts';
 import { expectSample } from './sampleOutput.ts';
 
 const [readme, tutorial] = [openPage('../README.md'), openPage('getting-started.md')];
@@ -130,6 +130,10 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await until('the name resolves', () => birch.sh('getent hosts web.hedgerow.internal'), 60_000);
     const status = await birch.sh('cat /proc/$(systemctl show -P MainPID hedgerow-dns)/status');
     expect(status).toMatch(/^Name:\tdnsmasq$.*^Uid:\t[1-9].*^CapBnd:\t0+$/ms);
+  });
+
+  it('lets a laptop reach containers and names through either host', async () => {
+    for (const host of [alder, birch]) await checkLaptop(host, subnets.router, web);
   });
 
   it("lets Podman containers search the host's domains first", async () => {
