@@ -57,4 +57,6 @@ it('names the missing replicas, and no containers, when the quorum is lost', asy
   for (const entry of entries('quorum'))
     expect(entry.message + effectText(entry)).not.toContain('containers');
   expect(await a.allocate('laptop', { waitMs: 1 })).toMatchObject(advises('agent.status()'));
+  const { waiting, recovery } = a.agent.status();
+  expect(JSON.stringify([waiting, recovery])).not.toContain('hedgerow ');
 });

@@ -38,7 +38,11 @@ export const alarmExamples: Examples<AlarmArguments> = {
     'counter-reused': [{ member, prefix }],
     'donor-refuses': [{ member, detail }],
   },
-  'names-forked': { unsettled: [{ members: [member] }], discarded: [{ count: 2 }] },
+  'names-forked': {
+    unsettled: [{ members: [member] }],
+    discarded: [{ count: 2 }],
+    archived: [{ count: 2 }],
+  },
   'names-invalid': { refused: [{ member, detail: 'entry 9 follows entry 7' }] },
   wiped: { block: [block], entries: [block], notes: [block] },
   storage: { 'write-failed': [{ detail }] },

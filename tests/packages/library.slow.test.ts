@@ -89,6 +89,17 @@ it("runs with its servers from esbuild's default bundle, which is CommonJS", asy
   expect((await node(outfile)).stdout).toMatch(/^10\.8\.0\.\d+\/24\n$/);
 });
 
+it('turns an exception in its background work into a warning, and keeps serving', async () => {
+  const program = `import { once } from 'node:events';
+    import { must, openIpam } from 'hedgerow';
+    const ipam = must(await openIpam({ stateDir: 'throws', pools: ['vpn=10.8.0.0/24'], create: true, listen: [] }));
+    ipam.agent.on('pools', () => { throw new Error('broken on purpose'); });
+    const [[warning]] = await Promise.all([once(process, 'warning'), ipam.setPool('more=10.9.0.0/24')]);
+    console.log(warning.code, must(await ipam.allocate('laptop')).length);
+    await ipam.close();`;
+  expect((await node('--input-type=module', '-e', program)).stdout).toBe('HEDGEROW_INTERNAL 2\n');
+});
+
 it('runs no install script, and has the licences of what it bundles', () => {
   const read = (path: string) => readFileSync(join(project, 'node_modules/hedgerow', path), 'utf8');
   expect(JSON.parse(read('package.json'))).not.toHaveProperty('scripts');

@@ -8,8 +8,6 @@ import type { Catalogue, None } from './types.ts';
 type Block = { readonly pool: string; readonly prefix: string };
 type Offer = { readonly id: string; readonly generation: number };
 type Duplicate = { readonly address: string; readonly pool: string; readonly container: string };
-/** `rejoin` replaces the command by which a copy becomes a new member. */
-type Rejoin = { readonly rejoin?: string };
 type Peer = { readonly member: string };
 
 /** The arguments of each cause of each alarm. `start` is the random id of one start of an agent. */
@@ -39,16 +37,17 @@ export interface AlarmArguments {
   'names-forked': {
     unsettled: { readonly members: readonly string[] };
     discarded: { readonly count: number };
+    archived: { readonly count: number };
   };
   'names-invalid': { refused: Peer & { readonly detail: string } };
   wiped: { block: Block; entries: Block; notes: Block };
   storage: { 'write-failed': { readonly detail: string } };
   clone: {
-    'seen-by-guardian': Rejoin & Peer & { readonly start: string };
-    'register-written': Rejoin & { readonly start: string; readonly ownStart: string };
-    'no-hello': Rejoin;
-    disowned: Rejoin;
-    'machine-changed': Rejoin & { readonly detail: string };
+    'seen-by-guardian': Peer & { readonly start: string };
+    'register-written': { readonly start: string; readonly ownStart: string };
+    'no-hello': None;
+    disowned: None;
+    'machine-changed': { readonly detail: string };
   };
   frozen: { 'conflicting-writes': { readonly proposer: string } };
   forgotten: { forgotten: None; 'force-forgotten': None };
@@ -194,6 +193,8 @@ export const alarms: Catalogue<AlarmArguments> = {
         `this node's history of durable names contradicts that of ${names(members)}, because a state directory was restored or copied. Only a majority of the members serves calls. Start all members that \`hedgerow status\` lists as not connected`,
       discarded: ({ count }) =>
         `this node replaced its history of durable names with that of the other members, and discarded ${counted(count, 'name')} that devices may still use. Run \`hedgerow addr export --discarded\` on this node to read them`,
+      archived: ({ count }) =>
+        `this node was removed and has joined anew, and its old state has ${counted(count, 'name')} that the cluster lacks. Devices may still use those addresses. Run \`hedgerow addr export --discarded\` on this node to read them. Then run \`hedgerow addr import FILE --complete\` here with all names that are in use`,
     },
   },
   'names-invalid': {
@@ -262,16 +263,16 @@ export const alarms: Catalogue<AlarmArguments> = {
     risk: risks.adopt,
     runbook: 'docs/runbooks/clone.md#alarm-clone',
     messages: {
-      'seen-by-guardian': ({ member, start, rejoin = joinAnew }) =>
-        `${member} was in contact with another agent that uses this node's key (start ${start}). That agent may have allocated the same addresses. Stop the copy, ${rejoin}`,
-      'register-written': ({ start, ownStart, rejoin = joinAnew }) =>
-        `another agent with this node's key wrote to its register (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. Stop the copy, ${rejoin}`,
-      disowned: ({ rejoin = joinAnew }) =>
-        `another agent was running with this node's key, so this state directory counts as a clone. It allocates nothing, does not vote, and stays disconnected. If the other machine is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${rejoin}`,
-      'no-hello': ({ rejoin = joinAnew }) =>
-        `a connected member ignores this agent, probably because it is talking to another agent with this node's key. This agent cannot become ready. Stop the copy, ${rejoin}. Do not start it with \`alone\`: that would duplicate addresses`,
-      'machine-changed': ({ detail, rejoin = joinAnew }) =>
-        `${detail}: this may be a copy of a running node, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, start the agent once with \`adopt\`. Otherwise stop this agent, ${rejoin}`,
+      'seen-by-guardian': ({ member, start }) =>
+        `${member} was in contact with another agent that uses this node's key (start ${start}). That agent may have allocated the same addresses. Stop the copy, ${joinAnew}`,
+      'register-written': ({ start, ownStart }) =>
+        `another agent with this node's key wrote to its register (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. Stop the copy, ${joinAnew}`,
+      disowned: () =>
+        `another agent was running with this node's key, so this state directory counts as a clone. It allocates nothing, does not vote, and stays disconnected. If the other machine is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
+      'no-hello': () =>
+        `a connected member ignores this agent, probably because it is talking to another agent with this node's key. This agent cannot become ready. Stop the copy, ${joinAnew}. Do not start it with \`alone\`: that would duplicate addresses`,
+      'machine-changed': ({ detail }) =>
+        `${detail}: this may be a copy of a running node, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
     },
   },
   frozen: {

@@ -2,10 +2,12 @@
 import type { MemberId } from '../crypto/types.ts';
 import { refuse } from '../result.ts';
 import { cancelCall } from './calls.ts';
+import { authorAt } from './forks.ts';
 import { defaultSizes, heartbeatMs, type Sizes } from './limits.ts';
 import type { Message } from './messages.ts';
 import type { Envelope, Replica } from './replica.ts';
 import { advanceClock, wake } from './rest.ts';
+import type { Position } from './rows.ts';
 import { statusOf } from './status.ts';
 import { handle, runDue } from './step.ts';
 import { type NameLogLoader, Storage } from './storage.ts';
@@ -76,6 +78,12 @@ export class NameLog {
   /** The names that this replica had when it last lost a fork, and that the winning table lacked. */
   get discarded(): readonly NameBinding[] {
     return this.#replica.storage.discarded;
+  }
+
+  /** True if this replica's history is known to include that position. The table lists only its recent authors. */
+  hasPassed({ index, author }: Position): boolean {
+    const { head, table } = this.#replica.storage;
+    return index <= head.at.index && authorAt(table, index) === author;
   }
 
   status(nowMs: number): NameLogStatus {

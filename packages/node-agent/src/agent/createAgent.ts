@@ -20,6 +20,7 @@ import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { type Start, startOf } from './setup/start.ts';
 import { announceAddresses } from './tasks/announcing.ts';
+import { compareArchives } from './tasks/compareArchives.ts';
 import { watchCopies } from './tasks/copies.ts';
 import { serveNames } from './tasks/dns.ts';
 import { followDrain } from './tasks/draining.ts';
@@ -163,6 +164,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     repeatKeys(parts),
     sweepProbes(parts),
     reserveRoom(parts),
+    compareArchives(parts),
     watchSlowness(parts),
   ];
   for (const task of order) task.start?.();

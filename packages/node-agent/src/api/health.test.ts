@@ -67,3 +67,20 @@ test('a port that is taken is refused in words', async () => {
     error: { code: 'http', message: expect.stringContaining(`127.0.0.1:${port}`) },
   });
 });
+
+test('an exception gives a 500, and a failed agent is not healthy', async () => {
+  let hasFailed = false;
+  const fail = (): never => {
+    throw new Error('broken on purpose');
+  };
+  const metrics = { text: fail, contentType: 'text/plain' };
+  const started = await startHealth('127.0.0.1:0', { status: fail }, metrics, () => hasFailed);
+  if (!started.ok) throw new Error(started.error.message);
+  const { port, close } = started.value;
+  closing.push(close);
+  expect(await ask(port, '/metrics')).toBe('500 internal error');
+  expect(await ask(port, '/readyz')).toBe('500 internal error');
+  expect(await ask(port, '/healthz')).toBe('200 ok');
+  hasFailed = true;
+  expect(await ask(port, '/healthz')).toBe('503 failed');
+});

@@ -2,7 +2,7 @@
  * Serves `/healthz` and `/readyz` for supervisors, and `/metrics` for Prometheus, on a separate listener. An
  * unauthenticated client can read only the state and the metrics there; everything else is on the Unix socket.
  */
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
 import type { Status } from '../contract/status.ts';
 import type { AgentHandle } from './handle.ts';
@@ -10,10 +10,12 @@ import { endpointOf, listenOn } from './listen.ts';
 import type { Metrics } from './metrics.ts';
 import type { ApiServer } from './server.ts';
 
+const plainText = { 'content-type': 'text/plain; charset=utf-8' };
+
 /**
  * Listens on `host:port`. Refusals: `http`.
  *
- * - `/healthz` is 200 whenever the process responds.
+ * - `/healthz` is 200 whenever the process responds, unless the agent has stopped after an internal failure.
  * - `/readyz` is 200 if the node is ready or isolated and its host accepts the routes to other nodes, else 503 with its
  *   state. A node that has only `durable=only` pools also needs a name log that serves calls.
  * - `/metrics` exists only if `metrics` is given.
@@ -22,16 +24,26 @@ export async function startHealth(
   endpoint: string,
   agent: Pick<AgentHandle, 'status'>,
   metrics?: Pick<Metrics, 'text' | 'contentType'>,
+  hasFailed: () => boolean = () => false,
 ): Promise<Result<ApiServer & { readonly port: number }>> {
-  const server = createServer(async (request, response) => {
-    const [path = ''] = (request.url ?? '').split('?');
+  async function respond(url: string, response: ServerResponse): Promise<void> {
+    const [path = ''] = url.split('?');
     if (path === '/metrics' && metrics !== undefined) {
       const text = await metrics.text();
       response.writeHead(200, { 'content-type': metrics.contentType }).end(text);
       return;
     }
-    const { status, text } = answer(path, agent);
-    response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`);
+    const { status, text } = hasFailed() ? { status: 503, text: 'failed' } : answer(path, agent);
+    response.writeHead(status, plainText).end(`${text}\n`);
+  }
+  const server = createServer(({ url = '' }, response) => {
+    respond(url, response).catch((error: unknown) => {
+      // The client is not authenticated, so only the program learns the cause.
+      response.writeHead(500, plainText).end('internal error\n');
+      process.emitWarning(`Hedgerow could not answer a monitoring request: ${error}`, {
+        code: 'HEDGEROW_INTERNAL',
+      });
+    });
   });
   const port = await listenOn(server, endpointOf(endpoint), 'health checks');
   if (!port.ok) return port;

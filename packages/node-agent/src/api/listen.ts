@@ -1,6 +1,7 @@
 /** Parses a configured `host:port` and listens on it. */
 import type { Server } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { reportBug } from '../support/bugs.ts';
 
 /** A place to listen. */
 export interface Endpoint {
@@ -36,7 +37,7 @@ export function listenOn(
     };
     server.once('error', onError);
     server.listen(port, host, () => {
-      server.off('error', onError);
+      server.off('error', onError).on('error', reportBug);
       const address = server.address();
       resolve(ok(typeof address === 'object' && address !== null ? address.port : port));
     });

@@ -4,6 +4,7 @@ import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-
 import type { Agent } from '../agent/index.ts';
 import type { PodUse, PoolCounts } from '../contract/addresses.ts';
 import type { Counts, Status } from '../contract/status.ts';
+import { detach } from '../support/bugs.ts';
 import { loopDelays } from '../support/loopDelay.ts';
 import { syncTimes } from '../support/timings.ts';
 import { eachInTurns } from '../support/turns.ts';
@@ -294,7 +295,7 @@ function countAdds(registry: Registry, agent: Measured): () => Promise<void> {
     eachInTurns(agent.takeAdds(), ({ isGiven, ms }) =>
       durations.observe({ outcome: isGiven ? 'given' : 'none' }, ms / 1000),
     );
-  void take();
+  detach(take());
   return take;
 }
 

@@ -9,7 +9,11 @@ import type { ApiServer } from './server.ts';
 /** Listens on `host:port`, and collects metrics until the server is closed. Code: `http`. */
 export async function startMonitoring(endpoint: string, agent: Agent): Promise<Result<ApiServer>> {
   const metrics = createMetrics(agent, version);
-  const health = await startHealth(endpoint, agent, metrics);
+  let hasFailed = false;
+  agent.on('failed', () => {
+    hasFailed = true;
+  });
+  const health = await startHealth(endpoint, agent, metrics, () => hasFailed);
   if (!health.ok) {
     metrics.stop();
     return health;

@@ -2,6 +2,7 @@
 import { existsSync, lstatSync, unlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { reportBug } from '../support/bugs.ts';
 import { answers } from '../support/sockets.ts';
 
 /** Removes a stale socket. If a process still listens on it, refuses with `already-running` and the message `taken`. */
@@ -38,7 +39,7 @@ export function listenPrivately(server: Server, path: string): Promise<Result<tr
     const umask = process.umask(0o177);
     try {
       server.listen(path, () => {
-        server.off('error', onError);
+        server.off('error', onError).on('error', reportBug);
         resolve(ok(true));
       });
     } finally {

@@ -172,7 +172,7 @@ export interface IpamRelease extends IpamScope {
 /** The options of `Ipam.remove`. */
 export interface IpamRemoval extends Pick<IpamScope, 'signal'> {
   /**
-   * Continues without a quorum. Name all lost replicas in one list, and make sure that they never run again: otherwise they would
+   * Continues without a quorum. Name all lost replicas in one list, and erase their volumes: if they ran again, they would
    * allocate the same addresses. If they were a majority, new names are refused with `unverified` afterwards. Default: false.
    */
   readonly force?: boolean | undefined;

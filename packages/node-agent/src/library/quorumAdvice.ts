@@ -1,6 +1,10 @@
 /** Tells why a replica has no quorum. Lost volumes need `force`, and moved ones need `alone`. */
 import type { Agent } from '../contract/agent.ts';
 
+/** Replicas that were removed by force never learn of it among themselves. */
+export const eraseAdvice: string =
+  'erase their volumes: if they start again, they can form their old majority and allocate addresses twice.';
+
 /** The remedy for a lost majority. */
 export const forceAdvice: string =
   'Start the other replicas. If their volumes are lost, call remove() with `force` on a replica that has kept its volume.';

@@ -7,7 +7,13 @@ import type { IpamRemoval } from '../contract/ipam.ts';
 import { nameOrId } from '../support/text.ts';
 import { aborted } from './errors.ts';
 import { createForgetter } from './forgetLost.ts';
-import { aloneAdvice, areVotesWithheld, awaitsConfirmation, needsAlone } from './quorumAdvice.ts';
+import {
+  aloneAdvice,
+  areVotesWithheld,
+  awaitsConfirmation,
+  eraseAdvice,
+  needsAlone,
+} from './quorumAdvice.ts';
 import type { Running } from './startMember.ts';
 
 /**
@@ -52,7 +58,7 @@ async function removeLost(
   if (!able.ok) return able;
   const members = lost.map(({ member }) => member);
   const forget = createForgetter(running);
-  return untilRemoved(replicas.join(', '), signal, async () => {
+  const outcome = await untilRemoved(replicas.join(', '), signal, async () => {
     const waiting = forget(members);
     if (!waiting.ok || waiting.value !== undefined) return waiting;
     const { state, voters = [] } = agent.status().sharedNames ?? {};
@@ -60,6 +66,12 @@ async function removeLost(
     const isDone = state === 'lost' || !voters.some((voter) => members.includes(voter));
     return ok(isDone ? undefined : 'the remaining replicas are recovering the names.');
   });
+  if (outcome.ok || outcome.error.code === 'unconfirmed')
+    process.emitWarning(
+      `openIpam: after the forced removal of ${replicas.join(', ')}, ${eraseAdvice}`,
+      { code: 'HEDGEROW_FORCED' },
+    );
+  return outcome;
 }
 
 /** Finds a lost replica. Its successor may already have its name, so a shared name means the only unreachable member. */
@@ -124,7 +136,7 @@ export async function removeReplica(
       if (needsAlone(agent)) return notVoting('not-ready');
       return refuse(
         'not-ready',
-        `${quorum.error.message} If those replicas are permanently lost, pass them all to remove() with \`force\`.`,
+        `${quorum.error.message} If those replicas are permanently lost, pass them all to remove() with \`force\`, and ${eraseAdvice}`,
       );
     }
     if (!quorum.ok) return quorum;

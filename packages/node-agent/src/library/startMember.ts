@@ -26,7 +26,16 @@ export async function startMember(
   if (!membership.ok) return membership;
   await nextTurn();
   const started = await createAgent(forLibrary(options));
-  return started.ok ? ok({ agent: started.value, membership: membership.value }) : started;
+  if (!started.ok) return started;
+  started.value.on('failed', warnOfFailure);
+  return ok({ agent: started.value, membership: membership.value });
+}
+
+function warnOfFailure({ stack = '' }: Error): void {
+  process.emitWarning(
+    'openIpam: this replica stopped after an internal failure. Call close(), and open it again. Please report this.',
+    { code: 'HEDGEROW_FAILED', detail: stack },
+  );
 }
 
 /** Reads the genesis, and refuses a removed replica or an invitation to another cluster. */

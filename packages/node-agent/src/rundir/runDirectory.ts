@@ -17,6 +17,7 @@ import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import type { GcReport } from '../contract/addresses.ts';
 import { addressesSeen, machineNamespaces, type Namespaces } from '../host/leaks/index.ts';
+import { detach } from '../support/bugs.ts';
 import { oncePerTurn } from '../support/turns.ts';
 import { type NoteStore, readBlockNotes } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
@@ -166,7 +167,7 @@ function start(
     });
   };
   const uncleaned: Diagnostic[] = [];
-  void removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all));
+  detach(removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all)));
   const heartbeat = heartbeatOf(options, bootId);
   const previous = new Map<string, ReadonlyMap<Cidr, number>>();
   const keeper = createBlockKeeper({ ...context, previous }, emit);
@@ -184,7 +185,7 @@ function start(
     for (const each of [wanted, waiters]) each.look();
     heartbeat.beat();
     tellTrouble(heartbeat);
-    if (++polls % upkeepEveryPolls === 0) void upkeep.look();
+    if (++polls % upkeepEveryPolls === 0) detach(upkeep.look());
   }
   const lookSoon = oncePerTurn(() => stopped || waiters.afterChange());
   const timer = setInterval(poll, options.pollMs ?? usageEveryMs);

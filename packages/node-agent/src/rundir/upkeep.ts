@@ -11,6 +11,7 @@ import {
   createCollector,
   type Namespaces,
 } from '../host/leaks/index.ts';
+import { detach } from '../support/bugs.ts';
 import { inTurns, type Steps } from '../support/turns.ts';
 
 /** What `createUpkeep` needs. */
@@ -90,7 +91,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
       if (minutesToSweep <= 0) await inTurns(sweep());
       isLooking = false;
     },
-    sweep: () => void inTurns(sweep()),
+    sweep: () => detach(inTurns(sweep())),
     async collect(dryRun) {
       await repaired;
       await context.onScan?.();

@@ -1,5 +1,6 @@
 // The rows of the name log. A write costs only the rows that it changes, however many names there are.
 import type { DatabaseSync } from 'node:sqlite';
+import { detach } from '../support/bugs.ts';
 import type { BackgroundWriter } from './backgroundWriter.ts';
 import { guarded } from './database.ts';
 import { intact, selectChecked } from './rowSums.ts';
@@ -33,7 +34,7 @@ export function nameLogRows(
           else put.run({ key, value });
         }
       });
-      void written.then(done);
+      detach(written.then(done));
     },
   };
 }

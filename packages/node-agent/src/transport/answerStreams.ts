@@ -1,5 +1,6 @@
 // The protocols that use their own streams, apart from the reducer's messages: joins, notices and queries.
 import type { Libp2p } from 'libp2p';
+import { reportBug } from '../support/bugs.ts';
 import { handleAbout } from './aboutExchange.ts';
 import { hostOf } from './dial.ts';
 import type { Gate } from './gate.ts';
@@ -22,9 +23,9 @@ export async function answerStreams(
   gate: Gate,
 ): Promise<void> {
   await node.handle([joinWithLevelProtocol, joinProtocol], (stream, { remotePeer, remoteAddr }) => {
-    void answerJoin(stream, (question) =>
+    answerJoin(stream, (question) =>
       handlers.onJoin(remotePeer.toString(), question, hostOf(remoteAddr)),
-    );
+    ).catch(reportBug);
   });
   if (polls) await handlePolls(node, polls);
   const protocol = (exchange: Exchange): string => exchangeProtocol(network, exchange);

@@ -1,6 +1,7 @@
 // Queues short exchanges so that they stay within the limits of the member that answers. That member resets a stream
 // beyond its limits, which the requester could not tell from a failure.
 import type { MemberId } from '@hedgerow/core/crypto';
+import { detach } from '../support/bugs.ts';
 
 /** The limits that a member applies to one peer on one protocol. Released agents enforce them, so they cannot grow. */
 export interface ExchangeLimits {
@@ -69,7 +70,7 @@ export class ExchangeQueue {
       // Use only half of the allowed streams, because a finished exchange's stream counts until both sides close it.
       if (lane.running >= streams / 2 || lane.counted === rate?.points) return;
       lane.waiting.delete(content);
-      void this.#run(member, lane, waiting);
+      detach(this.#run(member, lane, waiting));
     }
     if (lane.counted === 0) this.#lanes.delete(member);
   }

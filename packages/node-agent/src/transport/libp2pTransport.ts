@@ -5,8 +5,8 @@ import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
+import { call, detach, reportBug } from '../support/bugs.ts';
 import { answerStreams } from './answerStreams.ts';
-import { call } from './call.ts';
 import { dialWithEachKey, remoteAddresses } from './dial.ts';
 import { directVersions } from './directVersions.ts';
 import type { Doorkeeper } from './doorkeeper.ts';
@@ -168,25 +168,28 @@ export class Libp2pTransport implements Transport {
   gossip(update: Uint8Array): void {
     if (this.#publish === undefined || update.length > maxGossipBytes) return;
     this.#traffic.published(update.length);
-    this.#publish(update).then(
-      (reached) => {
-        this.#log('debug', `gossiped ${update.length} bytes to ${reached.size} peers`);
-        // A peer that has just connected has not subscribed to gossip yet, so send it the update directly.
-        const deaf = this.#sessions.open().filter((peer) => !reached.has(peer));
-        const message: Message = { type: 'syncUpdate', update, more: false };
-        for (const peer of deaf) this.send(peer, message);
-      },
-      (error: Error) => this.#log('warn', `gossip failed: ${error.message}`),
-    );
+    this.#publish(update)
+      .then(
+        (reached) => {
+          this.#log('debug', `gossiped ${update.length} bytes to ${reached.size} peers`);
+          // A peer that has just connected has not subscribed to gossip yet, so send it the update directly.
+          const deaf = this.#sessions.open().filter((peer) => !reached.has(peer));
+          const message: Message = { type: 'syncUpdate', update, more: false };
+          for (const peer of deaf) this.send(peer, message);
+        },
+        (error: Error) => this.#log('warn', `gossip failed: ${error.message}`),
+      )
+      .catch(reportBug);
   }
 
   tellKeys(told: Uint8Array, to?: MemberId): void {
     const members = to === undefined ? this.connected() : [to];
     for (const member of members) {
       // Send the keys only to members. A revoked node can connect with the old key, and must not learn the new one.
-      void this.#doorkeeper.gate
+      this.#doorkeeper.gate
         .awaits(member)
-        .then((isMember) => (isMember ? this.#exchanges.send('keys', member, told) : undefined));
+        .then((isMember) => (isMember ? this.#exchanges.send('keys', member, told) : undefined))
+        .catch(reportBug);
     }
   }
 
@@ -289,7 +292,7 @@ export class Libp2pTransport implements Transport {
   #cutOff(peer: MemberId, fault: string): void {
     const seconds = this.#doorkeeper.keepOut(peer) / 1000;
     this.#log('warn', `${peer} violated the protocol and is blocked for ${seconds} s: ${fault}`);
-    void this.disconnect(peer);
+    detach(this.disconnect(peer));
   }
 
   async #dialPeer(places: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {

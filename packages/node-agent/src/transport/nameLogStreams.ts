@@ -6,7 +6,7 @@ import type { Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
-import { call } from './call.ts';
+import { call, detach } from '../support/bugs.ts';
 import type { Gate } from './gate.ts';
 import { turnSharer } from './inbox.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
@@ -43,7 +43,7 @@ export class NameLogStreams {
     const { node, protocol } = this.#options;
     return node.handle(
       protocol,
-      (stream, { remotePeer }) => void this.#read(remotePeer.toString(), stream),
+      (stream, { remotePeer }) => detach(this.#read(remotePeer.toString(), stream)),
       streams,
     );
   }
@@ -52,7 +52,7 @@ export class NameLogStreams {
     const { gate, traffic } = this.#options;
     if (!gate.admits(to)) return;
     const queue = this.#outgoing.get(to);
-    if (queue === undefined) void this.#open(to, [frame]);
+    if (queue === undefined) detach(this.#open(to, [frame]));
     else if (Array.isArray(queue)) {
       if (queue.length < maxEarlyFrames) queue.push(frame);
     } else if (queue.push(frame)) traffic.sent(frame.length, to);

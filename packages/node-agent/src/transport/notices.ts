@@ -3,7 +3,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
-import { call } from './call.ts';
+import { call } from '../support/bugs.ts';
 import { noticeRules } from './exchanges.ts';
 import type { Gate } from './gate.ts';
 

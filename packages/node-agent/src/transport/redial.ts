@@ -6,6 +6,7 @@ import type { Refusal } from '@hedgerow/core';
 import { redialMs } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { RateLimiter } from '@libp2p/utils';
+import { detach } from '../support/bugs.ts';
 import { stretch } from './stretch.ts';
 import {
   type Dialled,
@@ -323,7 +324,7 @@ export class Redialer {
     if (waitMs > 0) return waitMs;
     const isVisit = this.#called.of(target.member ?? '') === target;
     if (isVisit && !this.#options.makeRoom()) return roomPauseMs;
-    void this.#unmet.attempt(target, () => this.#dial(target)).finally(() => this.#plan());
+    detach(this.#unmet.attempt(target, () => this.#dial(target)).finally(() => this.#plan()));
     return 0;
   }
 

@@ -8,6 +8,7 @@ import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import type { Libp2p } from 'libp2p';
+import { reportBug } from '../support/bugs.ts';
 import type { DirectVersion, DirectVersions } from './directVersions.ts';
 import { explainDial, otherVersion } from './failures.ts';
 import { FairPace } from './fairPace.ts';
@@ -170,10 +171,12 @@ export class Sessions {
       if (connection.streams.some((stream) => stream === used)) continue;
       const opened = this.#sideStreams.get(connection) ?? this.#openAside(connection);
       this.#sideStreams.set(connection, opened);
-      void opened.then((side) => {
-        const frame = side && this.#frameOf(message, side.spoken);
-        if (frame !== undefined) side?.outbox.push(frame);
-      });
+      opened
+        .then((side) => {
+          const frame = side && this.#frameOf(message, side.spoken);
+          if (frame !== undefined) side?.outbox.push(frame);
+        })
+        .catch(reportBug);
     }
   }
 
@@ -235,17 +238,19 @@ export class Sessions {
     const beganMs = performance.now();
     const session: Session = { outbox: undefined, established: this.#openStream(peer) };
     this.#sessions.set(member, session);
-    void session.established.then((opened) => {
-      if (opened.ok && opened.value.status === 'open') {
-        session.roundTripMs = Math.min(maxRoundTripMs, Math.round(performance.now() - beganMs));
-        this.#begin(peer, session, opened.value);
-        return;
-      }
-      this.#sessions.delete(member);
-      if (!opened.ok)
-        this.#options.log('debug', `no session with ${member}: ${opened.error.message}`);
-      this.#reopen(peer, attempt + 1);
-    });
+    session.established
+      .then((opened) => {
+        if (opened.ok && opened.value.status === 'open') {
+          session.roundTripMs = Math.min(maxRoundTripMs, Math.round(performance.now() - beganMs));
+          this.#begin(peer, session, opened.value);
+          return;
+        }
+        this.#sessions.delete(member);
+        if (!opened.ok)
+          this.#options.log('debug', `no session with ${member}: ${opened.error.message}`);
+        this.#reopen(peer, attempt + 1);
+      })
+      .catch(reportBug);
     return session;
   }
 
@@ -260,11 +265,13 @@ export class Sessions {
       this.#handlers.closed(member, wentUnanswered(stream));
       this.#reopen(peer, 1);
     });
-    void session.outbox.refusal.then(async (why) => {
-      if (why === undefined) return;
-      await this.#options.node.hangUp(peer);
-      this.#handlers.turnedAway(member, why);
-    });
+    session.outbox.refusal
+      .then(async (why) => {
+        if (why === undefined) return;
+        await this.#options.node.hangUp(peer);
+        this.#handlers.turnedAway(member, why);
+      })
+      .catch(reportBug);
     this.#handlers.opened(member);
   }
 
@@ -328,11 +335,11 @@ export class Sessions {
     };
     const spoken = this.#spokenOn(stream);
     const { squeezer } = this.#options;
-    void readMessages(stream, ready, squeezer, deliver, spoken, this.#pace.of(from)).then(
-      (fault) => {
+    readMessages(stream, ready, squeezer, deliver, spoken, this.#pace.of(from))
+      .then((fault) => {
         if (fault !== undefined) this.#handlers.offended(from, fault);
-      },
-    );
+      })
+      .catch(reportBug);
   }
 
   /** Rejects a non-member: returns the reason to send it, and closes the connection once it has had time to read that. */

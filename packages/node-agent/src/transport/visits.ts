@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Libp2p } from 'libp2p';
+import { detach } from '../support/bugs.ts';
 import { addressesOf } from './multiaddrs.ts';
 import { allowedMs } from './protocols.ts';
 import type { Redialer } from './redial.ts';
@@ -177,6 +178,6 @@ export class Visits {
 
   #end(peer: MemberId): void {
     this.#ending.add(peer);
-    void this.#options.disconnect(peer).finally(() => this.#ending.delete(peer));
+    detach(this.#options.disconnect(peer).finally(() => this.#ending.delete(peer)));
   }
 }

@@ -18,6 +18,7 @@ import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/machine/poolAddresses.ts';
 import { noBootId } from '../../rundir/index.ts';
+import { detach } from '../../support/bugs.ts';
 import { inTurns } from '../../support/turns.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import { placeIn } from '../runtime/assemble.ts';
@@ -96,7 +97,7 @@ function releaseAddress(
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
     // The container may still be running. If so, this look at the host finds its address and withholds it.
-    if (released.ok) void watchers.kernel.look();
+    if (released.ok) detach(watchers.kernel.look());
     if (released.ok || released.error.code !== 'free') return released;
     const held = heldOf(parts, address);
     const unheld = held && releaseUnclaimed(watchers, held, isForced);

@@ -28,6 +28,7 @@ import type {
   Unsafe,
 } from '../../contract/departures.ts';
 import type { NamedMember } from '../../contract/members.ts';
+import { detach } from '../../support/bugs.ts';
 import { plural } from '../../support/text.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
@@ -241,7 +242,7 @@ export function leave(
     });
     if (!noted.ok) return noted;
     departures.own = 'leaving';
-    void tasks.kernel.look().then(() => handOver(parts));
+    detach(tasks.kernel.look().then(() => handOver(parts)));
   }
   if (releases)
     for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);

@@ -62,7 +62,7 @@ function withDefinitions(
 }
 
 function discardedRows(parts: Parts, { pools }: DurableExportOptions): Result<readonly Row[]> {
-  const { discarded } = parts.sharedNames;
+  const discarded = [...parts.sharedNames.discarded, ...(parts.reports.archived?.names ?? [])];
   if (pools === undefined) return ok(discarded);
   const known = poolsNamed(parts, pools);
   return known.ok ? ok(discarded.filter(({ pool }) => pools.includes(pool))) : known;

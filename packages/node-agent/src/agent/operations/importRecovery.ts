@@ -44,7 +44,10 @@ export async function withRecovery(
   // names, and must not resume allocation.
   const wasSuspended = sharedNames.status()?.isUnverified;
   const report = await work();
-  if (!report.ok || !wasSuspended) return report;
+  if (!report.ok) return report;
+  const dismissed = complete && !dryRun ? parts.reports.archived?.dismiss() : undefined;
+  if (dismissed?.ok === false) return dismissed;
+  if (!wasSuspended) return report;
   const isComplete = complete ?? (!omitted && (await hasEveryName(parts, content)));
   if (!isComplete) return ok({ ...report.value, unverified: true });
   if (dryRun) return report;

@@ -17,6 +17,7 @@ import type {
 import { isMemberId, verify } from '../../identity/keys/index.ts';
 import { decodeToken, readClusterEntry } from '../../identity/token/index.ts';
 import { openState } from '../../store/index.ts';
+import { detach } from '../../support/bugs.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { calledEachSecond, renewKey } from '../admission/preSharedKeys.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -249,7 +250,7 @@ export function changeKey(parts: Parts, isEnd = false, isForced = false): Result
 /** In a large cluster, dials the members that have not confirmed the key. Returns a sentence for the operator. */
 function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacking']): string {
   if (!isLargeCluster(shell.state)) return '';
-  void rollCall(lacking.map(({ member }) => member));
+  detach(rollCall(lacking.map(({ member }) => member)));
   const seconds = Math.ceil(lacking.length / calledEachSecond) + 5;
   return ` This node is contacting them in turn, so first try again in ${seconds} s.`;
 }

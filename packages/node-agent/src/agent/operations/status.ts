@@ -1,6 +1,7 @@
 import type { StatusMethods } from '../../contract/status.ts';
 import { takeAddNotes } from '../../rundir/index.ts';
 import { placeOf } from '../runtime/assemble.ts';
+import { statusFor } from '../runtime/audience.ts';
 import { mapReport } from '../status/mapReport.ts';
 import { askRoutes } from '../status/nodeRoutes.ts';
 import { askAlarms, askNode, nodesOf } from '../status/nodes.ts';
@@ -22,7 +23,8 @@ export function statusMethods({ parts, ending }: Binding): StatusMethods {
       // Update agent.json for plugins before returning, because a caller that sees `ready` may start a container at
       // once.
       runDirectory.setReadiness(readinessOf(parts, now));
-      return { ...now, ...recoveryOf(parts), checkpoint: checkpointOf(parts) };
+      const whole = { ...now, ...recoveryOf(parts), checkpoint: checkpointOf(parts) };
+      return statusFor(parts.options, whole);
     },
     nodes: () => nodesOf(parts),
     askNode: (member) => askNode(parts, member),

@@ -24,6 +24,7 @@ import {
   type RunDirectory,
 } from '../../rundir/index.ts';
 import { importedNameNote, repeatedOverrides, type State, wasCopied } from '../../store/index.ts';
+import { reportBug } from '../../support/bugs.ts';
 import { Guests } from '../admission/access.ts';
 import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
@@ -234,7 +235,9 @@ function inOrder(shell: Shell, look: Look): (event: Input) => void {
   let last: Promise<unknown> = Promise.resolve();
   return (event) => {
     const looked = event.type === 'withdrawn' ? look(true) : undefined;
-    last = Promise.all([last, looked]).then(() => shell.dispatch(event));
+    last = Promise.all([last, looked])
+      .then(() => shell.dispatch(event))
+      .catch(reportBug);
   };
 }
 

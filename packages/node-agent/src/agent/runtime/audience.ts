@@ -1,7 +1,8 @@
 /** Chooses the next step that a message advises: a command for an operator, or a call for a program that uses `openIpam`. */
 import type { Alarm } from '@hedgerow/core/cluster';
-import { type AlarmArguments, alarm } from '@hedgerow/core/internal/diagnostics';
 import type { AgentOptions } from '../../contract/agent.ts';
+import type { RecoveryStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import { inCalls } from '../../wording/inCalls.ts';
 
 interface Steps {
   readonly status: string;
@@ -42,10 +43,38 @@ export function stepsFor(options: AgentOptions | undefined): Steps {
   return options !== undefined && key in options ? calls : commands;
 }
 
-/** Words the alarm `clone` for the user of this agent. Other alarms stay as they are. */
+/** Words a message for the user of this agent. */
+export function messageFor(options: AgentOptions | undefined, message: string): string {
+  return stepsFor(options) === calls ? inCalls(message) : message;
+}
+
+/** Words an alarm for the user of this agent. */
 export function alarmFor(options: AgentOptions | undefined, raised: Alarm): Alarm {
-  if (raised.code !== 'clone' || stepsFor(options) === commands) return raised;
-  const cause = raised.cause as keyof AlarmArguments['clone'];
-  const rejoin = 'move its state directory away and call openIpam with `replicas` or `join`';
-  return { ...raised, message: alarm('clone', cause, { ...raised.args, rejoin }).message };
+  return { ...raised, message: messageFor(options, raised.message) };
+}
+
+/** Words the steps and remedies of a status as calls, unless the local API lets an operator run their commands. */
+export function statusFor(options: AgentOptions, status: Status): Status {
+  if (stepsFor(options) === commands || options.api) return status;
+  const { alarms, waiting, notices, warnings, recovery } = status;
+  const withSteps = <T extends StatusAdvice>(each: T): T =>
+    each.steps ? { ...each, steps: each.steps.map(inCalls) } : each;
+  return {
+    ...status,
+    alarms: alarms.map(withSteps),
+    waiting: waiting.map(withSteps),
+    ...(warnings && { warnings: warnings.map(inCalls) }),
+    ...(notices && {
+      notices: notices.map((each) =>
+        each.remedy ? { ...each, remedy: inCalls(each.remedy) } : each,
+      ),
+    }),
+    ...(recovery && { recovery: recovery.map(recoveryInCalls) }),
+  };
+}
+
+/** Moves the step's commands into its summary, because `commands` is for a shell. */
+function recoveryInCalls(step: RecoveryStatus): RecoveryStatus {
+  const sentences = [step.summary, ...step.commands.map((command) => `Run \`${command}\`.`)];
+  return { ...step, summary: inCalls(sentences.join(' ')), commands: [] };
 }

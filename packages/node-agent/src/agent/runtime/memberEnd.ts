@@ -3,6 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Alarm, stillUsed } from '@hedgerow/core/cluster';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import type { State } from '../../store/index.ts';
+import { detach } from '../../support/bugs.ts';
 import type { Parts } from './parts.ts';
 
 /** The note that marks a member that has left. Its state directory cannot be started again. */
@@ -73,6 +74,6 @@ export function onLeft({
   const noted = state.store.putNotes({ [leftNote]: 'yes' });
   if (!noted.ok) log.warn({ problem: noted.error.message }, 'cannot record that this node left');
   departures.own = 'left';
-  void routes?.remove();
+  detach(routes?.remove());
   events.emit('left');
 }

@@ -4,10 +4,12 @@ import { isLargeCluster, type Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { RunDirectory } from '../../rundir/index.ts';
+import { detach } from '../../support/bugs.ts';
 import { createTransport, defaultListen, type Transport } from '../../transport/index.ts';
 import type { DialFault, TransportOptions } from '../../transport/types.ts';
 import { createAllowance, tellRevoked } from '../admission/access.ts';
 import { answerJoin, whyNot } from '../admission/answerJoin.ts';
+import { alarmFor } from './audience.ts';
 import { otherClusters } from './otherClusters.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import { portSharingOf } from './portSharing.ts';
@@ -46,7 +48,7 @@ export async function openTransport(
     handlers: {
       onConnected: (peer, roundTripMs = 0) => {
         shell.dispatch({ type: 'connected', peer, roundTripMs });
-        void tellRevoked(env, transport, peer);
+        detach(tellRevoked(env, transport, peer));
         if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told, peer);
         parts().routes?.update();
         parts().tunnel?.connected(peer);
@@ -78,7 +80,7 @@ export async function openTransport(
           shell.dispatch(blocks === undefined ? input : { ...input, blocks });
         };
         // Look at the host before answering a request for space, so that no block with a live address is granted.
-        if (message.type === 'request') void parts().tasks.kernel.look(true).then(dispatch);
+        if (message.type === 'request') detach(parts().tasks.kernel.look(true).then(dispatch));
         else dispatch();
       },
       checkGossip: (from, update) => (mayPublish(from) ? shell.offer(update, from) : 'ignore'),
@@ -97,11 +99,11 @@ function onDemandAddresses(
   return env.replica.members.get(member)?.dial;
 }
 
-function reportDialFault({ transport, events, tasks }: Parts, fault: DialFault): void {
+function reportDialFault({ transport, events, tasks, options }: Parts, fault: DialFault): void {
   const failed = transport.dials().filter(({ refusal }) => refusal?.code === fault);
   for (const alarm of otherClusters(failed)) {
     tasks.telling.soon();
-    events.emit('alarm', alarm);
+    events.emit('alarm', alarmFor(options, alarm));
   }
 }
 
@@ -165,7 +167,7 @@ export function learnPeers({
   );
   for (const member of transport.remoteAddresses().keys()) {
     if (!admissions.isRevoked(member)) continue;
-    void tellRevoked(env, transport, member);
-    setTimeout(() => void transport.disconnect(member), partingMs).unref();
+    detach(tellRevoked(env, transport, member));
+    setTimeout(() => detach(transport.disconnect(member)), partingMs).unref();
   }
 }

@@ -4,6 +4,7 @@
  */
 import { EventEmitter } from 'node:events';
 import type { Agent, AgentEvents } from '../../contract/agent.ts';
+import { call } from '../../support/bugs.ts';
 
 const names: Readonly<Record<keyof AgentEvents, true>> = {
   ready: true,
@@ -34,7 +35,9 @@ export function createOutlet(events: {
   let waiting: (() => void)[] | undefined = [];
   for (const name of Object.keys(names) as (keyof AgentEvents)[]) {
     events.on(name, (...args: readonly unknown[]) => {
-      const tell = () => outlet.emit(name, ...args);
+      const emit = () => outlet.emit(name, ...args);
+      // A listener that throws must not stop the reducer. The task that emits `durable` logs such exceptions itself.
+      const tell = name === 'durable' ? emit : () => call(emit);
       if (waiting === undefined) tell();
       else waiting.push(tell);
     });

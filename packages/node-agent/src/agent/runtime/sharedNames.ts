@@ -82,6 +82,22 @@ const refusals = {
 
 const refusalOf = (code: keyof typeof refusals): Outcome => refuse(code, refusals[code]);
 
+/** Reads the stored rows of the name log in slices. Codes: `storage-...`. */
+export async function loadNames(store: State['store']): Promise<Result<NameLogLoader>> {
+  const loader = new NameLogLoader();
+  let after = '';
+  for (;;) {
+    const rows = store.loadNameLog(after, rowsPerTurn);
+    if (!rows.ok) return rows;
+    if (rows.value.length === 0) return ok(loader);
+    for (const [key, value] of rows.value) {
+      loader.add(key, value);
+      after = key;
+    }
+    await nextTurn();
+  }
+}
+
 /** Runs this node's replica of the name log. It is idle until the cluster has a `durable=only` pool. */
 export class SharedNames {
   /** Why the latest write failed, while it is being retried. */
@@ -118,18 +134,8 @@ export class SharedNames {
 
   /** Loads the stored replica in slices. Codes: `storage-...`. */
   static async open(node: Needs & { readonly state: State }): Promise<Result<SharedNames>> {
-    const loader = new NameLogLoader();
-    let after = '';
-    for (;;) {
-      const rows = node.state.store.loadNameLog(after, rowsPerTurn);
-      if (!rows.ok) return rows;
-      if (rows.value.length === 0) return ok(new SharedNames(node, loader));
-      for (const [key, value] of rows.value) {
-        loader.add(key, value);
-        after = key;
-      }
-      await nextTurn();
-    }
+    const loaded = await loadNames(node.state.store);
+    return loaded.ok ? ok(new SharedNames(node, loaded.value)) : loaded;
   }
 
   /** This replica's names. They may be stale, unless a `read` has just succeeded. */
@@ -140,6 +146,11 @@ export class SharedNames {
   /** The names that this replica discarded when its history last lost a fork. */
   get discarded(): readonly NameBinding[] {
     return this.#log.discarded;
+  }
+
+  /** True if this replica's history is known to include that point. */
+  hasPassed(at: { readonly index: number; readonly author: string }): boolean {
+    return this.#log.hasPassed(at);
   }
 
   /** The condition of the replica. Undefined if the cluster has no `durable=only` pool. */

@@ -1,6 +1,9 @@
 /** What background tasks contribute to the status. Each field has one task that writes it. */
+
+import type { Result } from '@hedgerow/core';
 import type { Alarm } from '@hedgerow/core/cluster';
 import type { Condition } from '@hedgerow/core/internal/diagnostics';
+import type { NameBinding } from '@hedgerow/core/internal/nameLog';
 import type { PeerStatus } from '../../contract/status.ts';
 
 /** The latest result of each task. */
@@ -10,6 +13,8 @@ export interface TaskReports {
   /** The alarms for containers that have the address of a member's host. */
   duplicates: readonly Alarm[];
   registerWrites: number;
+  /** The names of this replica's former selves that the cluster lacks. `dismiss` deletes them. */
+  archived?: { readonly names: readonly NameBinding[]; dismiss(): Result<void> };
   /** The warnings that explain why some containers have no DNS name. */
   dnsWarnings?: readonly Condition[];
   /** Why this node cannot see whether the addresses that a migration holds are still in use. */

@@ -29,7 +29,7 @@ import { forwardingProblems } from '../../host/machine/forwarding.ts';
 import { type RouteProblem, routeModeOf } from '../../host/network/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
-import { alarmFor } from '../runtime/audience.ts';
+import { messageFor } from '../runtime/audience.ts';
 import { heldInForce } from '../runtime/findings.ts';
 import { listenOf } from '../runtime/network.ts';
 import { otherClusters } from '../runtime/otherClusters.ts';
@@ -109,7 +109,7 @@ export function statusOf(parts: StatusSources, among?: ReadonlySet<MemberId>): S
     ),
     alarms: [
       ...duplicates,
-      ...alarmsOf(node).map((each) => alarmFor(parts.options, each)),
+      ...alarmsOf(node),
       ...otherClusters(dials),
       ...alarmsForNames(parts),
     ].map(({ member, countsLive, ...each }) => described(parts, 'alarm', each)),
@@ -229,7 +229,7 @@ export function withNames(
   { env, options }: Pick<Parts, 'env' | 'options'>,
   message: string,
 ): string {
-  const worded = options.reword?.(message) ?? message;
+  const worded = messageFor(options, options.reword?.(message) ?? message);
   // Leave ids after `/p2p/` unchanged, because a multiaddr can be dialled only with the whole id.
   return worded.replace(/(?<!\/p2p\/)\b\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;

@@ -1,6 +1,7 @@
 /** What `status` says about the names of `durable=only` pools. */
-import type { Alarm, Waiting } from '@hedgerow/core/cluster';
+import { type Alarm, guardiansOf, type Waiting } from '@hedgerow/core/cluster';
 import { alarm, waiting } from '@hedgerow/core/internal/diagnostics';
+import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
@@ -24,9 +25,17 @@ export function withReplica(
   }));
   const sharedNames = { state, ...(leader && { leader }), voters, pools };
   // Let the name log affect the node's state only if the node serves no containers, which do not depend on that log.
-  if (parts.pools.length > 0 || !givesAddresses(phase)) return { state: phase, sharedNames };
+  if (parts.pools.length > 0) return { state: phase, sharedNames };
+  const own = phase === 'joining' && servesWithoutGuardians(parts, status) ? 'ready' : phase;
+  if (!givesAddresses(own)) return { state: own, sharedNames };
   if (isHandingOver) return { state: 'leaving', sharedNames };
-  return { state: hasJoined ? phase : 'joining', sharedNames };
+  return { state: hasJoined ? own : 'joining', sharedNames };
+}
+
+/** True if the names have a quorum although this node's register has none. Two of five members can be most of its guardians. */
+function servesWithoutGuardians({ shell }: Needs, log: NameLogStatus): boolean {
+  const { reachable, quorum } = guardiansOf(shell.state);
+  return reachable < quorum && log.state === 'serving' && log.unconfirmedBy.length === 0;
 }
 
 /** Returns the reasons why this replica of the name log does not serve all calls, or delays a `leave`. */
@@ -46,11 +55,16 @@ export function waitingForNames({ sharedNames, shell }: Needs): readonly Waiting
 }
 
 /** Returns the alarms of this node's replica of the name log. */
-export function alarmsForNames({ sharedNames }: Pick<Parts, 'sharedNames'>): readonly Alarm[] {
+export function alarmsForNames({
+  sharedNames,
+  reports,
+}: Pick<Parts, 'sharedNames' | 'reports'>): readonly Alarm[] {
   const { rivals = [], discarded, invalidEntry } = sharedNames.status() ?? {};
   const all: Alarm[] = [];
   if (rivals.length > 0) all.push(alarm('names-forked', 'unsettled', { members: rivals }));
   if (discarded !== undefined) all.push(alarm('names-forked', 'discarded', { count: discarded }));
+  const count = reports.archived?.names.length;
+  if (count) all.push(alarm('names-forked', 'archived', { count }));
   if (invalidEntry) all.push(alarm('names-invalid', 'refused', invalidEntry));
   return all;
 }

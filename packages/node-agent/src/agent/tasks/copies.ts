@@ -14,6 +14,7 @@ import {
 } from '@hedgerow/core/internal/copies';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { renewMarker, storeClones, storeOverrides } from '../../store/index.ts';
+import { detach } from '../../support/bugs.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { withNames } from '../status/reports.ts';
@@ -69,7 +70,7 @@ class Copies {
 
   look(): void {
     const { shell, transport } = this.#parts;
-    if (isClone(shell.state)) void transport.stop();
+    if (isClone(shell.state)) detach(transport.stop());
     if (this.#isRunning && !this.#isConfirmed) this.#work();
   }
 

@@ -17,6 +17,7 @@ import { type DockerContainer, dockerNamesPath } from '../../host/dns/dockerFile
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
 import { recordsOf } from '../../host/dns/names.ts';
 import { prunePodmanLabels } from '../../host/dns/podmanLabels.ts';
+import { detach, reportBug } from '../../support/bugs.ts';
 import { Pace } from '../../support/pace.ts';
 import { nameOrId } from '../../support/text.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
@@ -107,10 +108,12 @@ class NameService {
     this.#read();
     this.#write();
     this.#refresh.start();
-    void Promise.resolve(this.#parts.routes?.firewallWritten).then(() => {
-      this.#mayServe = true;
-      this.#write();
-    });
+    Promise.resolve(this.#parts.routes?.firewallWritten)
+      .then(() => {
+        this.#mayServe = true;
+        this.#write();
+      })
+      .catch(reportBug);
     setTimeout(() => {
       this.#isConnecting = false;
       this.#write();
@@ -127,7 +130,7 @@ class NameService {
   }
 
   connected(member: MemberId): void {
-    void this.#exchange.ask(member);
+    detach(this.#exchange.ask(member));
     this.#write();
   }
 
@@ -168,7 +171,7 @@ class NameService {
       isScheduled = true;
       setTimeout(() => {
         isScheduled = false;
-        void run(false);
+        detach(run(false));
       }, delayMs).unref();
     };
     return schedule;

@@ -15,6 +15,7 @@ import {
   recordsOf,
 } from '../../host/dns/names.ts';
 import { claimsToSend, mostSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
+import { detach } from '../../support/bugs.ts';
 import { Pace } from '../../support/pace.ts';
 import type { Transport } from '../../transport/index.ts';
 import { boundedList, decode } from '../operations/addressQueries.ts';
@@ -117,14 +118,14 @@ export class NameExchange {
         pace: new Pace(askPauseMs),
         retries: 0,
       });
-      void this.ask(member);
+      detach(this.ask(member));
     }
   }
 
   /** Sets this node's list of DNS names, and tells the other members if it has changed. */
   publish(list: NameList, projects: readonly Project[] | undefined): void {
     if (!this.#store(this.#cluster.self, list, projects)) return;
-    for (const member of this.#others()) void this.#query(member, 'changed');
+    for (const member of this.#others()) detach(this.#query(member, 'changed'));
   }
 
   /** Asks a member for its list of DNS names. Without a valid reply, this node keeps that member's previous list. */
@@ -136,7 +137,7 @@ export class NameExchange {
   askNext(): void {
     const others = this.#others();
     const member = others[this.#turn++ % others.length];
-    if (member !== undefined) void this.ask(member);
+    if (member !== undefined) detach(this.ask(member));
   }
 
   /**
@@ -159,7 +160,7 @@ export class NameExchange {
         claims: claimsToSend(this.#cluster.claims(), Date.now(), roomBytes),
       });
     }
-    void this.ask(from);
+    detach(this.ask(from));
     return encode({});
   }
 
@@ -212,8 +213,8 @@ export class NameExchange {
     source.retryTimer ??= setTimeout(() => {
       source.retryTimer = undefined;
       source.retries++;
-      void this.#query(member, 'changed');
-      void this.ask(member);
+      detach(this.#query(member, 'changed'));
+      detach(this.ask(member));
     }, delayMs).unref();
     // Report a possible change of the DNS records, because a failed dial may be the first sign that the member is
     // unreachable.

@@ -7,6 +7,7 @@ import { recordId, type SignedRecord } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { bytesOf } from '@hedgerow/core/replica';
 import type { RunDirectory } from '../../rundir/index.ts';
+import { detach } from '../../support/bugs.ts';
 import { type DepartureNeeds, onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
 import { alarmFor } from '../runtime/audience.ts';
@@ -184,7 +185,7 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       events.emit('ownership', event.records);
       // Look at the host when space arrives, because containers of an earlier member of this machine may use it.
       if (event.records.some(({ body }) => body.owner === parts.state.key.member))
-        void tasks.kernel.look(true);
+        detach(tasks.kernel.look(true));
       routes?.update();
       return;
     case 'members':
@@ -245,7 +246,7 @@ function prune(parts: Needs): void {
   parts.lateStore.flush();
   parts.compact();
   parts.votes.prune();
-  for (const peer of parts.guests.takeAdmitted()) void parts.transport.disconnect(peer);
+  for (const peer of parts.guests.takeAdmitted()) detach(parts.transport.disconnect(peer));
   const retired = (member: MemberId): boolean => isRetired(env.replica, member);
   parts.preSharedKeys.prune(retired);
   for (const member of departures.forgets.keys())

@@ -1,5 +1,6 @@
 /** Logs each allocation and release on this node within about two seconds. */
 import { AllocationLog, auditSteps, noBootId } from '../../rundir/index.ts';
+import { detach } from '../../support/bugs.ts';
 import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -47,7 +48,7 @@ export function logAllocations(parts: Parts): Task {
   const timer = every(1000, run);
   return {
     start() {
-      void run();
+      detach(run());
       timer.start();
     },
     stop() {

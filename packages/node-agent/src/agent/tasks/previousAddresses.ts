@@ -10,6 +10,7 @@ import {
   PreviousAddresses,
   type PreviousContext,
 } from '../../rundir/index.ts';
+import { detach } from '../../support/bugs.ts';
 import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -89,7 +90,7 @@ function contextOf(parts: Parts, end: AbortSignal): PreviousContext {
     onReuse({ address }, { network, containerId }) {
       // Docker generates a new MAC address at each start, and not every version announces it.
       if (network === 'docker' && address.family === 4 && parts.routes !== undefined)
-        void announceMac(formatAddress(address), containerId.replaceAll('-', ':'), end);
+        detach(announceMac(formatAddress(address), containerId.replaceAll('-', ':'), end));
     },
   };
 }

@@ -1,4 +1,6 @@
 /** Helpers that schedule the work of background tasks. */
+
+import { reportBug } from '../../support/bugs.ts';
 import type { Task } from '../runtime/tasks.ts';
 
 /** Runs `work` at an interval, which does not keep the process alive. Starting it while it runs has no effect. */
@@ -21,14 +23,15 @@ export function unlessRunning(work: () => Promise<void>): () => Promise<void> {
   return async () => {
     if (isRunning) return;
     isRunning = true;
-    await work();
+    await work().catch(reportBug);
     isRunning = false;
   };
 }
 
 /**
  * Wraps `look` so that its runs never overlap. Each call resolves after a run that began after the call. Calls that
- * arrive during a run share the next run, whose flag is true if any of them passed true. `look` must not reject.
+ * arrive during a run share the next run, whose flag is true if any of them passed true.
+ * A run that rejects does not stop later ones.
  */
 export function inSequence(
   look: (flag: boolean) => Promise<void>,
@@ -41,7 +44,7 @@ export function inSequence(
     return look(flag);
   };
   return (flag) => {
-    if (next === undefined) last = last.then(run);
+    if (next === undefined) last = last.then(run, run);
     next = { flag: flag || next?.flag === true };
     return last;
   };

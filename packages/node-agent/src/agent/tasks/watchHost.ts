@@ -25,6 +25,7 @@ import {
 } from '../../host/network/index.ts';
 import { noBootId } from '../../rundir/index.ts';
 import { databasePath } from '../../store/index.ts';
+import { detach } from '../../support/bugs.ts';
 import { noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -105,8 +106,8 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
   return {
     look: () => isRunning && lookNow(),
     start() {
-      if (parts.routes === undefined && parts.pools.length > 0) void removeLeft(parts, hooks);
-      void lookNow();
+      if (parts.routes === undefined && parts.pools.length > 0) detach(removeLeft(parts, hooks));
+      detach(lookNow());
       isRunning = true;
       parts.events.on('pools', lookNow);
       parts.events.on('members', tellSoon);

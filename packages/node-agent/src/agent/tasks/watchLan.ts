@@ -20,6 +20,7 @@ import {
 } from '../../host/lan/index.ts';
 import { isGiven } from '../../host/machine/poolAddresses.ts';
 import { routeModeOf } from '../../host/network/index.ts';
+import { detach } from '../../support/bugs.ts';
 import { placeIn } from '../runtime/assemble.ts';
 import { type Foreign, isMigrating, noteBlind, storeForeign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -89,12 +90,12 @@ export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan
         // Export the route first. Otherwise a crash could leave containers starting in a block that is never announced.
         routeModeOf(parts.options).exportsBlocks && parts.routes?.settled(),
       ]);
-      void looks.then(() => isStopped || open());
+      detach(looks.then(() => isStopped || open()));
     },
     start() {
       parts.events.on('pools', refresh);
       refresh();
-      if (isNeeded()) void look(true);
+      if (isNeeded()) detach(look(true));
     },
     stop() {
       isStopped = true;

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
+import { reportBug } from '../../support/bugs.ts';
 import { createForgetter } from '../forgetLost.ts';
 import { becomeOperator } from '../invitation.ts';
 import { removeReplica } from '../removeReplica.ts';
@@ -20,10 +21,7 @@ const leaveMs = 30_000;
 /** Starts following the list. Returns the agent, whose `stop` now ends that too. */
 export function followList(self: Self, running: Running): Agent {
   const stopping = new AbortController();
-  const following = follow(self, running, stopping.signal).catch((error: Error) => {
-    if (stopping.signal.aborted) return;
-    self.log.error({ error: error.stack }, 'stopped following `replicas`; please report it');
-  });
+  const following = follow(self, running, stopping.signal);
   async function stop(): Promise<void> {
     stopping.abort();
     await Promise.all([running.agent.stop(), following]);
@@ -60,9 +58,11 @@ async function follow(self: Self, running: Running, signal: AbortSignal): Promis
       self.log[outcome.ok ? 'info' : 'warn']({ members }, report);
     lastReport = report + members;
   }
-  for (;;) {
-    await round();
-    await sleep(roundMs, undefined, { signal });
+  while (!signal.aborted) {
+    await round().catch((error: unknown) => {
+      if (!signal.aborted) reportBug(error);
+    });
+    await sleep(roundMs, undefined, { signal }).catch(() => {});
   }
 }
 
@@ -90,14 +90,35 @@ function superseded({ notes }: Self, agent: Agent, holders: readonly ClusterAnsw
 }
 
 /**
- * The members that this replica must remove. The first listed replica removes all that it knows of. A replica that
+ * The members that this replica must remove. One listed replica removes all that it knows of. A replica that
  * the others never listed, as after an edit that was rolled back, removes itself.
  */
 function dueHere(self: Self, agent: Agent, holders: readonly ClusterAnswer[]): readonly string[] {
   const all = superseded(self, agent, holders);
-  if (holders[0]?.member === agent.member) return all;
+  if (removerOf(agent, holders, all) === agent.member) return all;
   const isKnown = holders.some((each) => each.holders.includes(agent.member));
   return all.filter((member) => member === agent.member && !isKnown);
+}
+
+/**
+ * The first listed replica whose register needs the unreachable members for its quorum, or else the first of all. Only
+ * a force-forget restores that quorum, and another replica would see no need for one.
+ */
+function removerOf(
+  agent: Agent,
+  holders: readonly ClusterAnswer[],
+  due: readonly string[],
+): string | undefined {
+  const members = new Map(agent.members().map((each) => [each.member, each]));
+  function remains(member: string): boolean {
+    const found = members.get(member);
+    return found?.isGone === false && (found.connected || !due.includes(member));
+  }
+  const withoutQuorum = holders.find(({ member }) => {
+    const guardians = members.get(member)?.guardians;
+    return guardians && guardians.members.filter(remains).length < guardians.quorum;
+  });
+  return (withoutQuorum ?? holders[0])?.member;
 }
 
 /** Returns the function that advances the removals. Unreachable members go first, because they would block a leave. */

@@ -10,6 +10,8 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 interface Content {
   /** The entry at which this replica last found itself. */
   readonly entry?: string | undefined;
+  /** The list that had this entry. Release 0.4.0 did not store it. */
+  readonly list?: readonly string[] | undefined;
   /** True until every listed replica has joined the new cluster. The replica answers no call meanwhile. */
   readonly isFounding: boolean;
   /** The members that have held an entry of this replica's list, and have not been removed. */
@@ -18,6 +20,7 @@ interface Content {
 
 const shape: z.ZodType<Content> = z.object({
   entry: z.string().optional(),
+  list: z.array(z.string()).optional(),
   isFounding: z.boolean(),
   holders: z.array(z.string()),
 });

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { maxVoters } from '@hedgerow/core/internal/nameLog';
 import { withPortSharing } from '../../agent/runtime/portSharing.ts';
+import { keepNames } from '../../agent/setup/archivedNames.ts';
 import { archive, memberIn } from '../../agent/setup/joinAnew.ts';
 import type { Agent } from '../../contract/agent.ts';
 import type { IpamOptions } from '../../contract/ipam.ts';
@@ -18,7 +19,7 @@ import { enterCluster } from './enter.ts';
 import { followList } from './followList.ts';
 import { addressOf, type ReplicaList } from './list.ts';
 import { pollReplicas } from './poll.ts';
-import { onOwnPort } from './ports.ts';
+import { editedEntries, onOwnPort } from './ports.ts';
 import { createSelf, type Self } from './self.ts';
 import { keepTrying } from './waiting.ts';
 
@@ -88,17 +89,19 @@ async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result
   }
   if (end === 'revoked')
     return refuse('left', 'This replica was revoked. To join as a new one, erase its `stateDir`.');
-  if (!isListed(self))
+  if (!(await isListed(self)))
     return refuse(
       'left',
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
     );
   self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
-  return archive(stateDir);
+  const kept = await keepNames(stateDir);
+  return kept.ok ? archive(stateDir) : kept;
 }
 
-function isListed({ entries, notes }: Self): boolean {
-  return entries.includes(notes.value.entry ?? '');
+async function isListed(self: Self): Promise<boolean> {
+  if (self.entries.includes(self.notes.value.entry ?? '')) return true;
+  return (await editedEntries(self)).length > 0;
 }
 
 /** Starts the agent without its servers, which must neither allocate nor report readiness during a founding. */

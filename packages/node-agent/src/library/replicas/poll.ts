@@ -26,8 +26,8 @@ export async function pollReplicas(
   );
   const poll = new Map(await Promise.all(asked));
   const entry = entryOf(poll, self.start);
-  // The entry only speeds up the next start, so a failed write does no harm.
-  if (entry !== undefined) self.notes.update({ entry });
+  // The next poll repeats a failed write.
+  if (entry !== undefined) self.notes.update({ entry, list: self.entries });
   return poll;
 }
 

@@ -10,27 +10,67 @@ import type { Self } from './self.ts';
  * also gets the entry, if it is known. Codes: those of `start`, and `not-listed` if no entry resolves to this host.
  */
 export async function onOwnPort<T>(
-  { options, entries, notes }: Self,
+  self: Self,
   start: (listen: readonly string[], entry: string | undefined) => Promise<Result<T>>,
 ): Promise<Result<T>> {
+  const { options, entries, notes } = self;
   const last = notes.value.entry;
+  for (const entry of await editedEntries(self)) {
+    const moved = await start(options.listen ?? listenOf(entry), entry);
+    if (!isPortTaken(moved)) return moved;
+  }
   if (options.listen) return start(options.listen, last);
   let started: Result<T> = refuse(
     'not-listed',
     'The entries of `replicas` have different ports, and none resolves to an address of this host. Correct the list or, behind NAT, set `listen`.',
   );
+  const [first = [], ...others] = entries.map(listenOf);
+  const isUniform = others.every((listen) => listen.join() === first.join());
+  // An edited entry may resolve late, or to an address in front of this host.
+  if (isUniform && addedEntries(self).length > 0) {
+    const moved = await start(first, last);
+    if (!isPortTaken(moved)) return moved;
+  }
   if (last !== undefined) {
     started = await start(listenOf(last), last);
     if (!isPortTaken(started) || !entries.includes(last)) return started;
   }
-  const [first = [], ...others] = entries.map(listenOf);
-  if (others.every((listen) => listen.join() === first.join())) return start(first, last);
+  if (isUniform) return start(first, last);
   for (const entry of entries) {
     if (!(await isLocal(entry))) continue;
     started = await start(listenOf(entry), entry);
     if (!isPortTaken(started)) break;
   }
   return started;
+}
+
+/** The new entries of this host that may replace the replica's last one. Those with its port come first. */
+export async function editedEntries(self: Self): Promise<readonly string[]> {
+  const { entry: last } = self.notes.value;
+  if (last === undefined) return [];
+  const before = splitEntry(last);
+  const found: string[] = [];
+  for (const entry of addedEntries(self)) {
+    const { host, port } = splitEntry(entry);
+    if (self.options.listen?.every((address) => !address.endsWith(`/tcp/${port}`))) continue;
+    if (host !== before.host && !(await isLocal(entry))) continue;
+    if (port === before.port) found.unshift(entry);
+    else found.push(entry);
+  }
+  return found;
+}
+
+/**
+ * The entries that the list gained when it lost this replica's. A list that was only shortened has none, so a dropped
+ * replica never takes the port of a stopped one.
+ */
+function addedEntries({ entries, notes }: Self): readonly string[] {
+  const { entry: last, list, holders } = notes.value;
+  if (last === undefined || entries.includes(last)) return [];
+  if (list !== undefined) return entries.filter((entry) => !list.includes(entry));
+  // Without the former list, any other port may belong to another replica.
+  const { port } = splitEntry(last);
+  return entries.filter((entry) => holders.length <= 1 || splitEntry(entry).port === port);
 }
 
 function isPortTaken(started: Result<unknown>): boolean {

@@ -1,6 +1,7 @@
 /** Repeats a step of the opening, and tells the operator what it waits for. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Result, refuse } from '@hedgerow/core';
+import { inCalls } from '../../wording/inCalls.ts';
 import type { Self } from './self.ts';
 
 /** After this many milliseconds, a program without a logger gets process warnings. */
@@ -21,8 +22,9 @@ export async function keepTrying<T>(
     const outcome = await attempt();
     if (typeof outcome !== 'string') return outcome;
     if (signal.aborted) break;
-    if (outcome !== why) log.info({}, `waiting for the listed replicas: ${outcome}`);
-    why = outcome;
+    const reason = inCalls(outcome);
+    if (reason !== why) log.info({}, `waiting for the listed replicas: ${reason}`);
+    why = reason;
     if (!options.log && why !== warned && performance.now() - beganMs > quietMs) {
       process.emitWarning(`openIpam is waiting. ${why}`, { code: 'HEDGEROW_WAITING' });
       warned = why;

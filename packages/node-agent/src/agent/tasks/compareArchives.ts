@@ -1,0 +1,69 @@
+/** Keeps the alarm `names-forked` raised while the cluster lacks names that this replica had as a former member. */
+import type { Result } from '@hedgerow/core';
+import { alarm } from '@hedgerow/core/internal/diagnostics';
+import { detach } from '../../support/bugs.ts';
+import { alarmFor } from '../runtime/audience.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Task } from '../runtime/tasks.ts';
+import { type Archive, readArchives, writeArchives } from '../setup/archivedNames.ts';
+import { every, unlessRunning } from './schedule.ts';
+
+/** The interval between comparisons, in milliseconds. */
+const compareMs = 2_000;
+
+/** Creates the task. It has no timer unless the state directory has archived names. */
+export function compareArchives(parts: Parts): Task {
+  const { options, sharedNames, reports, events, log } = parts;
+  let archives: readonly Archive[] = [];
+  const look = unlessRunning(compare);
+  const timer = every(compareMs, () => detach(look()));
+
+  async function compare(): Promise<void> {
+    const before = reports.archived?.names.length;
+    // A replica that has just joined may still lack names that the cluster has.
+    if (before === undefined && !(await sharedNames.call({ type: 'read' })).ok) return;
+    const missing = archives.map((each) => withoutKnown(parts, each));
+    const count = missing.flatMap(({ names }) => names).length;
+    if (count === before) return;
+    // After a failed write, the next start compares the same names again.
+    writeArchives(options.stateDir, missing);
+    report(missing);
+    if (before === undefined && count > 0)
+      events.emit('alarm', alarmFor(options, alarm('names-forked', 'archived', { count })));
+  }
+
+  function report(missing: readonly Archive[]): void {
+    archives = missing;
+    const names = missing.flatMap((each) => each.names);
+    reports.archived = { names, dismiss };
+    if (names.length === 0) timer.stop();
+    parts.tasks.telling.soon();
+  }
+
+  function dismiss(): Result<void> {
+    const removed = writeArchives(options.stateDir, []);
+    if (removed.ok) report([]);
+    return removed;
+  }
+
+  return {
+    start() {
+      const stored = readArchives(options.stateDir);
+      if (!stored.ok) return log.error({}, stored.error.message);
+      archives = stored.value;
+      if (archives.length === 0) return;
+      timer.start();
+      detach(look());
+    },
+    stop: timer.stop,
+  };
+}
+
+/** Drops the names that the cluster has. If its history continues the archive's, it has released the others on purpose. */
+function withoutKnown({ sharedNames }: Parts, archive: Archive): Archive {
+  if (sharedNames.hasPassed(archive.at)) return { ...archive, names: [] };
+  const names = archive.names.filter(
+    ({ pool, address, name }) => sharedNames.table.byAddress(pool, address)?.name !== name,
+  );
+  return { ...archive, names };
+}

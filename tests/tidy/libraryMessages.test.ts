@@ -1,0 +1,36 @@
+// The diagnostics that a replica of `openIpam` can report advise calls, and no commands.
+import { alarms, waits } from '@hedgerow/core/internal/diagnostics';
+import { expect, it } from 'vitest';
+import { inCalls } from '../../packages/node-agent/src/wording/inCalls.ts';
+import { alarmExamples, waitingExamples } from '../generators/diagnosticExamples.ts';
+
+function expectCalls(messages: object, examples: Readonly<Record<string, readonly object[]>>) {
+  for (const [cause, render] of Object.entries(messages))
+    for (const args of examples[cause] ?? [])
+      expect(inCalls(render(args))).not.toContain('hedgerow ');
+}
+
+it.each([
+  'other-cluster',
+  'rolled-back',
+  'names-forked',
+  'clone',
+  'frozen',
+  'forgotten',
+  'revoked',
+] as const)('words the alarm %s as calls', (code) =>
+  expectCalls(alarms[code].messages, alarmExamples[code]),
+);
+
+it.each(['start', 'storage', 'quorum', 'names', 'guardians', 'connection', 'forget'] as const)(
+  'words the waiting code %s as calls',
+  (code) => expectCalls(waits[code].messages, waitingExamples[code]),
+);
+
+it.each([
+  ['Run `hedgerow forget b:4710`.', "Call remove('b:4710')."],
+  ['"hedgerow status" shows why.', 'agent.status() shows why.'],
+  ['run `hedgerow dispute ls`', 'run `hedgerow dispute ls` (needs `api: true`)'],
+])('rewrites %s once', (message, expected) => {
+  expect(inCalls(inCalls(message))).toBe(expected);
+});
