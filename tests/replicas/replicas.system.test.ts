@@ -10,6 +10,8 @@ import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
 import { findViolation } from './checker.ts';
 import { type Cluster, createCluster } from './cluster.ts';
+import { kill, partition, pause } from './faults.ts';
+import { addLeasePool, restoreLeases, sweepDuring } from './leaseSteps.ts';
 import { createProject, removeQuorumRead, skipSyncWait } from './project.ts';
 import {
   killAll,
@@ -80,6 +82,14 @@ describe.skipIf(requires(needs))(`three replicas under faults, with CHAOS_SEED=$
     // The changes alone still pass, so the reads cause the violation.
     const changes = completed.filter(({ method }) => method !== 'lookup' && method !== 'list');
     expect(findViolation({ completed: changes, unconfirmed })).toBeUndefined();
+  });
+
+  it('lose no renewed lease, and are restored with their gateway and exclusions', async () => {
+    cluster = await createCluster(cleanup, project, seed);
+    await addLeasePool(await startQuiet(cluster, 3));
+    for (const [now, fault] of [kill, pause, partition].entries())
+      await sweepDuring(cluster, fault, now);
+    await restoreLeases(cluster);
   });
 
   it('sync on another thread, also when they merge the write-ahead log', async () => {
