@@ -33,6 +33,8 @@ const config: KnipConfig = {
         'bench/{account,smallPool}.ts',
         'bench/account/probe.cjs',
         'bench/spawner/entry.ts',
+        'bench/dockerStart.ts',
+        'bench/dockerStart/lookup.mjs',
         'bench/held/probe.mjs',
         'bench/largeCheckpoint.ts',
         'bench/largeCheckpoint/probe.mjs',

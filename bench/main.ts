@@ -85,7 +85,7 @@ const parts: Readonly<Record<string, Part>> = {
   routes: { file: 'routes.ts', what: 'the tunnel to 100 and 1,000 members, as root: seconds' },
   throughput: {
     file: 'throughput.ts',
-    what: 'the encrypted tunnel beside plain WireGuard, as root: two minutes',
+    what: 'a tunnel beside one that is set up by hand, as root: two minutes',
   },
   dns: { file: 'dns.ts', what: 'the delay and idle cost of names, as root: 15 minutes' },
   repair: {
@@ -98,6 +98,10 @@ const parts: Readonly<Record<string, Part>> = {
   },
   zones: { file: 'zones.ts', what: 'a pool per zone for 3 and 30 zones, simulated: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
+  start: {
+    file: 'dockerStart.ts',
+    what: "container starts beside Docker's own networks, as root: a quarter of an hour",
+  },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
   weight: {
     file: 'weight.ts',
@@ -146,7 +150,8 @@ Options of ipam: --names 50000
 Options of log: --idle 120
 Options of unattended: --days 7, --seed 1
 Options of simulator: --seeds 15
-Options of throughput: --runs 15
+Options of throughput: --routes wireguard (or vxlan), --runs 15
+Options of start: --runs 9, --beside 30,300
 Options of dns: --runs 10, --idle 600
 Options of repair: --runs 5
 Options of docker: --runs 300

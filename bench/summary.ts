@@ -21,7 +21,7 @@ export function summaryOf(report: string): string {
 These figures come from [the full report](${reportLink}), which has the command and set-up of every run. The runs used different
 machines and builds, so compare figures only within one run.
 
-${[peers, agent, library, meteredLink, repair, throughput, churn, idle, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
+${[peers, docker, agent, library, meteredLink, repair, throughput, churn, idle, scale].flatMap((part) => part(report) ?? []).join('\n\n')}
 `;
 }
 
@@ -68,6 +68,23 @@ must open blocks meanwhile. Calls that still run after ${quote(text, /still run 
 
 host-local does less: its addresses are unique only on one host. whereabouts has its default settings, and an API server on loopback
 that shares the CPUs. Peers: ${quote(text, /^Peers: (.*)\.$/m)}.
+Machine: ${machine}.`;
+}
+
+function docker(report: string): string {
+  const title = 'Starting Docker containers';
+  const { text, rows, link, machine } = sourceOf(report, title);
+  const columns = ['ratio', 'range', 'goal, at most'];
+  const lines = rows.map((row) => ['measure', ...columns].map((column) => cellOf([row], column)));
+  const tunnel = sourceOf(report, 'Throughput of the VXLAN tunnel');
+  const ratio = (measure: string): string => cellOf(tunnel.rows, 'median', { measure });
+  return `## ${title}
+
+${table(['<measure', ...columns], lines)}
+
+[Method](${link}): ratios are to the bridge of Docker ${quote(text, /only Docker (\S+)/)}, and for names to Swarm's overlay. The machine had other work, so the
+sides took turns, and CPU time was counted by cgroup. [One TCP stream between hosts](${tunnel.link}) had ${ratio('ratio within a pair')} times
+the throughput of VXLAN set up by hand, and ${ratio('ratio per CPU second')} times per CPU second.
 Machine: ${machine}.`;
 }
 

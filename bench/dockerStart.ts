@@ -1,0 +1,99 @@
+// Compares the start of containers on Hedgerow's network with Docker's own networks. Run as root with
+//   npm run bench -- --only start [--runs 9] [--beside 30,300] [--write]
+import { parseArgs } from 'node:util';
+import { createCleanup } from '../tests/support/cleanup.ts';
+import {
+  cpuOfLife,
+  fill,
+  prepareNames,
+  prepareStart,
+  timeCompose,
+  timeName,
+  timeStart,
+} from './dockerStart/measures.ts';
+import { createSides, withSwarm } from './dockerStart/sides.ts';
+import { circumstances, createSection, machine, progress } from './page.ts';
+import { measurePairs, type Pair, spreadsOf } from './pairs.ts';
+import { table } from './tables.ts';
+
+const { values } = parseArgs({
+  options: {
+    runs: { type: 'string', default: '9' },
+    beside: { type: 'string', default: '30,300' },
+    write: { type: 'boolean' },
+  },
+});
+const runs = Number(values.runs);
+const cleanup = createCleanup();
+const rows: (readonly string[])[] = [];
+
+function addRow(label: string, goal: number, pairs: readonly Pair[]): void {
+  const { ours, peer, ratio } = spreadsOf(pairs);
+  const [middle, lowest, highest] = ratio;
+  const verdict = `${goal.toFixed(2)}: ${Number(middle) <= goal ? 'met' : '**missed**'}`;
+  const row = [
+    label,
+    String(pairs.length),
+    ours[0],
+    peer[0],
+    middle,
+    `${lowest} to ${highest}`,
+    verdict,
+  ];
+  rows.push(row);
+  progress(row.join(' | '));
+}
+
+// Without its hosts, the measurement fails, which ends the run.
+let interrupted: Promise<void> | undefined;
+process.once('SIGINT', () => {
+  interrupted = cleanup.run();
+});
+
+try {
+  const began = circumstances();
+  const sides = await createSides(cleanup);
+  progress('the hosts are up');
+  await Promise.all(sides.map(prepareStart));
+  addRow(
+    '`compose up` of 15 services',
+    1.1,
+    await measurePairs(Math.ceil(runs / 2), sides, timeCompose),
+  );
+  await withSwarm(sides[1], async () => {
+    await Promise.all(sides.map(prepareNames));
+    addRow(
+      'from the start until another host has the name',
+      1,
+      await measurePairs(runs, sides, timeName),
+    );
+    for (const { host } of sides) await host.sh('docker rm -f $(docker ps -q)');
+  });
+  for (const count of values.beside.split(',').map(Number)) {
+    await Promise.all(sides.map((side) => fill(side, count)));
+    addRow(
+      `\`docker start\` beside ${count} containers`,
+      1.05,
+      await measurePairs(2 * runs + 1, sides, timeStart),
+    );
+    addRow(
+      `the host's CPU for a container's life beside ${count}`,
+      1.15,
+      await measurePairs(runs, sides, cpuOfLife),
+    );
+  }
+  const version = await sides[0].host.sh("docker version -f '{{.Server.Version}}'");
+  const section = createSection('Starting Docker containers');
+  section.print(`Two systemd hosts are set up by the package and \`hedgerow up\`, and two have only Docker ${version} (\`npm run bench -- --only start --runs ${runs} --beside ${values.beside}\`).
+The containers are on the network \`hedgerow\`, or on a user-defined bridge. Names are compared with Swarm's overlay, by a query every 20 ms.
+All hosts are namespaces on one machine, which may have other work. So the sides take turns in alternating order, and a ratio is the median of those within a pair.
+CPU time is that of the host's cgroup, for \`run\`, \`stop\`, \`start\`, \`stop\` and \`rm\`, and the following 1.2 s.
+
+Machine: ${machine('.')}; ${began}.
+
+${table(['<measure', 'pairs', 'Hedgerow, ms', 'Docker, ms', 'ratio', 'range', '<goal, at most'], rows)}`);
+  if (values.write) section.write();
+} finally {
+  await interrupted;
+  await cleanup.run();
+}

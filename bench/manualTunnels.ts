@@ -1,0 +1,107 @@
+// Tunnels that are set up by hand, as the peers of the throughput benchmark.
+import type { Pod } from '../tests/network/routedCluster.ts';
+import { on, type Site } from '../tests/network/wireguardHosts.ts';
+import type { Cleanup } from '../tests/support/cleanup.ts';
+import type { Host } from '../tests/support/namespaces.ts';
+
+/** A network namespace with its addresses. */
+export type Container = Omit<Pod, 'remove'>;
+
+/** A host without an agent. Its container is in `subnet`, the first three bytes of a /24. */
+interface ManualHost {
+  readonly host: Host;
+  readonly subnet: string;
+  readonly container: Container;
+}
+
+type Ends = readonly [ManualHost, ManualHost];
+
+/** The comparison for one route mode. */
+interface Tunnel {
+  readonly title: string;
+  readonly goal: number;
+  /** The agents' further options. */
+  readonly options: readonly string[];
+  /** Connects two hosts, and describes their set-up for the report. */
+  connect(ends: Ends, cleanup: Cleanup): Promise<string>;
+}
+
+const tunnels: Readonly<Record<string, Tunnel>> = {
+  wireguard: {
+    title: 'Throughput of the encrypted tunnel',
+    goal: 0.85,
+    options: ['--forwarding', 'on'],
+    connect: connectWireguard,
+  },
+  vxlan: {
+    title: 'Throughput of the VXLAN tunnel',
+    goal: 0.95,
+    options: ['--forwarding', 'on', '--dns', 'on'],
+    connect: connectVxlan,
+  },
+};
+
+/** Returns the comparison for a route mode, or throws. */
+export function tunnelOf(mode: string): Tunnel {
+  const tunnel = tunnels[mode];
+  if (tunnel === undefined) throw new Error(`--routes must be wireguard or vxlan, not "${mode}"`);
+  return tunnel;
+}
+
+/** Adds a host with one container, and no tunnel yet. */
+export async function manualHost(site: Site, name: string, subnet: string): Promise<ManualHost> {
+  const host = await site.addHost(name);
+  const container = await site.subnets.addContainer(`${name}-pod`);
+  await on(
+    host,
+    `ip link add pod up type veth peer name eth0 netns ${container.name}
+    ip address add ${subnet}.1/24 dev pod`,
+  );
+  await on(
+    container,
+    `ip link set eth0 up
+    ip address add ${subnet}.2/24 dev eth0
+    ip route add default via ${subnet}.1`,
+  );
+  return { host, subnet, container: { ...container, addresses: [`${subnet}.2`] } };
+}
+
+function bothWays(ends: Ends): readonly Ends[] {
+  return [ends, [ends[1], ends[0]]];
+}
+
+async function connectWireguard(ends: Ends, cleanup: Cleanup): Promise<string> {
+  for (const { host } of ends) {
+    await on(host, 'ip link add wg0 type wireguard');
+    cleanup.add(`wg0 of ${host.name}`, async () => void (await on(host, 'ip link delete wg0')));
+    await on(
+      host,
+      `wg genkey | wg set wg0 listen-port 51820 private-key /dev/stdin
+      ip link set wg0 mtu 1420 up`,
+    );
+  }
+  for (const [{ host }, peer] of bothWays(ends)) {
+    const key = (await on(peer.host, 'wg show wg0 public-key')).trim();
+    await on(
+      host,
+      `wg set wg0 peer ${key} endpoint ${peer.host.address}:51820 allowed-ips ${peer.subnet}.0/24
+      ip route add ${peer.subnet}.0/24 dev wg0`,
+    );
+  }
+  const isInKernel = (await on(ends[0].host, 'ip link show type wireguard')).includes('wg0');
+  return `Two others route their containers straight into a WireGuard device
+with an MTU of 1,420, and have no firewall rules. Both use ${isInKernel ? "the kernel's module" : 'wireguard-go'}.`;
+}
+
+async function connectVxlan(ends: Ends): Promise<string> {
+  for (const [{ host, subnet }, peer] of bothWays(ends))
+    await on(
+      host,
+      `ip link add vx0 mtu 1450 up type vxlan id 1 remote ${peer.host.address} dstport 4789
+      ip address add ${subnet}.1/32 dev vx0
+      ip route add ${peer.subnet}.0/24 via ${peer.subnet}.1 dev vx0 onlink
+      iptables -t nat -A POSTROUTING -s ${subnet}.0/24 -o eth0 -j MASQUERADE`,
+    );
+  return `Two others route their containers into a VXLAN device.
+Their only firewall rule masquerades outbound traffic, so they track connections as any Docker host does.`;
+}
