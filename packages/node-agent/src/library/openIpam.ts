@@ -10,6 +10,7 @@ import { ipamHandle } from './handle.ts';
 import { becomeOperator } from './invitation.ts';
 import { type Settings, settingsOf } from './options.ts';
 import { warnOfPools } from './poolSpecs.ts';
+import { asSoleStart } from './soleStart.ts';
 import { type Running, startMember } from './startMember.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
@@ -29,10 +30,17 @@ export async function openIpam<Value = unknown>(
 }
 
 async function open(options: IpamOptions): Promise<Result<Ipam>> {
+  if (process.platform === 'win32')
+    return refuse(
+      'cannot-start',
+      'Hedgerow does not run on Windows, because its state directory needs POSIX permissions and directory syncs. Run this program in WSL 2 or a Linux container.',
+    );
   const settings = settingsOf(options);
   if (!settings.ok) return settings;
   if (options.signal?.aborted) return aborted();
-  const running = await start(settings.value, options);
+  const running = await asSoleStart(settings.value.agent.stateDir, () =>
+    start(settings.value, options),
+  );
   if (!running.ok) return running;
   const { agent, membership } = running.value;
   if (options.signal?.aborted) {

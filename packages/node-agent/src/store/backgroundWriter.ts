@@ -11,9 +11,10 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
-import { keepDiskSpace, openForSyncs, type SyncedFile } from '../support/disk.ts';
+import { keepDiskSpace, openForSyncs, type SyncedFile, whileRenamed } from '../support/disk.ts';
 import { syncTimes } from '../support/timings.ts';
 import { guarded, guardWrites, type Stored, untilReboot } from './database.ts';
+import type { LogWitness } from './logWitness.ts';
 import { isLogLong, logPages, logPath } from './writeAheadLog.ts';
 
 interface Files {
@@ -25,21 +26,27 @@ interface Files {
 export class BackgroundWriter {
   readonly #database: DatabaseSync;
   readonly #path: string;
+  readonly #witness: LogWitness;
   #files: Files | undefined;
   /** The file that must be synced before the next transaction. */
   #barrier: SyncedFile | undefined;
   /** True if another transaction has followed this writer's last, so that the end of the log may be unsynced. */
   #isOvertaken = false;
-  /** A refusal after a failed sync, or once the store is closed. */
+  /** A refusal after a failed sync or another process's merge, or once the store is closed. */
   #health: Stored<void> = ok(undefined);
   #lastWork: Promise<unknown> = Promise.resolve();
 
-  constructor(database: DatabaseSync, path: string) {
+  constructor(database: DatabaseSync, path: string, witness: LogWitness) {
     this.#database = database;
     this.#path = path;
-    guardWrites(database, () => {
-      this.#isOvertaken = true;
-      return this.#passBarrier();
+    this.#witness = witness;
+    guardWrites(database, {
+      before: () => {
+        this.#isOvertaken = true;
+        this.#checkSoleWriter();
+        return this.#passBarrier();
+      },
+      after: () => witness.noteOwnWrite(),
     });
   }
 
@@ -54,17 +61,21 @@ export class BackgroundWriter {
   close(closeDatabase: () => void): void {
     const isMergeLost = !this.#passBarrier().ok && this.#barrier === this.#files?.main;
     this.#health = refuse('storage-io', `The database ${this.#path} is closed.`);
+    // SQLite would merge its outdated view of the log, but leaves a database alone that has been renamed.
+    if (this.#database.isOpen && this.#witness.wasMergedByOther())
+      whileRenamed(this.#path, () => this.#database.close());
     // After a failed merge, keep the log unchanged, so that the next start merges it again.
-    if (isMergeLost)
+    else if (isMergeLost)
       keepDiskSpace(logPath(this.#path), new Uint8Array(), () => this.#database.close());
     else closeDatabase();
     // Close these last, because closing any descriptor of a file ends the process's lock on it.
     this.#files?.main.close();
     this.#files?.log.close();
+    this.#witness.close();
   }
 
   async #commit(work: () => void): Promise<Stored<void>> {
-    if (!this.#health.ok) return this.#health;
+    if (!this.#checkSoleWriter().ok) return this.#health;
     this.#files ??= { log: openForSyncs(logPath(this.#path)), main: openForSyncs(this.#path) };
     const committed = this.#withoutMerge(() => untilReboot(this.#database, this.#path, work));
     this.#isOvertaken = false;
@@ -87,9 +98,11 @@ export class BackgroundWriter {
 
   /** A statement that fails, as on a full disk, only leaves the log long. The next write tries again. */
   async #executeAndSync(statement: string, file: SyncedFile): Promise<void> {
+    if (!this.#checkSoleWriter().ok) return;
     this.#barrier = file;
     this.#database.exec('PRAGMA synchronous = OFF');
     this.#withoutMerge(() => guarded(this.#path, () => this.#database.exec(statement)));
+    this.#witness.noteOwnWrite();
     this.#database.exec('PRAGMA synchronous = FULL');
     await file.sync();
     if (this.#health.ok) this.#barrier = undefined;
@@ -102,6 +115,15 @@ export class BackgroundWriter {
     } finally {
       this.#database.exec(`PRAGMA wal_autocheckpoint = ${logPages}`);
     }
+  }
+
+  #checkSoleWriter(): Stored<void> {
+    if (this.#health.ok && this.#witness.wasMergedByOther())
+      this.#health = refuse(
+        'storage-io',
+        `Cannot use the database ${this.#path}: another process has opened it, so further writes would be lost. Stop that process, then restart this one.`,
+      );
+    return this.#health;
   }
 
   /** Waits on the event loop for the sync that a transaction must not overtake. */

@@ -102,10 +102,17 @@ export function openDatabase(path: string): Stored<DatabaseSync> {
   });
 }
 
-const writeGuards = new WeakMap<DatabaseSync, () => Stored<void>>();
+interface WriteGuard {
+  /** A refusal prevents the transaction. */
+  before(): Stored<void>;
+  /** Follows the transaction, also a failed one. */
+  after(): void;
+}
 
-/** Makes every later transaction call `guard` first, and fail if that does. */
-export function guardWrites(database: DatabaseSync, guard: () => Stored<void>): void {
+const writeGuards = new WeakMap<DatabaseSync, WriteGuard>();
+
+/** Makes every later transaction call `guard`. */
+export function guardWrites(database: DatabaseSync, guard: WriteGuard): void {
   writeGuards.set(database, guard);
 }
 
@@ -120,7 +127,8 @@ function transact<T>(
   work: () => T,
   onCommit?: (ms: number) => void,
 ): Stored<T> {
-  const allowed = writeGuards.get(database)?.();
+  const guard = writeGuards.get(database);
+  const allowed = guard?.before();
   if (allowed?.ok === false) return allowed;
   return guarded(path, () => {
     database.exec('BEGIN IMMEDIATE');
@@ -133,6 +141,8 @@ function transact<T>(
     } catch (error) {
       rollBack(database);
       throw error;
+    } finally {
+      guard?.after();
     }
   });
 }

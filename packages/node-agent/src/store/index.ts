@@ -1,6 +1,7 @@
 export { loadClones, storeClones } from './clones.ts';
 export { createStore } from './createStore.ts';
 export { durably, openDatabase } from './database.ts';
+export { alreadyOpen, lockDirectory } from './directoryLock.ts';
 export { renewMarker, wasCopied } from './marker.ts';
 export { newStoreId } from './meta.ts';
 export { type DamagedState, damagedState, moveState, setAside } from './moveState.ts';

@@ -7,6 +7,8 @@ import type { Versioned } from '@hedgerow/core/register';
 import { acceptorRows } from './acceptorRows.ts';
 import { BackgroundWriter } from './backgroundWriter.ts';
 import { durably, guarded, openDatabase, type Stored, storageRefusal } from './database.ts';
+import { lockDirectory } from './directoryLock.ts';
+import { LogWitness } from './logWitness.ts';
 import { readMeta } from './meta.ts';
 import { nameLogRows } from './nameLogRows.ts';
 import { notesOf } from './notes.ts';
@@ -39,10 +41,22 @@ export function openStore(directory: string, options: StoreOptions = {}): Result
   // Refuse an empty file, because SQLite would treat it as a new database and delete its write-ahead log.
   if (statSync(path).size === 0)
     return storageRefusal('storage-corrupt', path, 'the file is empty');
+  const unlock = lockDirectory(directory, 'store');
+  if (!unlock.ok) return unlock;
+  let store: Stored<Store> | undefined;
+  try {
+    store = openLocked(path, options, unlock.value);
+    return store;
+  } finally {
+    if (!store?.ok) unlock.value();
+  }
+}
+
+function openLocked(path: string, options: StoreOptions, unlock: () => void): Stored<Store> {
   const opened = openDatabase(path);
   if (!opened.ok) return opened;
   const checked = checkDatabase(opened.value, path);
-  const store = checked.ok ? storeOn(opened.value, path, options) : checked;
+  const store = checked.ok ? storeOn(opened.value, path, options, unlock) : checked;
   if (!store.ok) opened.value.close();
   return store;
 }
@@ -55,7 +69,12 @@ function checkDatabase(database: DatabaseSync, path: string): Stored<void> {
   return migrated.ok ? guarded(path, () => checkRows(database), 'storage-corrupt') : migrated;
 }
 
-function storeOn(database: DatabaseSync, path: string, options: StoreOptions): Stored<Store> {
+function storeOn(
+  database: DatabaseSync,
+  path: string,
+  options: StoreOptions,
+  unlock: () => void,
+): Stored<Store> {
   if (options.maxBytes !== undefined) limitSize(database, options.maxBytes);
   const meta = readMeta(database, path);
   if (!meta.ok) return meta;
@@ -68,7 +87,9 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
   if (!acceptors.ok) return acceptors;
   const notes = notesOf(database, path);
   const room = roomOf(database, path, notes);
-  const background = new BackgroundWriter(database, path);
+  const witness = LogWitness.open(path);
+  if (!witness.ok) return witness;
+  const background = new BackgroundWriter(database, path, witness.value);
   let last = loaded.value;
 
   const persist = (write: Write): Stored<void> => {
@@ -103,7 +124,13 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
     markEncryption: () => markEncryption(database, path),
     ...tokensOf(database, path),
     reserveRoom: room.reserveRoom,
-    close: () => background.close(options.releasesRoom ? () => database.close() : room.close),
+    close() {
+      try {
+        background.close(options.releasesRoom ? () => database.close() : room.close);
+      } finally {
+        unlock();
+      }
+    },
   });
 }
 

@@ -134,6 +134,17 @@ export function keepDiskSpace(path: string, head: Uint8Array, mayRemove: () => v
   }
 }
 
+/** Calls `work` while the file is named `PATH.aside`, where a crash in that moment leaves it. */
+export function whileRenamed(path: string, work: () => void): void {
+  const aside = `${path}.aside`;
+  renameSync(path, aside);
+  try {
+    work();
+  } finally {
+    renameDurably(aside, path);
+  }
+}
+
 /** Syncs a file that SQLite has written. */
 export function syncFile(path: string): void {
   const file = openSync(path, 'r');

@@ -1,0 +1,24 @@
+/** Lets one call at a time start a replica in a state directory. */
+import type { Result } from '@hedgerow/core';
+import { alreadyOpen, lockDirectory } from '../store/index.ts';
+
+/** The paths in which this process is starting a replica. They may not exist yet. */
+const starting = new Set<string>();
+
+/** Runs `start` with the directory locked, unless a replica runs or starts in it. Code: `storage-busy`. */
+export async function asSoleStart<T>(
+  stateDir: string,
+  start: () => Promise<Result<T>>,
+): Promise<Result<T>> {
+  if (starting.has(stateDir)) return alreadyOpen(stateDir);
+  const unlock = lockDirectory(stateDir, 'start');
+  // The start itself creates a missing directory, and explains an unusable one.
+  if (!unlock.ok && unlock.error.code === 'storage-busy') return unlock;
+  starting.add(stateDir);
+  try {
+    return await start();
+  } finally {
+    starting.delete(stateDir);
+    if (unlock.ok) unlock.value();
+  }
+}
