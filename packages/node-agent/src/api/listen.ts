@@ -36,7 +36,7 @@ export function listenOn(
       );
     };
     server.once('error', onError);
-    server.listen(port, host, () => {
+    server.listen({ port, host, exclusive: true }, () => {
       server.off('error', onError).on('error', reportBug);
       const address = server.address();
       resolve(ok(typeof address === 'object' && address !== null ? address.port : port));

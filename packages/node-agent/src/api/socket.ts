@@ -28,7 +28,7 @@ export async function clearSocket(
 
 /**
  * Listens on a socket that has mode 0600 from its creation. A temporary umask suffices, because `listen` creates the
- * file synchronously.
+ * file synchronously. In a worker of Node's `cluster`, that needs `exclusive`.
  */
 export function listenPrivately(server: Server, path: string): Promise<Result<true>> {
   return new Promise((resolve) => {
@@ -38,7 +38,7 @@ export function listenPrivately(server: Server, path: string): Promise<Result<tr
     server.once('error', onError);
     const umask = process.umask(0o177);
     try {
-      server.listen(path, () => {
+      server.listen({ path, exclusive: true }, () => {
         server.off('error', onError).on('error', reportBug);
         resolve(ok(true));
       });

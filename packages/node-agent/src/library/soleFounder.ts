@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { IpamOptions } from '../contract/ipam.ts';
 import { defaultListen, parseAgentAddress } from '../transport/agentAddress.ts';
+import { socketLookup } from '../transport/hostLookup.ts';
 import { aborted } from './errors.ts';
 
 /** A peer that accepts no connection within this many milliseconds counts as absent. */
@@ -65,7 +66,7 @@ async function showTicket(address: string, ticket: string): Promise<Server> {
   const server = createServer((socket) => {
     socket.on('error', () => {}).end(ticket, () => socket.destroy());
   });
-  server.listen({ ...endpointOf(address), ipv6Only: address.startsWith('/ip6/') });
+  server.listen({ ...endpointOf(address), ipv6Only: address.startsWith('/ip6/'), exclusive: true });
   await once(server, 'listening').catch(() => {});
   return server;
 }
@@ -84,7 +85,12 @@ function probe(
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<{ readonly found: string | undefined; readonly wasReset: boolean }> {
-  const socket = connect({ ...endpointOf(peer), timeout: probeMs, ...(signal && { signal }) });
+  const socket = connect({
+    ...endpointOf(peer),
+    lookup: socketLookup,
+    timeout: probeMs,
+    ...(signal && { signal }),
+  });
   let found: string | undefined;
   let wasReset = false;
   socket.on('connect', () => {

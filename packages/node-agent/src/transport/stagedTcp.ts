@@ -5,6 +5,7 @@
  */
 import type { Connection, DialTransportOptions, Upgrader } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
+import { socketLookup } from './hostLookup.ts';
 import { allowedMs, handshakeMs } from './protocols.ts';
 import { afterStretched, withinStretched } from './stretch.ts';
 
@@ -13,10 +14,17 @@ export class SlowHandshakeError extends Error {
   override readonly name = 'SlowHandshakeError';
 }
 
+/** libp2p passes these on to `node:net`, although its types do not list them. */
+const socketOptions: { readonly dialOpts: object; readonly listenOpts: object } = {
+  dialOpts: { lookup: socketLookup },
+  // Workers of Node's `cluster` would otherwise share a port, and get each other's connections.
+  listenOpts: { exclusive: true },
+};
+
 /** Creates the TCP transport for libp2p's `transports` option. */
 export function stagedTcp(maxConnections: number): ReturnType<typeof tcp> {
   return (components) => {
-    const transport = tcp({ maxConnections })(components);
+    const transport = tcp({ maxConnections, ...socketOptions })(components);
     const dial = transport.dial.bind(transport);
     const createListener = transport.createListener.bind(transport);
     transport.dial = (address, options: DialTransportOptions) =>

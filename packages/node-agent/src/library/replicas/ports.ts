@@ -1,6 +1,6 @@
 /** Chooses where a listed replica listens. Replicas that share a host take its listed ports in turn. */
-import { lookup } from 'node:dns/promises';
 import { type Result, refuse } from '@hedgerow/core';
+import { lookUpHost } from '../../transport/hostLookup.ts';
 import { ownAddresses } from '../../transport/index.ts';
 import { addressOf, splitEntry } from './list.ts';
 import type { Self } from './self.ts';
@@ -90,6 +90,6 @@ function isLoopback(address: string): boolean {
 }
 
 async function isLocal(entry: string): Promise<boolean> {
-  const found = await lookup(splitEntry(entry).host, { all: true }).catch(() => []);
+  const found = await lookUpHost(splitEntry(entry).host).catch(() => []);
   return found.some(({ address }) => isLoopback(address) || ownAddresses().has(address));
 }
