@@ -42,6 +42,7 @@ const config: KnipConfig = {
         'examples/wireguard-controller/main.ts',
         // Injected into the library's bundle.
         'scripts/build/realClock.mjs',
+        'scripts/build/inertChannel.mjs',
       ],
       project: ['{bench,examples,scripts}/**/*.{ts,mjs}', '*.ts'],
       // Biome is a program that scripts/tasks.mjs starts, no module. A benchmark loads core's cborg by its path.

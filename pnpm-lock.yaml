@@ -113,6 +113,9 @@ importers:
       '@multiformats/multiaddr-matcher':
         specifier: 3.0.2
         version: 3.0.2
+      '@noble/ciphers':
+        specifier: 2.4.0
+        version: 2.4.0
       '@types/d3-selection':
         specifier: 3.0.14
         version: 3.0.14

@@ -44,7 +44,7 @@ const library = await build({
   ...options,
   entryPoints: { index: join(source, 'index.ts'), allocator: join(source, 'allocator/index.ts') },
   splitting: true,
-  inject: [join(root, 'scripts/build/realClock.mjs')],
+  inject: [join(root, 'scripts/build/realClock.mjs'), join(root, 'scripts/build/inertChannel.mjs')],
 });
 const program = await build({
   ...options,
@@ -53,4 +53,5 @@ const program = await build({
 const list = join(outdir, 'packages.json');
 writePackages({ outputs: { ...library.metafile.outputs, ...program.metafile.outputs } }, list);
 writeFileSync(join(outdir, 'third-party-licences'), licenceTexts(bundledPackages([list])));
-rmSync(list);
+// The bill of materials of the package `hedgerow` needs the library's part of the list.
+writePackages(library.metafile, list);

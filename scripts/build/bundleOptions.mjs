@@ -54,7 +54,7 @@ const withNativeCrypto = {
 
 /** Modules that take long to load and that most runs never use, with the exports that the bundle imports: objects, functions or classes. */
 const rarelyUsed = {
-  '@noble/ciphers/chacha.js': ['chacha20poly1305'],
+  '@noble/ciphers/chacha.js': ['chacha20', 'chacha20poly1305'],
   '@noble/curves/ed25519.js': ['ed25519', 'x25519'],
   '@noble/curves/secp256k1.js': ['secp256k1'],
   yaml: ['CST', 'isScalar', 'Lexer', 'parse', 'parseAllDocuments', 'stringify', 'YAMLParseError'],

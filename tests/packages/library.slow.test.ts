@@ -107,6 +107,52 @@ it('runs no install script, and has the licences of what it bundles', () => {
   for (const name of ['libp2p', 'yjs']) expect(licences).toContain(`\n${name} `);
 });
 
+it("has a README with the guide's example, and a bill of materials", () => {
+  const read = (path: string) => readFileSync(join(project, 'node_modules/hedgerow', path), 'utf8');
+  expect(read('README.md')).toContain(example);
+  const { components } = JSON.parse(read('dist/npm/library/sbom.cdx.json'));
+  for (const name of ['libp2p', '%40libp2p/noise', 'yjs'])
+    expect(components).toContainEqual(
+      expect.objectContaining({ purl: expect.stringContaining(`pkg:npm/${name}@`) }),
+    );
+});
+
+it("runs a replica in each worker of Node's cluster, one without the native cipher as on Bun", async () => {
+  const program = `import cluster from 'node:cluster';
+    import crypto from 'node:crypto';
+    import { once } from 'node:events';
+    if (cluster.isPrimary) {
+      const workers = [cluster.fork(), cluster.fork()];
+      const answers = await Promise.all(workers.map((worker) => once(worker, 'message')));
+      console.log(answers.map(([address]) => address).sort().join());
+      for (const worker of workers) worker.process.kill();
+    } else {
+      if (cluster.worker.id === 1) Object.assign(crypto, { getCiphers: () => [], createCipheriv: undefined });
+      const { must, openIpam } = await import('hedgerow');
+      const stateDir = 'worker' + cluster.worker.id;
+      const replicas = ['127.0.0.1:4741', '127.0.0.1:4742'];
+      const ipam = must(await openIpam({ stateDir, replicas, pools: ['vpn=10.8.0.0/24'], secret: 's'.repeat(32) }));
+      process.send(must(await ipam.allocate(stateDir))[0].address);
+    }`;
+  writeFileSync(join(project, 'cluster.mjs'), program);
+  expect((await node('cluster.mjs')).stdout).toBe('10.8.0.2,10.8.0.3\n');
+});
+
+it('names the cause for a second open, during the first or after it, and on Windows', async () => {
+  const program = `import { must, openIpam } from 'hedgerow';
+    const open = () => openIpam({ stateDir: 'twice', pools: ['vpn=10.8.0.0/24'], create: true, listen: [] });
+    const [first, second] = await Promise.all([open(), open()]);
+    console.log(second.error.message);
+    console.log((await open()).error.message);
+    await must(first).close();
+    await must(await open()).close();
+    Object.defineProperty(process, 'platform', { value: 'win32' });
+    console.log((await open()).error.message);`;
+  expect((await node('--input-type=module', '-e', program)).stdout).toMatch(
+    /^(This process has already opened.*\n){2}Hedgerow does not run on Windows/,
+  );
+});
+
 it("loads silently beside a program's own Yjs", async () => {
   const yjs = join(root, 'packages/core/node_modules/yjs/dist/yjs.mjs');
   const program = `import '${yjs}'; import 'hedgerow';`;

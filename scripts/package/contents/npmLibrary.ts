@@ -7,6 +7,7 @@ import { build, type Plugin } from 'esbuild';
 import { writePackages } from '../../build/bundledPackages.mjs';
 import { bundledPackages, licenceTexts } from '../../build/licences.ts';
 import { root } from '../../setup/paths.mjs';
+import { billOfMaterials } from './sbom.ts';
 
 const packages = join(root, 'packages');
 const agentBundle = join(packages, 'node-agent/dist/bundle/esm');
@@ -45,6 +46,9 @@ export async function layNpmLibrary(top: string): Promise<void> {
     licenceTexts(bundledPackages([list])),
   ];
   writeFileSync(join(outdir, 'third-party-licences'), licences.join('\n'));
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  const parts = bundledPackages([join(agentBundle, 'packages.json'), list]);
+  writeFileSync(join(outdir, 'sbom.cdx.json'), billOfMaterials({ version }, parts));
   rmSync(list);
   copyDeclarations(join(packages, 'node-agent/dist/index.d.ts'), join(outdir, 'types'));
 }

@@ -11,8 +11,11 @@ export interface Subject {
   readonly date: number;
 }
 
-/** The text of the list. The same parts give the same text. */
-export function billOfMaterials({ version, arch, date }: Subject, parts: readonly Part[]): string {
+/** The text of the list. The same parts give the same text. The library has neither `arch` nor `date`. */
+export function billOfMaterials(
+  { version, arch, date }: Pick<Subject, 'version'> & Partial<Subject>,
+  parts: readonly Part[],
+): string {
   const components = parts.map((part) => ({
     type: part.name === 'node' ? 'platform' : 'library',
     'bom-ref': part.purl,
@@ -21,16 +24,19 @@ export function billOfMaterials({ version, arch, date }: Subject, parts: readonl
     ...(part.licence === undefined ? {} : { licenses: [{ expression: part.licence }] }),
     purl: part.purl,
   }));
-  const own = `pkg:generic/hedgerow@${version}?arch=${arch}`;
+  const own =
+    arch === undefined
+      ? `pkg:npm/hedgerow@${version}`
+      : `pkg:generic/hedgerow@${version}?arch=${arch}`;
   const bill = {
     bomFormat: 'CycloneDX',
     specVersion: '1.5',
     serialNumber: `urn:uuid:${uuidOf(JSON.stringify([own, components]))}`,
     version: 1,
     metadata: {
-      timestamp: new Date(date * 1000).toISOString(),
+      ...(date !== undefined && { timestamp: new Date(date * 1000).toISOString() }),
       component: {
-        type: 'application',
+        type: arch === undefined ? 'library' : 'application',
         'bom-ref': own,
         name: 'hedgerow',
         version,

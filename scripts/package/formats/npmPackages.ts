@@ -55,13 +55,14 @@ export async function packLibraries(out: string): Promise<readonly string[]> {
   return [await packLibrary(out), ...(await npmPack(folders, out))];
 }
 
-/** Writes what every package `hedgerow` has: the library, the licence, and a manifest without scripts or dependencies. */
+/** Writes what every package `hedgerow` has: the library, a README, the licence, and a manifest without scripts or dependencies. */
 async function layPackage(top: string, moreFields: object): Promise<void> {
   await layNpmLibrary(top);
   const { name, version, description, license, type, main, types } = manifestOf('.');
   const manifest = { name, version, description, license, type, main, types, ...moreFields };
   writeFileSync(join(top, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
   copyFileSync(join(root, 'LICENSE'), join(top, 'LICENSE'));
+  copyFileSync(join(root, 'scripts/package/files/npm-readme.md'), join(top, 'README.md'));
 }
 
 function manifestOf(folder: string): Readonly<Record<string, unknown>> {

@@ -6,12 +6,13 @@ import {
   createPrivateKey,
   createPublicKey,
   diffieHellman,
+  getCiphers,
   hash,
   hkdfSync,
   type KeyObject,
   randomBytes,
 } from 'node:crypto';
-import type { ICryptoInterface } from '@libp2p/noise';
+import { type ICryptoInterface, pureJsCrypto } from '@libp2p/noise';
 
 const cipherName = 'chacha20-poly1305';
 const authTagLength = 16;
@@ -38,8 +39,7 @@ function keyPairOf(privateKey: Uint8Array): ReturnType<ICryptoInterface['generat
   return { privateKey, publicKey: Buffer.from(x, 'base64url') };
 }
 
-/** The `crypto` option of `noise`. Its results equal those of the default, byte for byte. */
-export const noiseCrypto: ICryptoInterface = {
+const nativeCrypto: ICryptoInterface = {
   hashSHA256: (data) => hash('sha256', data.subarray(), 'buffer'),
   getHKDF(chainingKey, material) {
     const keys = hkdfSync('sha256', material, chainingKey, '', 3 * keyBytes);
@@ -75,3 +75,8 @@ export const noiseCrypto: ICryptoInterface = {
     return new Uint8Array(plaintext.buffer, plaintext.byteOffset, plaintext.length);
   },
 };
+
+/** The `crypto` option of `noise`. Its results equal those of the default, byte for byte. Bun lacks the native cipher. */
+export const noiseCrypto: ICryptoInterface = getCiphers().includes(cipherName)
+  ? nativeCrypto
+  : pureJsCrypto;

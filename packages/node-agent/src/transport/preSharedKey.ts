@@ -2,11 +2,12 @@
 // the check, a wrong key would show as garbage and a timeout seconds later. With it, both sides know within one round
 // trip.
 
-import { createCipheriv, createHmac, randomBytes } from 'node:crypto';
+import { createHmac, randomBytes } from 'node:crypto';
 import type { ConnectionProtector, MessageStream, MultiaddrConnection } from '@libp2p/interface';
 import { AbstractMultiaddrConnection, byteStream } from '@libp2p/utils';
 import { allowedMs } from './protocols.ts';
 import { SlowHandshakeError } from './stagedTcp.ts';
+import { type Cipher, streamCipher } from './streamCipher.ts';
 import { withinStretched } from './stretch.ts';
 
 /** How long a peer may take to show that it has the pre-shared key. */
@@ -162,18 +163,7 @@ export async function underKey(
     bytes.write(ours, { signal }),
   ]);
   const below = bytes.unwrap() as MultiaddrConnection;
-  return new KeyedConnection(below, cipher(key, ours), cipher(key, theirs.subarray()));
-}
-
-type Cipher = (data: Uint8Array) => Uint8Array;
-
-/** Creates the stream cipher, which serves for both encryption and decryption. */
-function cipher(key: Uint8Array, start: Uint8Array): Cipher {
-  const stream = createCipheriv('chacha20', key, start);
-  return (data) => {
-    const { buffer, byteOffset, byteLength } = stream.update(data);
-    return new Uint8Array(buffer, byteOffset, byteLength);
-  };
+  return new KeyedConnection(below, streamCipher(key, ours), streamCipher(key, theirs.subarray()));
 }
 
 /**
