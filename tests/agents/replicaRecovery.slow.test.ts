@@ -169,6 +169,9 @@ it('clears the former selves of invited replicas by force', async () => {
   must(await all[0].remove(['replica1', 'replica2'], { force: true }));
   await untilOnly(...all);
   await until('all are ready', () => all.every(({ agent }) => agent.status().state === 'ready'));
+  await until('all registers have a quorum', () =>
+    all.map(({ agent }) => agent.status().guardians).every((each) => each.reachable >= each.quorum),
+  );
   expect(must(await all[0].lookup('laptop'))).toEqual(laptop);
   must(await all[0].allocate('phone'));
 });
