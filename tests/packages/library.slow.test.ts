@@ -164,13 +164,23 @@ it('has types with which the example compiles, and a misspelt code or option doe
     const result = await ipam.allocate('phone');
     if (!result.ok && result.error.code === 'no-space') console.log('full');
     if (!result.ok && result.error.code === 'no-spcae') console.log('full');
-    await ipam.list({ alowStale: true });`;
+    await ipam.list({ alowStale: true });
+    import { type Ipam, isIpamError } from 'hedgerow';
+    const typed = must(await openIpam<{ until: number }>({ stateDir: 'ipam', http: undefined }));
+    const untyped: Ipam = typed;
+    must(await typed.allocate('phone', { waitMs: undefined }))[0].value?.until.toFixed();
+    await typed.update('phone', { value: { untill: 1 } });
+    const rows = (error: unknown) => isIpamError(error, 'conflict') && error.conflicts?.[0]?.row;
+    isIpamError(null, 'konflict');`;
   writeFileSync(join(project, 'app.mts'), program);
-  const flags = '--noEmit --strict --noUncheckedIndexedAccess --module nodenext --types node';
+  const flags =
+    '--noEmit --strict --noUncheckedIndexedAccess --exactOptionalPropertyTypes --module nodenext --types node';
   const tsc = [join(root, 'node_modules/.bin/tsc'), ...flags.split(' '), 'app.mts'];
   const { stdout } = await run('env', ['-C', project, ...tsc]);
   expect(stdout.trim().split('\n')).toEqual([
     expect.stringContaining('no-spcae'),
     expect.stringContaining('alowStale'),
+    expect.stringContaining('untill'),
+    expect.stringContaining('konflict'),
   ]);
 });

@@ -1,5 +1,6 @@
 /** The interface of `openIpam`: one replica of an allocator whose names belong to the cluster. */
 import type { Refusal, Result } from '@hedgerow/core';
+import type { Tuning } from '@hedgerow/core/cluster';
 import type { Agent, AgentOptions } from './agent.ts';
 import type { Allocation } from './allocator.ts';
 import type {
@@ -9,13 +10,10 @@ import type {
   DurableImportReport,
 } from './durableFiles.ts';
 
-/** Lets optional fields be `undefined`, also under `exactOptionalPropertyTypes`. */
-type OrUndefined<T> = { [Key in keyof T]: T[Key] | undefined };
-
 /** Options of `openIpam`. An empty state directory also needs `replicas` and `secret`, or else `create` or `join`. */
 export interface IpamOptions
   extends Pick<
-    OrUndefined<AgentOptions>,
+    { [Key in keyof AgentOptions]: AgentOptions[Key] | undefined },
     | 'zone'
     | 'listen'
     | 'advertise'
@@ -50,7 +48,7 @@ export interface IpamOptions
   /** The display name of a new cluster. Default: `ipam`. */
   readonly cluster?: string | undefined;
   /** Overrides the protocol's timers and limits. */
-  readonly tuning?: OrUndefined<NonNullable<AgentOptions['tuning']>> | undefined;
+  readonly tuning?: { [Key in keyof Tuning]?: Tuning[Key] | undefined } | undefined;
   /** Cancels the opening. It has no effect afterwards. */
   readonly signal?: AbortSignal | undefined;
 }
