@@ -66,7 +66,7 @@ function node(
       setPeers: (...given: unknown[]) => peers.push(given),
       remoteAddresses: () => new Map(['Kb', 'Kd'].map((member) => [member, []])),
       orderLeave: async (member: string) => toldOut.push(member),
-      disconnect: (member: string) => cutOff.push(member),
+      disconnect: async (member: string) => cutOff.push(member),
     },
     pools: [{ name: 'default' }],
     sharedNames: { leave: () => {} },
