@@ -101,7 +101,8 @@ describe.skipIf(requires(needs))(`hosts set up by up, with MATRIX_SEED=${seed}`,
     debian = await builtPackage();
   }, timeout);
 
-  for (const row of sample(drawRows(seed), sampleStep)) {
+  // Every second firewall suffices here, because tests/packages has hosts with firewalld and with no firewall.
+  for (const row of sample(drawRows(seed), 2 * sampleStep)) {
     const name = `${row.firewall} ${row.underlay} ${row.runtime} ${row.breakage}`;
     it.concurrent(name, { timeout }, async ({ onTestFinished }) => {
       const cleanup = createCleanup();
