@@ -8,6 +8,7 @@ import { coalescing } from './coalescing.ts';
 import { copies } from './copies.ts';
 import { drains } from './drains.ts';
 import { durable } from './durable.ts';
+import { encryption } from './encryption.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
 import { floors } from './floors.ts';
@@ -76,4 +77,5 @@ export const mutants: readonly Mutant[] = [
   ...durable,
   ...unguarded,
   ...copies,
+  ...encryption,
 ];

@@ -1,0 +1,32 @@
+// Mutants of the announcement of tunnel keys, which needs feature level 6.
+import { type Mutant, mutant, type UnitTest } from './types.ts';
+
+const offer = '../../node-agent/src/agent/tasks/encryptionLevel.ts';
+const test: UnitTest = [
+  '../../node-agent/src/agent/tasks/encryptionLevel.test.ts',
+  'announces a key only when all can read it',
+];
+
+export const encryption: readonly Mutant[] = [
+  mutant(
+    'tunnelKeyEarly',
+    'a node announces its tunnel key while a member cannot read it',
+    offer,
+    'tunnelKey && isReadByAll(parts)',
+    'tunnelKey',
+  ),
+  mutant(
+    'tunnelLevelUnused',
+    'a node gives up its way back to 0.4.0 although no member encrypts',
+    offer,
+    'tunnelKey === undefined && !isRequested(parts)',
+    'false',
+  ),
+  mutant(
+    'tunnelKeyNeedsNoLevel',
+    'an older agent may join a cluster that has tunnel keys',
+    'membership/levels.ts',
+    'entry.body.tunnelKey !== undefined',
+    'false',
+  ),
+].map((each) => ({ ...each, test }));
