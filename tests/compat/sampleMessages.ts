@@ -23,6 +23,7 @@ export const sampleMessages: readonly object[] = [
     isSmall: true,
     asks: true,
     isCopied: true,
+    awaitsOperator: true,
     disowned,
     checkpoint: hash,
   },
