@@ -4,6 +4,7 @@ import { globSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { type BareHost, createBareHost } from '../tests/packages/bareHost.ts';
 import { builtPackage } from '../tests/packages/builtPackage.ts';
+import { upCluster } from '../tests/packages/upCluster.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import type { ProcessUsage } from '../tests/support/processUsage.ts';
 import { releaseBuild } from '../tests/support/releases.ts';
@@ -58,10 +59,7 @@ async function startCluster(debian: string, upOptions = ''): Promise<Cluster> {
     return host;
   };
   const [alder, birch] = await Promise.all([install('alder'), install('birch')]);
-  const founded = await alder.sh(`hedgerow up ${upOptions}`);
-  const join = /hedgerow up \S{40,}/.exec(founded)?.[0];
-  if (join === undefined) throw new Error(`up printed no line for the next host:\n${founded}`);
-  await birch.sh(`${join} ${upOptions}`);
+  await upCluster(alder, birch, () => upOptions);
   for (const host of [alder, birch]) await startContainer(host, 'web-$HOSTNAME');
   return [alder, birch];
 }

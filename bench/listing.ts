@@ -5,7 +5,8 @@ import { must } from '../packages/core/src/index.ts';
 import { openAllocator } from '../packages/node-agent/src/allocator/index.ts';
 import { type AgentProcess, startAgent } from '../tests/support/agentProcess.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { createNode, hedgerow, type TestNode } from '../tests/support/testNode.ts';
+import { createNodes, formCluster, numberedNames } from '../tests/support/processCluster.ts';
+import { hedgerow, type TestNode } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
 import { read } from './held/subject.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
@@ -63,14 +64,9 @@ Machine: ${machine(home)};\n${circumstances()}.
 | addresses | command, ms | CPU of all agents, ms | longest turn, ms |
 | ---: | ---: | ---: | ---: |`);
 try {
-  const first = await createNode(cleanup, home, 'n0');
-  const token = await first.init('default=10.0.0.0/14');
-  await start(first);
-  for (let at = 1; at < nodes; at += 1) {
-    const node = await createNode(cleanup, home, `n${at}`);
-    await node.join(token);
-    await start(node);
-  }
+  const all = await createNodes(cleanup, numberedNames(nodes), home);
+  const first = all[0] as TestNode;
+  await formCluster(all, ['default=10.0.0.0/14'], start);
   for (const allocated of [1000, 10_000]) {
     progress(`${allocated} addresses`);
     await Promise.all(agents.map((agent) => fill(agent, allocated / nodes)));

@@ -10,8 +10,14 @@ import { parseArgs } from 'node:util';
 import type { AgentProcess } from '../tests/support/agentProcess.ts';
 import { liveMapOf, startBrowser } from '../tests/support/browser.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
+import {
+  createNodes,
+  formCluster,
+  numberedNames,
+  startReady,
+} from '../tests/support/processCluster.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
-import { createNode, type TestNode } from '../tests/support/testNode.ts';
+import type { TestNode } from '../tests/support/testNode.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 
 const { values } = parseArgs({
@@ -45,15 +51,13 @@ async function shareOf(agent: AgentProcess, node: TestNode): Promise<number> {
 
 const section = createSection('The live map');
 try {
-  const first = await createNode(cleanup, home, 'n1');
-  const token = await first.init('default=10.80.0.0/16');
-  const agent = first.start('--ui', '127.0.0.1:0', '--leak-collection', 'off');
-  await agent.untilReady();
-  for (let at = 2; at <= Number(values.nodes); at += 1) {
-    const node = await createNode(cleanup, home, `n${at}`);
-    await node.join(token);
-    await node.start().untilReady();
-  }
+  const nodes = await createNodes(cleanup, numberedNames(Number(values.nodes)), home);
+  const first = nodes[0] as TestNode;
+  const withMap = ['--ui', '127.0.0.1:0', '--leak-collection', 'off'];
+  const { started } = await formCluster(nodes, ['default=10.80.0.0/16'], (node) =>
+    startReady(node, ...(node === first ? withMap : [])),
+  );
+  const agent = started[0] as AgentProcess;
   const [url, browser] = [await liveMapOf(first), await startBrowser(cleanup)];
   const [closed, open]: [number[], number[]] = [[], []];
   for (let round = 1; round <= rounds; round += 1) {

@@ -7,8 +7,9 @@ import { createCleanup } from '../tests/support/cleanup.ts';
 import { addressOf, type CniAnswer } from '../tests/support/cni.ts';
 import { freePort } from '../tests/support/freePort.ts';
 import { callPod } from '../tests/support/namedPods.ts';
+import { createNodes, formCluster } from '../tests/support/processCluster.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
-import { createHome, createNode, type TestNode } from '../tests/support/testNode.ts';
+import type { TestNode } from '../tests/support/testNode.ts';
 import { medianAndMost, type Started, start } from './agents.ts';
 import { createSection, machine, median } from './page.ts';
 
@@ -107,24 +108,13 @@ function occupyCpus(): void {
 }
 
 try {
-  const home = createHome(cleanup);
-  const founder = await createNode(cleanup, home, 'n0');
-  const token = await founder.init(
+  const nodes = await createNodes(cleanup, ['n0', 'n1', 'n2']);
+  const pools = [
     'default=10.0.0.0/24,block=32,sticky=1h',
     'six=fd00::/120,block=128,sticky=1h',
     'plain=10.1.0.0/16',
-  );
-  const join = async (name: string): Promise<Started> => {
-    const node = await createNode(cleanup, home, name);
-    await node.join(token);
-    return startWithMetrics(node);
-  };
-  const [first, second, third] = [
-    await startWithMetrics(founder),
-    await join('n1'),
-    await join('n2'),
   ];
-  const nodes = [first.node, second.node, third.node];
+  const [first, second, third] = (await formCluster(nodes, pools, startWithMetrics)).started;
   const [after, before] = [await measure(nodes, 'db-0'), await measure(nodes, 'db-1', 300)];
   const blocks = await newBlocks(first);
   const blockMs = median(blocks);
@@ -145,7 +135,7 @@ the start of the DEL on one node to the end of the ADD on the next. ${machine(tm
 
   const had: string[] = [];
   for (const pod of pods) {
-    const added = await callPod(founder, 'ADD', pod, dualStack);
+    const added = await callPod(first.node, 'ADD', pod, dualStack);
     addressOf(added);
     had.push(addressesOf(added));
   }

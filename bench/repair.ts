@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { type Member, statusOf } from '../tests/network/routedCluster.ts';
 import { unitSandbox } from '../tests/network/shippedSandbox.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
+import { formCluster, startReady } from '../tests/support/processCluster.ts';
 import { createSubnets, forward, shellIn } from '../tests/support/subnets.ts';
 import { createHome, createNode } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
@@ -73,19 +74,20 @@ function partsOf(device: string): Readonly<Record<string, Part>> {
 async function startCluster(): Promise<readonly [Member, ...Member[]]> {
   const home = createHome(cleanup);
   const [subnets, sandbox] = [await createSubnets(cleanup), await unitSandbox(home)];
-  let token = '';
-  const add = async (name: string): Promise<Member> => {
+  const add = async (name: string) => {
     const host = await subnets.addHost(name);
     await shellIn(host, forward);
     const node = await createNode(cleanup, home, name, [...host.enter, ...sandbox], '');
-    if (token === '')
-      token = await node.init('default=10.244.0.0/16', 'six=fd00:244::/112,block=122');
-    else await node.join(token);
-    const agent = node.start('--routes', 'vxlan', '--preserve-source', 'on', '--forwarding', 'on');
-    await agent.untilReady();
-    return { host, node, agent };
+    return { host, node };
   };
-  return [await add('a'), await add('b'), await add('c')];
+  const hosts = [await add('a'), await add('b'), await add('c')] as const;
+  const pools = ['default=10.244.0.0/16', 'six=fd00:244::/112,block=122'];
+  const options = ['--routes', 'vxlan', '--preserve-source', 'on', '--forwarding', 'on'];
+  const { started } = await formCluster(hosts, pools, async (each) => ({
+    ...each,
+    agent: await startReady(each, ...options),
+  }));
+  return started;
 }
 
 /** Milliseconds from the start of the deletion until the listing is as before. */

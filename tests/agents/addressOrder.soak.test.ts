@@ -6,7 +6,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { callPod } from '../support/namedPods.ts';
-import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
+import type { TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -18,21 +19,13 @@ let birch: TestNode;
 
 /** Each caller has its own first pool of two addresses, and a fallback of one. */
 beforeAll(async () => {
-  const home = createHome(cleanup);
-  alder = await createNode(cleanup, home, 'alder');
-  birch = await createNode(cleanup, home, 'birch');
+  [alder, birch] = await createNodes(cleanup, ['alder', 'birch']);
   const specs = ['plugin', 'library'].flatMap((name, at) => [
     `${name}=10.${at}.0.0/24,range=10.${at}.0.10-10.${at}.0.11,sticky=1d,cooldown=0s`,
     `${name}-spare=10.${at}.1.0/24,range=10.${at}.1.10,sticky=1d,cooldown=0s`,
   ]);
-  const token = await alder.init(
-    ...specs,
-    'four=10.2.0.0/24,block=32,sticky=1d',
-    'six=fd00::/120,block=128,sticky=1d',
-  );
-  await alder.start().untilReady();
-  await birch.join(token);
-  await birch.start().untilReady();
+  specs.push('four=10.2.0.0/24,block=32,sticky=1d', 'six=fd00::/120,block=128,sticky=1d');
+  await formCluster([alder, birch], specs, startReady);
 }, 120_000);
 
 interface Caller {

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { timing } from '../support/hostCluster.ts';
+import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -130,15 +131,12 @@ it('a key that is closed by a passphrase signs with it alone', async () => {
 });
 
 it('with the key of the authority any node gives the first one up, when that is lost with all that it knew', async () => {
-  const birch = await createNode(cleanup, home, 'birch');
-  const cedar = await createNode(cleanup, home, 'cedar');
-  const token = await cedar.init('default=10.78.0.0/24,block=28');
+  const [cedar, birch] = await createNodes(cleanup, ['cedar', 'birch'], home);
+  const { started } = await formCluster([cedar, birch], ['default=10.78.0.0/24,block=28'], (node) =>
+    startReady(node, ...timing),
+  );
+  const [first, heir] = started;
   const key = join(cedar.place.stateDir, 'authority.key');
-  const first = cedar.start(...timing);
-  await first.untilReady();
-  await birch.join(token);
-  const heir = birch.start(...timing);
-  await heir.untilReady();
   await until('it knows the first one by its name', async () => {
     return (await heir.status()).peers.some(({ name }) => name === 'cedar');
   });

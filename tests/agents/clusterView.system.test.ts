@@ -11,10 +11,10 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { logLines } from '../support/logLines.ts';
+import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import { releaseBuild } from '../support/releases.ts';
 import {
   createHome,
-  createNode,
   hedgerowIpam,
   networkOf,
   type Programs,
@@ -72,19 +72,12 @@ async function totals(name = 'default'): Promise<PoolTotals | undefined> {
 beforeAll(async () => {
   const home = createHome(cleanup);
   release = await releaseBuild('43d9bbca');
-  alder = await createNode(cleanup, home, 'alder');
-  birch = await createNode(cleanup, home, 'birch');
-  cedar = await createNode(cleanup, home, 'cedar');
+  [alder, birch, cedar] = await createNodes(cleanup, ['alder', 'birch', 'cedar'], home);
   cedar.install({ hedgerow: release.hedgerow });
-  const token = await alder.init(
-    'default=10.79.0.0/20,rest=1h,sticky=2h',
-    'six=fd79::/64,block=120',
-  );
-  asker = alder.start(...flags);
-  await asker.untilReady();
-  await Promise.all([birch.join(token), cedar.join(token)]);
-  [owner, older] = [birch.start(...flags), cedar.start(...flags)];
-  await Promise.all([owner.untilReady(), older.untilReady()]);
+  const pools = ['default=10.79.0.0/20,rest=1h,sticky=2h', 'six=fd79::/64,block=120'];
+  const start = (node: TestNode) => startReady(node, ...flags);
+  const { started } = await formCluster([alder, birch, cedar], pools, start, 'at once');
+  [asker, owner, older] = started;
 }, 1_800_000);
 afterAll(() => cleanup.run());
 

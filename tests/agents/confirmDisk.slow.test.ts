@@ -5,21 +5,15 @@ import { callAgent } from '../../packages/node-agent/src/api/client.ts';
 import { openState } from '../../packages/node-agent/src/store/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
-import { createHome, createNode } from '../support/testNode.ts';
+import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
 it('confirms one doubt at a time, and keeps the running containers', async () => {
-  const home = createHome(cleanup);
-  const [a, b] = [await createNode(cleanup, home, 'a'), await createNode(cleanup, home, 'b')];
-  const token = await a.init('default=10.84.0.0/20');
-  const first = a.start();
-  await first.untilReady();
-  await b.join(token);
-  const peer = b.start();
-  await peer.untilReady();
+  const [a, b] = await createNodes(cleanup, ['a', 'b']);
+  const [first, peer] = (await formCluster([a, b], ['default=10.84.0.0/20'], startReady)).started;
   const web = addressOf(await a.cni('ADD', 'web'));
   expect(await a.json('confirm-disk')).toEqual({ confirmed: false });
   await Promise.all([first.kill(), peer.kill()]);

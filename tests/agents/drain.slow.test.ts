@@ -1,10 +1,10 @@
 // Three real agents drain down to one, and grow back to three. The tests build on each other.
 
 import { randomUUID } from 'node:crypto';
-import { type Agent, type AgentOptions, initCluster, must } from '@hedgerow/node-agent';
+import { type Agent, type AgentOptions, must } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, quick, quickOptions, start } from '../support/embedded.ts';
+import { embedCluster, enter, quick, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -47,11 +47,12 @@ beforeAll(async () => {
     `single=10.63.0.0/28,block=32,range=10.63.0.5-10.63.0.5,cooldown=${cooldownMs / 1000}s`,
     'devices=10.64.0.0/24,durable=only',
   ];
-  must(initCluster({ stateDir: optionsOf('alder').stateDir, cluster: 'test', pools }));
-  alder = await start(cleanup, optionsOf('alder'));
-  await alder.untilReady();
-  birch = await join('birch');
-  cedar = await join('cedar');
+  [alder, birch, cedar] = await embedCluster(
+    cleanup,
+    ['alder', 'birch', 'cedar'],
+    pools,
+    optionsOf,
+  );
   await untilGuardians(3, [alder, birch, cedar]);
 });
 afterAll(() => cleanup.run());

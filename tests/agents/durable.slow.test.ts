@@ -3,19 +3,13 @@
 import { randomUUID } from 'node:crypto';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { encodeEntry, signProperties } from '@hedgerow/core/entries';
-import {
-  type Agent,
-  type AgentOptions,
-  initCluster,
-  loadAuthority,
-  must,
-} from '@hedgerow/node-agent';
+import { type Agent, type AgentOptions, loadAuthority, must } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { inFlags } from '../../packages/node-agent/src/cli/inFlags.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
-import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import { embedCluster, enter, found, quick, quickOptions, start } from '../support/embedded.ts';
 import { createHome, hedgerowIpam, networkOf } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -68,13 +62,11 @@ beforeAll(async () => {
     'six=fd61::/112',
     'vms=10.62.0.0/28,block=32,sticky=1h',
   ];
-  must(initCluster({ stateDir: optionsOf('alder').stateDir, cluster: 'test', pools }));
-  alder = await start(cleanup, { ...optionsOf('alder'), log });
-  await alder.untilReady();
-  const join = (name: string) => enter(cleanup, optionsOf(name), must(alder.createToken()));
-  birch = await join('birch');
-  cedar = await join('cedar');
-  await (await join('elm')).untilReady();
+  const agents = await embedCluster(cleanup, ['alder', 'birch', 'cedar', 'elm'], pools, (name) =>
+    name === 'alder' ? { ...optionsOf(name), log } : optionsOf(name),
+  );
+  [alder, birch, cedar] = agents;
+  await agents[3].untilReady();
   await until('birch has four guardians', () => birch.status().guardians.members.length === 4);
 });
 afterAll(() => cleanup.run());

@@ -5,7 +5,7 @@ import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quick, quickOptions } from '../support/embedded.ts';
+import { embedCluster, enter, found, quick, quickOptions } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -179,14 +179,10 @@ test.each(['export', 'confirmation'])(
       tuning: { ...quick, heartbeatMs: 1_000 },
     });
     const { stateDir, runDir } = optionsOf('oak');
-    const oak = await found(
-      cleanup,
-      { ...optionsOf('oak'), api: true },
-      'vpn=10.79.0.0/24,durable=only',
+    const pools = ['vpn=10.79.0.0/24,durable=only'];
+    const [oak, ...others] = await embedCluster(cleanup, ['oak', 'ash', 'yew'], pools, (name) =>
+      name === 'oak' ? { ...optionsOf(name), api: true } : optionsOf(name),
     );
-    await oak.untilReady();
-    const join = (name: string) => enter(cleanup, optionsOf(name), must(oak.createToken()));
-    const others = [await join('ash'), await join('yew')];
     await until('all three vote', () => oak.status().sharedNames?.voters.length === 3);
     const fixed = csv('printer,10.79.0.200');
     must(await oak.importDurable(fixed));

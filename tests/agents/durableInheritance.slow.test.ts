@@ -1,16 +1,10 @@
 // Real agents are removed in turn, and their durable addresses pass to the others. The tests build on each other.
 
 import { randomUUID } from 'node:crypto';
-import {
-  type Agent,
-  type AgentOptions,
-  type DurableAllocation,
-  initCluster,
-  must,
-} from '@hedgerow/node-agent';
+import { type Agent, type AgentOptions, type DurableAllocation, must } from '@hedgerow/node-agent';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, quick, quickOptions, start } from '../support/embedded.ts';
+import { embedCluster, quick, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -42,11 +36,12 @@ function alarms(agent: Agent, wanted: string): string[] {
 
 beforeAll(async () => {
   const pools = ['lan=10.61.0.0/24,block=28,cooldown=0s', 'six=fd61::/112,cooldown=0s'];
-  must(initCluster({ stateDir: optionsOf('alder').stateDir, cluster: 'test', pools }));
-  alder = await start(cleanup, optionsOf('alder'));
-  await alder.untilReady();
-  birch = await enter(cleanup, optionsOf('birch'), must(alder.createToken()));
-  cedar = await enter(cleanup, optionsOf('cedar'), must(alder.createToken()));
+  [alder, birch, cedar] = await embedCluster(
+    cleanup,
+    ['alder', 'birch', 'cedar'],
+    pools,
+    optionsOf,
+  );
   await until('all have guardians', () =>
     [alder, birch, cedar].every((agent) => agent.status().guardians.members.length === 3),
   );

@@ -3,7 +3,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer } from '../support/cni.ts';
-import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
+import type { TestNode } from '../support/testNode.ts';
 
 /** 4 blocks of 4 addresses; network, gateway and broadcast are nobody's. */
 const pool = 'default=10.79.0.0/28,block=30,gateway=10.79.0.1';
@@ -14,16 +15,8 @@ let cleanup: Cleanup;
 let nodes: readonly TestNode[];
 beforeEach(async () => {
   cleanup = createCleanup();
-  const home = createHome(cleanup);
-  nodes = [await createNode(cleanup, home, 'a'), await createNode(cleanup, home, 'b')];
-  const [a, b] = nodes as [TestNode, TestNode];
-  const token = await a.init(pool);
-  const agents = [a.start(...onDemand)];
-  await agents[0]?.untilReady();
-  await b.join(token);
-  agents.push(b.start(...onDemand));
-  // One that is not ready yet would lose rounds, and with them the race for the last address.
-  await agents[1]?.untilReady();
+  nodes = await createNodes(cleanup, ['a', 'b']);
+  await formCluster(nodes, [pool], (node) => startReady(node, ...onDemand));
 });
 afterEach(() => cleanup.run());
 

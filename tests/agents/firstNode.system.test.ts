@@ -44,7 +44,7 @@ async function twoNodes() {
 }
 
 async function noticesOf(node: TestNode): Promise<string> {
-  const { notices = [] } = await node.json<{ notices?: Condition[] }>('status');
+  const { notices = [] } = await node.ask<{ notices?: Condition[] }>('/v1/status');
   return notices.map(warningText).join('\n');
 }
 

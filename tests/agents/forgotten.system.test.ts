@@ -7,15 +7,9 @@ import type { AgentProcess, AgentStatus } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { timing } from '../support/hostCluster.ts';
+import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
-import {
-  createHome,
-  createNode,
-  hedgerow,
-  hedgerowIpam,
-  networkOf,
-  type TestNode,
-} from '../support/testNode.ts';
+import { hedgerow, hedgerowIpam, networkOf, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 type Keepers = readonly { readonly guardians?: { readonly members: readonly string[] } }[];
@@ -32,24 +26,18 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
 
   beforeEach(async () => {
     cleanup = createCleanup();
-    const home = createHome(cleanup);
-    first = await createNode(cleanup, home, 'alder');
-    token = await first.init('default=10.77.0.0/24,block=28');
-    agent = first.start(...timing);
-    await agent.untilReady();
-    others = [];
-    for (const name of ['birch', 'cedar']) {
-      others.push([others.length === 0 ? first : victim, agent]);
-      victim = await createNode(cleanup, home, name);
-      await victim.join(token);
-      agent = victim.start(...timing);
-      await agent.untilReady();
-    }
+    const nodes = await createNodes(cleanup, ['alder', 'birch', 'cedar']);
+    const formed = await formCluster(nodes, ['default=10.77.0.0/24,block=28'], (node) =>
+      startReady(node, ...timing),
+    );
+    [first, , victim] = nodes;
+    token = formed.token;
+    agent = formed.started[2];
+    others = ([0, 1] as const).map((at) => [nodes[at], formed.started[at]]);
     ({ member } = await agent.status());
     // What only the owner knows goes with it: the others have to know of their new seats before anybody dies.
     await until('all know that all three keep each register', async () => {
-      const nodes = [...others.map(([node]) => node), victim];
-      const lists = await Promise.all(nodes.map((node) => node.json<Keepers>('member', 'ls')));
+      const lists = await Promise.all(nodes.map((node) => node.ask<Keepers>('/v1/members')));
       return lists.flat().every(({ guardians }) => guardians?.members.length === 3);
     });
   });

@@ -1,12 +1,11 @@
 // An idle cluster says nothing but hashes, and every member goes on saying them. Once a minute, whatever happens,
 // a member also tells its guardians that it lives.
 
-import { must } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import { expect, it, vi } from 'vitest';
 import { Sessions } from '../../packages/node-agent/src/transport/sessions.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quickOptions, viewOf } from '../support/embedded.ts';
+import { embedCluster, quickOptions, viewOf } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -24,12 +23,10 @@ it('exchanges hashes and signs of life, and nothing else', async () => {
     });
     cleanup.add('the spy', () => vi.restoreAllMocks());
     const home = createHome(cleanup);
-    const first = await found(cleanup, quickOptions(home, 'a'), 'default=10.80.0.0/24,block=28');
-    const token = must(first.createToken());
-    const others = await Promise.all(
-      ['b', 'c'].map((name) => enter(cleanup, quickOptions(home, name), token)),
+    const pools = ['default=10.80.0.0/24,block=28'];
+    const agents = await embedCluster(cleanup, ['a', 'b', 'c'], pools, (name) =>
+      quickOptions(home, name),
     );
-    const agents = [first, ...others];
     await until('the cluster has settled', () => {
       const isSettled = agents.every((agent) => {
         const { state, waiting, peers } = agent.status();

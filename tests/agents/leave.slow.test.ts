@@ -6,7 +6,8 @@ import { createAgent } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { enter, found, quickOptions, start } from '../support/embedded.ts';
-import { createHome, createNode } from '../support/testNode.ts';
+import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
+import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -42,15 +43,8 @@ it('leaves although its agent stopped half-way', async () => {
 
 // Whoever reads that the state directory is of no use any more removes it, and with it the only key that can let in members.
 it('names the key of the authority that lies in the directory of a node that has left', async () => {
-  const home = createHome(cleanup);
-  const [first, other] = [
-    await createNode(cleanup, home, 'alder'),
-    await createNode(cleanup, home, 'birch'),
-  ];
-  const token = await first.init('default=10.84.0.0/24,block=28');
-  await first.start().untilReady();
-  await other.join(token);
-  await other.start().untilReady();
+  const [first, other] = await createNodes(cleanup, ['alder', 'birch']);
+  await formCluster([first, other], ['default=10.84.0.0/24,block=28'], startReady);
   const { code, stdout, stderr } = await first.cli('leave');
   expect(code).toBe(0);
   const key = join(first.place.stateDir, 'authority.key');

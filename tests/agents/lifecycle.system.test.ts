@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type AgentProcess, type AgentStatus, logOf } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
+import { formCluster, startReady } from '../support/processCluster.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { wipe } from '../support/wipe.ts';
@@ -24,14 +25,9 @@ beforeEach(async () => {
 afterEach(() => cleanup.run());
 
 async function startBoth(): Promise<readonly [AgentProcess, AgentProcess]> {
-  const token = await a.init(pool);
-  const first = a.start();
-  await first.untilReady();
-  await b.join(token);
-  const second = b.start();
-  await Promise.all([first.untilReady(), second.untilReady()]);
-  await untilConnected(first, 'b', true);
-  return [first, second];
+  const { started } = await formCluster([a, b], [pool], startReady);
+  await untilConnected(started[0], 'b', true);
+  return started;
 }
 
 async function piecesOf(agent: AgentProcess): Promise<unknown> {

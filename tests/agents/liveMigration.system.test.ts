@@ -5,15 +5,10 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { type CniAnswer, callCni } from '../support/cni.ts';
 import { callPod } from '../support/namedPods.ts';
+import { createNodes, formCluster, untilGuarded } from '../support/processCluster.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
-import {
-  createHome,
-  createNode,
-  networkOf,
-  type TestNode,
-  thisBuild,
-} from '../support/testNode.ts';
+import { networkOf, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -67,7 +62,7 @@ class Hosts {
   /** This node owns the addresses, and no handover is left. */
   untilOwned(node: TestNode, addresses: readonly string[]): Promise<unknown> {
     return until(`${node.place.name} owns ${addresses}`, async () => {
-      const { pools } = await node.json<Status>('status');
+      const { pools } = await node.ask<Status>('/v1/status');
       const open = pools.flatMap(({ holdings }) =>
         holdings.filter(({ use }) => use === 'committed'),
       );
@@ -107,19 +102,11 @@ function untilNamed(node: TestNode, addresses: readonly string[]): Promise<unkno
 it('hands both addresses of a VM over, across restarts of both agents, and cancels a migration that fails', {
   timeout: 300_000,
 }, async () => {
-  const home = createHome(cleanup);
-  const create = (name: string) => createNode(cleanup, home, name);
-  const [alder, birch, cedar] = [
-    await create('alder'),
-    await create('birch'),
-    await create('cedar'),
-  ];
+  const [alder, birch, cedar] = await createNodes(cleanup, ['alder', 'birch', 'cedar']);
   const hosts = new Hosts(['four', 'six']);
-  const token = await alder.init(four, six, 'plain=10.78.1.0/24,block=32');
-  await hosts.start(alder);
-  await Promise.all([birch, cedar].map((node) => node.join(token).then(() => hosts.start(node))));
-  for (const agent of hosts.agents.values())
-    await until('it has guardians', async () => (await agent.status()).guardians.reachable === 3);
+  const pools = [four, six, 'plain=10.78.1.0/24,block=32'];
+  await formCluster([alder, birch, cedar], pools, (node) => hosts.start(node), 'at once');
+  await untilGuarded(hosts.agents.values());
 
   const guest = addressesOf(await hosts.add(alder, first));
   const [address = ''] = guest;
@@ -162,7 +149,7 @@ it('hands both addresses of a VM over, across restarts of both agents, and cance
   addressesOf(await hosts.add(alder, 'virt-launcher-dns-x7k2p', 30_000, { pools: ['plain'] }));
   await alder.json('pool', 'set', 'plain', 'cooldown=1s');
   const remedy = async () => {
-    const { warnings = [] } = await alder.json<Status>('status');
+    const { warnings = [] } = await alder.ask<Status>('/v1/status');
     return /live migration.*"hedgerow (.*)"/.exec(warnings.join('\n'))?.[1];
   };
   await until('status warns', remedy);
@@ -173,14 +160,9 @@ it('hands both addresses of a VM over, across restarts of both agents, and cance
 it('gives a VM no second address on a target that was off, or on a renamed network', {
   timeout: 300_000,
 }, async () => {
-  const home = createHome(cleanup);
-  const alder = await createNode(cleanup, home, 'alder');
-  const birch = await createNode(cleanup, home, 'birch');
+  const [alder, birch] = await createNodes(cleanup, ['alder', 'birch']);
   const hosts = new Hosts(['four']);
-  const token = await alder.init(four);
-  await hosts.start(alder);
-  await birch.join(token);
-  await hosts.start(birch);
+  await formCluster([alder, birch], [four], (node) => hosts.start(node));
   const addOn = (name: string, node: TestNode, pod: string): Promise<CniAnswer> => {
     const args = `K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${pod}`;
     const config = { ...networkOf(node.place.runDir, { pool: 'four', waitMs: 30_000 }), name };
@@ -208,17 +190,10 @@ it.skipIf(requires({ release: '43d9bbca' }))(
   { timeout: 600_000 },
   async () => {
     const old = await releaseBuild('43d9bbca');
-    const home = createHome(cleanup);
-    const [alder, birch] = [
-      await createNode(cleanup, home, 'alder'),
-      await createNode(cleanup, home, 'birch'),
-    ];
+    const [alder, birch] = await createNodes(cleanup, ['alder', 'birch']);
     const hosts = new Hosts(['four']);
     alder.install(old);
-    const token = await alder.init(four);
-    await hosts.start(alder);
-    await birch.join(token);
-    await hosts.start(birch);
+    await formCluster([alder, birch], [four], (node) => hosts.start(node));
     const oldAdd = (node: TestNode, pod: string) =>
       callPod(node, 'ADD', pod, { pools: ['four'], waitMs: 2_000 }, old.hedgerowIpam);
 

@@ -11,7 +11,7 @@ import { joinAnew } from '../../packages/node-agent/src/agent/setup/joinAnew.ts'
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import { embedCluster, enter, found, quick, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -33,9 +33,8 @@ async function site() {
     pinBlocks: 'on',
     tuning,
   });
-  const hub = await found(cleanup, optionsOf('hub'), 'default=10.83.0.0/25,block=29');
-  const peer = await enter(cleanup, optionsOf('peer'), must(hub.createToken()));
-  const edge = await enter(cleanup, optionsOf('edge'), must(hub.createToken()));
+  const pools = ['default=10.83.0.0/25,block=29'];
+  const [hub, peer, edge] = await embedCluster(cleanup, ['hub', 'peer', 'edge'], pools, optionsOf);
   await until('all have pinned their blocks, and have guardians', () =>
     [hub, peer, edge].every((agent) => {
       const { offline, guardians } = agent.status();

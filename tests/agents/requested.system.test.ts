@@ -5,7 +5,8 @@ import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts'
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
-import { createHome, createNode, hedgerowIpam, type TestNode } from '../support/testNode.ts';
+import { createNodes, formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
+import { hedgerowIpam, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
@@ -33,21 +34,14 @@ const untilRefused = (node: TestNode, ips: readonly string[], why: RegExp) =>
   until(`the refusal matches ${why}`, async () => why.test(await call('ADD', node, ips, 700)));
 
 it('a free address arrives from any owner, also one that hangs, and a refusal says why', async () => {
-  const home = createHome(cleanup);
-  const nodes = await Promise.all(['a', 'b', 'c'].map((name) => createNode(cleanup, home, name)));
-  const [a, b, c] = nodes as [TestNode, TestNode, TestNode];
-  const token = await a.init(
+  const nodes = await createNodes(cleanup, ['a', 'b', 'c']);
+  const [a, b, c] = nodes;
+  const pools = [
     'default=192.0.2.0/24,block=32,range=192.0.2.200-192.0.2.250,static=192.0.2.128/28,rest=1h',
     'six=fd97::/112,block=124,range=fd97::8000/113,static=fd97::100/120,rest=1h',
-  );
-  const agents: AgentProcess[] = [];
-  for (const node of nodes) {
-    if (node !== a) await node.join(token);
-    agents.push(node.start());
-    await agents.at(-1)?.untilReady();
-  }
-  for (const agent of agents)
-    await until('it has guardians', async () => (await agent.status()).guardians.reachable === 3);
+  ];
+  const { started: agents } = await formCluster(nodes, pools, startReady);
+  await untilGuarded(agents);
 
   const moving = ['192.0.2.130', 'fd97::111'];
   expect(await call('ADD', b, moving)).toBe(moving.join());

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { createHome, createNode } from '../support/testNode.ts';
+import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
 import { until } from '../support/until.ts';
 
 let cleanup: Cleanup;
@@ -12,13 +12,9 @@ beforeEach(() => {
 afterEach(() => cleanup.run());
 
 it('answers status and map in the shapes that programs rely on', async () => {
-  const home = createHome(cleanup);
-  const [a, b] = [await createNode(cleanup, home, 'a'), await createNode(cleanup, home, 'b')];
-  const token = await a.init('default=10.78.0.0/24,block=28');
-  const first = a.start();
-  await first.untilReady();
-  await b.join(token);
-  await b.start().untilReady();
+  const [a, b] = await createNodes(cleanup, ['a', 'b']);
+  const [first] = (await formCluster([a, b], ['default=10.78.0.0/24,block=28'], startReady))
+    .started;
   const text = expect.any(String);
   const count = expect.any(Number);
   const addressing = { name: 'default', prefix: '10.78.0.0/24', blockLength: 28 };

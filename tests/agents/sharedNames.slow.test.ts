@@ -18,7 +18,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { SharedNames } from '../../packages/node-agent/src/agent/runtime/sharedNames.ts';
 import { generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
+import { embedCluster, enter, found, quick, quickOptions, start } from '../support/embedded.ts';
 import { applyFsGroup } from '../support/fsGroup.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -91,15 +91,13 @@ describe('replicas that serve no containers', () => {
   }
 
   beforeAll(async () => {
-    alder = await found(
+    const pools = ['vpn=10.63.0.0/24,durable=only', 'six=fd63::/64,durable=only'];
+    [alder, birch, cedar] = await embedCluster(
       cleanup,
-      replica('alder'),
-      'vpn=10.63.0.0/24,durable=only',
-      'six=fd63::/64,durable=only',
+      ['alder', 'birch', 'cedar'],
+      pools,
+      replica,
     );
-    await alder.untilReady();
-    birch = await join('birch');
-    cedar = await join('cedar');
     await until('all vote', () => votersOf(cedar).length === 3);
   });
 

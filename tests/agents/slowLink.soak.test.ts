@@ -1,11 +1,10 @@
 // Three agents on loopback. Every connection passes a relay that delays it like a link with the longest supported round trip.
 import { connect, createServer, type Socket } from 'node:net';
 import { must } from '@hedgerow/core';
-import { parsePoolSpec } from '@hedgerow/core/pool';
-import { type Agent, type AgentOptions, initCluster } from '@hedgerow/node-agent';
+import type { Agent, AgentOptions } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
-import { enter, quickOptions, start } from '../support/embedded.ts';
+import { enter, found, quickOptions } from '../support/embedded.ts';
 import { freePort } from '../support/freePort.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -42,9 +41,7 @@ it('nodes join, get guardians and exchange space at a round trip of 2 s', async 
   const home = createHome(cleanup);
   const first = await behindRelay(home, 'a');
   const specs = ['default=10.80.0.0/22,block=28', 'small=10.81.0.0/29,block=32'];
-  const pools = specs.map((spec) => must(parsePoolSpec(spec)));
-  must(initCluster({ stateDir: first.stateDir, cluster: 'test', pools }));
-  const founder = await start(cleanup, first);
+  const founder = await found(cleanup, first, ...specs);
   const token = must(founder.createToken({}));
   const [second, third] = (await Promise.all(
     ['b', 'c'].map(async (name) => enter(cleanup, await behindRelay(home, name), token)),

@@ -8,8 +8,9 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { liveMapOf, startBrowser } from '../support/browser.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
+import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
-import { createHome, createNode, formCluster, type TestNode } from '../support/testNode.ts';
+import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { serveLargeCluster } from './largeCluster.ts';
 
@@ -58,12 +59,13 @@ describe.skipIf(requires({ binaries: ['chromium'] }))('the hosts on the live map
       })),
     );
     const pools = ['default=10.244.0.0/16', 'vpn=10.8.0.0/24,durable=only'];
-    await formCluster(hosts, pools, ({ name, node }) => {
+    const start = ({ name, node }: (typeof hosts)[number]) => {
       if (name === 'alder') alder = node;
       const agent = node.start('--ui', '127.0.0.1:0', '--leak-collection', 'off', ...pinning);
       agents.set(name, agent);
       return agent.untilReady();
-    });
+    };
+    await formCluster(hosts, pools, start, 'at once');
     for (const { node, ids } of hosts)
       for (const id of ids) addresses.set(id, addressOf(await node.cni('ADD', id)));
     await until('the name has an address', () =>

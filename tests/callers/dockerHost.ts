@@ -8,14 +8,9 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { debianRoot } from '../support/debianRoot.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
+import { formCluster } from '../support/processCluster.ts';
 import type { Ran } from '../support/run.ts';
-import {
-  createHome,
-  createNode,
-  formCluster,
-  hedgerow,
-  type TestNode,
-} from '../support/testNode.ts';
+import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { unitRights } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
 import { openPage, type Page, poolsOn } from './docPage.ts';
@@ -111,7 +106,7 @@ export async function createDockerHosts(
     numbers.map((at) => createHost(cleanup, lan, home, at, newer.includes(at) ? root : undefined)),
   );
   await Promise.all([
-    formCluster(hosts, poolsOn(page), (host) => host.startAgent()),
+    formCluster(hosts, poolsOn(page), (host) => host.startAgent(), 'at once'),
     ...hosts.map((host) => startDocker(cleanup, host)),
   ]);
   return hosts;

@@ -7,6 +7,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
+import { formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { createLibcni, type Libcni } from './libcni.ts';
@@ -67,10 +68,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: [...needed, 'ptp',
 
     it('each adopts what its own containers have, wherever the blocks are', async () => {
       const [first, second] = [await machine(1), await machine(2)];
-      const token = await first.node.init('default=10.244.0.0/16');
-      await first.node.start().untilReady();
-      await second.node.join(token);
-      await second.node.start().untilReady();
+      await formCluster([first, second], ['default=10.244.0.0/16'], startReady);
       for (const { host, node, addresses } of [second, first]) {
         await host.must(hedgerow, typed, { timeoutMs: 120_000 });
         expect(await heldBy({ host, node, addresses })).toEqual(addresses);

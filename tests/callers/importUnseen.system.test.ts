@@ -4,6 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
 import { createOldCluster, type Machine, networkText, oldClusterNeeds } from './oldCluster.ts';
@@ -153,10 +154,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     const [local, remote] = [await twice(a, a, 'web'), await twice(a, b, 'db')];
     for (const { host } of machines)
       writeFileSync(host.outside('/run/ippools.json'), ipPools(range));
-    const token = await a.node.init(pool);
-    await a.node.start().untilReady();
-    await b.node.join(token);
-    await b.node.start().untilReady();
+    await formCluster([a, b], [pool], startReady);
     const command = `hedgerow import whereabouts --conf ${conf} --ippools /run/ippools.json --yes`;
 
     expect(await a.type(command)).toMatchObject({

@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { until } from '../support/until.ts';
 import { claim, heldOn, inDocker, start } from './dockerContainers.ts';
@@ -51,11 +52,8 @@ function kubectl({ host }: Machine, output: string): void {
   writeFileSync(host.outside(`${host.scratch}/kubectl`), script, { mode: 0o755 });
 }
 
-async function formCluster(first: Machine, second: Machine, pool: string): Promise<void> {
-  const token = await first.node.init(pool);
-  await first.node.start().untilReady();
-  await second.node.join(token);
-  await second.node.start().untilReady();
+async function beginMigration(first: Machine, second: Machine, pool: string): Promise<void> {
+  await formCluster([first, second], [pool], startReady);
   await must(first, scripts.begin);
 }
 
@@ -81,7 +79,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('CNI', () => {
       ['K8S_POD_NAME', 'web-0'],
     ];
     await a.host.write('/var/lib/cni/results/old-web-eth0', JSON.stringify({ cniArgs }));
-    await formCluster(a, b, 'default=10.244.0.0/16,sticky=10m');
+    await beginMigration(a, b, 'default=10.244.0.0/16,sticky=10m');
 
     await b.host.write(conf, textOf(0, { dataDir: '/var/lib/elsewhere' }));
     expect(await refused(b, scripts.hostLocal)).toMatch(
@@ -181,7 +179,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('CNI', () => {
       await machine.host.write(conf, networkText('old', { type: 'bridge', isGateway: true, ipam }));
       await machine.add(conf, `web${at}`);
     }
-    await formCluster(a, b, 'default=10.244.0.0/16');
+    await beginMigration(a, b, 'default=10.244.0.0/16');
     for (const machine of machines) await must(machine, scripts.hostLocal);
     await must(a, scripts.end);
     await until('the end arrives', async () => (await b.migration())?.state === 'ended');
@@ -211,7 +209,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('CNI', () => {
     const importCopy = 'hedgerow import host-local --conf /run/copy.conflist --yes';
     for (const [at, { host }] of machines.entries())
       for (const path of [conf, '/run/copy.conflist']) await host.write(path, textOf(at));
-    await formCluster(a, b, 'default=10.244.0.0/16');
+    await beginMigration(a, b, 'default=10.244.0.0/16');
     for (const machine of machines)
       expect(await must(machine, importCopy)).toContain('Runtimes do not read /run/copy.conflist');
 
@@ -271,7 +269,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('CNI', () => {
     });
     for (const { host } of machines) await host.write(conf, text);
     const old = [await a.add(conf, 'a1'), await b.add(conf, 'b1'), await a.add(conf, 'a2')];
-    await formCluster(a, b, `default=${range},gateway=none`);
+    await beginMigration(a, b, `default=${range},gateway=none`);
 
     kubectl(a, '{"items":[]}');
     expect(await refused(a, scripts.whereabouts)).toMatch(/10\.244\.0\.3: .*has no IPPool/);

@@ -7,13 +7,8 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { condaBin } from '../support/conda.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
-import {
-  createHome,
-  createNode,
-  formCluster,
-  hedgerow,
-  type TestNode,
-} from '../support/testNode.ts';
+import { formCluster } from '../support/processCluster.ts';
+import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { openPage, type Page } from './docPage.ts';
 import { startService } from './service.ts';

@@ -6,14 +6,9 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { createLan, ip, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
+import { formCluster } from '../support/processCluster.ts';
 import type { Ran } from '../support/run.ts';
-import {
-  createHome,
-  createNode,
-  formCluster,
-  hedgerow,
-  type TestNode,
-} from '../support/testNode.ts';
+import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { debian13Root } from './debian13.ts';
 import { openPage, type Page, poolsOn } from './docPage.ts';
 import { preparePodman } from './podman.ts';
@@ -44,7 +39,7 @@ export async function createPodmanHosts(
   const [home, lan, root] = [createHome(cleanup), await createLan(cleanup), await debian13Root()];
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
   const hosts = await Promise.all(numbers.map((at) => createHost(cleanup, lan, home, root, at)));
-  await formCluster(hosts, poolsOn(page), startAgent);
+  await formCluster(hosts, poolsOn(page), startAgent, 'at once');
   await Promise.all(hosts.map(install));
   return hosts;
 }

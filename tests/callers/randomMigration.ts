@@ -9,6 +9,7 @@ import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { Random } from '@hedgerow/core/testing';
 import { createCleanup } from '../support/cleanup.ts';
+import { formCluster, startReady } from '../support/processCluster.ts';
 import { shuffled } from '../support/shuffled.ts';
 import { until } from '../support/until.ts';
 import { createOldCluster, type Machine, networkText, type OldCluster } from './oldCluster.ts';
@@ -84,15 +85,7 @@ async function prepare(run: Run): Promise<void> {
     writeFileSync(machine.host.outside(conf), networkText('old', plugin));
   }
   for (const machine of shuffled([...machines, ...machines], random)) await start(run, machine);
-  const [first, ...others] = machines as [Machine, ...Machine[]];
-  const token = await first.node.init(pool);
-  await first.node.start().untilReady();
-  await Promise.all(
-    others.map(async ({ node }) => {
-      await node.join(token);
-      await node.start().untilReady();
-    }),
-  );
+  await formCluster(machines, [pool], startReady, 'at once');
 }
 
 async function start(run: Run, machine: Machine): Promise<boolean> {

@@ -3,6 +3,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
+import { formCluster } from '../support/processCluster.ts';
 import { lastRelease, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
@@ -47,9 +48,7 @@ describe.each(releases)('a cluster of %s', (release) => {
         until('every node reaches three guardians', async () =>
           (await statuses()).every(({ guardians }) => guardians.reachable === 3),
         );
-      const token = await a.init(pool);
-      await start(a);
-      await Promise.all([b, c].map((node) => node.join(token).then(() => start(node))));
+      const { token } = await formCluster([a, b, c], [pool], start, 'at once');
       await untilGuarded();
 
       const hasNameLog = withNameLog.includes(release);

@@ -10,8 +10,9 @@ import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { timing } from '../support/hostCluster.ts';
 import type { Host } from '../support/namespaces.ts';
+import { createNodes, formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
-import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
+import { createHome, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { wipe } from '../support/wipe.ts';
 import { type FakeApi, startFakeApi } from './fakeApi.ts';
@@ -43,16 +44,16 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
   beforeAll(async () => {
     cleanup = createCleanup();
     const home = createHome(cleanup);
-    let token = '';
-    const add = async (name: string): Promise<Member> => {
-      const node = await createNode(cleanup, home, name);
-      if (token === '') token = await node.init('default=10.84.0.0/24,block=28');
-      // A busy machine may not answer in time.
-      else expect(await node.cli('join', token, '--wait', '2m')).toMatchObject({ code: 0 });
-      const agent = node.start(...timing);
-      return { name, node, agent, id: (await agent.untilReady()).member };
-    };
-    members = [await add(names[0]), await add(names[1]), await add(names[2])];
+    const nodes = await createNodes(cleanup, names, home);
+    const { started } = await formCluster(
+      nodes,
+      ['default=10.84.0.0/24,block=28'],
+      async (node) => {
+        const agent = node.start(...timing);
+        return { name: node.place.name, node, agent, id: (await agent.untilReady()).member };
+      },
+    );
+    members = started;
     const key = readFileSync(join(members[0].node.place.stateDir, 'authority.key'));
     const manifests = (await render(join(deploy, 'controller'))).concat(await render(), {
       apiVersion: 'v1',

@@ -7,6 +7,7 @@ import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
 import { type BareHost, createBareHost, networkPackages } from '../packages/bareHost.ts';
 import { firewalls } from '../packages/firewalls.ts';
+import { upCluster } from '../packages/upCluster.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import type { Host } from '../support/namespaces.ts';
 import { createHome } from '../support/testNode.ts';
@@ -97,10 +98,7 @@ export async function createSite(cleanup: Cleanup, row: Row, debian: string): Pr
   const [alder, birch] = await Promise.all([boot('alder', first), boot('birch', second)]);
   await underlay.prepare?.([alder, birch]);
   await Promise.all([install(alder), install(birch)]);
-  const founded = await alder.sh(`hedgerow up ${underlay.upOptions?.(1) ?? ''}`);
-  const nextHost = /^ {2}hedgerow up \S{40,}/m.exec(founded)?.[0];
-  if (nextHost === undefined) throw new Error(`up printed no line for the next host:\n${founded}`);
-  await birch.sh(`${nextHost} ${underlay.upOptions?.(2) ?? ''}`);
+  await upCluster(alder, birch, underlay.upOptions);
   const members = await Promise.all([
     startContainer(row, 'alder', alder),
     startContainer(row, 'birch', birch),

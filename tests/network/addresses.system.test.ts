@@ -6,6 +6,7 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { cutOff, type HostNode, timing } from '../support/hostCluster.ts';
 import { createLan, type Host, ip, type Lan } from '../support/namespaces.ts';
+import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerow } from '../support/testNode.ts';
 import { unitRights } from '../support/unitRights.ts';
@@ -39,12 +40,10 @@ describe.skipIf(blocked)('hosts whose addresses nobody names', () => {
     const a = await addNode('a', '192.0.2.1');
     const b = await addNode('b', '192.0.2.2');
     for (const { host } of [a, b]) await addBridges(host, 12);
-    token = await a.node.init('default=10.223.0.0/20');
-    await a.start();
-    await a.agent.untilReady();
-    await b.node.join(token);
-    await b.start();
-    await b.agent.untilReady();
+    ({ token } = await formCluster([a, b], ['default=10.223.0.0/20'], async (each) => {
+      await each.start();
+      await each.agent.untilReady();
+    }));
   });
   afterAll(() => cleanup.run());
 

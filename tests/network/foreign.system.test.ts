@@ -68,7 +68,7 @@ describe.skipIf(blocked)('foreign machines on the LAN', () => {
       const config = { cniVersion: '1.0.0', name: pool, ipam, runtimeConfig: { ips } };
       return callCni({ plugin: hedgerowIpam, verb: 'ADD', config, containerId, netns });
     };
-    const foreign = async () => (await node.json<Status>('status')).foreign ?? [];
+    const foreign = async () => (await node.ask<Status>('/v1/status')).foreign ?? [];
     const untilForeign = (...addresses: readonly string[]) =>
       until(`${addresses} are foreign`, async () => {
         const found = (await foreign()).map(({ address }) => address);

@@ -5,6 +5,7 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { createLan, type Host, ip, type Lan, type Namespace } from '../support/namespaces.ts';
+import { formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { createHome, hedgerow, hedgerowIpam, networkOf } from '../support/testNode.ts';
@@ -68,7 +69,7 @@ async function addMember(lan: Lan, home: string, at: number, sandbox: 'unit' | '
     host,
     node,
     add,
-    start: () => node.start(...timing, ...told, '--hold-down-probe', 'on'),
+    options: [...timing, ...told, '--hold-down-probe', 'on'],
   };
 }
 
@@ -115,20 +116,21 @@ describe.skipIf(blocked)('the probe before a hold-down ends', () => {
       const [lan, home] = [await createLan(cleanup), createHome(cleanup)];
       const heir = await addMember(lan, home, 1, sandbox);
       const [other, victim] = [await addMember(lan, home, 2), await addMember(lan, home, 3)];
-      const token = await heir.node.init(...Object.entries(pools).map((each) => each.join('=')));
-      let agent = heir.start();
-      await agent.untilReady();
-      for (const { node } of [other, victim]) await node.join(token);
-      const [second, third] = [other.start(), victim.start()];
-      await until('all have guardians', async () => {
-        const all = await Promise.all([agent, second, third].map((each) => each.status()));
-        return all.every(({ state, guardians }) => state === 'ready' && guardians.reachable === 3);
-      });
+      const words = Object.entries(pools).map((each) => each.join('='));
+      const hosts = [heir, other, victim] as const;
+      const { started } = await formCluster(
+        hosts,
+        words,
+        (each) => startReady(each, ...each.options),
+        'at once',
+      );
+      await untilGuarded(started);
+      let [agent, , victimAgent] = started;
       const live: string[] = [];
       for (const pool of Object.keys(pools)) live.push(addressOf(await victim.add(pool)));
       const containers = await addContainers(lan, victim.host, live);
       await firewall(heir.host, 'output', 'udp dport 9 drop');
-      await third.kill();
+      await victimAgent.kill();
       await until(
         'it is forgotten',
         async () => (await heir.node.cli('forget', 'n3', '--yes')).code === 0,
@@ -156,7 +158,7 @@ describe.skipIf(blocked)('the probe before a hold-down ends', () => {
       // The routes to the forgotten member are long gone when the heir starts again.
       await agent.kill();
       await inside(heir.host, ['nft', 'delete', 'table', 'inet', 't']);
-      agent = heir.start();
+      agent = heir.node.start(...heir.options);
       const held = await until('only the blocks of the containers are held', async () => {
         const found = await holdDownsOf(agent);
         return found.blocks.length === 2 && found.answering.length === 2 && found;

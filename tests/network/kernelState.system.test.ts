@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { formCluster, startReady } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createSubnets, type Subnets, shellIn } from '../support/subnets.ts';
 import { createHome, createNode, hedgerow } from '../support/testNode.ts';
@@ -42,25 +43,19 @@ describe.skipIf(requires({ root: true, netns: true, binaries })).each(['nft', 'l
       path = `PATH=${home}/bin:${process.env['PATH']}`;
       subnets = await createSubnets(cleanup);
       const sandbox = await unitSandbox(home);
-      let token = '';
-      for (const name of ['b', 'a']) {
+      const add = async (name: string) => {
         const host = await subnets.addHost(name);
         await shellIn(
           host,
           `iptables-${backend} -P FORWARD DROP; sysctl -qw net.ipv6.conf.default.accept_dad=0`,
         );
-        const node = await createNode(
-          cleanup,
-          home,
-          name,
-          [...host.enter, ...sandbox, 'env', path],
-          '',
-        );
-        if (token === '') token = await node.init(...pools.map((pool) => `${pool},rest=1s`));
-        else await node.join(token);
-        a = { host, node, agent: node.start(...options) };
-        await a.agent.untilReady();
-      }
+        const prefix = [...host.enter, ...sandbox, 'env', path];
+        return { host, node: await createNode(cleanup, home, name, prefix, '') };
+      };
+      const hosts = [await add('b'), await add('a')] as const;
+      const words = pools.map((pool) => `${pool},rest=1s`);
+      const { started } = await formCluster(hosts, words, (each) => startReady(each, ...options));
+      a = { ...hosts[1], agent: started[1] };
       device = (await statusOf(a)).tunnel?.device ?? '';
     });
     afterAll(() => cleanup.run());

@@ -8,6 +8,7 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
 import { timing } from '../support/hostCluster.ts';
 import { type Host, type Namespace, pings } from '../support/namespaces.ts';
+import { formCluster, startReady } from '../support/processCluster.ts';
 import { createSubnets, forward, type Subnets, shellIn } from '../support/subnets.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { unitRights } from '../support/unitRights.ts';
@@ -42,18 +43,18 @@ export async function createRoutedCluster(
 ): Promise<RoutedCluster> {
   const home = createHome(cleanup);
   const subnets = await createSubnets(cleanup);
-  let token = '';
-  const add = async (name: string): Promise<Member> => {
+  const add = async (name: string) => {
     const host = await subnets.addHost(name);
     await shellIn(host, `${forward} net.ipv6.conf.default.accept_dad=0`);
     const node = await createNode(cleanup, home, name, [...host.enter, ...unitRights()], '');
-    if (token === '') token = await node.init(...pools);
-    else await node.join(token);
-    const agent = node.start(...timing, '--routes', mode);
-    await agent.untilReady();
-    return { host, node, agent };
+    return { host, node };
   };
-  return { ...subnets, home, members: [await add('a'), await add('b'), await add('c')] };
+  const hosts = [await add('a'), await add('b'), await add('c')] as const;
+  const { started } = await formCluster(hosts, pools, async (each) => ({
+    ...each,
+    agent: await startReady(each, ...timing, '--routes', mode),
+  }));
+  return { ...subnets, home, members: started };
 }
 
 /** Starts the agent again with this mode and these options. Unless the mode is `none`, waits for its first kernel round. */

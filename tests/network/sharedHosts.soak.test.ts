@@ -6,6 +6,7 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { timing } from '../support/hostCluster.ts';
 import { createLan, type Host, ip } from '../support/namespaces.ts';
+import { formCluster } from '../support/processCluster.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -33,7 +34,6 @@ describe.skipIf(blocked)('hosts that clusters share', () => {
   }
   async function cluster(name: string, pool: string, port: number): Promise<readonly Member[]> {
     const members: Member[] = [];
-    let token = '';
     for (const host of [a, b] as Host[]) {
       const reachedAt = `/ip4/${host.address}/tcp/${port}`;
       const label = `${name}-${host.address}`;
@@ -41,12 +41,9 @@ describe.skipIf(blocked)('hosts that clusters share', () => {
       // The network of its default route comes first, and only routers lead there.
       const tells = [host.address.replace('192.0.2', '203.0.113'), host.address];
       const options = tells.flatMap((address) => ['--node-address', address]);
-      const member: Member = { node, options, agent: undefined as never };
-      if (token === '') token = await node.init(pool);
-      else await node.join(token);
-      await start(member);
-      members.push(member);
+      members.push({ node, options, agent: undefined as never });
     }
+    await formCluster(members, [pool], start);
     return members;
   }
   async function routes(host: Host | undefined, start: string): Promise<readonly string[]> {

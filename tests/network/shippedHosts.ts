@@ -7,6 +7,7 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer, callCni } from '../support/cni.ts';
 import { createLan, type Host } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
+import { formCluster } from '../support/processCluster.ts';
 import {
   createHome,
   createNode,
@@ -43,17 +44,13 @@ export async function createShippedHosts(
 ): Promise<readonly ShippedHost[]> {
   const [home, lan] = [createHome(cleanup), await createLan(cleanup)];
   const hosts: ShippedHost[] = [];
-  let token: string | undefined;
   for (const [at, sandbox] of sandboxes.entries()) {
     const name = `n${at + 1}`;
     const on = await lan.addHost(name, `192.0.2.${at + 1}`);
     const { host, node } = await createShippedNode(cleanup, home, name, on, sandbox);
-    if (token === undefined) token = await node.init(...words);
-    else await node.join(token);
-    const made = shipped(host, node);
-    await made.start();
-    hosts.push(made);
+    hosts.push(shipped(host, node));
   }
+  await formCluster(hosts, words, (host) => host.start());
   return hosts;
 }
 

@@ -8,6 +8,7 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer, callCni, debianPluginDir } from '../support/cni.ts';
 import { createLan, type Host, ip, type Lan, pings } from '../support/namespaces.ts';
+import { formCluster } from '../support/processCluster.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
@@ -120,11 +121,9 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
       }
     }
     [one, two, founder, late] = members as [Member, Member, Member, Member];
-    const token = await founder.node.init('default=10.220.0.0/20');
-    await restart(founder, 'rack2');
     late.node.install(old);
-    for (const { node } of [one, two, late]) await node.join(token);
-    await Promise.all([restart(one, 'rack1'), restart(two, 'rack1'), restart(late, 'rack2')]);
+    const start = (each: Member) => restart(each, [one, two].includes(each) ? 'rack1' : 'rack2');
+    await formCluster([founder, one, two, late], ['default=10.220.0.0/20'], start, 'at once');
   }, 900_000);
   afterAll(() => cleanup.run());
 

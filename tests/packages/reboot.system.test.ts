@@ -9,6 +9,7 @@ import { createSubnets } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 import { type BareHost, createBareHost } from './bareHost.ts';
 import { builtPackage, releasePackage } from './builtPackage.ts';
+import { upCluster } from './upCluster.ts';
 
 const needs = {
   root: true,
@@ -35,8 +36,8 @@ describe.skipIf(requires(needs))('a host that boots alone', { timeout }, () => {
     };
     [host, peer] = await Promise.all([create('alder', 'docker', 'podman'), create('birch')]);
     await Promise.all([host.sh(install), peer.sh(install)]);
-    const { token } = JSON.parse(await peer.sh('hedgerow up --json'));
-    await host.sh(`hedgerow up ${token}
+    await upCluster(peer, host);
+    await host.sh(`
       for each in docker podman; do
         for name in $each stopped; do
           $each run -d --restart unless-stopped --name $name --network hedgerow busybox sleep 100000

@@ -4,8 +4,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import type { Cleanup } from '../support/cleanup.ts';
+import { createNodes, formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
 import { usageOf } from '../support/processUsage.ts';
-import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+import { createHome, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import type { Order } from './attacks/attack.ts';
 import { storedState } from './storedState.ts';
@@ -34,26 +35,11 @@ const pool = 'default=10.91.0.0/16,block=24';
 /** A cluster that has settled. */
 export async function createStand(cleanup: Cleanup): Promise<Stand> {
   const home = createHome(cleanup);
-  const first = await createNode(cleanup, home, 'a');
-  const others = [
-    await createNode(cleanup, home, 'b'),
-    await createNode(cleanup, home, 'c'),
-  ] as const;
-  const token = await first.init(pool);
-  const agents = [first.start()];
-  await agents[0]?.untilReady();
-  for (const node of others) {
-    await node.join(token);
-    agents.push(node.start());
-  }
-  await Promise.all(agents.map((agent) => agent.untilReady()));
-  const nodes = [first, ...others];
+  const nodes = await createNodes(cleanup, ['a', 'b', 'c'], home);
+  const { token, started: agents } = await formCluster(nodes, [pool], startReady, 'at once');
   const order = { targets: nodes.map(({ address }) => address), token, from: '127.0.0.66' };
   // A node can be ready before its register has moved to the guardians, which changes every database.
-  await until('all have three guardians', async () => {
-    const all = await Promise.all(agents.map((agent) => agent.status()));
-    return all.every(({ guardians }) => guardians.members.length === 3);
-  });
+  await untilGuarded(agents);
   await agreed({ agents });
   await settled({ nodes, agents });
   return { home, nodes, agents, order, idle: useOf({ agents }) };

@@ -1,7 +1,6 @@
 // Whoever steals the node that ran `init` can sign away once more all that came from it. The documented commands end that, and what
 // is signed next changes nothing.
 
-import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import {
@@ -19,7 +18,8 @@ import { signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { openState } from '../../packages/node-agent/src/store/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+import { createNodes, formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
+import { createHome, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { comeIn } from './attacks/identity.ts';
 import { createThief, messageFrame, type Thief } from './attacks/thief.ts';
@@ -32,24 +32,13 @@ let key: string;
 let thief: Thief;
 beforeAll(async () => {
   const home = createHome(cleanup);
-  nodes = await Promise.all(['a', 'b', 'c'].map((name) => createNode(cleanup, home, name)));
-  const [a, b, c] = nodes as [TestNode, TestNode, TestNode];
-  const token = await a.init('default=10.78.0.0/22,block=28');
+  nodes = await createNodes(cleanup, ['a', 'b', 'c'], home);
   key = join(home, 'authority.key');
-  renameSync(join(a.place.stateDir, 'authority.key'), key);
-  agents = [a.start()];
-  await agents[0]?.untilReady();
-  for (const node of [b, c]) {
-    await node.join(token);
-    agents.push(node.start());
-  }
-  await Promise.all(agents.map((agent) => agent.untilReady()));
+  const words = ['default=10.78.0.0/22,block=28', `--authority-key=${key}`];
+  const { token, started } = await formCluster(nodes, words, startReady, 'at once');
+  agents = [...started];
   // A plain `forget` needs the guardians of the first node.
-  for (const agent of agents)
-    await until(
-      'it has guardians',
-      async () => (await agent.status()).guardians.members.length >= 3,
-    );
+  await untilGuarded(agents);
   await until('somebody else is let in', async () => {
     const identity = await comeIn(token);
     if (identity.ok) thief = await createThief({ token, identity: identity.value });

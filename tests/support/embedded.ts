@@ -12,6 +12,7 @@ import {
   joinCluster,
 } from '@hedgerow/node-agent';
 import type { Cleanup } from './cleanup.ts';
+import type { OnePer } from './processCluster.ts';
 
 /** Pauses of milliseconds, blocks as they are needed, and no limits on how many. */
 export const quick: Partial<Tuning> = {
@@ -62,6 +63,21 @@ export async function enter(
 ): Promise<Agent> {
   must(await joinCluster({ stateDir: options.stateDir, token }));
   return start(cleanup, options);
+}
+
+/** Founds a cluster on the first name, and joins the others. Waits only for the founder to be ready. */
+export async function embedCluster<const Names extends readonly [string, ...string[]]>(
+  cleanup: Cleanup,
+  [first, ...others]: Names,
+  pools: readonly string[],
+  optionsOf: (name: string) => AgentOptions,
+): Promise<OnePer<Names, Agent>> {
+  const founder = await found(cleanup, optionsOf(first), ...pools);
+  must(await founder.untilReady());
+  const agents = [founder];
+  for (const name of others)
+    agents.push(await enter(cleanup, optionsOf(name), must(founder.createToken())));
+  return agents as OnePer<Names, Agent>;
 }
 
 /** Starts a member; `cleanup` stops it. */

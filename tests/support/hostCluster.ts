@@ -7,8 +7,9 @@ import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { AgentMap, AgentProcess } from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
 import { createLan, type Host, type Lan } from './namespaces.ts';
+import { formCluster } from './processCluster.ts';
 import { mustRun } from './run.ts';
-import { createHome, createNode, formCluster, type TestNode } from './testNode.ts';
+import { createHome, createNode, type TestNode } from './testNode.ts';
 import { until } from './until.ts';
 
 /** Longer than a busy machine keeps a live agent from a heartbeat; as short as a test can wait. */
@@ -50,10 +51,11 @@ export async function createHostCluster(
   const addHost = (): Promise<HostNode> => addNode(cleanup, home, lan, ++hosts, options);
   const members: HostNode[] = [];
   for (let count = 0; count < size; count++) members.push(await addHost());
-  await formCluster(members, ['default=10.220.0.0/20,block=28'], async (member) => {
+  const start = async (member: HostNode): Promise<void> => {
     await member.start();
     member.id = (await member.agent.untilReady()).member;
-  });
+  };
+  await formCluster(members, ['default=10.220.0.0/20,block=28'], start, 'at once');
   return { home, lan, members, addHost };
 }
 

@@ -1,8 +1,10 @@
 // A slice of a LAN on real agents: it is used up from random nodes, one more container is refused, and half of them move.
 import { expect } from 'vitest';
+import type { AgentStatus } from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
 import { addressOf, type CniAnswer, callCni } from './cni.ts';
-import { createHome, createNode, hedgerowIpam, networkOf, type TestNode } from './testNode.ts';
+import { createNodes, formCluster, numberedNames, startReady } from './processCluster.ts';
+import { hedgerowIpam, networkOf, type TestNode } from './testNode.ts';
 import { until } from './until.ts';
 
 /** A container that has an address. */
@@ -18,17 +20,9 @@ export async function startSlice(
   agents: number,
   addresses: number,
 ): Promise<readonly TestNode[]> {
-  const home = createHome(cleanup);
-  const nodes: TestNode[] = [];
-  let token = '';
-  for (let at = 0; at < agents; at += 1) {
-    const node = await createNode(cleanup, home, `n${at}`);
-    const range = `192.0.2.200-192.0.2.${199 + addresses}`;
-    if (at === 0) token = await node.init(`default=192.0.2.0/24,block=32,range=${range},rest=3s`);
-    else await node.join(token);
-    await node.start().untilReady();
-    nodes.push(node);
-  }
+  const nodes = await createNodes(cleanup, numberedNames(agents));
+  const range = `192.0.2.200-192.0.2.${199 + addresses}`;
+  await formCluster(nodes, [`default=192.0.2.0/24,block=32,range=${range},rest=3s`], startReady);
   return nodes;
 }
 
@@ -90,11 +84,7 @@ export function cniStatus({ place }: TestNode): Promise<CniAnswer> {
 /** Resolves once the node is ready, has no alarm and waits for nothing. */
 export async function untilCalm(node: TestNode): Promise<void> {
   await until(`${node.place.name} is ready and waits for nothing`, async () => {
-    const { state, waiting, alarms } = await node.json<{
-      state: string;
-      waiting: readonly unknown[];
-      alarms: readonly unknown[];
-    }>('status');
+    const { state, waiting, alarms } = await node.ask<AgentStatus>('/v1/status');
     return state === 'ready' && waiting.length + alarms.length === 0;
   });
 }

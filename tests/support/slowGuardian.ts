@@ -2,6 +2,7 @@
 
 import type { AgentProcess } from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
+import { createNodes, formCluster, startReady, untilGuarded } from './processCluster.ts';
 import { createSlowDisk, type SlowDisk } from './slowDisk.ts';
 import { createHome, createNode, type Programs, type TestNode, thisBuild } from './testNode.ts';
 import { until } from './until.ts';
@@ -24,19 +25,13 @@ export async function startSlowGuardian(
 ): Promise<SlowGuardian> {
   const home = createHome(cleanup);
   const disk = await createSlowDisk(home);
-  const first = await createNode(cleanup, home, 'alder');
-  const second = await createNode(cleanup, home, 'birch');
   const slowNode = await createNode(cleanup, home, 'cedar', disk.enter);
-  for (const node of [first, second, slowNode]) node.install(programs);
-  const token = await first.init('vpn=10.218.0.0/16,routes=none');
-  const writer = first.start();
-  await writer.untilReady();
-  for (const node of [second, slowNode]) await node.join(token);
-  const [healthy, slow] = [second.start(), slowNode.start(...slowArgs)];
-  await until('all have three guardians', async () => {
-    const all = await Promise.all([writer, healthy, slow].map((agent) => agent.status()));
-    return all.every(({ state, guardians }) => state === 'ready' && guardians.reachable === 3);
-  });
+  const nodes = [...(await createNodes(cleanup, ['alder', 'birch'], home)), slowNode] as const;
+  for (const node of nodes) node.install(programs);
+  const start = (node: TestNode) => startReady(node, ...(node === slowNode ? slowArgs : []));
+  const { started } = await formCluster(nodes, ['vpn=10.218.0.0/16,routes=none'], start, 'at once');
+  await untilGuarded(started);
+  const [writer, healthy, slow] = started;
   const write = (name: string): Promise<unknown> =>
     writer.ask('/v1/durable', { name, pools: ['vpn'] });
   await until('a first write succeeds', () => write('first'));

@@ -5,7 +5,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type AgentPlace, type AgentProcess, type Prefix, startAgent } from './agentProcess.ts';
+import {
+  type AgentPlace,
+  type AgentProcess,
+  askSocket,
+  type Prefix,
+  startAgent,
+} from './agentProcess.ts';
 import type { Cleanup } from './cleanup.ts';
 import { type CniAnswer, callCni } from './cni.ts';
 import { freePort } from './freePort.ts';
@@ -54,8 +60,9 @@ export interface TestNode {
   cli(...words: readonly string[]): Promise<Ran>;
   /** Like `cli` with `--json`; rejects when it fails. */
   json<T>(...words: readonly string[]): Promise<T>;
-  /** Makes a cluster of these pools; resolves to the join token. */
-  /** `words`: pools, and options as `--name=value`. */
+  /** A GET of the running agent's local API. Poll with this: it starts no program. */
+  ask<T>(path: string): Promise<T>;
+  /** Founds a cluster, and resolves to the join token. `words` are pools, and options as `--name=value`. */
   init(...words: readonly string[]): Promise<string>;
   join(token: string): Promise<void>;
   start(...args: readonly string[]): AgentProcess;
@@ -92,6 +99,7 @@ export async function createNode(
     async json(...words) {
       return JSON.parse((await mustRun(hedgerow, [...words, ...where, '--json'])).stdout);
     },
+    ask: (path) => askSocket(place, path, undefined),
     async init(...words) {
       const flags = words.flatMap((word) => (word.startsWith('--') ? [word] : ['--pool', word]));
       const [command = hedgerow, ...rest] = [...prefix, hedgerow, 'init'];
@@ -119,22 +127,6 @@ export async function createNode(
       return callCni({ plugin: hedgerowIpam, verb, containerId, config });
     },
   };
-}
-
-/**
- * Founds a cluster on the first host with `words` for `init`, joins the others, and starts all. `start` resolves when
- * the host's agent is ready.
- */
-export async function formCluster<Host extends { readonly node: TestNode }>(
-  [first, ...others]: readonly Host[],
-  words: readonly string[],
-  start: (host: Host) => Promise<unknown>,
-): Promise<void> {
-  if (first === undefined) throw new Error('a cluster needs a host');
-  const token = await first.node.init(...words);
-  await start(first);
-  for (const { node } of others) await node.join(token);
-  await Promise.all(others.map((host) => start(host)));
 }
 
 /** A network configuration as runtimes hand it to an IPAM plugin. */

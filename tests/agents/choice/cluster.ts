@@ -6,7 +6,13 @@ import type { PoolReport } from '@hedgerow/node-agent';
 import { startDriver } from '../../../packages/node-agent/src/integrations/docker/driver.ts';
 import type { AgentProcess } from '../../support/agentProcess.ts';
 import type { Cleanup } from '../../support/cleanup.ts';
-import { createHome, createNode, type TestNode } from '../../support/testNode.ts';
+import {
+  createNodes,
+  formCluster,
+  numberedNames,
+  untilGuarded,
+} from '../../support/processCluster.ts';
+import { createHome, type TestNode } from '../../support/testNode.ts';
 import { until } from '../../support/until.ts';
 import { driverSocket, type Network } from './callers.ts';
 import { chainsOf, type TestPool } from './pools.ts';
@@ -18,23 +24,18 @@ const silent = { debug() {}, info() {}, warn() {}, error() {} };
 
 export async function startCluster(cleanup: Cleanup): Promise<Cluster> {
   const home = createHome(cleanup);
-  const cluster: Cluster[number][] = [];
-  let token = '';
-  for (let at = 0; at < nodeCount; at++) {
-    const node = await createNode(cleanup, home, `n${at}`);
-    if (at === 0) token = await node.init('default=10.230.0.0/20');
-    else await node.join(token);
+  const nodes = await createNodes(cleanup, numberedNames(nodeCount), home);
+  const { started } = await formCluster(nodes, ['default=10.230.0.0/20'], async (node) => {
     const agent = node.start();
     await agent.untilReady(200_000);
     const places = { ...node.place, socket: driverSocket(node), engine: join(home, 'no-engine') };
     const driver = await startDriver({ ...places, lookMs: 3_600_000, log: silent });
     if (!driver.ok) throw new Error(driver.error.message);
-    cleanup.add(`driver ${at}`, () => driver.value.close());
-    cluster.push({ node, agent });
-  }
-  for (const { agent } of cluster)
-    await until('there are guardians', async () => (await agent.status()).guardians.reachable > 2);
-  return cluster;
+    cleanup.add(`driver ${node.place.name}`, () => driver.value.close());
+    return { node, agent };
+  });
+  await untilGuarded(started.map(({ agent }) => agent));
+  return started;
 }
 
 /** Runs a command on the founder, and waits until every node reports the pool as the founder does. */
