@@ -107,9 +107,11 @@ it('runs no install script, and has the licences of what it bundles', () => {
   for (const name of ['libp2p', 'yjs']) expect(licences).toContain(`\n${name} `);
 });
 
-it("has a README with the guide's example, and a bill of materials", () => {
+it("has a README with the guide's example, the guide that it names, and a bill of materials", () => {
   const read = (path: string) => readFileSync(join(project, 'node_modules/hedgerow', path), 'utf8');
   expect(read('README.md')).toContain(example);
+  const [, guide = ''] = /`(\S+\.md)`/.exec(read('README.md')) ?? [];
+  expect(read(guide)).toContain(example);
   const { components } = JSON.parse(read('dist/npm/library/sbom.cdx.json'));
   for (const name of ['libp2p', '%40libp2p/noise', 'yjs'])
     expect(components).toContainEqual(

@@ -14,6 +14,7 @@ import { installEnvironment } from '../../setup/environment.mjs';
 import { root } from '../../setup/paths.mjs';
 import { quiet } from '../../setup/progress.mjs';
 import { fetchNode } from '../../setup/tools.mjs';
+import { layDocs } from '../contents/docs.ts';
 import { layNpmLibrary } from '../contents/npmLibrary.ts';
 import { layNpmPayload } from '../contents/npmPayload.ts';
 import { builtProgram } from '../contents/payload.ts';
@@ -41,6 +42,7 @@ export async function packLibrary(out: string): Promise<string> {
   const work = mkdtempSync(join(out, '.library-'));
   try {
     await layPackage(work, { engines });
+    layDocs(join(work, 'dist/npm'));
     const [packed = ''] = await npmPack([work], work);
     renameSync(packed, file);
     return file;
