@@ -92,7 +92,7 @@ it('keeps the address of a VM on every node, and says why it cannot', async () =
   );
   expect((await add(alder, 'web-1')).ok).toBe(true);
 
-  const drop = [...wordsAfter('on any node:').slice(0, -1), address];
+  const drop = [...wordsAfter('on any host:').slice(0, -1), address];
   expect(await alder.json(...drop)).toEqual({ address, pool: 'vms', wasInUse: true });
   expect(await alder.cli(...drop)).toMatchObject({
     code: 1,

@@ -75,9 +75,9 @@ export async function runProcedure(
   if (steps.length !== 5) throw new Error(`The page has ${steps.length} steps, and this runs 5.`);
   for (const node of nodes) for (const step of steps.slice(0, 2)) await perform(node, step);
   const meant: Readonly<Record<string, readonly TestNode[]>> = {
-    'every node': nodes,
-    'one node': nodes.slice(0, 1),
-    'every other node': nodes.slice(1),
+    'every host': nodes,
+    'one host': nodes.slice(0, 1),
+    'every other host': nodes.slice(1),
   };
   for (const step of steps.slice(2))
     for (const node of meant[step.on] ?? []) await perform(node, step);

@@ -67,7 +67,7 @@ const released: Readonly<Record<string, readonly string[]>> = {
   'how-to/membership.md#forget-dead-members-automatically': ['--forget-after'],
   'how-to/membership.md#operators': ['--role'],
   'how-to/membership.md#replace-a-dead-host': ['hedgerow up', 'hedgerow forget'],
-  'how-to/names.md#limits': ['64 members'],
+  'how-to/names.md#limits': ['64 hosts'],
   'how-to/pools.md#a-pool-that-overlaps-a-host-network': ['another prefix'],
   'how-to/pools.md#give-each-rack-its-own-pool': ['zone='],
   'how-to/pools.md#keep-a-vms-address-when-it-moves': ['sticky='],
