@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type AgentKey, createKey, loadKey, writeKey } from '../identity/keys/index.ts';
-import { removeDrafts, removeDurably, renameDurably } from '../support/disk.ts';
+import { asidePath, removeDrafts, removeDurably, renameDurably } from '../support/disk.ts';
 import { namesIn } from '../support/files.ts';
 import { createStore } from './createStore.ts';
+import { finishInterruptedClose } from './interruptedClose.ts';
 import { checkStateDirectory, checkStatePath, prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath, openStore, type StoreOptions } from './store.ts';
 import type { NewStore, Store } from './types.ts';
@@ -37,7 +38,8 @@ export function draftKeyPath(directory: string, member: MemberId): string {
  * Refuses a directory that has a key or a database, and a path that is no directory. Codes: `state-used`, `state-io`.
  */
 export function checkUnused(directory: string): Result<void> {
-  const used = [keyPath(directory), databasePath(directory)].find((path) => existsSync(path));
+  const database = databasePath(directory);
+  const used = [keyPath(directory), database, asidePath(database)].find((path) => existsSync(path));
   if (used === undefined) return checkStatePath(directory);
   return refuse(
     'state-used',
@@ -73,6 +75,8 @@ export function openState(directory: string, options: StoreOptions = {}): Result
   if (!checked.ok) return checked;
   const dropped = dropUsedKey(directory);
   if (!dropped.ok) return dropped;
+  const finished = finishInterruptedClose(directory);
+  if (!finished.ok) return finished;
   const whole = checkWhole(directory);
   if (!whole.ok) return whole;
   const store = openStore(directory, options);

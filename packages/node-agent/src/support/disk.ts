@@ -134,9 +134,14 @@ export function keepDiskSpace(path: string, head: Uint8Array, mayRemove: () => v
   }
 }
 
+/** The name of a file during `whileRenamed`. */
+export function asidePath(path: string): string {
+  return `${path}.aside`;
+}
+
 /** Calls `work` while the file is named `PATH.aside`, where a crash in that moment leaves it. */
 export function whileRenamed(path: string, work: () => void): void {
-  const aside = `${path}.aside`;
+  const aside = asidePath(path);
   renameSync(path, aside);
   try {
     work();

@@ -1,0 +1,57 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { must } from '@hedgerow/core';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { checkUnused, createState, databasePath, keyPath, openState } from './index.ts';
+import { codeOf, contents, key, TestStores } from './testStores.ts';
+
+let stores: TestStores;
+let path: string;
+beforeEach(() => {
+  stores = new TestStores();
+  path = databasePath(stores.directory);
+  must(createState(stores.directory, key, contents));
+});
+afterEach(() => stores.end());
+
+it('keeps all writes after a process that lost its lock was killed while closing', () => {
+  const second = stores.childArguments(`
+    process.getBuiltinModule('node:child_process').spawnSync = () => ({ status: null });
+    openStore(directory).value.close();
+    openStore(directory).value.putNotes({ second: 'in the log' });
+    process.kill(process.pid, 'SIGKILL');
+  `);
+  const first = stores.childArguments(`
+    const opened = openStore(directory).value;
+    opened.putNotes({ first: 'merged' });
+    process.getBuiltinModule('node:fs').readFileSync(${JSON.stringify(path)});
+    process.getBuiltinModule('node:child_process').spawnSync(process.execPath, ${JSON.stringify(second)});
+    process.getBuiltinModule('node:sqlite').DatabaseSync.prototype.close = () => process.kill(process.pid, 'SIGKILL');
+    opened.close();
+  `);
+  expect(spawnSync(process.execPath, first).signal).toBe('SIGKILL');
+  expect(existsSync(path)).toBe(false);
+
+  const { store } = must(openState(stores.directory));
+  stores.keep(store);
+  expect([must(store.note('first')), must(store.note('second'))]).toEqual(['merged', 'in the log']);
+});
+
+it('leaves the renamed database to the holder of the lock', () => {
+  stores.open();
+  renameSync(path, `${path}.aside`);
+  expect(codeOf(openState(stores.directory))).toBe('storage-busy');
+  expect(existsSync(path)).toBe(false);
+});
+
+it('never replaces a database', () => {
+  writeFileSync(`${path}.aside`, 'outdated');
+  stores.keep(must(openState(stores.directory)).store);
+  expect(existsSync(`${path}.aside`)).toBe(true);
+});
+
+it('does not take the directory for a new one, even without the key', () => {
+  renameSync(path, `${path}.aside`);
+  rmSync(keyPath(stores.directory));
+  expect(codeOf(checkUnused(stores.directory))).toBe('state-used');
+});
