@@ -25,6 +25,7 @@ async function printed({
   more = {} as Partial<Status>,
   isVerbose = false,
   names = [] as string[],
+  env = {},
 }): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'hg-outage-'));
   if (hasKey) writeFileSync(authorityKeyPath(folder), '');
@@ -54,7 +55,7 @@ async function printed({
     nodes: members,
     ...more,
   } as unknown as Status;
-  const caller = { config: { run: folder, state: folder } } as Caller;
+  const caller = { config: { run: folder, state: folder }, io: { env } } as Caller;
   const recovery = await stepsToShow(caller, status, isVerbose);
   return healthText({ ...status, recovery }, false, isVerbose).join('\n');
 }
@@ -119,3 +120,14 @@ test('no removal is offered for a host that answers, or beside an alarm', async 
   const alarms = [alarm('revoked', 'revoked', {})];
   expect(await printed({ more: { alarms } })).not.toContain('forget h2');
 });
+
+test.each([false, true])(
+  'a pod advises no start of a deleted Node (verbose: %s)',
+  async (isVerbose) => {
+    const env = { KUBERNETES_SERVICE_HOST: '10.96.0.1' };
+    const text = await printed({ count: 3, plan: ['reconnect', 'forget'], env, isVerbose });
+    expect(text).toMatch(
+      /deleted, skip.*kubectl events.*Otherwise: Start h2.*Risk.*hedgerow forget h2$/s,
+    );
+  },
+);

@@ -2,7 +2,7 @@
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
-import { isOutage, outageRoster, outageSteps } from '../wording/outageSteps.ts';
+import { isOutage, outageRoster, outageSteps, stepsIn } from '../wording/outageSteps.ts';
 import { chooseRemovals, mostHosts, type Removals, type Roster } from '../wording/removals.ts';
 import type { Caller } from './commands/types.ts';
 import { forceKeyPath } from './forgetAdvice.ts';
@@ -13,6 +13,14 @@ export async function stepsToShow(
   caller: Caller,
   status: Status,
   isVerbose = false,
+): Promise<readonly RecoveryStatus[]> {
+  return stepsIn(caller.io.env, await chooseSteps(caller, status, isVerbose));
+}
+
+async function chooseSteps(
+  caller: Caller,
+  status: Status,
+  isVerbose: boolean,
 ): Promise<readonly RecoveryStatus[]> {
   const { recovery: plan = [] } = status;
   if (!isOutage(status)) return plan;

@@ -132,6 +132,21 @@ function removalStep(
   };
 }
 
+/** A deleted Node cannot be started, and only the manager knows which Nodes exist. */
+const unlessDeleted =
+  'If the Node was deleted, skip this step: `kubectl events --types Warning --namespace default` shows whether it needs a command. Otherwise:';
+
+/** Adapts the steps to Kubernetes, if this is the environment of a pod. */
+export function stepsIn(
+  env: Readonly<Record<string, string | undefined>>,
+  steps: readonly RecoveryStatus[],
+): readonly RecoveryStatus[] {
+  if (!env['KUBERNETES_SERVICE_HOST']) return steps;
+  return steps.map((step) =>
+    step.action === 'reconnect' ? { ...step, summary: `${unlessDeleted} ${step.summary}` } : step,
+  );
+}
+
 /** Follows the steps that `harmlessSteps` returns. */
 export const furtherSteps =
   'If that fails, read all recovery steps and their risks: hedgerow status --verbose';

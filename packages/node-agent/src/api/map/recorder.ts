@@ -5,7 +5,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberReport } from '../../contract/members.ts';
 import type { RecoveryStatus, Status } from '../../contract/status.ts';
-import { outageRoster, outageSteps } from '../../wording/outageSteps.ts';
+import { outageRoster, outageSteps, stepsIn } from '../../wording/outageSteps.ts';
 import { chooseRemovals } from '../../wording/removals.ts';
 import type { AgentHandle } from '../handle.ts';
 import { difference, History } from './history.ts';
@@ -122,7 +122,8 @@ export class Recorder {
   #status(): Omit<Snapshot, 'pools' | 'pieces'> {
     const status = this.#agent.status();
     const members = this.#agent.members();
-    return statusTables({ ...status, recovery: this.#steps(status, members) }, members, Date.now());
+    const recovery = stepsIn(process.env, this.#steps(status, members));
+    return statusTables({ ...status, recovery }, members, Date.now());
   }
 
   /** The steps that `hedgerow status` would print. */
