@@ -1,7 +1,7 @@
 /** The pinned blocks of the shown pool, in the words of `hedgerow status`. */
 import type { PinRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { listed, plural } from '../../src/support/text.ts';
-import { pinLines } from '../../src/wording/pins.ts';
+import { pinAdvice } from '../../src/wording/pins.ts';
 import { nameOf } from '../words/names.ts';
 
 /** The pins of more other hosts than this are folded away at first. */
@@ -20,7 +20,9 @@ export function Pins({ snapshot, pool }: { readonly snapshot: Snapshot; readonly
       <h2>Pinned blocks</h2>
       {pins
         .filter((pin) => !isOfPeer(pin))
-        .flatMap((pin) => linesOf(pin).map((line) => <p key={pin.member + line}>{line}</p>))}
+        .map((pin) => (
+          <Pin key={pin.member} pin={pin} />
+        ))}
       {ofPeers.length > 0 && (
         <details open={ofPeers.length <= mostUnfolded}>
           <summary>Pinned by {plural(ofPeers.length, 'other host')}</summary>
@@ -35,9 +37,19 @@ export function Pins({ snapshot, pool }: { readonly snapshot: Snapshot; readonly
   );
 }
 
-function linesOf(pin: PinRow): readonly string[] {
-  if ('command' in pin) return pinLines(pin);
-  return [`This host can use these addresses even if it boots alone: ${prefixesOf(pin)}`];
+function Pin({ pin }: { readonly pin: PinRow }) {
+  if (!('command' in pin))
+    return <p>This host can use these addresses even if it boots alone: {prefixesOf(pin)}</p>;
+  const { cause, remedy, risk } = pinAdvice(pin);
+  return (
+    <>
+      <p>{cause}</p>
+      <p>
+        {remedy} <kbd>{pin.command}</kbd>
+      </p>
+      <p class="risk">Risk: {risk}</p>
+    </>
+  );
 }
 
 function prefixesOf({ blocks }: PinRow): string {

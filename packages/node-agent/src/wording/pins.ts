@@ -5,18 +5,28 @@ import { listed, shortId } from '../support/text.ts';
 /** The most blocks to list for one member. */
 const maxListed = 4;
 
-/** Three lines: which blocks the member pins, how to get them back, and the risk of that. */
-export function pinLines({ member, name, blocks, command }: PinStatus): readonly string[] {
+/** Says which blocks the member pins, how to get them back, and the risk of that. */
+export function pinAdvice({
+  member,
+  name,
+  blocks,
+}: PinStatus): Readonly<Record<'cause' | 'remedy' | 'risk', string>> {
   const prefixes = blocks.map(({ prefix }) => prefix);
   // A replacement can have the same name, and may be the host that prints this.
   const who = name
     ? `An earlier host named ${name} (${shortId(member)})`
     : `The host ${shortId(member)}`;
-  return [
-    `${who} was forgotten, and these addresses stay unused in case it boots again: ${listed(prefixes, maxListed)}`,
-    `If its disk will never boot again, reuse them with: ${command}`,
-    'Risk: If it boots after that, two containers can get the same address.',
-  ];
+  return {
+    cause: `${who} was forgotten, and these addresses stay unused in case it boots again: ${listed(prefixes, maxListed)}`,
+    remedy: 'If its disk will never boot again, reuse them with:',
+    risk: 'If it boots after that, two containers can get the same address.',
+  };
+}
+
+/** The advice and its command as three lines. */
+export function pinLines(pin: PinStatus): readonly string[] {
+  const { cause, remedy, risk } = pinAdvice(pin);
+  return [cause, `${remedy} ${pin.command}`, `Risk: ${risk}`];
 }
 
 /** The paragraph of `status`. Empty if no forgotten member pins a block. */
