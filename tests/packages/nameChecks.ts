@@ -72,6 +72,7 @@ export async function checkSearchOrder(host: BareHost): Promise<void> {
     `for start in $(seq 8); do ${both} busybox ping -c 1 -W 1 cache | grep '^PING'; done`,
   );
   expect(answers.match(/[\d.]+(?=\))/g)).toEqual(Array(8).fill(own));
+  await checkFallback(host);
   await host.sh('systemctl stop hedgerow-dns');
   for (const run of [
     both,
@@ -81,6 +82,21 @@ export async function checkSearchOrder(host: BareHost): Promise<void> {
     await expectOutput(host, `${run} busybox ping -c 1 -W 1 nas`, 'PING nas (192.0.2.7)');
   await host.sh(`systemctl start hedgerow-dns; systemctl stop lan-dns; cat resolv.saved >/etc/resolv.conf
     podman rm -f -t 0 own; podman network rm inner; docker rm -f cache; rm resolv.saved`);
+}
+
+/** While `own` is stopped, its name leads to our domain. `status` warns of that, and a search list prevents it. */
+async function checkFallback(host: BareHost): Promise<void> {
+  const run = 'podman run -d --network inner --network hedgerow';
+  await host.sh(
+    `${run} --name guarded --dns-search dns.podman ${serve}; ${run} --name exposed ${serve}`,
+  );
+  await expectOutput(host, 'hedgerow status', 'in exposed, "cache" may lead to');
+  await host.sh('podman stop -t 0 own');
+  await expectOutput(host, `podman exec exposed ${fetchFrom('cache')}`, 'shared');
+  await expectOutput(host, `podman exec guarded ${fetchFrom('cache')}`, 'bad address');
+  await expectOutput(host, `podman exec guarded ${fetchFrom('cache.hedgerow.internal')}`, 'shared');
+  expect((await host.sh('hedgerow status')).match(/in \w+(?=, "cache")/g)).toEqual(['in exposed']);
+  await host.sh('podman rm -f -t 0 guarded exposed');
 }
 
 /** `doctor` resolves running containers, also one with its default route on docker0, and names what keeps them from it. */

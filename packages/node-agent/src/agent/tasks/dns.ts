@@ -16,6 +16,11 @@ import type { MemberRecords } from '../../host/dns/copies.ts';
 import { type DockerContainer, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
 import { recordsOf } from '../../host/dns/names.ts';
+import {
+  type Attached,
+  type PodmanClient,
+  readPodmanClients,
+} from '../../host/dns/podmanClients.ts';
 import { prunePodmanLabels } from '../../host/dns/podmanLabels.ts';
 import { detach, reportBug } from '../../support/bugs.ts';
 import { Pace } from '../../support/pace.ts';
@@ -40,6 +45,8 @@ const pauseMs = { read: 350, write: 1000 };
  * this only makes up for a missed event.
  */
 const refreshMs = 120_000;
+/** How often the agent reads the names on Podman's own networks, of which no driver tells it. */
+const podmanMs = 5000;
 /** The delay before a failed update of the DNS names is retried. */
 const retryMs = 5000;
 /**
@@ -71,9 +78,12 @@ class NameService {
     this.#read();
     this.#write();
   });
+  readonly #podmanPoll = every(podmanMs, () => this.#readPodman());
   readonly #warnings: Record<Job, readonly Condition[]> = { read: [], write: [] };
   #table: NameTable | undefined;
   #containers: readonly DockerContainer[] = [];
+  #attached: readonly Attached[] = [];
+  #podmanClients: readonly PodmanClient[] = [];
   #isConnecting = true;
   #isRunning = false;
   /** dnsmasq starts with the first hosts file, which must wait for the rules that close its port to other machines. */
@@ -108,6 +118,7 @@ class NameService {
     this.#read();
     this.#write();
     this.#refresh.start();
+    this.#podmanPoll.start();
     Promise.resolve(this.#parts.routes?.firewallWritten)
       .then(() => {
         this.#mayServe = true;
@@ -122,7 +133,8 @@ class NameService {
 
   stop(): void {
     this.#isRunning = false;
-    for (const part of [this.#refresh, this.#exchange, ...this.#watches]) part.stop();
+    for (const part of [this.#refresh, this.#podmanPoll, this.#exchange, ...this.#watches])
+      part.stop();
     // Clear all DNS names if this node has departed, because `leave` removes the rules that keep other machines from
     // querying dnsmasq.
     const { env, state } = this.#parts;
@@ -182,16 +194,28 @@ class NameService {
     const rows = await this.#parts.runDirectory.listAddresses();
     const place = placeOf(this.#parts);
     const isInPool = (address: string): boolean => ownerOf(this.#parts, address) !== undefined;
-    const { list, projects, containers, isPending, warnings } = localNames(place, rows, isInPool);
+    const { list, projects, containers, attached, isPending, warnings } = localNames(
+      place,
+      rows,
+      isInPool,
+    );
     this.#exchange.publish(list, projects);
     if (!isDeepStrictEqual(containers, this.#containers)) this.#write();
     this.#containers = containers;
+    this.#attached = attached;
+    this.#readPodman();
     if (isPending) setTimeout(this.#read, retryMs).unref();
     prunePodmanLabels(
       place.root,
       rows.map(({ container }) => container),
     );
     return warnings;
+  }
+
+  #readPodman(): void {
+    const clients = readPodmanClients(this.#attached, this.#podmanClients);
+    if (!isDeepStrictEqual(clients, this.#podmanClients)) this.#write();
+    this.#podmanClients = clients;
   }
 
   #updateMembers(): readonly Condition[] {
@@ -211,6 +235,7 @@ class NameService {
       claims: this.#claims(),
       received: this.#exchange.takeClaims(),
       containers: this.#containers,
+      podmanClients: this.#podmanClients,
       self: state.member,
       copiesBefore: this.#table?.copies ?? new Map(),
       servedBefore: this.#table?.served ?? this.#servedAtStart(),

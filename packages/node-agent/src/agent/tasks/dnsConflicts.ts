@@ -5,6 +5,7 @@ import type { NameClaim, Settlement } from '../../host/dns/claims.ts';
 import type { Copies } from '../../host/dns/copies.ts';
 import { type NameRecord, noProject } from '../../host/dns/names.ts';
 import type { Ambiguity } from '../../host/dns/plainNames.ts';
+import type { Fallback } from '../../host/dns/podmanClients.ts';
 
 /** The most warnings of one kind. `hedgerow names` shows all withheld names. */
 const mostWarnings = 8;
@@ -86,6 +87,11 @@ export function ambiguityWarnings(
 
 function isOwnService({ client, meant }: Pick<Ambiguity, 'client' | 'meant'>): boolean {
   return client.project !== noProject && client.project === meant.project;
+}
+
+/** Warns of the plain names that lead a Podman container to another project while its own service is stopped. */
+export function fallbackWarnings(fallbacks: readonly Fallback[]): readonly Condition[] {
+  return fallbacks.slice(0, mostWarnings).map((each) => warning('dns-conflict', 'hidden', each));
 }
 
 /** Returns one warning for each stateful service that runs on several reachable hosts. */

@@ -26,6 +26,7 @@ import {
   withinLimits,
 } from '../../host/dns/names.ts';
 import { addressesOf } from '../../host/dns/plainNames.ts';
+import type { Attached } from '../../host/dns/podmanClients.ts';
 import { readPodmanLabels, readPodmanTraits } from '../../host/dns/podmanLabels.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 
@@ -45,6 +46,8 @@ export interface LocalNames {
   /** Undefined while the Docker driver is that of 0.3.0. */
   readonly projects: readonly Project[] | undefined;
   readonly containers: readonly DockerContainer[];
+  /** The named containers of other runtimes than Docker. */
+  readonly attached: readonly Attached[];
   /** True while the labels of a Podman container are awaited. */
   readonly isPending: boolean;
   /** Warnings about the omitted names. */
@@ -56,6 +59,7 @@ interface Named extends Partial<Traits> {
   readonly project: string;
   readonly names: readonly string[];
   readonly isPending?: true;
+  readonly identity?: Pick<Attached, 'id' | 'name'> | undefined;
 }
 
 /** The most projects, and the most names of stopped containers, that a list has beyond those of running containers. */
@@ -86,7 +90,11 @@ export function localNames(
   if (invalid) warnings.push(warning('dns-incomplete', 'invalid', { name: invalid[0] }));
   if (list.size < all.size)
     warnings.push(warning('dns-incomplete', 'names', { count: all.size, limit: list.size }));
-  return { list, projects, containers, isPending: named.some((each) => each.isPending), warnings };
+  const attached = named.flatMap(({ identity, project, address }) =>
+    identity ? { ...identity, project, address } : [],
+  );
+  const isPending = named.some((each) => each.isPending);
+  return { list, projects, containers, attached, isPending, warnings };
 }
 
 function namedIn(
@@ -113,7 +121,8 @@ function namedIn(
       const own = pod === undefined ? [] : [fromDisplayName(pod)];
       const aliases = aliasesOf(nodeFiles, place, { network, containerId: container, ifname });
       const traits = aliases.length > 0 ? readPodmanTraits(place.root, container) : undefined;
-      return [{ address, ...traits, ...withProject(labels, [...own, ...aliases]) }];
+      const identity = pod === undefined ? undefined : { id: container, name: pod };
+      return [{ address, identity, ...traits, ...withProject(labels, [...own, ...aliases]) }];
     },
   );
 }

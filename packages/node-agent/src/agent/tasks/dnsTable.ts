@@ -19,7 +19,13 @@ import {
   servedRecords,
 } from '../../host/dns/names.ts';
 import { ambiguitiesIn, type Published } from '../../host/dns/plainNames.ts';
-import { ambiguityWarnings, conflictWarnings, copyWarnings } from './dnsConflicts.ts';
+import { fallbacksOf, type PodmanClient } from '../../host/dns/podmanClients.ts';
+import {
+  ambiguityWarnings,
+  conflictWarnings,
+  copyWarnings,
+  fallbackWarnings,
+} from './dnsConflicts.ts';
 
 interface Inputs extends CopyFacts {
   /** The claims of the previous table. */
@@ -28,6 +34,7 @@ interface Inputs extends CopyFacts {
   readonly received: readonly NameClaim[];
   /** This host's Docker containers. */
   readonly containers: readonly DockerContainer[];
+  readonly podmanClients?: readonly PodmanClient[];
   isInPool(address: string): boolean;
   hostOf(member: MemberId): string;
 }
@@ -80,16 +87,15 @@ export function nameTable(inputs: Inputs): NameTable {
     ]),
   );
   const served = servedRecords(chosen, inputs.isReachable);
-  const ambiguities = ambiguitiesIn(inputs.containers, {
-    isInPool: inputs.isInPool,
-    published: lookupIn(served, byMember),
-  });
+  const published = lookupIn(served, byMember);
+  const ambiguities = ambiguitiesIn(inputs.containers, { isInPool: inputs.isInPool, published });
   const records = [...undisputed.values()].flat();
   const [count, limit] = [records.length, dnsLimits.records];
   const warnings = [
     ...(count > limit ? [warning('dns-incomplete', 'records', { count, limit })] : []),
     ...conflictWarnings({ withheld, passed }, records, hostOf),
     ...ambiguityWarnings(ambiguities, withheld),
+    ...fallbackWarnings(fallbacksOf(inputs.podmanClients ?? [], published)),
     ...copyWarnings(copies, hostOf),
   ];
   const rowsOf = ([member, own]: [MemberId, MemberNames]): DnsName[] => {

@@ -1,0 +1,58 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { fallbacksOf, type PodmanClient, readPodmanClients } from './podmanClients.ts';
+
+const app = { id: 'a1', name: 'wiki_app', project: 'wiki', address: '10.0.0.3' };
+const shopDb = { project: 'shop', address: '10.0.1.1' };
+const resolvConf = 'storage/overlay-containers/a1/userdata/resolv.conf';
+let root: string;
+let clients: readonly PodmanClient[];
+
+function write(path: string, text: string): void {
+  mkdirSync(dirname(`${root}/${path}`), { recursive: true });
+  writeFileSync(`${root}/${path}`, text);
+}
+
+function look(db = shopDb, attached = [app]): ReturnType<typeof fallbacksOf> {
+  clients = readPodmanClients(attached, clients, root);
+  return fallbacksOf(clients, (name) => (name === 'db' ? [db] : []));
+}
+
+describe.each([
+  [
+    'networks/aardvark-dns/wiki',
+    '10.89.0.1\na1 10.89.0.3  wiki_app,app\n',
+    'd1 10.89.0.2  wiki_db,db\n',
+  ],
+  ['cni/dnsname/wiki/addnhosts', '10.89.0.3\twiki_app\tapp\n', '10.89.0.2\twiki_db\tdb\n'],
+])('a private db in %s', (path, withoutDb, dbLine) => {
+  beforeEach(() => {
+    root = mkdtempSync(`${tmpdir()}/podman-`);
+    clients = [];
+    write(resolvConf, 'search dns.podman hedgerow.internal\n');
+    write(path, withoutDb + dbLine);
+  });
+  afterEach(() => rmSync(root, { recursive: true }));
+
+  it("is reported beside another project's, also once it stops, until the client ends", () => {
+    const found = [{ name: 'db', client: 'wiki_app', container: 'wiki_db' }];
+    expect(look()).toEqual(found);
+    write(path, withoutDb);
+    expect(look()).toEqual(found);
+    expect(look(shopDb, [])).toEqual([]);
+  });
+
+  it('is not reported if our domain leads to the same project or container', () => {
+    expect(look({ ...shopDb, project: 'wiki' })).toEqual([]);
+    const db = { id: 'd1', name: 'wiki_db', project: '', address: '10.0.0.2' };
+    expect(look(db, [app, db])).toEqual([]);
+  });
+
+  it('is not reported for a client with its own search list, or on another network', () => {
+    expect(look(shopDb, [{ ...app, name: 'blog_app' }])).toEqual([]);
+    write(resolvConf, 'search dns.podman\n');
+    expect(look()).toEqual([]);
+  });
+});

@@ -1,0 +1,114 @@
+/**
+ * Finds the Podman containers for which a plain name, such as `db`, has two meanings. Podman answers from the client's
+ * own networks, but while the container there is stopped, the client's search list leads on to our domain.
+ */
+/// <reference lib="es2024.collection" />
+import { dnsDomain } from '@hedgerow/core/internal/podNames';
+import { namesIn, textOrEmpty } from '../../support/files.ts';
+import { noProject } from './names.ts';
+import type { Surroundings } from './plainNames.ts';
+
+/** One address of a container on our networks that may be Podman's. */
+export interface Attached {
+  readonly id: string;
+  readonly name: string;
+  readonly project: string;
+  readonly address: string;
+}
+
+/** A container on a network of Podman's own. */
+interface Neighbour {
+  readonly container: string;
+  /** Its addresses on our networks. */
+  readonly addresses: readonly string[];
+}
+
+/** A container that is on our network and on one of Podman's, and searches our domain. */
+export interface PodmanClient extends Attached {
+  /** The other containers on its own networks, by each of their names. */
+  readonly neighbours: ReadonlyMap<string, Neighbour>;
+}
+
+/** The running containers of one network, each as its name followed by its aliases. */
+type Network = readonly (readonly string[])[];
+
+/** The most names to remember for one client, beside which any number of containers may come and go. */
+const mostRemembered = 1_000;
+
+/** Reads the clients from Podman's run directory. Podman lists no stopped neighbours, so those are kept from `previous`. */
+export function readPodmanClients(
+  attached: readonly Attached[],
+  previous: readonly PodmanClient[],
+  root = '/run/containers',
+): readonly PodmanClient[] {
+  if (attached.length === 0) return [];
+  const networks = [...aardvarkNetworks(root), ...dnsnameNetworks(root)];
+  const byName = Map.groupBy(attached, ({ name }) => name);
+  return [...byName.values()].flatMap(([client]) => {
+    if (client === undefined) return [];
+    const visible = networks.filter((all) => all.some(([name]) => name === client.name)).flat();
+    const known = previous.find(({ id }) => id === client.id);
+    if (known === undefined && (visible.length === 0 || !searchesDomain(root, client.id)))
+      return [];
+    const neighbours = new Map([...(known?.neighbours ?? [])].slice(-mostRemembered));
+    for (const names of visible) {
+      const [container = ''] = names;
+      if (container === client.name) continue;
+      const addresses = byName.get(container)?.map(({ address }) => address) ?? [];
+      for (const name of names) neighbours.set(name.toLowerCase(), { container, addresses });
+    }
+    return { ...client, neighbours };
+  });
+}
+
+/** After the line with the gateways, each line is `ID IPV4 IPV6 NAME,ALIAS,...`. An address may be empty. */
+function aardvarkNetworks(root: string): readonly Network[] {
+  const folder = `${root}/networks/aardvark-dns`;
+  return namesIn(folder).map((network) =>
+    linesOf(`${folder}/${network}`)
+      .slice(1)
+      .map((line) => line.split(' ')[3]?.split(',') ?? []),
+  );
+}
+
+/** Podman's CNI backend has a hosts file for each network. */
+function dnsnameNetworks(root: string): readonly Network[] {
+  const folder = `${root}/cni/dnsname`;
+  return namesIn(folder).map((network) =>
+    linesOf(`${folder}/${network}/addnhosts`).map((line) => line.trim().split(/\s+/).slice(1)),
+  );
+}
+
+function searchesDomain(root: string, id: string): boolean {
+  return namesIn(`${root}/storage`)
+    .flatMap((folder) => linesOf(`${root}/storage/${folder}/${id}/userdata/resolv.conf`))
+    .some((line) => line.startsWith('search') && line.split(/\s+/).includes(dnsDomain));
+}
+
+function linesOf(path: string): readonly string[] {
+  return textOrEmpty(path).split('\n');
+}
+
+/** In `client`, `name` means `container`, but our domain has it for a container of another project. */
+export interface Fallback {
+  readonly name: string;
+  readonly client: string;
+  readonly container: string;
+}
+
+/** Lists the names of the clients' neighbours that lead elsewhere in our domain. It is pure. */
+export function fallbacksOf(
+  clients: readonly PodmanClient[],
+  published: Surroundings['published'],
+): readonly Fallback[] {
+  return clients.flatMap((client) =>
+    [...client.neighbours].flatMap(([name, { container, addresses }]) => {
+      const targets = published(name);
+      const isMeant = targets.some(
+        ({ project, address }) =>
+          addresses.includes(address) || (project !== noProject && project === client.project),
+      );
+      return targets.length === 0 || isMeant ? [] : { name, client: client.name, container };
+    }),
+  );
+}
