@@ -9,14 +9,14 @@ import { apiSocketPath, callAgent } from '../../api/index.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
-import { publishedState, routeModeOf, scriptFile } from '../../host/network/index.ts';
+import { routeModeOf, scriptFile } from '../../host/network/index.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
 import { defaultStateDir, upConfigFile, upDoneFile } from '../config/places.ts';
 import { explainMissingAgent } from '../missingAgent.ts';
 import { type Host, hasService } from '../system/host.ts';
-import { missingModules, neededModules } from '../system/kernelModules.ts';
+import { neededModules } from '../system/kernelModules.ts';
 import { installAdvice } from '../system/packages.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
 import { gatherFirewall } from './firewall/gather.ts';
@@ -33,7 +33,7 @@ import {
 } from './gatherHost.ts';
 import { gatherNames } from './gatherNames.ts';
 import { bridgeSwitches } from './hostChecks.ts';
-import { gatherKernel } from './kernel.ts';
+import { gatherKernel, gatherModules } from './kernel.ts';
 import { gatherPackets } from './packets/gather.ts';
 import { lookUp } from './packets/lookup.ts';
 import { onHost } from './packets/namespace.ts';
@@ -49,7 +49,7 @@ export async function gatherFacts(config: Config, places: CniPlaces, host: Host)
   const [node, runtimes, modules] = await Promise.all([
     gatherNode(config, places, host),
     isUp ? gatherRuntimes(host, poolsIn(config.run)) : undefined,
-    publishedState(config.run) ? missingModules(host) : [],
+    gatherModules(config.run, host),
   ]);
   const facts = {
     ...node,

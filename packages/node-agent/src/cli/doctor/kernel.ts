@@ -1,6 +1,18 @@
 /** Compares the kernel with the desired state that the agent has written to the run directory. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Difference, kernelDifferences, type PartName } from '../../host/network/index.ts';
+import {
+  type Difference,
+  kernelDifferences,
+  type PartName,
+  publishedState,
+} from '../../host/network/index.ts';
+import type { Host } from '../system/host.ts';
+import {
+  type MissingModule,
+  missingModules,
+  usualTrials,
+  wireguardTrial,
+} from '../system/kernelModules.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 
@@ -30,6 +42,14 @@ export async function gatherKernel(
     if (!isRepairing || waitedMs >= repairMs) return found;
     await sleep(pollMs);
   }
+}
+
+/** Finds missing kernel modules. It tries WireGuard's only if that device failed, because a trial loads the module. */
+export async function gatherModules(runDir: string, host: Host): Promise<readonly MissingModule[]> {
+  const published = publishedState(runDir);
+  if (published === undefined) return [];
+  const hasFailed = published.failures['WireGuard device'] !== undefined;
+  return missingModules(host, hasFailed ? [...usualTrials, wireguardTrial] : usualTrials);
 }
 
 /** Reports each part of the kernel state that is not as desired, unless `checkRoutes` explains the difference. */

@@ -21,7 +21,8 @@ type Trial = readonly [module: string, use: ModuleUse, command: string];
 /** A trial loads its module, so this one runs only on a host that is to encrypt. */
 export const wireguardTrial: Trial = ['wireguard', 'tunnel', 'ip link add trial type wireguard'];
 
-const usualTrials: readonly Trial[] = [
+/** The trials that run on every host. */
+export const usualTrials: readonly Trial[] = [
   ['veth', 'containers', 'ip link add trial type veth'],
   ['vxlan', 'tunnel', 'ip link add trial type vxlan id 1 dstport 4789'],
   ['xt_comment', 'forwarding', 'iptables -w -A FORWARD -m comment --comment trial'],
