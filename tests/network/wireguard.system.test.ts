@@ -59,6 +59,47 @@ async function runFaults(mode: string) {
   return { site, readable, a, b, c, pa, pb, pc };
 }
 
+/** Adds a pool for the zone of `b`, grows it, and begins a migration. The router must read nothing meanwhile. */
+async function changePools(site: Site, a: Member, b: Member, pa: Pod): Promise<void> {
+  const reachNewPod = async (more: object = {}): Promise<Pod> => {
+    const { runDir } = b.node.place;
+    const ipam = { type: 'hedgerow-ipam', runDir, pools: ['east'], routes: [{ dst: '0.0.0.0/0' }] };
+    const pod = await startPod(site.subnets, b, { ipam, ...more });
+    await untilDelivered(pa, pod);
+    return pod;
+  };
+  const untilGuarded = async (prefix: string): Promise<void> => {
+    for (const { host } of [a, b])
+      await until(`${host.name} guards ${prefix}`, async () =>
+        (await on(host, 'ip rule')).includes(prefix),
+      );
+  };
+
+  await a.node.json('pool', 'add', 'east=10.246.0.0/24,zone=east');
+  await untilGuarded('10.246.0.0/24');
+  const first = await reachNewPod();
+  site.keepSending(pa, [...first.addresses, '10.246.0.250']);
+  expect(await site.sawPayload(), 'an added pool of another zone').toBe(false);
+
+  await a.node.json('pool', 'grow', 'east', '10.246.0.0/23', '--yes');
+  await untilGuarded('10.246.0.0/23');
+  site.keepSending(pa, ['10.246.1.9']);
+  const second = await reachNewPod({ runtimeConfig: { ips: ['10.246.1.9'] } });
+  expect(second.addresses).toEqual(['10.246.1.9']);
+  expect(await site.sawPayload(), 'a grown pool').toBe(false);
+
+  await a.node.json('migration', 'begin', 'east', '--range', '10.246.1.128/25');
+  await until(
+    'a lets traffic pass to the old network',
+    async () => !(await on(a.host, 'nft list ruleset | grep drop')).includes('10.246.'),
+  );
+  await untilDelivered(pa, first);
+  const { tunnel } = await statusOf(a);
+  await on(a.host, `ip link delete ${tunnel?.device}w`);
+  await untilDelivered(pa, second);
+  expect(await site.sawPayload(), 'a migration without the device').toBe(false);
+}
+
 describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 300_000 }, () => {
   test('reads the payload of vxlan through every fault', async () => {
     const { readable, a } = await runFaults('vxlan');
@@ -101,10 +142,17 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 300
       expect(await delivers(pc, pa.addresses)).toBe(false);
       await untilDelivered(pb, pa);
     }
+    await on(b.host, `touch /run/wireguard/no-module; ip link delete ${device}`);
+    await until('b reports the failure', async () =>
+      JSON.stringify(await statusOf(b)).includes('modprobe'),
+    );
+    expect(await doctor(b)).toContain(
+      'PROBLEM modules the kernel cannot load the module wireguard',
+    );
     expect(await site.sawPayload()).toBe(false);
   });
 
-  test('stops reading a running cluster of the last release that upgrades and switches', async () => {
+  test('stops reading a running cluster of the last release that upgrades, switches and changes its pools', async () => {
     const old = await releaseBuild(lastRelease);
     const site = await Site.create(cleanup);
     const a = await site.addMember(await site.addHost('a'), ['vxlan'], old);
@@ -139,9 +187,10 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 300
     );
     site.keepSending(pb, pa.addresses);
     expect(await delivers(pb, pa.addresses)).toBe(false);
-    await restart(b, 'wireguard');
+    await restart(b, 'wireguard', '--zone', 'east');
     await untilDelivered(pa, pb);
     expect(await site.sawPayload()).toBe(false);
+    await changePools(site, a, b, pa);
 
     await expect(site.addMember(await site.addHost('c'), ['vxlan'], old)).rejects.toThrow(
       /too old/,

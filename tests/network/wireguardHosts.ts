@@ -1,5 +1,6 @@
 // Hosts for the encrypted tunnel, as network namespaces behind a router that records every packet.
 // On a kernel without WireGuard, their `ip` starts wireguard-go in its place.
+// With the file /run/wireguard/no-module, it fails like a kernel that lacks the module.
 
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -25,6 +26,7 @@ const pattern = ['-p', payload.toString('hex')];
 const ipWithWireguard = `#!/bin/sh
 PATH=\${PATH#*:}
 [ "$*" = "link add $3 type wireguard" ] || exec ip "$@"
+[ ! -e /run/wireguard/no-module ] || { echo 'Error: Unknown device type.' >&2; exit 2; }
 ip "$@" 2>/dev/null || exec setsid wireguard-go "$3" </dev/null >/dev/null 2>&1
 `;
 

@@ -10,7 +10,15 @@ export function clusterInputs(
   node: Node,
 ): Pick<
   KernelInputs,
-  'self' | 'view' | 'members' | 'isAdmitted' | 'isGone' | 'holdings' | 'fenced' | 'takeovers'
+  | 'self'
+  | 'view'
+  | 'members'
+  | 'isAdmitted'
+  | 'isGone'
+  | 'holdings'
+  | 'fenced'
+  | 'fencedRanges'
+  | 'takeovers'
 > {
   const { view, members, admissions, registers } = node.env.replica;
   const { member: self, fences = [] } = node.shell.state;
@@ -22,6 +30,7 @@ export function clusterInputs(
     isGone: (member) => registers.isGone(member),
     holdings: confirmedHoldings(node),
     fenced: [...fences].flatMap(([pool, fence]) => (isInForce(fence) ? [pool] : [])),
+    fencedRanges: [...fences].flatMap(([, fence]) => [fence.range, ...fence.held.values()].flat()),
     takeovers: new Map([...fences].filter(([, fence]) => isTakeover(fence))),
   };
 }

@@ -1,4 +1,5 @@
 /** The desired state of the kernel for one cluster, and the inputs from which it follows. The state is plain JSON data. */
+import type { Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
@@ -104,6 +105,8 @@ export interface KernelInputs {
   readonly holdings: readonly Pick<Holding, 'pool' | 'prefix' | 'use'>[] | undefined;
   /** The names of the pools under migration. */
   readonly fenced: readonly string[];
+  /** What the old allocators of those pools may use. */
+  readonly fencedRanges: readonly Prefix[];
   /** The fences of the pools that are in their first migration, by pool name. */
   readonly takeovers: ReadonlyMap<string, Fence>;
   /** The routes that other programs wrote. They are read only during a pool's first migration. */

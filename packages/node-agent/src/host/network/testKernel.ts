@@ -208,6 +208,7 @@ export function testInputs(changes: Partial<KernelInputs> = {}): KernelInputs {
       { pool: 'a', prefix: '10.0.1.0/24', use: 'reserve' },
     ],
     fenced: [],
+    fencedRanges: [],
     takeovers: new Map(),
     otherRoutes: [],
     defaultHops: [],

@@ -1,4 +1,5 @@
 /** The rules of an encrypted tunnel: they admit it through the host's firewall, and keep other pool traffic off the uplink. Pure. */
+import { covers, formatPrefix, prefixOf, subtract } from '@hedgerow/core/address';
 import type { NftTable } from '../kernel/nftables.ts';
 import { blackholeTable } from '../routes/blackholes.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
@@ -51,7 +52,7 @@ export function withEncryption(state: KernelState, inputs: KernelInputs): Kernel
     const hasLeftovers = firewall !== undefined && inputs.hasUsedEncryption;
     return hasLeftovers ? { ...state, firewall: { ...firewall, coversBothFamilies: true } } : state;
   }
-  const closed = withoutLeaks({ ...state, tunnel }, inputs);
+  const closed = withoutLeaks({ ...withMigrationBlackholes(state, inputs), tunnel }, inputs);
   if (firewall === undefined || firewall.rules.length === 0) return closed;
   const rules = [...firewall.rules, ...carrierRules(network, tunnel.device.port)];
   return { ...closed, firewall: { ...firewall, rules } };
@@ -81,4 +82,22 @@ function withoutLeaks(
     tunnel: { ...tunnel, filter: { ...tunnel.filter, chains } },
     blackholes: { table: blackholeTable, prefixes: [...closed, ...(blackholes?.prefixes ?? [])] },
   };
+}
+
+/**
+ * A pool under migration is not closed, because the old network still carries parts of it. These blackholes keep the
+ * rest off the default route: the addresses outside the fence, and those that belong in the tunnel.
+ */
+function withMigrationBlackholes(state: KernelState, inputs: KernelInputs): KernelState {
+  const pools = inputs.pools.filter(({ name }) => inputs.fenced.includes(name));
+  if (pools.length === 0) return state;
+  const unfenced = closedPrefixes({ ...inputs, pools, fenced: [] }, uplinksOf(inputs)).flatMap(
+    (prefix) => subtract(prefixOf(prefix), inputs.fencedRanges),
+  );
+  const tunnelled = [...state.routes, ...state.unroutable]
+    .map(({ prefix }) => prefixOf(prefix))
+    .filter((prefix) => pools.some((pool) => covers(prefixOf(pool.prefix), prefix)));
+  const added = new Set([...unfenced, ...tunnelled].map(formatPrefix));
+  const prefixes = [...added, ...(state.blackholes?.prefixes ?? [])];
+  return { ...state, blackholes: { table: blackholeTable, prefixes } };
 }

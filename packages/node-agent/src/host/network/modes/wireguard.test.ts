@@ -1,7 +1,9 @@
-import { expect, it } from 'vitest';
+import { prefixOf } from '@hedgerow/core/address';
+import type { Fence } from '@hedgerow/core/internal/fence';
+import { describe, expect, it } from 'vitest';
 import { desiredState } from '../desiredState.ts';
 import type { KernelInputs, KernelState } from '../state.ts';
-import { FakeKernel, testInputs } from '../testKernel.ts';
+import { FakeKernel, testInputs, testPools } from '../testKernel.ts';
 import { planWireguardPeers } from '../tunnel/wireguardPeers.ts';
 
 const sessions = { key: 'own', endpoints: new Map<string, string>(), expired: [] };
@@ -86,4 +88,48 @@ it('writes only differences, and keeps an endpoint that had a handshake', async 
     'wg set w peer removed remove',
     'wg set w peer silent endpoint 192.0.2.2:4710',
   ]);
+});
+
+describe.each(['on', 'off'] as const)('with forwarding %s', (forwarding) => {
+  const options = { routes: 'wireguard', forwarding } as const;
+  const encrypted = { options, members: membersWith({ birch: 'B' }) };
+  const tunnelled = ({ routes }: KernelState): readonly string[] =>
+    routes.filter(({ tunnel }) => tunnel).map(({ prefix }) => prefix);
+  const grown = testPools('a=10.0.0.0/16').map((pool) => ({
+    ...pool,
+    grownFrom: ['10.0.0.0/17'],
+    exclude: ['10.0.127.255/32'],
+  }));
+
+  it.each([
+    ['a grown pool', grown],
+    ['a further pool', testPools('first=10.9.0.0/16', 'a=10.0.0.0/16')],
+    ['the pool of another zone', testPools('a=10.0.0.0/16,zone=east')],
+  ])('tunnels or drops all traffic for %s', (_, pools) => {
+    const state = stateOf({ ...encrypted, pools, holdings: [] });
+    expect(tunnelled(state)).toEqual(['10.0.128.0/17']);
+    expect(state.blackholes?.prefixes).toEqual(pools.map(({ prefix }) => prefix));
+  });
+
+  it('tunnels or drops what the old network of a migration does not carry', () => {
+    const imported = { generation: 1, stage: 'imported', own: [prefixOf('10.0.192.0/18')] };
+    const fence = {
+      generation: 1,
+      isOpenToAll: true,
+      range: ['10.0.0.0/18', '10.0.128.0/17'].map(prefixOf),
+      statements: new Map(['alder', 'birch'].map((member) => [member, imported])),
+    } as unknown as Fence;
+    const migrating = {
+      ...encrypted,
+      fenced: ['a'],
+      fencedRanges: fence.range,
+      takeovers: new Map([['a', fence]]),
+    };
+    expect(tunnelled(stateOf(migrating))).toEqual(['10.0.192.0/18']);
+    for (const isAdmitted of [() => true, () => false])
+      expect(stateOf({ ...migrating, isAdmitted }).blackholes?.prefixes).toEqual([
+        '10.0.64.0/18',
+        '10.0.192.0/18',
+      ]);
+  });
 });
