@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <string.h>
@@ -24,7 +25,7 @@ enum { RTM_NEWNEIGH = 28, RTM_DELNEIGH, RTM_GETNEIGH, RTM_NEWNETCONF = 80, RTM_D
 enum { IFLA_IFNAME = 3, IFLA_WIRELESS = 11, RTA_DST = 1, NDA_MASTER = 9, NETCONFA_FORWARDING = 2, NETCONFA_PROXY_NEIGH = 5 };
 enum { IFLA_EVENT = 44, IFLA_EVENT_FEATURES = 2 };
 enum { NFT_MSG_NEWRULE = 6, NFT_MSG_DELRULE = 8, NFT_MSG_NEWGEN = 15, NFTA_TABLE = 1, NFTA_RULE_CHAIN = 2 };
-enum { RT_SCOPE_LINK = 253, RT_TABLE_MAIN = 254, RT_TABLE_LOCAL = 255, RTN_BLACKHOLE = 6, NUD_PERMANENT = 0x80, IPT_SO_GET_INFO = 64 };
+enum { RT_SCOPE_LINK = 253, RT_TABLE_MAIN = 254, RT_TABLE_LOCAL = 255, RTN_BLACKHOLE = 6, NUD_STALE = 4, NUD_PERMANENT = 0x80, IPT_SO_GET_INFO = 64 };
 
 /** What changed, as bits, and the line that reports it. */
 enum { ROUTING_CHANGE = 1, FIREWALL_CHANGE = 2, ANY_CHANGE = 3 };
@@ -94,11 +95,19 @@ static int route_matters(const Header *message) {
   return route->table != RT_TABLE_LOCAL;
 }
 
+/** Recognizes the bridge of `hedgerow up`, and the bridges that Docker names itself. */
+static int is_docker_bridge(int device) {
+  char name[IF_NAMESIZE];
+  return if_indextoname(device, name) && (strcmp(name, "hedgerow0") == 0 || strncmp(name, "br-", 3) == 0);
+}
+
 /** A deleted permanent neighbour is reported as failed, like an unanswered ARP request, but with the port of the deleting program. */
 static int neighbour_matters(const Header *message) {
   const Neighbour *neighbour = (const void *)(message + 1);
   // A bridge has a permanent entry for each of its ports.
   if (attribute_of(message, sizeof *neighbour, NDA_MASTER)) return 0;
+  // The agent writes such an entry whenever a container restarts: see announceMac.ts.
+  if (message->port != 0 && neighbour->state == NUD_STALE && is_docker_bridge(neighbour->device)) return 0;
   return (neighbour->state & NUD_PERMANENT) || message->port != 0;
 }
 

@@ -51,6 +51,10 @@ const changes: readonly (readonly [change: string, before: string])[] = [
     (name) => [`sysctl net.${name}=0`, `sysctl net.${name}=1`] as const,
   ),
   ['ip link set tunnel mtu 1300', ''],
+  [
+    `ip neigh replace 240.0.0.1 lladdr ${mac} dev tunnel nud stale`,
+    `ip neigh add 240.0.0.1 lladdr ${mac} dev tunnel`,
+  ],
   ...['-F PREROUTING', '-A hedgerowabcdef-raw -j DROP'].map(
     (change) => [`${raw} ${change}`, ownRawChain] as const,
   ),
@@ -145,7 +149,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('kernel events'
     expect(reports()).toBe(0);
   });
 
-  test("ignores a container's bridge port, and Docker's rules for it", async () => {
+  test("ignores a container's bridge port and neighbour entry, and Docker's rules for it", async () => {
     const { child, listener, reports, sh } = await startWatch(
       `ip link add hedgerow0 address ${mac} up type bridge
       ip link add veth0 up master hedgerow0 type veth peer name veth1; ip link set veth1 up
@@ -158,6 +162,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('kernel events'
         iptables-nft $verb DOCKER -d 10.1.0.2 -j ACCEPT
       done
       nft add table ip docker-bridges
+      ip neigh replace 10.1.0.2 lladdr ${mac} dev hedgerow0 nud stale
       ip link delete veth2`);
     await untilDrained(listener);
     child.stdin?.end();
