@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { type Caller, findCaller } from './caller.ts';
 
 const ours = { NetworkID: 'ours', IPAddress: '10.0.0.2' };
@@ -28,9 +28,12 @@ async function search(
   }));
   const server = createServer(({ url = '' }, response) => {
     const id = /^\/containers\/(.+)\/json$/.exec(url)?.[1];
-    if (id) asked.push(id);
+    const filters = new URL(url, 'http://docker').searchParams.get('filters');
+    const states: string[] | undefined = JSON.parse(filters ?? '{}').status;
+    const rows = listed.filter(({ State }) => states?.includes(State) ?? true);
+    asked.push(id ?? (states ? 'list stopped' : 'list all'));
     const inspected = { Name: `/${id}`, State: {}, HostConfig: {} };
-    if (!locked.includes(id ?? 'list')) response.end(JSON.stringify(id ? inspected : listed));
+    if (!locked.includes(id ?? 'list')) response.end(JSON.stringify(id ? inspected : rows));
   });
   await new Promise<void>((resolve) => server.listen(join(home, 'sock'), resolve));
   try {
@@ -43,8 +46,10 @@ async function search(
 }
 
 const many = ['old1', 'old2', 'new', ...Array.from({ length: 30 }, (_, at) => `running${at}`)];
+const project = Array.from({ length: 15 }, (_, at) => `old${at}`);
 
 it.each([
+  ['one of many stopped containers', project, ['old11'], { name: 'old11' }],
   ['the only locked container', many, ['old2'], { name: 'old2' }],
   ['the only container', ['old1'], ['old1'], { name: 'old1' }],
   ['a container that is not wanted', many, ['new'], 'other'],
@@ -67,7 +72,19 @@ it('inspects no container that already runs on the network', async () => {
   const candidates = ['new-once-attached', 'old', 'running'];
   const asked: string[] = [];
   expect(await search([...attached, ...candidates], ['old'], asked)).toEqual({ name: 'old' });
-  expect(asked.sort()).toEqual(candidates);
+  expect(asked.sort()).toEqual(['list all', 'list stopped', ...candidates]);
+});
+
+it('lists no running container if none of the stopped ones is wanted', async () => {
+  const asked: string[] = [];
+  expect(await search(['new', 'running'], ['new'], asked)).toBe('other');
+  expect(asked).toEqual(['list stopped']);
+});
+
+it('gives up on a crowd of locked containers without waiting for the stall', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  expect(await search([...project, 'running'], project)).toBe('unknown');
 });
 
 it('names nobody if Docker does not listen', async () => {

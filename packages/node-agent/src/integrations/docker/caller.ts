@@ -9,13 +9,22 @@
  * A container that already runs on the request's network needs no inspection, because Docker refuses a second endpoint
  * before it requests an address (`CreateEndpoint`).
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { withoutTaskId } from '@hedgerow/core/internal/podNames';
+import { untilConnected } from './connection.ts';
 import { get, readContainer } from './engine.ts';
 
 /** The search ends when Docker has answered nothing for this long: several containers are locked, or Docker is starting. */
 const stallMs = 1_000;
 /** How many containers are inspected at a time. */
 const mostAtOnce = 8;
+/** If this many wanted containers are locked, Docker is starting them together. */
+const crowd = 4;
+/** A pause in which Docker normally answers an inspection. */
+const quietMs = 50;
+
+const status = ['created', 'restarting', 'paused', 'removing', 'exited', 'dead'];
+const stoppedPath = `/containers/json?all=1&filters=${encodeURIComponent(JSON.stringify({ status }))}`;
 
 interface Listed {
   readonly Id: string;
@@ -74,37 +83,80 @@ interface Search {
   readonly finish: (caller: Caller) => void;
 }
 
-async function eliminate(
-  { engine, signal, proceed, finish }: Search,
-  { select, isOnNetwork }: Clues,
-): Promise<void> {
-  const listed = (await get(engine, '/containers/json?all=1', signal)) as readonly Listed[];
+/**
+ * Docker sends a network's requests one at a time, so each search delays all containers that are starting. It therefore
+ * begins with the wanted containers, and lists the running ones only if exactly one of those may be the caller.
+ */
+async function eliminate(search: Search, { select, isOnNetwork }: Clues): Promise<void> {
+  const { engine, signal, proceed, finish } = search;
+  const stopped = (await get(engine, stoppedPath, signal)) as readonly Listed[];
+  const names = select(stopped.map(nameOf));
+  const wanted = stopped.filter((container) => names.has(nameOf(container)));
+  if (wanted.length === 0) return finish('other');
+  const asked = new Set(wanted.map(({ Id }) => Id));
+  const last = await lastUnanswered(search, wanted);
+  // If the caller is a new container, this pause lets Docker answer for the last wanted one, which ends the search.
+  if (stopped.some(({ Id, State }) => State === 'created' && !asked.has(Id))) await sleep(quietMs);
   if (!proceed()) return;
-  const stopped = listed.filter(({ State }) => State !== 'running');
-  const wanted = select(stopped.map(nameOf));
-  const suspects = new Set(stopped.filter((container) => wanted.has(nameOf(container))));
-  // Other running containers must be ruled out too, because `docker network connect` requests an address for one.
-  const left = new Set([...suspects, ...withoutAttached(listed, isOnNetwork)]);
-  const queue = [...left];
-  async function judge(): Promise<void> {
-    const [last] = suspects;
-    if (last === undefined) return finish('other');
-    if (left.size > 1) return;
-    // Give Docker one more round trip to inspect the last container, in case the caller is no container at all.
-    await get(engine, '/containers/json?limit=1', signal);
-    finish(suspects.has(last) ? { name: nameOf(last) } : 'other');
-  }
-  async function inspectNext(): Promise<void> {
-    for (let next = queue.shift(); next !== undefined && proceed(); next = queue.shift()) {
-      if (!(await readContainer(engine, next.Id, signal)).ok) return finish('unknown');
-      left.delete(next);
-      suspects.delete(next);
-      await judge();
+  // This round trip also gives Docker time to inspect that container, in case the caller is no container at all.
+  const listed = (await get(engine, '/containers/json?all=1', signal)) as readonly Listed[];
+  // Running containers must be ruled out too, because `docker network connect` requests an address for one.
+  const others = withoutAttached(listed, isOnNetwork).filter(({ Id }) => !asked.has(Id));
+  await inspectAll(search, others);
+  finish({ name: nameOf(last) });
+}
+
+/** Resolves when Docker has inspected all containers but one. Ends the search if Docker inspects that one too. */
+function lastUnanswered(search: Search, containers: readonly Listed[]): Promise<Listed> {
+  return new Promise((resolve, reject) => {
+    const left = new Set(containers);
+    function judge(): void {
+      const [last] = left;
+      if (last === undefined) search.finish('other');
+      else if (left.size === 1) resolve(last);
     }
-    proceed();
+    inspectAll(search, containers, (answered) => {
+      left.delete(answered);
+      judge();
+    }).catch(reject);
+    giveUpIfCrowded(search, left).catch(reject);
+    judge();
+  });
+}
+
+/** Resolves when Docker has inspected all of the containers, or the search is over. */
+async function inspectAll(
+  { engine, signal, proceed, finish }: Search,
+  containers: readonly Listed[],
+  onAnswer?: (container: Listed) => void,
+): Promise<void> {
+  const queue = [...containers];
+  async function inspectNext(): Promise<void> {
+    for (let next = queue.shift(); proceed() && next !== undefined; next = queue.shift()) {
+      if (!(await readContainer(engine, next.Id, signal)).ok) return finish('unknown');
+      onAnswer?.(next);
+    }
   }
-  if (suspects.size === 0) return finish('other');
-  await Promise.all([...Array.from({ length: mostAtOnce }, inspectNext), judge()]);
+  await Promise.all(Array.from({ length: mostAtOnce }, inspectNext));
+}
+
+/**
+ * Ends the search if many wanted containers stay locked while Docker answers other requests, as in a second
+ * `compose up`. They wait behind the open request, so waiting for them would only delay them all.
+ */
+async function giveUpIfCrowded(
+  { engine, signal, finish }: Search,
+  unanswered: ReadonlySet<Listed>,
+): Promise<void> {
+  await untilConnected();
+  for (let before = unanswered.size; before >= crowd; before = unanswered.size) {
+    for (let trip = 0; trip < 2; trip++) {
+      await sleep(quietMs);
+      if (unanswered.size < crowd) return;
+      await get(engine, stoppedPath, signal);
+    }
+    if (unanswered.size === before) return finish('unknown');
+  }
 }
 
 /** Omits the containers that run on the request's network. One endpoint of each network shows which that is. */

@@ -26,6 +26,11 @@ export async function wouldStartDocker(socket: string = defaultEngine): Promise<
   return daemon === 'deactivating' || !hasDaemonProcess();
 }
 
+/** Resolves when no earlier request to Docker still waits for systemd's answer. */
+export async function untilConnected(): Promise<void> {
+  await pendingStates;
+}
+
 async function unitStates(): Promise<string> {
   const args = ['is-active', 'docker.socket', 'docker.service'];
   return (await runProgram('systemctl', args, { timeout: 10_000 })).stdout;

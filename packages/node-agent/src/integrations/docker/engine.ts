@@ -112,13 +112,15 @@ export async function readNetwork(
   }
 }
 
-/** Every network with its endpoints, by name. Code: `engine`. */
+/** Every network that `accepts` selects, with its endpoints, by name. Code: `engine`. */
 export async function readAllNetworks(
   socket: string,
+  accepts: (listed: Network) => boolean = () => true,
 ): Promise<Result<ReadonlyMap<string, DockerNetwork>>> {
   try {
     const all = new Map<string, DockerNetwork>();
-    for (const { Id } of ((await get(socket, '/networks')) ?? []) as readonly Network[]) {
+    const listed = ((await get(socket, '/networks')) ?? []) as readonly Network[];
+    for (const { Id } of listed.filter(accepts)) {
       const found = (await get(socket, `/networks/${Id}`)) as Network | undefined;
       if (found !== undefined) all.set(found.Name ?? Id, networkOf(found));
     }

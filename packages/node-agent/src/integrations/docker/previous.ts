@@ -85,7 +85,10 @@ export class UnnamedContainers {
       if (this.#macAt(address) === undefined) this.#unnamed.delete(address);
     // Do not call Docker without need, because systemd would start one that the user has just stopped.
     if (this.#unnamed.size === 0) return this.#learnAfter(firstPauseMs);
-    const networks = await readAllNetworks(this.#options.engine);
+    const networks = await readAllNetworks(
+      this.#options.engine,
+      ({ IPAM }) => IPAM?.Driver !== 'default',
+    );
     const endpoints = networks.ok ? [...networks.value.values()].flatMap((n) => n.endpoints) : [];
     for (const { address, mac, name } of endpoints) {
       if (!this.#unnamed.has(address) || this.#macAt(address) !== mac) continue;
