@@ -124,11 +124,15 @@ export class PreviousAddresses {
     const { files, place, notes, members } = this.#context;
     this.restore();
     const used = [...claimed].flatMap(([name, at]) => (at.pool === this.#pool ? [name] : []));
+    const usedKeys = new Set<string>();
     for (const name of new Set([...used, ...this.#rows.keys(), ...namesIn(files, this.#path())])) {
       const [address, at] = [parseAddressName(name), claimed.get(name)];
       if (address && at) this.#seeUsed(name, { ...at, address });
       else if (address) this.#seeFree(name);
-      else if (!previousOf(files, place, this.#pool, name)) files.unlink(this.#path(name));
+      // The addresses come first. Links of the names that have one in use need no check.
+      else if (!usedKeys.has(name) && !previousOf(files, place, this.#pool, name))
+        files.unlink(this.#path(name));
+      if (at) for (const key of keysIn(this.#rows.get(name)?.keys)) usedKeys.add(key);
       yield;
     }
     const limit = releasedLimit(pool, members());

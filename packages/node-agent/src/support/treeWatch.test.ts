@@ -26,3 +26,18 @@ it('follows a tree that appears, grows and is replaced', { timeout: 120_000 }, a
     await expect.poll(() => onChange, { timeout: 30_000 }).toHaveBeenCalled();
   }
 });
+
+it('reports the removal of a leaf, and no change inside it', { timeout: 60_000 }, async () => {
+  const root = mkdtempSync(`${tmpdir()}/tree-`);
+  const leaf = `${root}/leaf`;
+  mkdirSync(`${leaf}/inside`, { recursive: true });
+  const onChange = vi.fn();
+  const watch = new TreeWatch(root, 2, onChange, (path) => path === leaf);
+  onTestFinished(() => {
+    watch.stop();
+    rmSync(root, { recursive: true });
+  });
+  watch.renew();
+  rmSync(leaf, { recursive: true });
+  await expect.poll(() => onChange.mock.calls, { timeout: 30_000 }).toEqual([[leaf]]);
+});

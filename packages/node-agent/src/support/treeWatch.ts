@@ -8,18 +8,28 @@ const fallbackMs = 1000;
  */
 const mostWatches = 2048;
 
-/** Watches a directory and `depth` levels of directories below it. */
+/**
+ * Watches a directory and `depth` levels of directories below it. `onChange` gets the changed path, if that is known. Of
+ * a directory that `isLeaf` selects, only the creation and the removal are noticed.
+ */
 export class TreeWatch {
   readonly #root: string;
   readonly #depth: number;
-  readonly #onChange: () => void;
+  readonly #onChange: (path?: string) => void;
+  readonly #isLeaf: (path: string) => boolean;
   #watchers: FSWatcher[] = [];
   #fallback: NodeJS.Timeout | undefined;
 
-  constructor(root: string, depth: number, onChange: () => void) {
+  constructor(
+    root: string,
+    depth: number,
+    onChange: (path?: string) => void,
+    isLeaf: (path: string) => boolean = () => false,
+  ) {
     this.#root = root;
     this.#depth = depth;
     this.#onChange = onChange;
+    this.#isLeaf = isLeaf;
   }
 
   /** Watches the directories that exist now. Call it before each read of the tree, so that no later change is missed. */
@@ -41,11 +51,15 @@ export class TreeWatch {
   /** Watches one directory, and returns its subdirectories that need a watch too. */
   #watch(path: string, depth: number): readonly string[] {
     try {
-      this.#watchers.push(watch(path, this.#onChange).on('error', this.#onChange).unref());
+      const watcher = watch(path, (_, name) =>
+        this.#onChange(name ? `${path}/${name}` : undefined),
+      );
+      this.#watchers.push(watcher.on('error', () => this.#onChange()).unref());
       if (depth === this.#depth) return [];
       return readdirSync(path, { withFileTypes: true })
         .filter((entry) => entry.isDirectory())
-        .map(({ name }) => `${path}/${name}`);
+        .map(({ name }) => `${path}/${name}`)
+        .filter((below) => !this.#isLeaf(below));
     } catch {
       this.#fallback ??= setTimeout(this.#onChange, fallbackMs).unref();
       return [];

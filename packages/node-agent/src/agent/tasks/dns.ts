@@ -2,7 +2,8 @@
  * Writes the DNS names of the cluster's containers to the hosts files that dnsmasq serves. While the option `dns` is
  * off, the task starts no timer and queries no member.
  */
-import { dirname } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { formatAddress } from '@hedgerow/core/address';
 import { attachmentsPath } from '@hedgerow/core/claims';
@@ -13,7 +14,11 @@ import type { DnsName } from '../../contract/status.ts';
 import type { NameClaim } from '../../host/dns/claims.ts';
 import { readClaims, writeClaims } from '../../host/dns/claimsFile.ts';
 import type { MemberRecords } from '../../host/dns/copies.ts';
-import { type DockerContainer, dockerNamesPath } from '../../host/dns/dockerFile.ts';
+import {
+  type DockerContainer,
+  dockerNamesPath,
+  isDockerEndpoint,
+} from '../../host/dns/dockerFile.ts';
 import { clearHosts, readHosts, writeHosts } from '../../host/dns/hostsFiles.ts';
 import { recordsOf } from '../../host/dns/names.ts';
 import {
@@ -38,6 +43,8 @@ import { every, inSequence } from './schedule.ts';
 
 /** The delay before the DNS names are updated, so that one update covers several changes. Lists from Docker's driver and from members are complete, and do not wait. */
 const batchMs = 100;
+/** The delay after an allocation for Docker. It has no name until the driver lists its container, which causes an update too. */
+const unnamedMs = 2000;
 /** During a long burst, the agent reads the claims and writes the files at these intervals, which bounds the cost. */
 const pauseMs = { read: 350, write: 1000 };
 /**
@@ -100,7 +107,12 @@ class NameService {
     });
     const place = placeOf(parts);
     this.#watches = [
-      new TreeWatch(attachmentsPath(place), 2, this.#read),
+      new TreeWatch(
+        attachmentsPath(place),
+        2,
+        (path) => this.#readAfter(delayAfter(path)),
+        isDockerAttachment,
+      ),
       new TreeWatch(dirname(dockerNamesPath(place.root)), 0, () => this.#readAfter(0)),
     ];
   }
@@ -159,15 +171,16 @@ class NameService {
   }
 
   /**
-   * Returns a function that schedules `work`, and merges the calls during its delay into one run. `work` returns the
-   * warnings that apply until its next run.
+   * Returns a function that schedules `work`, and merges calls into one run at the earliest of their times. `work`
+   * returns the warnings that apply until its next run.
    */
   #batched(
     job: Job,
     work: () => Promise<readonly Condition[]> | readonly Condition[],
   ): (delayMs: number) => void {
     const pace = new Pace(pauseMs[job]);
-    let isScheduled = false;
+    let timer: NodeJS.Timeout | undefined;
+    let dueMs = Infinity;
     const run = inSequence(async () => {
       if (!this.#isRunning) return;
       try {
@@ -179,10 +192,11 @@ class NameService {
       await pace.pause();
     });
     const schedule = (delayMs: number): void => {
-      if (!this.#isRunning || isScheduled) return;
-      isScheduled = true;
-      setTimeout(() => {
-        isScheduled = false;
+      if (!this.#isRunning || performance.now() + delayMs >= dueMs) return;
+      dueMs = performance.now() + delayMs;
+      clearTimeout(timer);
+      timer = setTimeout(() => {
+        dueMs = Infinity;
         detach(run(false));
       }, delayMs).unref();
     };
@@ -278,6 +292,17 @@ class NameService {
       ...(this.#table?.warnings ?? []),
     ];
   }
+}
+
+/** True for the directory of an allocation of the Docker driver, which has one address and no names. */
+function isDockerAttachment(path: string): boolean {
+  const [container = ''] = basename(path).split(':');
+  return isDockerEndpoint(basename(dirname(path)), container);
+}
+
+/** Returns how long the names may wait after a change to this path among the attachments. */
+function delayAfter(path: string | undefined): number {
+  return path && isDockerAttachment(path) && existsSync(path) ? unnamedMs : batchMs;
 }
 
 /** Lists this node, and then the other members that have neither ended nor been revoked, by id. */

@@ -8,34 +8,79 @@ const filters = {
 };
 const eventsPath = `/events?filters=${encodeURIComponent(JSON.stringify(filters))}`;
 
+/** How long the creation of a container waits for its start. */
+const startMs = 2000;
+
 /** The ids of the containers that may have changed. */
 export type Changed = readonly string[] | 'all';
 
 /**
- * Subscribes to Docker's events. Calls `onChange` once the stream is open, and after each event. The request is
+ * Subscribes to Docker's events. Calls `onChange` once the stream is open, and after events. The request is
  * destroyed when the stream ends.
  */
 export function subscribe(socketPath: string, onChange: (changed: Changed) => void): ClientRequest {
+  const changes = new Changes(onChange);
   const call = request({ socketPath, path: eventsPath, agent: engineAgent }, (response) => {
     let unfinished = '';
     response.setEncoding('utf8').on('data', (chunk: string) => {
       const lines = (unfinished + chunk).split('\n');
       unfinished = lines.pop() ?? '';
-      for (const line of lines) onChange(changedBy(line));
+      for (const line of lines) changes.add(line);
     });
     response.on('close', () => call.destroy());
     onChange('all');
   });
+  call.on('close', () => changes.stop());
   return call.on('error', () => call.destroy()).end();
 }
 
-function changedBy(line: string): Changed {
+/**
+ * Turns events into changes. A container gets its names only at its start, so the events that lead up to a start are
+ * reported with it, or after `startMs` if none follows.
+ */
+class Changes {
+  readonly #onChange: (changed: Changed) => void;
+  /** The containers that an event has shown not to run. */
+  readonly #stopped = new Set<string>();
+  readonly #deferred = new Map<string, NodeJS.Timeout>();
+
+  constructor(onChange: (changed: Changed) => void) {
+    this.#onChange = onChange;
+  }
+
+  add(line: string): void {
+    const { action, changed } = parseEvent(line);
+    const id = changed === 'all' ? undefined : changed[0];
+    if (id === undefined) this.#onChange(changed);
+    else this.#addFor(id, action);
+  }
+
+  stop(): void {
+    for (const timer of this.#deferred.values()) clearTimeout(timer);
+  }
+
+  #addFor(id: string, action: string): void {
+    if (['create', 'die'].includes(action)) this.#stopped.add(id);
+    if (['start', 'destroy'].includes(action)) this.#stopped.delete(id);
+    clearTimeout(this.#deferred.get(id));
+    const report = (): void => {
+      this.#deferred.delete(id);
+      this.#onChange([id]);
+    };
+    if (['create', 'connect'].includes(action) && this.#stopped.has(id))
+      this.#deferred.set(id, setTimeout(report, startMs).unref());
+    else report();
+  }
+}
+
+function parseEvent(line: string): { readonly action: string; readonly changed: Changed } {
   try {
-    const { Type, Action, Actor } = JSON.parse(line);
-    if (Type === 'network' && ['create', 'destroy'].includes(Action)) return [];
+    const { Type, Action: action, Actor } = JSON.parse(line);
+    if (Type === 'network' && ['create', 'destroy'].includes(action))
+      return { action, changed: [] };
     const id: unknown = Type === 'network' ? Actor.Attributes.container : Actor.ID;
-    return typeof id === 'string' ? [id] : 'all';
+    return { action, changed: typeof id === 'string' ? [id] : 'all' };
   } catch {
-    return 'all';
+    return { action: '', changed: 'all' };
   }
 }

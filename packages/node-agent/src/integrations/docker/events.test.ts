@@ -1,0 +1,32 @@
+// Which of Docker's events the driver acts on at once.
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { type Changed, subscribe } from './events.ts';
+
+function lineOf(event: string): string {
+  const [Action, id] = event.split(' ');
+  const Type = Action === 'connect' ? 'network' : 'container';
+  return `${JSON.stringify({ Type, Action, Actor: { ID: id, Attributes: { container: id } } })}\n`;
+}
+
+it.each([
+  ['a new container once', ['create a', 'connect a', 'start a'], ['a']],
+  ['a stop, and then the start', ['die a', 'connect a', 'start a'], ['a', 'a']],
+  ['a further network at once', ['create a', 'start a', 'connect a', 'die b'], ['a', 'a', 'b']],
+  ['a container that does not start, later', ['create a', 'connect b'], ['b', 'a']],
+])('reports %s', { timeout: 60_000 }, async (_, events, expected) => {
+  const home = mkdtempSync(`${tmpdir()}/events-`);
+  const docker = createServer((_, response) => response.write(events.map(lineOf).join('')));
+  await once(docker.listen(`${home}/sock`), 'listening');
+  const reported: Changed[] = [];
+  const call = subscribe(`${home}/sock`, (changed) => reported.push(changed));
+  onTestFinished(() => {
+    call.destroy();
+    docker.close();
+    rmSync(home, { recursive: true });
+  });
+  await expect.poll(() => reported.flat(), { timeout: 30_000 }).toEqual(['all', ...expected]);
+});
