@@ -2,6 +2,7 @@
 //   npm run bench -- --only start [--runs 9] [--beside 30,300] [--write]
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
+import { createFloor } from './dockerStart/floor.ts';
 import {
   cpuOfLife,
   fill,
@@ -27,10 +28,11 @@ const runs = Number(values.runs);
 const cleanup = createCleanup();
 const rows: (readonly string[])[] = [];
 
-function addRow(label: string, goal: number, pairs: readonly Pair[]): void {
+function addRow(label: string, goal: number | 'none', pairs: readonly Pair[]): void {
   const { ours, peer, ratio } = spreadsOf(pairs);
   const [middle, lowest, highest] = ratio;
-  const verdict = `${goal.toFixed(2)}: ${Number(middle) <= goal ? 'met' : '**missed**'}`;
+  const verdict =
+    goal === 'none' ? goal : `${goal.toFixed(2)}: ${Number(middle) <= goal ? 'met' : '**missed**'}`;
   const row = [
     label,
     String(pairs.length),
@@ -54,12 +56,16 @@ try {
   const began = circumstances();
   const sides = await createSides(cleanup);
   progress('the hosts are up');
-  await Promise.all(sides.map(prepareStart));
-  addRow(
-    '`compose up` of 15 services',
-    1.1,
-    await measurePairs(Math.ceil(runs / 2), sides, timeCompose),
-  );
+  const floor = await createFloor(cleanup, sides[1]);
+  const floorSides = [floor, sides[1]] as const;
+  await Promise.all([...sides, floor].map(prepareStart));
+  const projects = Math.ceil(runs / 2);
+  addRow('`compose up` of 15 services', 1.1, await measurePairs(projects, sides, timeCompose));
+  addRow('`compose up` again after `down`', 1.1, await measurePairs(projects, sides, timeCompose));
+  addRow('floor: `compose up`', 'none', await measurePairs(projects, floorSides, timeCompose));
+  await Promise.all(floorSides.map((side) => fill(side, 1)));
+  addRow('floor: `docker start`', 'none', await measurePairs(2 * runs + 1, floorSides, timeStart));
+  for (const { host } of floorSides) await host.sh('docker rm -f $(docker ps -q)');
   await withSwarm(sides[1], async () => {
     await Promise.all(sides.map(prepareNames));
     addRow(
@@ -88,6 +94,8 @@ try {
 The containers are on the network \`hedgerow\`, or on a user-defined bridge. Names are compared with Swarm's overlay, by a query every 20 ms.
 All hosts are namespaces on one machine, which may have other work. So the sides take turns in alternating order, and a ratio is the median of those within a pair.
 CPU time is that of the host's cgroup, for \`run\`, \`stop\`, \`start\`, \`stop\` and \`rm\`, and the following 1.2 s.
+In the floor rows, a host without Hedgerow takes its place. Its IPAM driver answers at once, stores nothing and serves no names.
+Docker before 29 names no container in its request, so the start of a container that has run before waits while the driver lists all containers.
 
 Machine: ${machine('.')}; ${began}.
 

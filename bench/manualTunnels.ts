@@ -22,6 +22,8 @@ interface Tunnel {
   readonly goal: number;
   /** The agents' further options. */
   readonly options: readonly string[];
+  /** The script that writes the firewall rules of a host without an agent. */
+  readonly firewall: string;
   /** Connects two hosts, and describes their set-up for the report. */
   connect(ends: Ends, cleanup: Cleanup): Promise<string>;
 }
@@ -31,12 +33,14 @@ const tunnels: Readonly<Record<string, Tunnel>> = {
     title: 'Throughput of the encrypted tunnel',
     goal: 0.85,
     options: ['--forwarding', 'on'],
+    firewall: '',
     connect: connectWireguard,
   },
   vxlan: {
     title: 'Throughput of the VXLAN tunnel',
     goal: 0.95,
     options: ['--forwarding', 'on', '--dns', 'on'],
+    firewall: 'iptables -t nat -A POSTROUTING -s 10.0.0.0/8 -o eth0 -j MASQUERADE',
     connect: connectVxlan,
   },
 };
@@ -99,8 +103,7 @@ async function connectVxlan(ends: Ends): Promise<string> {
       host,
       `ip link add vx0 mtu 1450 up type vxlan id 1 remote ${peer.host.address} dstport 4789
       ip address add ${subnet}.1/32 dev vx0
-      ip route add ${peer.subnet}.0/24 via ${peer.subnet}.1 dev vx0 onlink
-      iptables -t nat -A POSTROUTING -s ${subnet}.0/24 -o eth0 -j MASQUERADE`,
+      ip route add ${peer.subnet}.0/24 via ${peer.subnet}.1 dev vx0 onlink`,
     );
   return `Two others route their containers into a VXLAN device.
 Their only firewall rule masquerades outbound traffic, so they track connections as any Docker host does.`;

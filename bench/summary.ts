@@ -82,10 +82,16 @@ function docker(report: string): string {
 
 ${table(['<measure', ...columns], lines)}
 
-[Method](${link}): ratios are to the bridge of Docker ${quote(text, /only Docker (\S+)/)}, and for names to Swarm's overlay. The machine had other work, so the
-sides took turns, and CPU time was counted by cgroup. [One TCP stream between hosts](${tunnel.link}) had ${ratio('ratio within a pair')} times
-the throughput of VXLAN set up by hand, and ${ratio('ratio per CPU second')} times per CPU second.
+[Method](${link}): ratios are to the bridge of Docker ${quote(text, /only Docker (\S+)/)}, and for names to Swarm's overlay. The floor is an IPAM driver
+that answers at once and does nothing else. [One TCP stream between hosts](${tunnel.link}) had ${ratio('ratio within a pair')} times
+the throughput of VXLAN set up by hand. ${floorsIn(tunnel.rows)}
 Machine: ${machine}.`;
+}
+
+function floorsIn(rows: readonly Row[]): string {
+  const floor = (how: string): string =>
+    cellOf(rows, 'median', { measure: `floor: ratio ${how} chains` });
+  return `The ratio was ${floor('with empty')} with Hedgerow's firewall chains emptied, and ${floor('without our')} without them.`;
 }
 
 function checkpoint(report: string): string {
@@ -188,6 +194,7 @@ function throughput(report: string): string {
 
 With \`--routes wireguard\`, one TCP stream between containers had ${ratio('median')} times the throughput of WireGuard set up by hand.
 [Method](${link}): this is the median of ${quote(text, /in (\d+ pairs of \d+ s runs)/)}, which ranged from ${ratio('lowest')} to ${ratio('highest')}.
+${floorsIn(rows)}
 All hosts share one machine, and use ${quote(text, /Both use ([^.]+)/)}.
 Machine: ${machine}.`;
 }

@@ -1,7 +1,7 @@
 // Compares TCP throughput through a tunnel of Hedgerow with one that is set up by hand. Needs iperf3. Run as root with
 //   npm run bench -- --only throughput [--routes wireguard|vxlan] [--runs 15] [--write]
 import { parseArgs } from 'node:util';
-import { startPod, untilReached } from '../tests/network/routedCluster.ts';
+import { type Member, startPod, untilReached } from '../tests/network/routedCluster.ts';
 import { on, Site } from '../tests/network/wireguardHosts.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { until } from '../tests/support/until.ts';
@@ -20,16 +20,23 @@ const { values } = parseArgs({
 });
 const runs = Number(values.runs);
 const tunnel = tunnelOf(values.routes);
-const seconds = 2;
+const seconds = 1;
 const cleanup = createCleanup();
 const cpuSeconds = enterCpuGroup(cleanup);
 
 /** A sending and a receiving container, on two hosts. */
 type Path = readonly [Container, Container];
 
-async function hedgerowContainer(site: Site, name: string): Promise<Container> {
-  const member = await site.addMember(await site.addHost(name), [values.routes, ...tunnel.options]);
-  return startPod(site.subnets, member);
+/** Each floor's script removes more of the firewall. NAT rules see only the first packet of a flow, so the first keeps them. */
+const floors: Readonly<Record<string, string>> = {
+  'floor: ratio with empty chains': `nft list chains |
+    awk '$1 == "table" { table = $2 " " $3 } $1 == "chain" { chain = $2 } /type filter/ { print "flush chain", table, chain }' |
+    nft -f -`,
+  'floor: ratio without our chains': `nft flush ruleset; ${tunnel.firewall}`,
+};
+
+async function addMember(site: Site, name: string): Promise<Member> {
+  return site.addMember(await site.addHost(name), [values.routes, ...tunnel.options]);
 }
 
 /** Returns the rate at which one TCP stream arrives, in Mbit per second and per CPU second. */
@@ -50,9 +57,11 @@ async function transfer([sender, receiver]: Path): Promise<{ elapsed: number; cp
 try {
   const began = circumstances();
   const site = await Site.createWithoutCapture(cleanup);
-  const ours: Path = [await hedgerowContainer(site, 'a'), await hedgerowContainer(site, 'b')];
+  const [a, b] = [await addMember(site, 'a'), await addMember(site, 'b')];
+  const ours: Path = [await startPod(site.subnets, a), await startPod(site.subnets, b)];
   const [c, d] = [await manualHost(site, 'c', '10.9.1'), await manualHost(site, 'd', '10.9.2')];
   const setUp = await tunnel.connect([c, d], cleanup);
+  for (const { host } of [c, d]) await on(host, tunnel.firewall);
   const manual: Path = [c.container, d.container];
   for (const path of [ours, manual]) {
     await untilReached(...path);
@@ -70,10 +79,20 @@ try {
     ['ratio within a pair', ...spreads.ratio],
     ['ratio per CPU second', ...spreadsBy('cpu').ratio],
   ];
+  for (const { agent } of [a, b]) await agent.kill();
+  for (const [label, script] of Object.entries(floors)) {
+    progress(label);
+    for (const { host } of [a, b]) await on(host, script);
+    const rateOf = async (path: Path): Promise<number> => (await transfer(path)).elapsed;
+    rows.push([label, ...spreadsOf(await measurePairs(runs, [ours, manual], rateOf)).ratio]);
+  }
   const section = createSection(tunnel.title);
   section.print(`One \`iperf3\` TCP stream runs over IPv4 between containers on two hosts (\`npm run bench -- --only throughput --routes ${values.routes}\`). Hosts and their router are network namespaces
 on one machine, so the CPU sets the limit. Two hosts run agents with \`--routes ${values.routes} ${tunnel.options.join(' ')}\`. ${setUp} They take turns in ${runs} pairs of ${seconds} s runs. The goal is a median ratio of at least ${tunnel.goal}.
-Other work on the machine disturbs elapsed time, so the last row divides the bytes by the CPU time of a cgroup with all hosts.
+Other work on the machine disturbs elapsed time, so one row divides the bytes by the CPU time of a cgroup with all hosts.
+
+For the floors, the agents are killed. Their filter chains are first emptied, which bounds what any order of rules or an early accept could gain, and then deleted.
+Established flows cannot skip the checks for forged sources, which precede connection tracking, or the tunnel filter, which must stop a removed host at once.
 
 Machine: ${machine('.')}; ${began}.
 

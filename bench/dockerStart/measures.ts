@@ -48,7 +48,7 @@ export async function cpuOfLife({ host, bridge }: Side): Promise<number> {
   return (await usedMs()) - beforeMs;
 }
 
-/** Times the first `compose up` of a project with 15 services, all on the side's bridge. */
+/** Times `compose up` of a project with 15 services, all on the side's bridge. Each `run` has its own project. */
 export async function timeCompose({ host, bridge }: Side, run: number): Promise<number> {
   const service = { image: 'busybox', command: 'sleep 86400', stop_signal: 'SIGKILL' };
   const file = {
