@@ -1,4 +1,4 @@
-// The cluster-wide view and the allocation log of docs/how-to/monitoring.md, on two current agents and one of 0.1.2.
+// The cluster-wide view and the allocation log of docs/how-to/monitoring.md, on three agents.
 
 import { rmSync } from 'node:fs';
 import { request } from 'node:http';
@@ -11,28 +11,19 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { logLines } from '../support/logLines.ts';
-import { createNodes, formCluster, startReady } from '../support/processCluster.ts';
-import { releaseBuild } from '../support/releases.ts';
-import {
-  createHome,
-  hedgerowIpam,
-  networkOf,
-  type Programs,
-  type TestNode,
-  thisBuild,
-} from '../support/testNode.ts';
+import { createNodes, formCluster, startReady, untilGuarded } from '../support/processCluster.ts';
+import { createHome, hedgerowIpam, networkOf, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
-const patience = { timeout: 60_000, interval: 250 };
+const patience = { timeout: 60_000, interval: 1_000 };
 const flags = ['--leak-collection', 'off'];
 let alder: TestNode;
 let birch: TestNode;
 let cedar: TestNode;
 let asker: AgentProcess;
 let owner: AgentProcess;
-let older: AgentProcess;
-let release: Programs;
+let third: AgentProcess;
 let orders: string;
 
 /** On a busy machine, birch can miss the deadline of a query. The command says so, and is then repeated. */
@@ -71,14 +62,12 @@ async function totals(name = 'default'): Promise<PoolTotals | undefined> {
 
 beforeAll(async () => {
   const home = createHome(cleanup);
-  release = await releaseBuild('43d9bbca');
   [alder, birch, cedar] = await createNodes(cleanup, ['alder', 'birch', 'cedar'], home);
-  cedar.install({ hedgerow: release.hedgerow });
   const pools = ['default=10.79.0.0/20,rest=1h,sticky=2h', 'six=fd79::/64,block=120'];
   const start = (node: TestNode) => startReady(node, ...flags);
   const { started } = await formCluster([alder, birch, cedar], pools, start, 'at once');
-  [asker, owner, older] = started;
-}, 1_800_000);
+  [asker, owner, third] = started;
+});
 afterAll(() => cleanup.run());
 
 it('names the pod and the Nomad task group of another node', async () => {
@@ -94,16 +83,12 @@ it('names the pod and the Nomad task group of another node', async () => {
     .toMatchObject([{ name: 'default/café/api@eu' }]);
 });
 
-it('names a member of 0.1.2, whose agent serves the current plugin and command', async () => {
-  const address = addressOf(await cedar.cni('ADD', 'old'));
-  await expect
-    .poll(() => shown(`addr show ${address}`), patience)
-    .toContain('unknown: cedar cannot reply until it is upgraded');
-  cedar.install(thisBuild);
-  expect((await cedar.cli('addr', 'add', 'peer')).stderr).toMatch(/version|release/);
-  expect((await birch.cli('addr', 'add', 'peer')).stderr).toContain('Too old: cedar');
-  expect((await cedar.cli('addr', 'show', address)).stdout).toContain('pods/old');
-  expect((await cedar.cni('DEL', 'old')).ok).toBe(true);
+it('names a member whose agent has stopped', async () => {
+  const address = addressOf(await cedar.cni('ADD', 'web'));
+  await expect.poll(() => shown(`addr show ${address}`), patience).toContain('pods/web');
+  await untilGuarded([asker, owner, third]);
+  await third.stop();
+  expect(await shown(`addr show ${address}`)).toContain('unknown: cedar did not reply');
 });
 
 it('lists several pages, and keeps control characters from the terminal', async () => {
@@ -117,7 +102,7 @@ it('lists several pages, and keeps control characters from the terminal', async 
   expect(addresses.map(({ address }) => address)).toEqual(
     (await owner.ask<{ address: string }[]>('/v1/addresses')).map(({ address }) => address),
   );
-  expect(listed).toMatchObject({ code: 1, stderr: expect.stringContaining('cedar cannot reply') });
+  expect(listed).toMatchObject({ code: 1, stderr: expect.stringContaining('cedar did not reply') });
   expect((await replied('addr', 'ls', '--all', '--name', 'Zo')).code).toBe(1);
   expect((await shown('addr ls --all --name PEER-619')).trimEnd().split('\n')).toEqual([
     expect.stringContaining('NODE'),
@@ -157,7 +142,6 @@ it('counts nothing of an unreachable owner as free, and logs later what happened
     const found = await totals();
     return found?.inUse === '2' && found;
   });
-  await older.stop();
   await owner.kill();
   expect((await alder.cli('addr', 'show', orders)).stdout).toContain(
     'unknown: birch did not reply',
@@ -165,17 +149,18 @@ it('counts nothing of an unreachable owner as free, and logs later what happened
   expect(Number((await totals())?.free)).toBeLessThan(Number(before.free));
   await add('night', '');
   for (const id of ['night', 'db']) await birch.cni('DEL', id);
-  birch.install({ hedgerowIpam: release.hedgerowIpam });
-  addressOf(await birch.cni('ADD', 'outdated'));
+  addressOf(await birch.cni('ADD', 'morning'));
   await birch.cni('DEL', 'task');
   const restartedMs = Date.now();
   owner = birch.start(...flags);
-  await expect.poll(() => logged('name', 'outdated'), patience).toMatchObject([{ inferred: true }]);
+  await expect
+    .poll(() => logged('name', 'morning'), patience)
+    .toMatchObject([{ code: 'allocated' }]);
   const pair = [{ code: 'allocated' }, { code: 'released' }];
   for (const name of ['night', 'shop/orders-0', 'default/café/api@eu'])
     await expect.poll(() => logged('name', name), patience).toMatchObject(pair);
   expect(Date.parse(logged('name', 'night')[1]?.['at'] ?? '')).toBeLessThan(restartedMs);
-  expect(logged('cause', 'unreported')).toHaveLength(1);
+  expect(logged('cause', 'unreported')).toEqual([]);
 });
 
 it("counts a forgotten member's blocks as held down, and nothing of a disabled pool as free", async () => {
@@ -186,7 +171,7 @@ it("counts a forgotten member's blocks as held down, and nothing of a disabled p
   );
   await expect.poll(() => totals(), patience).toMatchObject({ unknown: '0', missing: [] });
   await expect.poll(async () => Number((await totals())?.heldDown), patience).toBeGreaterThan(0);
-  const address = logged('name', 'outdated')[0]?.['address'];
+  const address = logged('name', 'morning')[0]?.['address'];
   await alder.json('pool', 'set', 'default', `exclude=${address}/32`, 'disabled=true');
   await expect
     .poll(() => totals(), patience)

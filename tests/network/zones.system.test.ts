@@ -1,5 +1,5 @@
 // Two racks with a LAN and a pool each, behind a router. All hosts have one macvlan network. The tests build on each other.
-// They run the commands under "Give each rack its own pool" in docs/reference/pools.md.
+// They run the commands under "Give each rack its own pool" in docs/reference/pools.md. In the soak tier, one host begins with 0.1.2.
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Status } from '@hedgerow/node-agent';
@@ -12,6 +12,7 @@ import { formCluster } from '../support/processCluster.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
+import { isSoak } from '../support/sample.ts';
 import {
   createHome,
   createNode,
@@ -41,7 +42,7 @@ const needs = {
   root: true,
   netns: true,
   binaries: ['macvlan', 'ping', 'unshare'],
-  release: '43d9bbca',
+  ...(isSoak() ? { release: '43d9bbca' } : {}),
 };
 
 describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
@@ -92,7 +93,6 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
   }
 
   beforeAll(async () => {
-    old = await releaseBuild('43d9bbca');
     const home = createHome(cleanup);
     lan = await createLan(cleanup);
     const router = await lan.addContainer('router');
@@ -121,18 +121,24 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
       }
     }
     [one, two, founder, late] = members as [Member, Member, Member, Member];
-    late.node.install(old);
+    if (isSoak()) {
+      old = await releaseBuild('43d9bbca');
+      late.node.install(old);
+    }
     const start = (each: Member) => restart(each, [one, two].includes(each) ? 'rack1' : 'rack2');
     await formCluster([founder, one, two, late], ['default=10.220.0.0/20'], start, 'at once');
   }, 900_000);
   afterAll(() => cleanup.run());
 
-  it('are refused while a member runs 0.1.2', async () => {
-    for (const words of [additions[0] ?? [], ['pool', 'set', 'default', 'zone=rack1']])
-      expect((await founder.node.cli(...words)).stderr).toMatch(/"zone" needs.*Too old: rack2-12/s);
-    late.node.install(thisBuild);
-    await restart(late, 'rack2');
-  });
+  if (isSoak())
+    it('are refused while a member runs 0.1.2', async () => {
+      for (const words of [additions[0] ?? [], ['pool', 'set', 'default', 'zone=rack1']])
+        expect((await founder.node.cli(...words)).stderr).toMatch(
+          /"zone" needs.*Too old: rack2-12/s,
+        );
+      late.node.install(thisBuild);
+      await restart(late, 'rack2');
+    });
 
   it('move to their racks, where each container gets one address and reaches both routers', async () => {
     for (const words of additions)
@@ -155,15 +161,16 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
     }
   });
 
-  it('bind the plugin of 0.1.2, whose advice leads to the cause', async () => {
-    const { answer } = await call(late, 'ADD', 'old', { plugin: old.hedgerowIpam });
-    expect(answer).toMatchObject({
-      code: 11,
-      details: expect.stringContaining('pool enable rack1'),
+  if (isSoak())
+    it('bind the plugin of 0.1.2, whose advice leads to the cause', async () => {
+      const { answer } = await call(late, 'ADD', 'old', { plugin: old.hedgerowIpam });
+      expect(answer).toMatchObject({
+        code: 11,
+        details: expect.stringContaining('pool enable rack1'),
+      });
+      const { stdout, stderr } = await founder.node.cli('pool', 'enable', 'rack1');
+      expect(stdout + stderr).toMatch(/serves only zone rack1.*upgrade that plugin/s);
     });
-    const { stdout, stderr } = await founder.node.cli('pool', 'enable', 'rack1');
-    expect(stdout + stderr).toMatch(/serves only zone rack1.*upgrade that plugin/s);
-  });
 
   it('drain from a node that changes its zone, which stays ready', async () => {
     await founder.node.json('pool', 'set', 'rack1', 'cooldown=0s');
