@@ -16,7 +16,6 @@ const config: KnipConfig = {
       entry: [
         'scripts/run.mjs',
         // Started by .ci/run.
-        'scripts/setup/hasSuite.mjs',
         // Started by scripts/tasks.mjs.
         'scripts/{package/prepare,package/prepareLibrary,release/main,test/soak}.ts',
         // Loaded by vitest.

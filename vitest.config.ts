@@ -6,6 +6,7 @@ import { isolatedPool } from './scripts/test/isolatedPool.ts';
 import { startOrder } from './scripts/test/order.ts';
 import { testFiles } from './scripts/test/tiers.mjs';
 import { compileCache as env } from './tests/support/compileCache.ts';
+import { goSettings } from './tests/support/goSettings.ts';
 
 /**
  * Node loads these modules itself, once per worker, with a large young generation. Simulations then take a third less
@@ -69,6 +70,7 @@ const KINDS: readonly Kind[] = [
     options: {
       maxWorkers: mostFiles,
       pool: isolatedPool('shared', admission),
+      env: goSettings,
       expect: { poll: { timeout: 60_000, interval: 250 } },
     },
   },

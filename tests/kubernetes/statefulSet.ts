@@ -32,7 +32,8 @@ export function testStatefulSet(lab: () => Lab): void {
   beforeAll(async () => {
     lab().control.start('bash', [join(import.meta.dirname, 'lab/dns.sh'), controlAddress]);
     controller = await installController(lab().home);
-    await lab().provision(importing(await buildImage(controller, join(lab().home, 'controller'))));
+    const image = await buildImage(controller, join(lab().home, 'controller'));
+    await Promise.all(nodeNames.map((name) => lab().node(name).sh(importing(image))));
     for (const node of nodeNames) await addVolume(lab(), node, node);
   }, timeout);
 

@@ -5,7 +5,12 @@ import { createHash, randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
-import { type BareHost, createBareHost, networkPackages } from '../packages/bareHost.ts';
+import {
+  type BareHost,
+  createBareHost,
+  installPackage,
+  networkPackages,
+} from '../packages/bareHost.ts';
 import { firewalls } from '../packages/firewalls.ts';
 import { upCluster } from '../packages/upCluster.ts';
 import type { Cleanup } from '../support/cleanup.ts';
@@ -92,7 +97,7 @@ export async function createSite(cleanup: Cleanup, row: Row, debian: string): Pr
     // At boot, Docker starts after the firewall.
     if (row.runtime === 'docker' && row.firewall !== 'none')
       await host.sh('systemctl restart docker');
-    await host.sh('apt install ./hedgerow_*.deb');
+    await host.sh(installPackage);
   }
 
   const [alder, birch] = await Promise.all([boot('alder', first), boot('birch', second)]);

@@ -1,11 +1,11 @@
 # Boots a bare host under its own systemd: bareHost.sh NAME ROOT DISK SCRIPT. It runs as the first process of new namespaces.
-# ROOT is never written to: all changes go to DISK, DISK.var and DISK.safe. SCRIPT runs on the host, before systemd.
+# ROOT and DISK.files are never written to: all changes go to DISK, DISK.var and DISK.safe. SCRIPT runs on the host, before systemd.
 set -eu
 name=$1 root=$2 disk=$3 script=$4
 
 echo "$name" >/proc/sys/kernel/hostname
 mkdir -p "$disk"/{upper,work,top}
-mount -t overlay overlay -o "lowerdir=$root,upperdir=$disk/upper,workdir=$disk/work" "$disk/top"
+mount -t overlay overlay -o "lowerdir=$disk.files:$root,upperdir=$disk/upper,workdir=$disk/work" "$disk/top"
 cd "$disk/top"
 
 # A host whose disks lose unsynced writes has /var/lib on a second one, so that a sync there saves nothing in /etc.

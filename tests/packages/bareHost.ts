@@ -4,7 +4,6 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   accessSync,
-  copyFileSync,
   globSync,
   mkdirSync,
   readdirSync,
@@ -12,13 +11,14 @@ import {
   rmdirSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { packages, runtimeText } from '../callers/dockerHost.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { debianRoot } from '../support/debianRoot.ts';
+import { goSettings } from '../support/goSettings.ts';
 import { type LossyDisk, mountLossyDisk } from '../support/lossyDisk.ts';
 import type { Host } from '../support/namespaces.ts';
-import { type Ran, run } from '../support/run.ts';
+import { mustRun, type Ran, run } from '../support/run.ts';
 import { until } from '../support/until.ts';
 
 type Runtime = 'docker' | 'podman' | 'containerd';
@@ -54,7 +54,7 @@ interface Options {
   readonly on: Host;
   readonly home: string;
   readonly runtimes: readonly Runtime[];
-  /** The Debian package, which is copied to /root. */
+  /** The Debian package, which the host finds in /root. */
   readonly debian: string;
   /** Further packages of Debian, which are unpacked but not configured. */
   readonly extraPackages?: readonly string[];
@@ -68,9 +68,18 @@ export const networkPackages: readonly string[] = [
   ...['dnsmasq-base', 'systemd-resolved', 'libnss-resolve'],
 ];
 
+/** Installs the package. apt would first spend two CPU seconds on four checksums of it, so only the quick start's test uses apt. */
+export const installPackage = 'dpkg --install hedgerow_*.deb';
+
+/** Benchmarks measure the runtimes with their defaults. */
+const goVariables = Object.entries(process.env['VITEST'] ? goSettings : {}).map((pair) =>
+  pair.join('='),
+);
+
 /** The runtimes get no cgroup controllers and no overlay file system. Their network settings are the defaults. */
 const files = {
   'usr/local/bin/runc': runtimeText,
+  'etc/systemd/system.conf.d/go.conf': `[Manager]\nDefaultEnvironment=${goVariables.join(' ')}\n`,
   'etc/docker/daemon.json': '{"storage-driver":"vfs","exec-opts":["native.cgroupdriver=cgroupfs"]}',
   'etc/containers/containers.conf':
     '[containers]\ncgroups="disabled"\ndefault_ulimits=[]\n[engine]\ncgroup_manager="cgroupfs"\n',
@@ -90,7 +99,13 @@ const setUp: Record<Runtime, readonly [string, string]> = {
 };
 
 const namespaces = ['--mount', '--pid', '--uts', '--ipc', '--cgroup'];
-const env = ['env', '-i', 'HOME=/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'];
+const env = [
+  'env',
+  '-i',
+  'HOME=/root',
+  'PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+  ...goVariables,
+];
 const untilBooted = 'systemctl is-system-running --wait';
 const resetNetwork = `nft flush ruleset; ip route flush table all proto 104; sysctl -w net.ipv4.ip_forward=0
   for rule in $(ip rule | cut -d: -f1 | grep -vxE '0|3276[67]'); do ip rule del priority $rule; done
@@ -171,8 +186,10 @@ async function prepareDisks(
   // A resolver needs some server to ask. Without one, the runtimes would fall back to public servers.
   if (extraPackages.includes('dnsmasq-base'))
     writeFileSync(join(disk, 'upper/etc/resolv.conf'), `nameserver ${on.address}\n`);
-  mkdirSync(join(disk, 'upper/root'));
-  copyFileSync(debian, join(disk, 'upper/root', basename(debian)));
+  // The package stays off the disk, which each power cut copies.
+  const folder = `${disk}.files/root`;
+  mkdirSync(folder, { recursive: true });
+  await mustRun('sh', ['-c', 'ln --logical "$0" "$1" || cp "$0" "$1"', debian, folder]);
   return lossyDisks;
 }
 

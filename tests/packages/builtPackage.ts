@@ -2,7 +2,6 @@
 
 import { existsSync, globSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { makePackages } from '../../scripts/package/makePackages.ts';
 import { targets } from '../../scripts/package/targets.ts';
 import { filesBelow, fingerprint, whenChanged } from '../../scripts/setup/fingerprint.mjs';
 import { cache, dist } from '../../scripts/setup/paths.mjs';
@@ -28,6 +27,8 @@ export async function builtPackage(): Promise<string> {
     await whenChanged(step, async () => {
       rmSync(out, { recursive: true, force: true });
       const own = targets.filter(({ arch }) => arch === process.arch);
+      // This loads most of the command line, which only the first caller needs.
+      const { makePackages } = await import('../../scripts/package/makePackages.ts');
       await makePackages({ only: ['deb'], targets: own, compression: 0, out });
     });
     return globSync(join(out, '*.deb'))[0] as string;

@@ -6,7 +6,7 @@ import { requires } from '../support/requires.ts';
 import { createSubnets } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { type BareHost, createBareHost } from './bareHost.ts';
+import { type BareHost, createBareHost, installPackage } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
 
 const needs = { root: true, netns: true, binaries: ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc'] };
@@ -50,7 +50,7 @@ describe.skipIf(requires(needs))('firewalld', { timeout }, () => {
       extraPackages,
       runtimes: ['containerd'],
     });
-    await host.sh('apt install ./hedgerow_*.deb; hedgerow up --pool default=10.244.0.0/16,rest=0s');
+    await host.sh(`${installPackage}; hedgerow up --pool default=10.244.0.0/16,rest=0s`);
   }, timeout);
 
   it('lets containers out when it starts later', async () => {

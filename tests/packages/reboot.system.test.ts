@@ -7,7 +7,7 @@ import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
 import { createSubnets } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
-import { type BareHost, createBareHost } from './bareHost.ts';
+import { type BareHost, createBareHost, installPackage } from './bareHost.ts';
 import { builtPackage, releasePackage } from './builtPackage.ts';
 import { upCluster } from './upCluster.ts';
 
@@ -18,7 +18,6 @@ const needs = {
 };
 const timeout = 600_000;
 const patiently = { timeout: 180_000, interval: 2_000 };
-const install = 'apt install ./hedgerow_*.deb';
 
 describe.skipIf(requires(needs))('a host that boots alone', { timeout }, () => {
   const cleanup = createCleanup();
@@ -35,7 +34,7 @@ describe.skipIf(requires(needs))('a host that boots alone', { timeout }, () => {
       return createBareHost(cleanup, { ...common, name, on, runtimes: ['containerd', ...more] });
     };
     [host, peer] = await Promise.all([create('alder', 'docker', 'podman'), create('birch')]);
-    await Promise.all([host.sh(install), peer.sh(install)]);
+    await Promise.all([host.sh(installPackage), peer.sh(installPackage)]);
     await upCluster(peer, host);
     await host.sh(`
       for each in docker podman; do
@@ -111,7 +110,7 @@ describe.skipIf(requires(needs))('a clean shutdown', { timeout }, () => {
       runtimes: ['podman'],
     });
     // The scopes stand in for those of Podman's systemd cgroup manager, which these hosts cannot use.
-    await host.sh(`${install}; hedgerow up
+    await host.sh(`${installPackage}; hedgerow up
       start() {
         systemd-run --scope --unit libpod-$1 podman run -d --name $1 --restart $2 --network hedgerow \\
           busybox sh -c 'trap "exit 0" TERM; sleep 100000 & wait'

@@ -9,7 +9,7 @@ import { requires } from '../support/requires.ts';
 import { createSubnets, shellIn } from '../support/subnets.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { type BareHost, createBareHost } from './bareHost.ts';
+import { type BareHost, createBareHost, installPackage } from './bareHost.ts';
 import { builtPackage } from './builtPackage.ts';
 
 const page = openPage('reference/host-networking.md');
@@ -73,7 +73,7 @@ describe.skipIf(requires(needs))('hedgerow up over WireGuard', { timeout }, () =
         runtimes: ['containerd', 'docker'],
         hasLossyDisks: true,
       });
-      await host.sh('apt install ./hedgerow_*.deb; umask 077; wg genkey >wg.key; sync wg.key');
+      await host.sh(`${installPackage}; umask 077; wg genkey >wg.key; sync wg.key`);
       return host;
     };
     [alder, birch] = await Promise.all([create('alder'), create('birch')]);

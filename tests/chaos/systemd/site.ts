@@ -1,7 +1,7 @@
 // The hosts of one run and the router between them.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type BareHost, createBareHost } from '../../packages/bareHost.ts';
+import { type BareHost, createBareHost, installPackage } from '../../packages/bareHost.ts';
 import { builtPackage } from '../../packages/builtPackage.ts';
 import type { Cleanup } from '../../support/cleanup.ts';
 import type { Host } from '../../support/namespaces.ts';
@@ -97,7 +97,7 @@ export async function installServer(site: Site, name: string, reused?: Host): Pr
   };
   site.installed.push(server);
   if (site.hasPodmanRestart) await host.sh('systemctl enable --now podman-restart');
-  await host.sh('apt install ./*.deb; rm ./*.deb');
+  await host.sh(installPackage);
   note(site, `${name} is installed at ${host.address}`);
   return server;
 }

@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { goSettings } from '../../support/goSettings.ts';
 import { mustRun, type Ran, run } from '../../support/run.ts';
 import { createCgroups } from './cgroups.ts';
 
@@ -38,8 +39,6 @@ export interface MachineOptions {
 export const patienceMs = 600_000;
 
 const systemPath = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
-/** Kubernetes and containerd collect garbage less often, which saves CPU time and costs memory. */
-const goSettings = { GOGC: '300' };
 const namespaces = ['--net', '--mount', '--pid', '--uts', '--ipc', '--cgroup'];
 
 /** Boots a machine that has no network interface but loopback. */
