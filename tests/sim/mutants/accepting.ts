@@ -67,13 +67,22 @@ export const accepting: readonly Mutant[] = [
     '  return isSigned({ state, env }, record);',
     '  return env !== undefined;',
   ),
-  mutant(
-    'acceptRelayed',
-    "one member's grant is accepted under another's counter",
-    accept,
-    ' || record.writer !== from)',
-    ' || record.writer === turn.state.member)',
-  ),
+  {
+    name: 'acceptRelayed',
+    says: "one member's grant is accepted under another's counter",
+    patches: [
+      {
+        file: accept,
+        search: ' || record.writer !== from)',
+        replace: ' || record.writer === turn.state.member)',
+      },
+      {
+        file: 'cluster/reducer/routes.ts',
+        search: 'if (message.record.writer !== from)',
+        replace: 'if (false)',
+      },
+    ],
+  },
   {
     name: 'acceptForOthers',
     says: 'a grant to another recipient is accepted',
