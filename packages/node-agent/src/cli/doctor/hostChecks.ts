@@ -59,7 +59,7 @@ export function checkRoutes({
   ];
   if (found.length > 0) return found;
   if (others?.length !== 0 && (routeModeOf(status ?? config).writesRoutes || routes.count > 0)) {
-    const why = 'a probe needs this agent, and a connected member with a tunnel or a container';
+    const why = 'a probe needs this agent, and a host that answers and has a tunnel or a container';
     return [skipped(`${plural(routes.count, 'route')} to other nodes, not probed: ${why}`)];
   }
   if (others === undefined)

@@ -13,6 +13,7 @@ import { acrossRestart, waitFor } from '../../ask.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { storedKeyPath } from '../../forgetAdvice.ts';
+import { runbookPath } from '../../manual.ts';
 import { isFounder, type Roster, readRoster } from '../../roster.ts';
 import { networkPools } from '../../system/networkPools.ts';
 import { binDirs, confDirs } from '../doctor.ts';
@@ -27,11 +28,6 @@ import type { UpRequest } from './request.ts';
 
 /** How long other members get to install their routes to a new one. */
 const settleMs = 15_000;
-
-const namesNote = `A container named web on this network resolves as web.${dnsDomain}.`;
-
-const composeNote =
-  "With Compose, keep each project's own network, and add this one only to services that talk across hosts: see docs/how-to/docker.md#compose.";
 
 const hiddenTokenNote =
   'With a token from a file or HEDGEROW_TOKEN, "up" prints none, because its output may be logged.';
@@ -96,7 +92,7 @@ export async function printClosingLines(
     ...nextHostLines(roster, next, flags),
     ...(request.hidesToken ? [hiddenTokenNote] : []),
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
-    ...(isReady && existsSync(dnsProbePath(config.run)) ? [namesNote, composeNote] : []),
+    ...(isReady && existsSync(dnsProbePath(config.run)) ? notesOnNames() : []),
   ];
   const hosts = roster.members.map(nameOrId);
   const result = {
@@ -244,4 +240,12 @@ function tunnelText({ tunnel }: Status): string {
   if (vpn === undefined || tunnel?.endpoints?.some(({ inVpn }) => !inVpn))
     return 'Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.';
   return `Traffic between hosts uses VXLAN inside the VPN on ${vpn.device}. On every host, give "up" the option --advertise with that host's VPN address.`;
+}
+
+function notesOnNames(): readonly string[] {
+  const guide = runbookPath('docs/how-to/docker.md#compose');
+  return [
+    `A container named web on this network resolves as web.${dnsDomain}.`,
+    `With Compose, keep each project's own network, and add this one only to services that talk across hosts: see ${guide}.`,
+  ];
 }
