@@ -217,9 +217,13 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
       alder.sh(`${start('docker', 'ledger', '-v /data')}; ${start('docker', 'queue')}`),
       birch.sh(`${start('docker', 'ledger')}; ${start('podman', 'queue', '-v /data')}`),
     ]);
+    // A second installation under the same name has its own private database.
+    await deployStock(birch, 'blog');
     for (const server of site.servers)
-      for (const name of ['ledger', 'queue'].map((each) => `${each}.hedgerow.internal`)) {
-        await expect.poll(() => warnings(server)).toContain(`${name} has a writable volume`);
+      for (const name of ['ledger', 'queue', 'web.blog'].map(
+        (each) => `${each}.hedgerow.internal`,
+      )) {
+        await expect.poll(() => warnings(server)).toContain(`${name} keeps its data in a volume`);
         const row = new RegExp(`${name} +(\\S+) +${server.name} `);
         const own = row.exec(await server.sh('hedgerow names'))?.[1];
         await expect

@@ -485,7 +485,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/names.md#one-service-on-several-hosts',
     messages: {
       volume: ({ name, hosts, chosen }) => ({
-        message: `${name}.hedgerow.internal has a writable volume and runs on ${names(hosts)}. Clients on this host get the copy on ${chosen}`,
+        message: `${name}.hedgerow.internal keeps its data in a volume and runs on ${names(hosts)}. Clients on this host get the copy on ${chosen}`,
         remedy:
           'Remove the outdated copy. Give separate installations different project names, and intended replicas the label "hedgerow.replicas=true"',
       }),

@@ -6,6 +6,7 @@ import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { aliasesOf } from '@hedgerow/core/internal/podNames';
 import type { AddressReport } from '../../contract/addresses.ts';
 import { type Traits, withProject } from '../../host/dns/compose.ts';
+import { usesPrivateState } from '../../host/dns/copies.ts';
 import {
   type DockerContainer,
   type DockerFile,
@@ -150,11 +151,19 @@ function traitsOf(
   containers: readonly DockerContainer[],
   isInPool: (address: string) => boolean,
 ): ReadonlyMap<string, Traits> {
+  const ourNetworks = new Set(
+    containers
+      .flatMap(({ networks }) => networks)
+      .filter(({ addresses }) => addresses.some(isInPool))
+      .map(({ name }) => name),
+  );
   return new Map(
     containers.flatMap((container) => {
       const addresses = addressesOf(container);
       const hasOwnNetwork = container.networks.length > 1 && !addresses.every(isInPool);
-      return addresses.map((each) => [each, { isStateful: container.isStateful, hasOwnNetwork }]);
+      const isStateful =
+        container.isStateful || usesPrivateState(container, containers, ourNetworks);
+      return addresses.map((each) => [each, { isStateful, hasOwnNetwork }]);
     }),
   );
 }

@@ -17,6 +17,8 @@ export interface DockerContainer {
   /** True if its search list has our domain. */
   readonly searchesDomain: boolean;
   readonly isStateful: boolean;
+  /** Present if a label declares its copies to be replicas. */
+  readonly hasReplicas?: true;
   readonly networks: readonly {
     readonly name: string;
     readonly names: readonly string[];

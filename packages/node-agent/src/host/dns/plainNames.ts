@@ -101,7 +101,7 @@ function mayCall(
 }
 
 /** Returns the services on which a container depends, directly or through others. */
-function dependenciesOf(
+export function dependenciesOf(
   { project, dependsOn }: DockerContainer,
   containers: readonly DockerContainer[],
 ): ReadonlySet<string> {

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { type Labels, serviceOf, withProject } from '../../host/dns/compose.ts';
-import { isStateful, type Mount } from '../../host/dns/copies.ts';
+import { declaresReplicas, isStateful, type Mount } from '../../host/dns/copies.ts';
 import { type DockerContainer, type DockerFile, endpointKey } from '../../host/dns/dockerFile.ts';
 import { get } from './engine.ts';
 import type { Changed } from './events.ts';
@@ -174,6 +174,7 @@ function settingsOf(row: Listed, inspected: Inspected | undefined): Attachment['
     links: [...new Set(links.map((link) => link.replace(/.*[:/]/, '').toLowerCase()))],
     searchesDomain: domains.some((domain) => domain.replace(/\.$/, '') === dnsDomain),
     isStateful: isStateful(labels, row.Mounts ?? []),
+    ...(declaresReplicas(labels) && { hasReplicas: true }),
   };
 }
 
