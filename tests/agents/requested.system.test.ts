@@ -36,11 +36,11 @@ const untilRefused = (node: TestNode, ips: readonly string[], why: RegExp) =>
 it('a free address arrives from any owner, also one that hangs, and a refusal says why', async () => {
   const nodes = await createNodes(cleanup, ['a', 'b', 'c']);
   const [a, b, c] = nodes;
-  const pools = [
+  const specs = [
     'default=192.0.2.0/24,block=32,range=192.0.2.200-192.0.2.250,static=192.0.2.128/28,rest=1h',
     'six=fd97::/112,block=124,range=fd97::8000/113,static=fd97::100/120,rest=1h',
   ];
-  const { started: agents } = await formCluster(nodes, pools, startReady);
+  const { started: agents } = await formCluster(nodes, specs, startReady);
   await untilGuarded(agents);
 
   const moving = ['192.0.2.130', 'fd97::111'];
