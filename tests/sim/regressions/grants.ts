@@ -378,6 +378,18 @@ export const grants: readonly Regression[] = [
     test: ['cluster/supply/search.test.ts', 'skips an offered block'],
   },
   {
+    name: 'lastBlocksSwapped',
+    says: 'two nodes with dual-stack containers keep swapping the last blocks of two pools',
+    patches: [
+      {
+        file: 'cluster/blocks/shut.ts',
+        search: 'const leastPairedMs = 1_500;',
+        replace: 'const leastPairedMs = 0;',
+      },
+    ],
+    test: ['cluster/supply/search.test.ts', 'keeps it for its own dual-stack container'],
+  },
+  {
     name: 'handoverTakenForRepeat',
     says: "after a double grant, the target acknowledges the grant of a VM's address without accepting it",
     patches: [

@@ -95,6 +95,8 @@ export function shutEmpty(
  * A block stays open for at least this long, so that the container it was opened for can take an address. Milliseconds.
  */
 const leastOpenMs = 500;
+/** The same while that container may still need a block of another pool. */
+const leastPairedMs = 1_500;
 
 /**
  * True if this open block, provided that it is empty, may be closed and granted for a container on another node. Even
@@ -109,7 +111,24 @@ export function isClosableOnRequest({ state, env }: Turn, pool: string, prefix: 
   const block = state.blocks.get(blockKey(pool, prefix));
   if (block?.phase !== 'open') return false;
   if (isKept(state, pool, prefix) || isHeld(state, pool, prefix)) return false;
-  return env.nowMs - block.openedAtMs >= leastOpenMs;
+  const openMs = env.nowMs - block.openedAtMs;
+  if (openMs < leastOpenMs) return false;
+  return openMs >= leastPairedMs || !awaitsLaterPool(state, pool, env.nowMs);
+}
+
+/**
+ * True while this node searches in a pool whose name sorts after `pool`, or has just opened a block of one for a waiting
+ * container. That order breaks the tie between two nodes whose dual-stack containers would keep swapping their blocks.
+ */
+function awaitsLaterPool(
+  { searches, blocks }: Turn['state'],
+  pool: string,
+  nowMs: number,
+): boolean {
+  const arrived = [...blocks.values()].filter(
+    ({ isAwaited, openedAtMs }) => isAwaited && nowMs - openedAtMs < leastOpenMs,
+  );
+  return [...searches.values(), ...arrived].some((each) => each.pool > pool);
 }
 
 function countOpen({ state }: Turn, pool: string): number {

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { waiting } from '../../diagnostics/index.ts';
+import { isClosable } from '../blocks/index.ts';
 import type { Message, Stock } from '../contract/index.ts';
 import { stockOf } from '../exchange/index.ts';
 import { founder, granted, pool, root } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
+import { sliceOf } from '../state/index.ts';
 
 const block = { pool: pool.name, prefix: '10.0.0.0/26' } as const;
 
@@ -34,6 +36,22 @@ describe('a donor whose last block is requested for a waiting container', () => 
     node.waits(1_000);
     expect(node.hears('b', request)).toEqual([`withdrawBlock ${block.prefix}`]);
     expect(node.does({ type: 'withdrawn', ...block })).toContain(`b: grant 1 of ${block.prefix}`);
+  });
+
+  /** A donor at which a container has got a block of the pool `other`, 1 s after the requested block opened. */
+  function donorAwaiting(other: string): TestNode {
+    const node = donor();
+    node.waits(1_000);
+    const { blocks } = sliceOf(node.turn().state, 'blocks');
+    for (const each of [...blocks.values()])
+      blocks.set(other, { ...each, pool: other, isAwaited: true, openedAtMs: node.clock.nowMs });
+    return node;
+  }
+
+  it('keeps it for its own dual-stack container, in one order of the pools only', () => {
+    const closes = (other: string): boolean =>
+      isClosable(donorAwaiting(other).turn(), block.pool, block.prefix);
+    expect([closes('0-earlier'), closes('z-later')]).toEqual([true, false]);
   });
 
   it('refuses if a container took an address first', () => {
