@@ -65,6 +65,12 @@ try {
   addRow('floor: `compose up`', 'none', await measurePairs(projects, floorSides, timeCompose));
   await Promise.all(floorSides.map((side) => fill(side, 1)));
   addRow('floor: `docker start`', 'none', await measurePairs(2 * runs + 1, floorSides, timeStart));
+  await Promise.all(floorSides.map((side) => fill(side, 30)));
+  addRow(
+    "floor: the host's CPU beside 30",
+    'none',
+    await measurePairs(runs, floorSides, cpuOfLife),
+  );
   for (const { host } of floorSides) await host.sh('docker rm -f $(docker ps -q)');
   await withSwarm(sides[1], async () => {
     await Promise.all(sides.map(prepareNames));
