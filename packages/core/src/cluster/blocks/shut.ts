@@ -95,7 +95,7 @@ export function shutEmpty(
  * A block stays open for at least this long, so that the container it was opened for can take an address. Milliseconds.
  */
 const leastOpenMs = 500;
-/** The same while that container may still need a block of another pool. */
+/** A block stays open this long if its container may also need a block of another pool. Milliseconds. */
 const leastPairedMs = 1_500;
 
 /**
