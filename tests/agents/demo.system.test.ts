@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { compileCache } from '../support/compileCache.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
+import { isSoak } from '../support/sample.ts';
 
 const program = fileURLToPath(new URL('../../scripts/demo/demo.ts', import.meta.url));
 const flag = '--conditions=hedgerow-source';
@@ -28,6 +29,7 @@ describe('npm run demo', { timeout: timeoutMs + 10_000 }, () => {
     );
   });
 
+  if (!isSoak()) return;
   const needs = { root: true, netns: true, binaries: ['ip', 'ping', 'ptp', 'bridge'] };
   it.skipIf(requires(needs))('does the same with pods in network namespaces', async () => {
     const told = await demo('--netns');
