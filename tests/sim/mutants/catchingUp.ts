@@ -1,7 +1,10 @@
 // Situations of a node that cannot compute a checkpoint, or is offered a false one. Each returns what is wrong, or nothing.
 import { fakeSigner } from '@hedgerow/core/crypto';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { signAdmission } from '../../../packages/core/src/entries/index.ts';
+import { networkIdOf } from '../../../packages/core/src/membership/genesis.ts';
 import { offer } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
+import { authorityName } from '../../../packages/core/src/testing/world/genesis.ts';
 import {
   absent,
   age,
@@ -9,7 +12,9 @@ import {
   baseOf,
   checkpointing,
   cutOff,
+  fillLogs,
   generationOf,
+  publish,
 } from './checkpointStage.ts';
 import { lose } from './grantStage.ts';
 import { guardiansOf } from './replacing.ts';
@@ -58,6 +63,33 @@ function joinTogether(all: Testing): string | undefined {
   wait(cluster, 25_000);
   if (joining.some((node) => generationOf(node) > 0)) return absent;
   return agreed(cluster);
+}
+
+/**
+ * The founder is off while the only other member admits three more, and they make the first checkpoint. The founder
+ * returns, cannot confirm that checkpoint, and admits two members. They are a quorum of the four that they know.
+ */
+function founderMissesFirst(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 2);
+  const [founder, other] = [at(cluster, 0), at(cluster, 1)];
+  founder.crash('test', false);
+  const { genesis } = cluster;
+  const body = { network: networkIdOf(genesis), member: other.member, salt: genesis.nonce };
+  publish(
+    other,
+    signAdmission(fakeSigner(authorityName), { ...body, sequence: 2, role: 'sponsor' }),
+  );
+  for (let count = 0; count < 3; count += 1) cluster.addNode(other).start();
+  if (!age(other, 1)) return absent;
+  founder.start();
+  for (let count = 0; count < 2; count += 1) cluster.addNode(founder).start();
+  wait(cluster, 20_000);
+  if (generationOf(founder) > 0) return absent;
+  fillLogs(founder);
+  wait(cluster, 5 * minute);
+  if (cluster.violation !== undefined) return cluster.violation.message;
+  const ids = new Set(cluster.nodes.map(({ replica }) => replica?.checkpoint?.id));
+  return ids.size > 1 ? 'nodes have different checkpoints' : undefined;
 }
 
 /** The liar offers a checkpoint, and its own agent tells the target nothing else. */
@@ -130,14 +162,25 @@ function sponsorAgainstJoining(all: Testing): string | undefined {
   return refused(joining) ?? agreed(cluster);
 }
 
-/** A sponsor offers a false checkpoint to all members. They go on making true ones. */
-function offeredToAll(all: Testing): string | undefined {
+/**
+ * A sponsor offers a false checkpoint to all members. They go on making true ones. Only the first checkpoint waits until
+ * the sponsor is revoked and disconnected.
+ */
+function offeredToAll(all: Testing, isFirst: boolean): string | undefined {
   const cluster = checkpointing(all, 5);
+  if (!isFirst && !age(at(cluster, 0), 1)) return absent;
   const liar = at(cluster, 3);
   const base = { ...baseOf(liar), generation: 1_000 };
   for (const node of cluster.nodes.filter((each) => each !== liar)) {
     cluster.links.cut(liar, node);
     offer(liar, node, base, ownKeys);
+  }
+  if (isFirst) {
+    if (age(at(cluster, 0), 1)) return absent;
+    cluster.tried.add('revoke');
+    liar.isGone = true;
+    publish(at(cluster, 0), ...cluster.replicas.revoke(liar.member));
+    cutOff(cluster, liar);
   }
   const isMade = age(at(cluster, 0), 1);
   return cluster.violation?.message ?? (isMade ? undefined : 'a false offer stops checkpoints');
@@ -199,6 +242,7 @@ function diskOfTwo(all: Testing, index: number): string | undefined {
 /** By name. */
 export const catchingUp = {
   joinTogether,
+  founderMissesFirst,
   offForLong: (all: Testing): string | undefined => away(all, 'off'),
   cutOffForLong: (all: Testing): string | undefined => away(all, 'cut off'),
   restoredFromLongAgo: (all: Testing): string | undefined => away(all, 'restored'),
@@ -207,7 +251,8 @@ export const catchingUp = {
   founderAgainstWorking,
   founderAgainstLastOther,
   sponsorAgainstJoining,
-  offeredToAll,
+  offeredToAll: (all: Testing): string | undefined => offeredToAll(all, false),
+  offeredBeforeFirst: (all: Testing): string | undefined => offeredToAll(all, true),
   reportsWithoutEnd,
   foundersDiskOfTwo: (all: Testing): string | undefined => diskOfTwo(all, 0),
   retiredDiskOfTwo: (all: Testing): string | undefined => diskOfTwo(all, 1),

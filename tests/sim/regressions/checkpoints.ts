@@ -120,6 +120,24 @@ export const checkpoints: readonly Regression[] = [
     test: ['cluster/checkpoints/vote.test.ts', 'only once it knows of a founder'],
   },
   {
+    name: 'firstCheckpointDespiteOffer',
+    says: 'a node that cannot confirm the first checkpoint decides another with the members that it admits',
+    patches: [
+      {
+        file: 'cluster/checkpoints/vote.ts',
+        search: 'if (mayBeOutdated(state)) return false;',
+        replace: '',
+      },
+    ],
+    situation: 'founderMissesFirst',
+  },
+  {
+    name: 'lostCheckpointStaysOffered',
+    says: 'a node never votes on the first checkpoint after a peer has lost the one that it offered',
+    patches: [{ file: 'cluster/checkpoints/notices.ts', search: ' && !hasReported', replace: '' }],
+    test: ['cluster/checkpoints/checkpoints.test.ts', 'until no peer offers it'],
+  },
+  {
     name: 'guardiansBeforeCheckpoint',
     says: "nodes that join together become each other's guardians, and then need an operator to take the checkpoint",
     patches: [

@@ -20,6 +20,7 @@ import { TestCluster } from '../reducer/testCluster.ts';
 import { announced, network } from '../reducer/testEntries.ts';
 import { checkpointsOf } from './state.ts';
 import { checkpointStatus } from './status.ts';
+import { mayVote } from './vote.ts';
 
 const tuning = { checkpointEntries: 8, checkpointMs: 60_000 };
 const five = [...'abcde'];
@@ -199,6 +200,21 @@ describe('a checkpoint', () => {
     const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'a' });
     const orders = [order('b'), order('c'), order('d')] as const;
     expect(JSON.stringify(node.take({ type: 'giveUp', now: true, orders }))).toContain('is behind');
+  });
+
+  it('keeps a node that has none from voting, until no peer offers it', () => {
+    const cluster = afterTurnover();
+    expect(statusOf(cluster, 'a').generation).toBe(0);
+    expect(mayVote(cluster.of('a').turn())).toBe(false);
+    // All peers disconnect. Before the next heartbeat, one returns without the checkpoint.
+    const node = cluster.of('a');
+    cluster.down(...'efghijkl');
+    node.knows(...announced('e'), signLevel(fakeSigner('e'), network, 2));
+    node.take({ type: 'connected', peer: 'e' });
+    const message = { type: 'syncHash', hash: node.replica.mark() } as const;
+    node.take({ type: 'message', from: 'e', message });
+    cluster.pass(130_000);
+    expect(mayVote(cluster.of('a').turn())).toBe(true);
   });
 
   it('is taken only after the disk has stored it', () => {

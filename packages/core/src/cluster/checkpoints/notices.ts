@@ -45,7 +45,9 @@ export function isConnected({ peers, strangers }: NodeState, peer: MemberId): bo
 export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message): boolean {
   if (!carriesCheckpointId(message)) return false;
   const [id, own] = [message.checkpoint ?? '', turn.env.replica.checkpoint?.id ?? ''];
-  if (id === '' && own === '') return false;
+  // A peer can lose the checkpoint that it reported. Its outdated report would keep this node from voting.
+  const hasReported = turn.state.checkpoints?.reports.has(from) === true;
+  if (id === '' && own === '' && !hasReported) return false;
   if (!mayBeTold(turn, from)) return id !== own;
   const { reports } = checkpointsOf(turn);
   const known = reports.get(from);

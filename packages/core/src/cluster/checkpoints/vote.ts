@@ -41,7 +41,7 @@ import { checkpointTuning } from '../contract/index.ts';
 import { isPublishing } from '../guarding/index.ts';
 import { livingMembers, seemsAlive } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
-import type { Computed, Turn } from '../state/index.ts';
+import { type Computed, mayBeOutdated, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { isComputing, startJob } from './jobs.ts';
 import { checkpointsOf } from './state.ts';
@@ -156,12 +156,15 @@ export function mayVote(turn: Turn): boolean {
 }
 
 /**
- * False while this node has no checkpoint and no entry about a founder. Until a joining node takes the cluster's
- * checkpoint, it can read only the logs of other new members, and would count them as the whole cluster.
+ * False if this node may have missed the first checkpoint: it is offered one, or has no entry about a founder. Such a
+ * node cannot read the logs that the checkpoint has cut, and would count the members that it knows as the whole cluster.
+ *
+ * Even an unconfirmed offer counts here, because no previous voters keep those members from forming a second quorum.
  */
-function knowsHistory({ env }: Turn): boolean {
+function knowsHistory({ state, env }: Turn): boolean {
   const { checkpoint, admissions, members, registers } = env.replica;
   if (checkpoint !== undefined) return true;
+  if (mayBeOutdated(state)) return false;
   return admissions.roots.founders.some(
     ({ member }) => members.has(member) || registers.isGone(member),
   );
