@@ -124,9 +124,9 @@ const keeping: readonly Mutant[] = [
     'positionUsedTwice',
     'checkpointLosesEntries',
     'entries that the base lacks are not published again',
-    'cluster/checkpoints/take.ts',
-    'if (lost.length > 0)',
-    'if (false)',
+    'replica/adopt.ts',
+    'return lost;',
+    'return [];',
   ),
   one(
     'replayedAcross',

@@ -30,8 +30,8 @@ export const limits: readonly Mutant[] = [
       'storeBeforeRescue',
       'a checkpoint is stored before the late entries of a retiring member are saved',
       take,
-      ' || rescueStranded(turn)',
-      '',
+      ' || rescueStranded(turn)) return;\n  const carried = carriedTo(turn.env.replica, successor);',
+      ') return;\n  const carried = undefined;',
     ),
   ),
   shownIn(

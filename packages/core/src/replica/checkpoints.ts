@@ -9,10 +9,11 @@ import type { Admissions } from '../membership/admissions.ts';
 import { finish, type Work } from '../work.ts';
 import { changesNothing, Successor } from './adopt.ts';
 import { readingOr } from './bodies.ts';
+import { ReplicaCore } from './core.ts';
 import { CoreReplica } from './coreReplica.ts';
 import { type Cut, canFold, fold } from './fold.ts';
 import { Log } from './log.ts';
-import type { Replica } from './types.ts';
+import type { Replica, Update } from './types.ts';
 
 /** True for a member that ended so long ago that only its tombstone is left. */
 export function isRetired(replica: Pick<Replica, 'checkpoint'>, member: MemberId): boolean {
@@ -83,6 +84,25 @@ export function strandedBy(replica: Replica, successor: Successor): readonly Rec
   if (late.size === 0) return [];
   const lost = finish(readingOr(successor.lostEntries(), []));
   return lost.map((entry) => entryId(entry)).filter((id) => late.has(id));
+}
+
+/** What a node stores together with a checkpoint. It must publish nothing else until it has adopted that checkpoint. */
+export interface Carried {
+  /** The entries that the checkpoint would drop, at the next positions of this node's log after the cut. */
+  readonly update?: Update;
+}
+
+/**
+ * Returns what the replica must carry over to its successor. Undefined if the checkpoint drops neither a needed entry nor
+ * the next one that this node publishes, or if this node has no log to continue.
+ */
+export function carriedTo(replica: Replica, successor: Successor): Carried | undefined {
+  const core = CoreReplica.coreOf(replica);
+  const lost = finish(readingOr(successor.lostEntries(), []));
+  const clock = successor.content.log.next(core.client);
+  if (clock === 0) return undefined;
+  if (lost.length > 0) return { update: ReplicaCore.packAt(core, clock, lost) };
+  return replica.ownPlaces < clock ? {} : undefined;
 }
 
 /**

@@ -97,6 +97,12 @@ export class ReplicaCore {
     return { dropped: after.dropped, lost };
   }
 
+  /** Packs entries into this node's log from `clock` on, without reserving those positions. */
+  static packAt(core: ReplicaCore, clock: number, entries: readonly SignedEntry[]): Update {
+    const byId = new Map(entries.map((entry) => [core.#packer.idOf(entry), entry]));
+    return core.#packer.pack(clock, byId).update;
+  }
+
   /** The Yjs client id of this node's own log. */
   get client(): number {
     return this.#packer.client;

@@ -116,7 +116,7 @@ it('a row that changes while the agent runs is refused when it is read', () => {
   const notes = notesOf(database, path);
   const reads = [
     log.read(1),
-    checkpointRow(database, path).loadCheckpoint(),
+    checkpointRow(database, path, log.append).loadCheckpoint(),
     notes.note('a-name'),
     notes.notes(''),
     tokensOf(database, path).tokens(),

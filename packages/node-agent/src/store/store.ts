@@ -118,7 +118,7 @@ function storeOn(
     persist,
     appendUpdates: (updates) => persist({ updates }),
     compact,
-    ...checkpointRow(database, path),
+    ...checkpointRow(database, path, append),
     ...nameLogRows(database, path, background),
     ...notes,
     markEncryption: () => markEncryption(database, path),

@@ -87,8 +87,11 @@ export interface Store {
   appendUpdates(updates: readonly Uint8Array[]): Stored<void>;
   /** The latest checkpoint, if there is one. */
   loadCheckpoint(): Stored<StoredCheckpoint | undefined>;
-  /** Replaces the stored checkpoint. The updates that it covers stay in the database until `compact` is called. */
-  persistCheckpoint(bytes: Uint8Array): Stored<void>;
+  /**
+   * Replaces the stored checkpoint, and appends `update` in the same transaction. The updates that the checkpoint covers
+   * stay in the database until `compact` is called.
+   */
+  persistCheckpoint(bytes: Uint8Array, update?: Uint8Array): Stored<void>;
   /**
    * Replaces all stored updates with these, which must contain every entry that the stored checkpoint does not cover.
    * The numbers of earlier updates are reused.

@@ -57,6 +57,7 @@ export function updateLog(database: DatabaseSync, path: string): UpdateLog {
 export function checkpointRow(
   database: DatabaseSync,
   path: string,
+  append: UpdateLog['append'],
 ): Pick<Store, 'loadCheckpoint' | 'persistCheckpoint'> {
   return {
     loadCheckpoint: () =>
@@ -64,13 +65,14 @@ export function checkpointRow(
         const row = intact(database.prepare(selectChecked('bytes, compacted', 'checkpoint')).get());
         return row && { bytes: row['bytes'] as Uint8Array, isCompacted: row['compacted'] === 1 };
       }),
-    persistCheckpoint: (bytes) =>
+    persistCheckpoint: (bytes, update) =>
       durably(database, path, () => {
         database
           .prepare(
             'INSERT OR REPLACE INTO checkpoint (id, bytes, compacted, sum) VALUES (1, :bytes, 0, row_sum(:bytes, 0))',
           )
           .run({ bytes });
+        if (update !== undefined) append(update);
       }),
   };
 }

@@ -1,11 +1,20 @@
 /**
  * Adopts a checkpoint in three steps: the node builds the content that continues from it, stores the checkpoint, and then
  * switches the replica to that content. After a crash before the switch, the next start loads the stored checkpoint.
+ *
+ * A checkpoint can lack entries of this node, for example if a clone has used the same log positions. The node stores
+ * those with the checkpoint and applies them in the step that switches, so that it never forgets a revocation.
  */
 
 import type { Checkpoint } from '../../checkpoint/index.ts';
-import { adoptSuccessor, preparingSuccessor, strandedBy } from '../../replica/checkpoints.ts';
+import {
+  adoptSuccessor,
+  carriedTo,
+  preparingSuccessor,
+  strandedBy,
+} from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
+import { tellAll } from '../replication/index.ts';
 import { lower, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { startJob } from './jobs.ts';
@@ -40,8 +49,11 @@ function storeDue(turn: Turn): void {
   const { taking, successor } = checkpointsOf(turn);
   if (successor === undefined) return;
   if (taking?.isDeferred !== true || rescueStranded(turn)) return;
+  const carried = carriedTo(turn.env.replica, successor);
+  if (carried !== undefined && turn.state.inFlight !== undefined) return;
+  checkpointsOf(turn).carried = carried;
   taking.isDeferred = false;
-  turn.effects.push({ type: 'persistCheckpoint', bytes: taking.checkpoint.bytes });
+  turn.effects.push({ type: 'persistCheckpoint', bytes: taking.checkpoint.bytes, ...carried });
 }
 
 /**
@@ -51,8 +63,8 @@ function storeDue(turn: Turn): void {
  */
 function rescueStranded(turn: Turn): boolean {
   const { state, env } = turn;
-  const { taking, successor } = checkpointsOf(turn);
-  if (successor === undefined) return false;
+  const { taking, successor, carried } = checkpointsOf(turn);
+  if (successor === undefined || carried !== undefined) return false;
   if (taking === undefined || taking.checkpoint.base.tombstones.has(state.member)) return false;
   const { rescues = 0 } = taking;
   const intents = [...state.queue, ...(state.inFlight?.applied.map(({ intent }) => intent) ?? [])];
@@ -73,7 +85,7 @@ export function onCheckpointStored(
   if (slice.taking === undefined) return;
   slice.taking.isStored = true;
   if (failure === undefined) return;
-  slice.taking = undefined;
+  slice.taking = slice.carried = undefined;
   slice.retryAtMs = turn.env.nowMs + turn.state.tuning.persistRetryMs;
   slice.lookAtMs = slice.retryAtMs;
 }
@@ -91,9 +103,13 @@ export function switchDue(turn: Turn): void {
   if (rescueStranded(turn)) return;
   const { checkpoint, isChecked } = slice.taking;
   const lost = adoptSuccessor(env.replica, slice.successor);
+  const update = slice.carried?.update;
+  if (update !== undefined && env.replica.receive(update).refused === undefined)
+    tellAll(turn, update);
+  // Publishing skips the carried entries, which leaves those that arrived later or did not fit into one update.
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
   slice.taking = slice.offered = slice.download = slice.turn = slice.dueSinceMs = undefined;
-  slice.supported = slice.rejected = slice.successor = slice.draft = undefined;
+  slice.supported = slice.rejected = slice.successor = slice.carried = slice.draft = undefined;
   // Unfinished jobs read the set that was just replaced.
   slice.jobs.length = 0;
   slice.computeAtMs.clear();

@@ -64,6 +64,8 @@ export function flush(turn: Turn): void {
       register.decided.length === 0 && !(queue.length > 0 && queue.some(isStorable(state)));
     if (isIdle || (state.retryAtMs !== undefined && env.nowMs < state.retryAtMs)) return;
     sliceOf(state, 'commit').retryAtMs = undefined;
+    // The log positions of a write would fall before the checkpoint's cut, or collide with the carried entries.
+    if (state.checkpoints?.carried !== undefined) return;
     const { self } = state.register;
     if (self !== undefined && !awaitsConfirmation(state)) storeBoth(turn, self);
     else storeDecided(turn);

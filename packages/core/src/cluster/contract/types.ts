@@ -403,10 +403,10 @@ export type Effect =
    */
   | { readonly type: 'persistOffline'; readonly marks: OfflineMarks }
   /**
-   * Durably replaces the stored checkpoint. Answered by `checkpointStored`. Occurs only on a node that announces
-   * feature level 2.
+   * Durably replaces the stored checkpoint, and stores `update` in the same transaction. Answered by
+   * `checkpointStored`. Occurs only on a node that announces feature level 2.
    */
-  | { readonly type: 'persistCheckpoint'; readonly bytes: Uint8Array }
+  | { readonly type: 'persistCheckpoint'; readonly bytes: Uint8Array; readonly update?: Update }
   /**
    * Stores entries that were received from peers. The shell may delay the write, because one round of anti-entropy
    * restores lost entries.

@@ -25,7 +25,7 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
     case 'persistOffline':
       return persistOffline(node, effect.marks, random);
     case 'persistCheckpoint':
-      return persistCheckpoint(node, effect.bytes, random);
+      return persistCheckpoint(node, effect, random);
     case 'dropAcceptor':
       return node.disk.dropAcceptor(effect.owner, effect.epoch);
     case 'storeLater':

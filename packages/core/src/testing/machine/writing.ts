@@ -5,6 +5,7 @@ import type { Armed } from '../contract/index.ts';
 import type { InnerMachine } from './inner.ts';
 
 type Persist = Extract<Effect, { type: 'persist' }>;
+type PersistCheckpoint = Extract<Effect, { type: 'persistCheckpoint' }>;
 type Keep = Extract<Effect, { type: 'persistAcceptor' }>;
 
 /** Calls back after a disk latency of up to `mostMs`, unless the agent is killed first. */
@@ -75,7 +76,11 @@ export function persistOffline(node: InnerMachine, marks: OfflineMarks, random: 
 }
 
 /** Stores a checkpoint. A scheduled crash can strike this write like any other, and can target it as `checkpoint`. */
-export function persistCheckpoint(node: InnerMachine, bytes: Uint8Array, random: Random): void {
+export function persistCheckpoint(
+  node: InnerMachine,
+  { bytes, update }: PersistCheckpoint,
+  random: Random,
+): void {
   afterLatency(node, 50, random, () => {
     if (failsToWrite(node, random)) {
       return node.take({ type: 'checkpointStored', failure: 'simulated' });
@@ -85,6 +90,7 @@ export function persistCheckpoint(node: InnerMachine, bytes: Uint8Array, random:
     const isLast = isAimedHere && armed.point !== 'afterSend' && armed.skip-- <= 0;
     if (isLast && armed.point === 'beforePersist') return kill(node, armed);
     if (isLast && armed.point === 'tornWrite') return torn(node, armed);
+    disk.commit(undefined, update);
     disk.commitCheckpoint?.(bytes);
     cluster.stored(node);
     if (isLast) return kill(node, armed);

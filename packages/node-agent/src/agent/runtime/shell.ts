@@ -29,8 +29,8 @@ export interface StoragePorts {
   persistAcceptor(record: AcceptorRecord<Estate>): Result<void>;
   /** Stores the list of offline blocks durably. A refusal changes nothing. */
   persistOffline(marks: OfflineMarks): Result<void>;
-  /** Replaces the stored checkpoint, durable when this returns. A refusal changed nothing. */
-  persistCheckpoint(bytes: Uint8Array): Result<void>;
+  /** Replaces the stored checkpoint and stores the update, in one durable transaction. A refusal changed nothing. */
+  persistCheckpoint(bytes: Uint8Array, update?: Update): Result<void>;
   /** Deletes this guardian's record of an epoch, but only once all updates given to `storeLater` are durable. */
   dropAcceptor(owner: MemberId, epoch: number): void;
   /** Queues an update for a later, batched write. */
@@ -146,7 +146,9 @@ export class Shell {
         this.#answers.push(answer('offlineStored', ports.persistOffline(effect.marks)));
         return;
       case 'persistCheckpoint':
-        this.#answers.push(answer('checkpointStored', ports.persistCheckpoint(effect.bytes)));
+        this.#answers.push(
+          answer('checkpointStored', ports.persistCheckpoint(effect.bytes, effect.update)),
+        );
         return;
       case 'dropAcceptor':
         return ports.dropAcceptor(effect.owner, effect.epoch);

@@ -62,9 +62,13 @@ it('a set is loaded from its checkpoint and the later entries, compacted or not'
   publish(200);
   const checkpoint = checkpointOf(baseAt(first, wholeCut(first)) as Base, 1, new Map());
   publish(200);
-  must(store.persistCheckpoint(checkpoint.bytes));
+  const last = signMember(signerOf(key), { ...said, sequence: sequence + 1 });
+  const carried = first.prepare([last]) as Uint8Array;
+  first.abandon();
+  must(store.persistCheckpoint(checkpoint.bytes, carried));
   adoptCheckpoint(first, checkpoint);
-  expect(first.size).toBe(201);
+  first.receive(carried);
+  expect(first.size).toBe(202);
   const full: Store = { ...store, compact: () => refuse('storage-full', 'no room') };
   const areCompacted = [full, store, store].map((on) => {
     const again = start(on);

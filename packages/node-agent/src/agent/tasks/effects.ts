@@ -96,9 +96,9 @@ function storagePorts(parts: Needs, onRegisterWrite: () => void): StoragePorts {
       return stored;
     },
     persistOffline: (marks) => storeOfflineMarks(state.store, marks),
-    persistCheckpoint: (bytes) => {
+    persistCheckpoint: (bytes, update) => {
       lateStore.flush();
-      const stored = state.store.persistCheckpoint(bytes);
+      const stored = state.store.persistCheckpoint(bytes, update && bytesOf(update));
       if (!stored.ok) log.warn({ problem: stored.error.message }, 'cannot store a checkpoint');
       return stored;
     },

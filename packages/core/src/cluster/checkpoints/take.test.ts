@@ -1,0 +1,74 @@
+// A node takes a checkpoint whose cut lies beyond the end of its own log, because its clone has published more.
+
+import { expect, it } from 'vitest';
+import { type Base, checkpointOf } from '../../checkpoint/index.ts';
+import { fakeSigner } from '../../crypto/index.ts';
+import { signRevocation } from '../../entries/index.ts';
+import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts';
+import type { Update } from '../../replica/types.ts';
+import { announced, founder, network } from '../reducer/testEntries.ts';
+import { TestNode } from '../reducer/testNode.ts';
+import { emptySet } from '../reducer/testSets.ts';
+import { take } from './take.ts';
+
+function cloned() {
+  const clone = emptySet(founder);
+  clone.receive(clone.prepare(announced(...'abcdefgh')) as Update);
+  const checkpoint = checkpointOf(baseAt(clone, wholeCut(clone)) as Base, 1, new Map());
+  const node = new TestNode();
+  node.start();
+  const body = { name: 'a', zone: '', store: 'sa', nodeAddresses: [], dial: [] };
+  node.take({ type: 'announce', body, level: 2 });
+  node.isDiskSlow = true;
+  return {
+    node,
+    checkpoint,
+    revoke(member: string) {
+      const entries = [signRevocation(fakeSigner(founder), { network, member, sequence: 1 })];
+      return node.take({ type: 'membership', entries }).map(({ type }) => type);
+    },
+    /** Returns the write of the checkpoint, if it starts at once. */
+    startTaking() {
+      const turn = node.turn();
+      take(turn, checkpoint, false);
+      return turn.effects.find((effect) => effect.type === 'persistCheckpoint');
+    },
+  };
+}
+
+it('keeps a revocation that the checkpoint lacks, at the switch and after a crash', () => {
+  const { node, checkpoint, revoke, startTaking } = cloned();
+  revoke('b');
+  node.store();
+  const write = startTaking();
+  node.take({ type: 'checkpointStored' });
+  expect(node.replica.checkpoint).toBe(checkpoint);
+  expect(node.replica.admissions.isRevoked('b')).toBe(true);
+
+  const restarted = emptySet(founder);
+  adoptCheckpoint(restarted, checkpoint);
+  restarted.receive(write?.update as Update);
+  expect(restarted.mark()).toBe(node.replica.mark());
+});
+
+it('keeps a revocation that is being stored', () => {
+  const { node, checkpoint, revoke, startTaking } = cloned();
+  revoke('b');
+  expect(startTaking()).toBeUndefined();
+  node.store();
+  node.store();
+  expect(node.replica.checkpoint).toBe(checkpoint);
+  expect(node.replica.admissions.isRevoked('b')).toBe(true);
+});
+
+it.each([{}, { failure: 'disk full' }])(
+  'publishes only once the checkpoint write has ended: %o',
+  (result) => {
+    const { node, revoke, startTaking } = cloned();
+    startTaking();
+    expect(revoke('b')).not.toContain('persist');
+    node.take({ type: 'checkpointStored', ...result });
+    node.store();
+    expect(node.replica.admissions.isRevoked('b')).toBe(true);
+  },
+);
