@@ -1,5 +1,5 @@
-// Records what a release stores: `node tests/compat/record.ts COMMIT`, once for each release. It builds that commit, runs three of its
-// agents on loopback, and writes tests/compat/releases/COMMIT.json. A recording is never changed afterwards.
+// Records what a release stores: `node tests/compat/record.ts COMMIT`, as root, once for each release. It builds that commit, runs three of its
+// agents on loopback and two in network namespaces, and writes tests/compat/releases/COMMIT.json. A recording is never changed afterwards.
 
 import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -12,6 +12,7 @@ import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { mustRun } from '../support/run.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { recordEncrypted } from './recordEncrypted.ts';
 import {
   currentBootId,
   holdRecordedAddresses,
@@ -20,6 +21,7 @@ import {
   recordedAddress,
   recordingsDir,
 } from './recording.ts';
+import { recordNotes } from './recordNotes.ts';
 import { sampleMessages } from './sampleMessages.ts';
 import { packTree } from './storedTree.ts';
 
@@ -55,13 +57,13 @@ const settings: Readonly<Record<string, unknown>> = {
   zone: 'rack-2',
   'node-address': ['192.0.2.7'],
   peer: ['/ip4/192.0.2.8/tcp/4800'],
-  routes: 'vxlan',
+  routes: 'wireguard',
   'tunnel-port': 4803,
   'tunnel-mtu': 1400,
   'export-table': 120,
   'hold-down-probe': 'off',
   'preserve-source': 'on',
-  forwarding: 'on',
+  forwarding: 'accept',
   dns: 'on',
   'leak-collection': 'off',
   'probe-addresses': 'on',
@@ -119,7 +121,7 @@ async function recordMessages({ tree }: ReleaseBuild): Promise<NonNullable<Recor
   return { version: Number(protocols.directProtocol('').split('/').at(-1)), messages: encoded };
 }
 
-/** The longest message of each type that the release's replicas send in a few simulated runs. */
+/** The longest message of each type that the release's replicas send in a few simulated runs, with and without a conditional release. */
 async function recordNameLogMessages({ tree }: ReleaseBuild): Promise<readonly string[]> {
   const { World } = await import(join(tree, 'tests/sim/nameLog/world.ts'));
   const { simulateNameLog } = await import(join(tree, 'tests/sim/nameLog/simulate.ts'));
@@ -128,7 +130,8 @@ async function recordNameLogMessages({ tree }: ReleaseBuild): Promise<readonly s
   const { transmit } = World.prototype;
   World.prototype.transmit = function (from: unknown, to: string, bytes: Uint8Array) {
     const { type } = decodeMessage(bytes);
-    if (bytes.length > (longest.get(type)?.length ?? 0)) longest.set(type, bytes);
+    const kind = `${type} ${Buffer.from(bytes).includes('"conditional"')}`;
+    if (bytes.length > (longest.get(kind)?.length ?? 0)) longest.set(kind, bytes);
     transmit.call(this, from, to, bytes);
   };
   for (const seed of [2, 4, 5]) simulateNameLog(seed);
@@ -230,6 +233,8 @@ async function record(): Promise<object> {
         sealedAuthority: await operate(first, home, build),
         direct: await recordMessages(build),
         nameLogMessages: await recordNameLogMessages(build),
+        encrypted: await recordEncrypted(build, cleanup),
+        notes: await recordNotes(build, createHome(cleanup)),
       };
   const durable = isFirst ? undefined : await allocateDurable(first, cluster[1]?.node as TestNode);
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));

@@ -28,6 +28,21 @@ export interface RecordedNode {
   readonly run: StoredTree;
 }
 
+/** A node of another cluster, which uses the encrypted tunnel. */
+export interface EncryptedNode {
+  /** The public WireGuard key of each member. */
+  readonly tunnelKeys: Readonly<Record<string, string>>;
+  readonly state: StoredTree;
+}
+
+/** Samples of rarely stored data, and the files, database notes and Kubernetes Secret in which the release stored them. */
+export interface RecordedNotes {
+  readonly samples: object;
+  readonly files: StoredTree;
+  readonly rows: Readonly<Record<string, string>>;
+  readonly rosterSecret: object;
+}
+
 /** One release. Its keys and tokens protect nothing: the cluster existed only while it was recorded. */
 export interface Recording {
   readonly release: string;
@@ -46,6 +61,10 @@ export interface Recording {
   readonly direct?: { readonly version: number; readonly messages: readonly string[] };
   /** One encoded message of each type of the name log, in base64. Missing before 0e8b7175. */
   readonly nameLogMessages?: readonly string[];
+  /** Missing before 0.5.0. */
+  readonly encrypted?: EncryptedNode;
+  /** Missing before 0.5.0. */
+  readonly notes?: RecordedNotes;
 }
 
 /** Where recordings are. */

@@ -4,12 +4,25 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { must } from '@hedgerow/core';
+import { must, ok } from '@hedgerow/core';
 import { type Agent, createAgent, joinCluster, type Status } from '@hedgerow/node-agent';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
+import { CheckedVotes } from '../../packages/node-agent/src/agent/runtime/checkedVotes.ts';
+import { openSet, storedGenesis } from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
+import { readArchives } from '../../packages/node-agent/src/agent/setup/archivedNames.ts';
 import { loadConfig } from '../../packages/node-agent/src/cli/config/index.ts';
-import { loadAuthorityKey } from '../../packages/node-agent/src/identity/keys/index.ts';
+import { silent } from '../../packages/node-agent/src/contract/log.ts';
+import { readClosedBridges } from '../../packages/node-agent/src/host/network/index.ts';
+import {
+  loadAuthorityKey,
+  signerOf,
+  tunnelKeyOf,
+  verify,
+} from '../../packages/node-agent/src/identity/keys/index.ts';
+import { readRoster } from '../../packages/node-agent/src/integrations/nodeLifecycle/rosterStore.ts';
+import { openNotes } from '../../packages/node-agent/src/library/replicas/notes.ts';
+import { loadClones } from '../../packages/node-agent/src/store/clones.ts';
 import { databasePath, openState } from '../../packages/node-agent/src/store/index.ts';
 import { schema } from '../../packages/node-agent/src/store/schema.ts';
 import { directVersions } from '../../packages/node-agent/src/transport/directVersions.ts';
@@ -51,6 +64,10 @@ function contentsOf(database: DatabaseSync) {
   const version = all('PRAGMA user_version');
   database.close();
   return { layout, version, rows };
+}
+
+function contentsIn(stateDir: string) {
+  return contentsOf(new DatabaseSync(databasePath(stateDir)));
 }
 
 function load(text: string) {
@@ -120,8 +137,7 @@ describe.each(openable)('the release $release', (recording) => {
   it.each(recording.nodes)(
     'the database of $name gets the schema of a new one, and keeps its rows',
     (node) => {
-      const open = (dir: string) => contentsOf(new DatabaseSync(databasePath(dir)));
-      const before = open(restoreNode(recording, node, createHome(cleanup)).stateDir);
+      const before = contentsIn(restoreNode(recording, node, createHome(cleanup)).stateDir);
       const { stateDir } = restoreNode(recording, node, createHome(cleanup));
       const { store } = must(openState(stateDir));
       expect(must(store.loadAcceptors())).toHaveLength(before.rows['acceptors']);
@@ -129,13 +145,53 @@ describe.each(openable)('the release $release', (recording) => {
       const fresh = new DatabaseSync(':memory:');
       fresh.exec(schema);
       const { layout, version } = contentsOf(fresh);
-      expect(open(stateDir)).toEqual({
+      expect(contentsIn(stateDir)).toEqual({
         layout,
         version,
         rows: expect.objectContaining(before.rows),
       });
     },
   );
+
+  const { encrypted, notes } = recording;
+  if (encrypted !== undefined)
+    it('keeps the rows, the feature level and the tunnel keys of a node that encrypts', () => {
+      const [untouched, stateDir] = [createHome(cleanup), createHome(cleanup)];
+      for (const dir of [untouched, stateDir]) unpackTree(encrypted.state, dir);
+      const { store, key } = must(openState(stateDir));
+      const { genesis, network } = store.identity;
+      const log = { ...silent, warn: vi.fn() };
+      const votes = new CheckedVotes(verify, store, log);
+      const node = { store, signer: signerOf(key), verify };
+      const { replica } = must(openSet(node, storedGenesis(genesis, network), votes, log));
+      expect(log.warn).not.toHaveBeenCalled();
+      for (const [member, tunnelKey] of Object.entries(encrypted.tunnelKeys))
+        expect(replica.members.get(member)).toMatchObject({ tunnelKey });
+      expect(tunnelKeyOf(key, network).publicKey).toBe(encrypted.tunnelKeys[key.member]);
+      expect(replica.levels?.needed).toBe(6);
+      store.close();
+      const { rows, version } = contentsIn(stateDir);
+      expect(rows).toMatchObject(contentsIn(untouched).rows);
+      expect(version[0]?.['user_version']).toBeGreaterThanOrEqual(12);
+    });
+
+  if (notes !== undefined)
+    it('has every field of its notes read', async () => {
+      const folder = createHome(cleanup);
+      unpackTree(notes.files, folder);
+      const client = {
+        namespace: 'hedgerow',
+        ask: async <T>() => ok(notes.rosterSecret as T),
+        watch: vi.fn(),
+      };
+      expect({
+        replicas: must(openNotes(folder)).value,
+        archives: must(readArchives(folder)),
+        closedBridges: readClosedBridges(folder),
+        clones: must(loadClones({ note: (name) => ok(notes.rows[name]) })),
+        roster: must(await readRoster(client, 'roster')).roster,
+      }).toMatchObject(notes.samples);
+    });
 
   const { offline } = recording.nodes[1].answers['/v1/status'] as Status;
   if (offline?.pinned !== undefined)

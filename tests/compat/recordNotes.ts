@@ -1,0 +1,60 @@
+// For `record.ts`: data that only rare events or other programs leave behind. The release's own modules write these samples.
+
+import { join } from 'node:path';
+import type { ReleaseBuild } from '../support/releases.ts';
+import type { RecordedNotes } from './recording.ts';
+import { packTree } from './storedTree.ts';
+
+const member = `12D3KooW${'A'.repeat(44)}`;
+
+const samples = {
+  replicas: {
+    entry: 'alder:4710',
+    list: ['alder:4710', 'birch:4710'],
+    isFounding: true,
+    holders: [member],
+  },
+  archives: [
+    {
+      member,
+      at: { index: 7, author: member },
+      names: [{ pool: 'shared', address: '10.48.0.2', name: 'phone', value: '{"owner":"ada"}' }],
+    },
+  ],
+  closedBridges: [
+    { device: 'br-one', subnet: '10.46.0.0/24', restriction: 'internal' },
+    { device: 'br-two', subnet: 'fd00:45::/116', restriction: 'no-icc' },
+  ],
+  clones: { disowned: [], isUnconfirmed: true },
+  roster: {
+    network: `sha256:${'ab'.repeat(32)}`,
+    bindings: [{ member, name: 'alder', uid: 'uid', machineId: 'machine', generation: 2 }],
+    remainder: 'birch',
+  },
+};
+
+/** Writes the samples, the files among them into the empty directory `folder`. */
+export async function recordNotes({ tree }: ReleaseBuild, folder: string): Promise<RecordedNotes> {
+  const load = (path: string) => import(join(tree, 'packages/node-agent/dist', path));
+  const { openNotes } = await load('library/replicas/notes.js');
+  const { writeArchives } = await load('agent/setup/archivedNames.js');
+  const { writeClosedBridges } = await load('host/network/firewall/closedBridges.js');
+  const { storeClones } = await load('store/clones.js');
+  const { writeRoster } = await load('integrations/nodeLifecycle/rosterStore.js');
+
+  openNotes(folder).value.update(samples.replicas);
+  writeArchives(folder, samples.archives);
+  writeClosedBridges(folder, samples.closedBridges);
+
+  const rows = {};
+  storeClones({ putNotes: (notes: object) => Object.assign(rows, notes) }, samples.clones);
+
+  const secret = { metadata: { name: 'roster' } };
+  const ask = (_method: string, _path: string, body: object) => ({
+    ok: true,
+    value: Object.assign(secret, body),
+  });
+  await writeRoster({ namespace: 'hedgerow', ask }, { secret }, samples.roster);
+
+  return { samples, files: packTree(folder), rows, rosterSecret: secret };
+}
