@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { checkMembersCanEncrypt } from '../../packages/node-agent/src/cli/commands/up/memberVersions.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { lastRelease, releaseBuild } from '../support/releases.ts';
+import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
 import { thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
@@ -152,8 +152,8 @@ describe.skipIf(blocked).concurrent('a router between the hosts', { timeout: 300
     expect(await site.sawPayload()).toBe(false);
   });
 
-  test('stops reading a running cluster of the last release that upgrades, switches and changes its pools', async () => {
-    const old = await releaseBuild(lastRelease);
+  test('stops reading a running cluster of 0.4.0 that upgrades, switches and changes its pools', async () => {
+    const old = await releaseBuild('eb43d63f');
     const site = await Site.create(cleanup);
     const a = await site.addMember(await site.addHost('a'), ['vxlan'], old);
     const b = await site.addMember(await site.addHost('b'), ['vxlan'], old);
