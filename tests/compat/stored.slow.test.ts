@@ -5,7 +5,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { must, ok } from '@hedgerow/core';
-import { type Agent, createAgent, joinCluster, type Status } from '@hedgerow/node-agent';
+import {
+  type Agent,
+  createAgent,
+  joinCluster,
+  type MemberReport,
+  type Status,
+} from '@hedgerow/node-agent';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { decodeMessage } from '../../packages/core/src/nameLog/wire.ts';
 import { CheckedVotes } from '../../packages/node-agent/src/agent/runtime/checkedVotes.ts';
@@ -91,9 +97,9 @@ async function startRecorded(recording: Recording, node: RecordedNode, home: str
   );
 }
 
-/** Without what a process or the clock decides. */
+/** Without what a process or the clock decides. Pins end, because the agents here start without offline blocks. */
 function lasting(answer: unknown): unknown {
-  const passing = new Set(['since', 'connected', 'lastHeardMs', 'state']);
+  const passing = new Set(['since', 'connected', 'lastHeardMs', 'state', 'pinned']);
   return JSON.parse(JSON.stringify(answer, (key, value) => (passing.has(key) ? undefined : value)));
 }
 
@@ -205,6 +211,11 @@ describe.each(openable)('the release $release', (recording) => {
       const agent = await startRecorded(recording, node, createHome(cleanup));
       own.add(node.name, () => agent.stop());
       expect(must(agent.aboutForget(absent.name)).pinnedBlocks).toBe(offline.pinned?.length);
+      const pinsIn = (members: readonly MemberReport[]) =>
+        members.find(({ name }) => name === absent.name)?.pinned;
+      // Releases before 0.5.0 did not list them.
+      const listed = pinsIn(node.answers['/v1/members'] as MemberReport[]);
+      if (listed !== undefined) expect(pinsIn(agent.members())).toEqual(listed);
     });
 
   describe('its cluster', () => {
