@@ -82,6 +82,9 @@ export const houses: readonly House[] = [
   },
 ];
 
+/** Where the index is a public entry point, internal.ts lists what only other folders need. */
+const entryFiles = ['index.ts', 'internal.ts'];
+
 /** A room imports only from floors below its own. */
 export const roomOrder: Rule = {
   says: 'a room imports only from rooms below it, and only by their doors',
@@ -111,7 +114,7 @@ function checkHouse(
       if (other === undefined || other === room) return [];
       const isBelow = (floorOf.get(other) ?? floors.length) < floor;
       if (!isBelow) return [problem(file, node.start, `${room} must not know ${other}`)];
-      if (isDirect || posix.basename(target) === 'index.ts') return [];
+      if (isDirect || entryFiles.includes(posix.basename(target))) return [];
       return [problem(file, node.start, `come into ${other} by its door, ${other}/index.ts`)];
     });
   });

@@ -6,12 +6,8 @@ import type { Machine } from '../contract/index.ts';
 import { tellForget } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
 import { grown } from '../run/lossFixtures.ts';
-import {
-  hasNoQuorum,
-  hasVoidAdmission,
-  isMisledByFastClock,
-  OldAllocator,
-} from '../truth/index.ts';
+import { hasNoQuorum, OldAllocator } from '../truth/index.ts';
+import { hasVoidAdmission, isMisledByFastClock } from '../truth/internal.ts';
 import type { Cluster } from '../world/index.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';

@@ -8,12 +8,8 @@ import { offlineCount } from '../../cluster/supply/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
-import {
-  changedHoldings,
-  hasNoQuorum,
-  isMisledByFastClock,
-  isNamedInCensus,
-} from '../truth/index.ts';
+import { changedHoldings, hasNoQuorum, isNamedInCensus } from '../truth/index.ts';
+import { isMisledByFastClock } from '../truth/internal.ts';
 import { isOutside } from './outsideZone.ts';
 import { pinsOnDisk } from './pins.ts';
 

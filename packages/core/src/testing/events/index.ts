@@ -11,5 +11,4 @@ export { waitForAddress } from './containers.ts';
 export { durableEvents } from './durable.ts';
 export { tellForget, tellGiveUp } from './ends.ts';
 export { nodeAt, rateOf } from './pick.ts';
-export { confirmMove } from './starts.ts';
 export { survivableFaultEvents } from './survivable.ts';

@@ -1,7 +1,8 @@
 /** Members join and are revoked. */
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
-import { canLose, hasVoidAdmission, isRetiredIn } from '../truth/index.ts';
+import { canLose, isRetiredIn } from '../truth/index.ts';
+import { hasVoidAdmission } from '../truth/internal.ts';
 import { fault } from './define.ts';
 import { fewest } from './ends.ts';
 import { nodeAt } from './pick.ts';

@@ -11,4 +11,4 @@ export type { Handover } from './inner.ts';
 export { ModelRunDir } from './modelRunDir.ts';
 export { SimNode } from './node.ts';
 export { DiskMemory, ReplicaMemory, SharedMemory } from './replicaMemory.ts';
-export { bury, isForgetUnderWay, outcomesOf, refusalSettlesMs } from './response.ts';
+export { bury } from './response.ts';

@@ -14,7 +14,8 @@ import type {
   Violation,
   World,
 } from '../contract/index.ts';
-import { confirmMove, containerHoldings, waitForAddress } from '../events/index.ts';
+import { containerHoldings, waitForAddress } from '../events/index.ts';
+import { confirmMove } from '../events/internal.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 import { followAdvice } from './operator.ts';

@@ -13,11 +13,9 @@ export {
   hasNoGuardians,
   hasNoQuorum,
   hasShutOut,
-  hasVoidAdmission,
   hearsTooFew,
   isBehindDoubleGrant,
   isKeptByLeavers,
-  isMisledByFastClock,
 } from './limits.ts';
 export { OldAllocator, type OldMachine } from './oldAllocator.ts';
 export { SimRegisters } from './registers.ts';

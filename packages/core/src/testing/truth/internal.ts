@@ -1,0 +1,2 @@
+/** For the other folders of the simulator. Unlike index.ts, this is not a public entry point. */
+export { hasVoidAdmission, isMisledByFastClock } from './limits.ts';
