@@ -6,6 +6,18 @@ export const checkpoints: readonly Regression[] = [
   { ...existing('cutBeforeRescue'), fix: 'ccafea15' },
   { ...existing('checkpointAsIfJoining'), fix: '326832e3' },
   {
+    name: 'checkpointDropsRevocation',
+    says: 'a node forgets a revocation when it takes a checkpoint in which its clone has used that log position',
+    patches: [
+      {
+        file: 'cluster/checkpoints/take.ts',
+        search: 'carriedTo(turn.env.replica, successor)',
+        replace: 'undefined',
+      },
+    ],
+    test: ['cluster/checkpoints/take.test.ts', 'keeps a revocation that the checkpoint lacks'],
+  },
+  {
     name: 'quorumByForgetting',
     says: 'each side of a partition decides a checkpoint after it forgets a few members of the other',
     patches: [
