@@ -77,7 +77,7 @@ export const views: readonly Mutant[] = [
     'halfSync',
     'a node that is asked for its vector does not send the missing entries',
     'cluster/replication/sync.ts',
-    "    send(turn, from, { type: 'syncUpdate', update, more });",
-    '    if (more === undefined) return;',
+    "  send(turn, to, { type: 'syncUpdate', update, more });",
+    '  if (more === undefined) return true;',
   ),
 ];

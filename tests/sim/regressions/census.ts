@@ -261,4 +261,58 @@ export const census: readonly Regression[] = [
     ],
     test: ['cluster/census/takeBack.test.ts', 'publishes no take-back'],
   },
+  {
+    name: 'checkpointUndoesCensus',
+    says: 'an heir takes the checkpoint of a force-forgotten machine, and loses its records and pools',
+    patches: [
+      {
+        file: 'cluster/checkpoints/forgotten.ts',
+        search: 'registers.isOverridden(peer)',
+        replace: 'false',
+      },
+    ],
+    test: [
+      'cluster/checkpoints/forgotten.test.ts',
+      'the first checkpoint > does not undo the census',
+    ],
+  },
+  {
+    name: 'forgottenAheadUntold',
+    says: 'a force-forgotten machine with a later checkpoint does not learn that it was forgotten',
+    patches: [
+      {
+        file: 'cluster/checkpoints/notices.ts',
+        search: 'return offerEntries(turn, from, id);',
+        replace: 'return;',
+      },
+    ],
+    test: [
+      'cluster/checkpoints/forgotten.test.ts',
+      'the first checkpoint > learns that it was forgotten',
+    ],
+  },
+  {
+    name: 'emptyCensusWaits',
+    says: 'a census with nothing to inherit ends only at the next unrelated input',
+    patches: [
+      {
+        file: 'cluster/census/heir.ts',
+        search: '  finish(turn, census, census.inherits);',
+        replace: '',
+      },
+    ],
+    test: ['cluster/census/repeated.test.ts', 'ends at once'],
+  },
+  {
+    name: 'undoneCheckpointToJoining',
+    says: 'a force-forgotten machine passes its checkpoint to a joining node',
+    patches: [
+      {
+        file: 'cluster/checkpoints/forgotten.ts',
+        search: '!registers.isGone(peer)',
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/checkpoints/forgotten.test.ts', 'the first checkpoint > does not pass it'],
+  },
 ];

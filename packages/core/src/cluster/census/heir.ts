@@ -188,6 +188,8 @@ function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
       return [owner, inheritFrom(turn, order, answers, census.now)];
     }),
   );
+  // With nothing to inherit, no write follows whose result would end the census.
+  finish(turn, census, census.inherits);
 }
 
 /**

@@ -4,6 +4,7 @@ import { maxCheckpointBytes } from '../../checkpoint/index.ts';
 import { concat, type MemberId } from '../../crypto/index.ts';
 import type { Message } from '../contract/index.ts';
 import { type Download, type Report, send, type Turn } from '../state/index.ts';
+import { isForceForgotten, withholdsCheckpoint } from './forgotten.ts';
 import { isConnected, mayBeTold } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 import { consider } from './trust.ts';
@@ -47,6 +48,7 @@ function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Report): b
   const own = turn.env.replica.checkpoint;
   const offered = checkpointsOf(turn).offered?.checkpoint;
   if (id === own?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
+  if (isForceForgotten(turn, peer)) return false;
   return generation >= (own?.generation ?? 1);
 }
 
@@ -73,6 +75,7 @@ export function onCheckpointRequest(
 ): void {
   const { checkpoint } = turn.env.replica;
   if (checkpoint?.id !== id || !mayBeTold(turn, from)) return;
+  if (withholdsCheckpoint(turn, from)) return;
   const bytes = checkpoint.bytes.subarray(offset, offset + partBytes);
   send(turn, from, { type: 'checkpointPart', id, offset, total: checkpoint.bytes.length, bytes });
 }

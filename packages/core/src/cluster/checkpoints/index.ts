@@ -1,6 +1,6 @@
 /**
  * Owns: proposing checkpoints, voting on them, downloading and taking them.
- * May call: blocks, guarding, members, register, writes.
+ * May call: blocks, guarding, members, register, replication, writes.
  * Notifies: other modules, with the internal event `checkpoint`.
  * Never: change a register because of a checkpoint.
  */

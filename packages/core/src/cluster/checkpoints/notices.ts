@@ -11,7 +11,9 @@ import { provesAdmission } from '../../membership/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Message } from '../contract/index.ts';
 import { requireConfirmation } from '../register/index.ts';
+import { sendLacking } from '../replication/index.ts';
 import { carriesCheckpointId, type NodeState, send, type Turn } from '../state/index.ts';
+import { isForgottenAhead, offerEntries, withholdsCheckpoint } from './forgotten.ts';
 import { checkpointsOf } from './state.ts';
 
 type Notice = Extract<Message, { type: 'checkpoint' }>;
@@ -52,7 +54,9 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
   const { reports } = checkpointsOf(turn);
   const known = reports.get(from);
   if (known?.id !== id) reports.set(from, { id, askAtMs: known?.askAtMs ?? 0 });
-  if (id !== own) tell(turn, from);
+  if (message.type === 'syncVector' && isForgottenAhead(turn, from))
+    sendLacking(turn, from, message.vector);
+  else if (id !== own) tell(turn, from);
   return id !== own;
 }
 
@@ -79,6 +83,7 @@ export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): 
   const askAtMs = isRepeated ? known.askAtMs : Math.max(known?.askAtMs ?? 0, firstMs);
   slice.reports.set(from, { id, generation, askAtMs });
   slice.lookAtMs = 0;
+  if (isForgottenAhead(turn, from)) return offerEntries(turn, from, id);
   if (generation > own) requireConfirmation(turn);
 }
 
@@ -92,6 +97,7 @@ function provesMembership({ state, env }: Turn, from: MemberId, { proof }: Notic
 }
 
 function tell(turn: Turn, peer: MemberId): void {
+  if (withholdsCheckpoint(turn, peer)) return;
   const { checkpoint, admissions } = turn.env.replica;
   const { generation = 0, id = '' } = checkpoint ?? {};
   const proof = admissions.proofOf(turn.state.member) ?? [];
@@ -109,6 +115,7 @@ export function tellPeers(turn: Turn): void {
   const id = env.replica.checkpoint?.id;
   if (id === undefined || isRetired(env.replica, state.member)) return;
   for (const peer of [...state.peers.keys(), ...state.strangers]) {
+    if (isForgottenAhead(turn, peer)) continue;
     const isUninformed = isConnected(state, peer) && reports.get(peer)?.id !== id;
     if (isUninformed && mayBeTold(turn, peer)) tell(turn, peer);
   }

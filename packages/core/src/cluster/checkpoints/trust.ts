@@ -23,6 +23,7 @@ import type { Alarm, Input } from '../contract/index.ts';
 import { livingMembers } from '../members/index.ts';
 import { guardiansOf } from '../register/index.ts';
 import { alarmOf, lower, type Offered, raise, type Turn } from '../state/index.ts';
+import { isForceForgotten } from './forgotten.ts';
 import { startJob } from './jobs.ts';
 import { isConnected } from './notices.ts';
 import { checkpointsOf } from './state.ts';
@@ -172,15 +173,15 @@ export function offeredDue(turn: Turn): number {
 
 /**
  * Drops the offered checkpoint once every peer has this node's checkpoint or an earlier one. That happens, for example,
- * after the member that made the offered checkpoint was revoked.
+ * after the member that made the offered checkpoint was revoked. Force-forgotten peers do not count.
  */
 function dropWithdrawn(turn: Turn): void {
   const slice = checkpointsOf(turn);
   if (slice.offered === undefined) return;
   const own = turn.env.replica.checkpoint;
   const least = own?.generation ?? 1;
-  for (const { id, generation = least } of slice.reports.values())
-    if (id !== (own?.id ?? '') && generation >= least) return;
+  for (const [peer, { id, generation = least }] of slice.reports)
+    if (id !== (own?.id ?? '') && generation >= least && !isForceForgotten(turn, peer)) return;
   slice.offered = undefined;
   lower(turn, 'checkpoint', 'offered');
 }

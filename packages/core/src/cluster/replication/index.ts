@@ -22,6 +22,7 @@ export {
   onSyncUpdate,
   onSyncVector,
   planSync,
+  sendLacking,
   syncNow,
 } from './sync.ts';
 export { noteNews, tellAll, tellAllDue, tellAllMs, tellOnDue } from './tell.ts';

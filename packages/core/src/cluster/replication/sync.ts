@@ -8,6 +8,7 @@
  *   small enough to list. Each publishes what the other lacks again, in its own log.
  */
 import type { MemberId } from '../../crypto/types.ts';
+import type { Vector } from '../../replica/types.ts';
 import type { Message } from '../contract/index.ts';
 import { estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
@@ -33,15 +34,20 @@ export function onSyncVector(turn: Turn, from: MemberId, message: Sync<'syncVect
   if (!lacking && message.reply) endNew(turn);
   else if (!lacking) answeredDiff(turn, from, true);
   if (message.hash === replica.mark()) return;
-  const portion = replica.portion(message.vector, updateBytes);
-  if (portion !== undefined) {
-    const { update, more } = portion;
-    send(turn, from, { type: 'syncUpdate', update, more });
-  }
+  const isSent = sendLacking(turn, from, message.vector);
   if (lacking && message.reply) compareBack(turn, from, message.hash);
-  if (portion !== undefined || lacking) return;
+  if (isSent || lacking) return;
   noteShared(turn, from);
   compareSlice(turn, from, '');
+}
+
+/** Sends the next part of the entries that a peer's vector lacks. Returns false if it lacks none. */
+export function sendLacking(turn: Turn, to: MemberId, vector: Vector): boolean {
+  const portion = turn.env.replica.portion(vector, updateBytes);
+  if (portion === undefined) return false;
+  const { update, more } = portion;
+  send(turn, to, { type: 'syncUpdate', update, more });
+  return true;
 }
 
 /** Applies the entries that a peer sent in a sync. If the peer has more, requests the next part at once. */

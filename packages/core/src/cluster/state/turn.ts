@@ -77,7 +77,7 @@ export function send(turn: Turn, to: string, message: Message): void {
   turn.effects.push({
     type: 'send',
     to,
-    message: isStamped ? { ...message, checkpoint } : message,
+    message: isStamped ? { ...message, checkpoint: message.checkpoint ?? checkpoint } : message,
   });
 }
 

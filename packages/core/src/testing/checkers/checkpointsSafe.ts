@@ -108,15 +108,20 @@ function isEnded({ admissions, registers }: Knowledge, member: string): boolean 
  * fork needs two members that are Byzantine or lose their votes.
  */
 export function oneCheckpoint(): Checker {
-  const first = new Map<number, { readonly id: string; readonly name: string }>();
+  const taken = new Map<number, { id: string; member: string; name: string }[]>();
   return {
     invariant: 'S17',
     says: 'honest nodes never take two checkpoints of one generation',
-    checkpoint({ cluster, member, name }, { generation, id }) {
+    checkpoint({ cluster, member, name, replica }, { generation, id }) {
       if (cluster.liars.has(member)) return undefined;
-      const other = first.get(generation) ?? { id, name };
-      first.set(generation, other);
-      if (other.id === id) return undefined;
+      const all = taken.get(generation) ?? [];
+      taken.set(generation, all);
+      all.push({ id, member, name });
+      // A force-forget undoes a checkpoint that only the named members took.
+      const other = all.find(
+        (each) => each.id !== id && !replica?.registers.isOverridden(each.member),
+      );
+      if (other === undefined) return undefined;
       return `${name} takes checkpoint ${id.slice(0, 8)} of generation ${generation}, and ${other.name} took ${other.id.slice(0, 8)}`;
     },
   };

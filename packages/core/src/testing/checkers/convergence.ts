@@ -25,9 +25,23 @@ export function convergence(): Checker {
 
 /** The nodes that exchange entries. Members send a retired node only their checkpoint, from which it learns of its end. */
 function replicating({ nodes }: World): readonly Machine[] {
-  return nodes.filter(
+  const running = nodes.filter(
     ({ replica, member }) => replica !== undefined && !isRetired(replica, member),
   );
+  return running.filter((node) => !hasUndoneCheckpoint(node, running));
+}
+
+/**
+ * True if the node knows that it was force-forgotten, and has a later checkpoint than all remaining members. They must
+ * not take that checkpoint, and the node cannot return to theirs.
+ */
+function hasUndoneCheckpoint(node: Machine, running: readonly Machine[]): boolean {
+  const isForgotten = ({ replica, member }: Machine): boolean =>
+    replica?.registers.isOverridden(member) === true;
+  const generationOf = ({ replica }: Machine): number => replica?.checkpoint?.generation ?? 0;
+  if (!isForgotten(node)) return false;
+  const remaining = running.filter((each) => !isForgotten(each));
+  return remaining.length > 0 && remaining.every((each) => generationOf(each) < generationOf(node));
 }
 
 function differentSets(cluster: World): string | undefined {
@@ -74,13 +88,15 @@ function isQuarantined(cluster: World, member: string): boolean {
 }
 
 function wrongView(cluster: World): string | undefined {
-  const view = replicating(cluster)[0]?.replica?.view;
+  const replica = replicating(cluster)[0]?.replica;
   for (const { member, holdings } of cluster.registers.all()) {
     for (const { pool, prefix } of holdings) {
-      const piece = view?.lookup(pool, prefix);
+      const piece = replica?.view.lookup(pool, prefix);
       if (cluster.isTainted(pool, prefix)) continue;
       // A census reassigned this space, so the old register's holding is void.
       if (cluster.givenUp.hasAll(member, { pool, prefix })) continue;
+      // A force-forget undoes the addition of a pool that only the named members knew of.
+      if (replica?.registers.isOverridden(member) && !replica.pools.current.has(pool)) continue;
       if (piece?.owner === member || isUntold(cluster, member, pool, prefix)) continue;
       if (hasNoQuorum(cluster, member)) continue;
       return `${member} holds ${prefix}, and the view says ${piece?.owner ?? 'several owners'}`;

@@ -1,14 +1,17 @@
 // Each exemption of a checker, beside the nearest case that the checker must still report.
 import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../../address/index.ts';
+import { atGeneration } from '../../cluster/reducer/testSets.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
+import type { PlainReplica } from '../../replica/plainReplica.ts';
 import type { Machine } from '../contract/index.ts';
 import { tellForget } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
-import { grown } from '../run/lossFixtures.ts';
+import { giveUp, grown, lose } from '../run/lossFixtures.ts';
 import { hasNoQuorum, OldAllocator } from '../truth/index.ts';
 import { hasVoidAdmission, isMisledByFastClock } from '../truth/internal.ts';
 import type { Cluster } from '../world/index.ts';
+import { oneCheckpoint } from './checkpointsSafe.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
 import { handedOver } from './handedOver.ts';
@@ -250,4 +253,53 @@ it.each([
 it('does not excuse an unknown node whose sponsor is not retired', () => {
   const { cluster, one } = stage(2);
   expect(hasVoidAdmission(cluster.addNode(one), one.member)).toBe(false);
+});
+
+it.each([
+  ['skips a force-forgotten node that is ahead', true, 'other', false],
+  ['reports a force-forgotten node that is behind', true, 'one', true],
+  ['reports a member that is ahead', false, 'other', true],
+] as const)('L1 %s by a checkpoint', (_, isForgotten, ahead, isReported) => {
+  const { cluster, one, other } = stage(2);
+  if (isForgotten) {
+    lose(cluster, [other]);
+    giveUp(one, [other]);
+    other.isGone = false;
+    other.start();
+    cluster.runUntil(cluster.nowMs + 60_000);
+  }
+  atGeneration({ one, other }[ahead].replica as PlainReplica, 1);
+  expect(convergence().settled?.(cluster)?.includes('different sets') === true).toBe(isReported);
+});
+
+it.each([
+  ['skips a force-forgotten member', true, undefined],
+  ['reports a remaining member', false, expect.stringContaining('holds 10.96.0.0/26')],
+])('L1 %s with space of a pool that the view lacks', (_, isForgotten, verdict) => {
+  const spare = { name: 'more', prefix: '10.96.0.0/24', blockLength: 26, subnet: 'pool' } as const;
+  const cluster = grown(2, 7, spare);
+  const [one, other] = cluster.nodes as [SimNode, SimNode];
+  const holdings = [{ ...openBlock(other), pool: 'more', prefix: '10.96.0.0/26' }];
+  if (isForgotten) {
+    lose(cluster, [other]);
+    giveUp(one, [other]);
+    other.isGone = false;
+  }
+  store(other, { holdings });
+  expect(convergence().settled?.(cluster)).toEqual(verdict);
+});
+
+it.each([
+  ['skips a checkpoint that only a force-forgotten member took', false, undefined],
+  ['reports one that a remaining member took too', true, expect.stringContaining('took old')],
+])('S17 %s', (_, isShared, verdict) => {
+  const { cluster, one, other } = stage(2);
+  const checker = oneCheckpoint();
+  const take = (node: SimNode, id: string) =>
+    checker.checkpoint?.(node, { generation: 1, id, isChecked: true });
+  take(other, 'old');
+  if (isShared) take(one, 'old');
+  lose(cluster, [other]);
+  giveUp(one, [other]);
+  expect(take(one, 'new')).toEqual(verdict);
 });
