@@ -51,6 +51,14 @@ it('keeps a revocation that the checkpoint lacks, at the switch and after a cras
   expect(restarted.mark()).toBe(node.replica.mark());
 });
 
+it('also gives those entries to a shell that stores only the checkpoint', () => {
+  const { node, revoke, startTaking } = cloned();
+  revoke('b');
+  node.store();
+  const update = startTaking()?.update;
+  expect(node.take({ type: 'checkpointStored' })).toContainEqual({ type: 'storeLater', update });
+});
+
 it('keeps a revocation that is being stored', () => {
   const { node, checkpoint, revoke, startTaking } = cloned();
   revoke('b');

@@ -104,8 +104,11 @@ export function switchDue(turn: Turn): void {
   const { checkpoint, isChecked } = slice.taking;
   const lost = adoptSuccessor(env.replica, slice.successor);
   const update = slice.carried?.update;
-  if (update !== undefined && env.replica.receive(update).refused === undefined)
+  if (update !== undefined && env.replica.receive(update).refused === undefined) {
+    // A shell written for 0.4.0 has stored only the checkpoint.
+    effects.push({ type: 'storeLater', update });
     tellAll(turn, update);
+  }
   // Publishing skips the carried entries, which leaves those that arrived later or did not fit into one update.
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
   slice.taking = slice.offered = slice.download = slice.turn = slice.dueSinceMs = undefined;
