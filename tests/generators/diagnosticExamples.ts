@@ -83,6 +83,7 @@ export const alarmExamples: Examples<AlarmArguments> = {
     ],
     unconfirmed: [{ id: '5c1e'.repeat(16), generation: 12 }],
     conflict: [{ id: '5c1e'.repeat(16), generation: 12 }],
+    undone: [{ member }],
     'space-lost': [{ pool, prefix, blocks: 2 }],
     'grant-too-old': [{ member, pool, prefix }],
   },

@@ -270,6 +270,11 @@ export const census: readonly Regression[] = [
         search: 'registers.isOverridden(peer)',
         replace: 'false',
       },
+      {
+        file: 'cluster/checkpoints/undone.ts',
+        search: '!undoesCensus(turn, base)',
+        replace: 'true',
+      },
     ],
     test: [
       'cluster/checkpoints/forgotten.test.ts',
@@ -314,5 +319,17 @@ export const census: readonly Regression[] = [
       },
     ],
     test: ['cluster/checkpoints/forgotten.test.ts', 'the first checkpoint > does not pass it'],
+  },
+  {
+    name: 'undoneCheckpointFromJoining',
+    says: 'an heir takes an undone checkpoint from a joining node, and loses its records and pools',
+    patches: [
+      {
+        file: 'cluster/checkpoints/undone.ts',
+        search: '!undoesCensus(turn, base)',
+        replace: 'true',
+      },
+    ],
+    test: ['cluster/checkpoints/forgotten.test.ts', 'a joining node offers > is not taken'],
   },
 ];

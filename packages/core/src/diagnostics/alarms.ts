@@ -65,6 +65,7 @@ export interface AlarmArguments {
     };
     unconfirmed: Offer;
     conflict: Offer;
+    undone: { readonly member: string };
     'space-lost': Block & { readonly blocks: number };
     'grant-too-old': Block & { readonly member: string };
   };
@@ -380,6 +381,8 @@ export const alarms: Catalogue<AlarmArguments> = {
         `this node is behind the cluster, and too few members that it knows confirm checkpoint ${generation}. Check that \`hedgerow status\` shows this id on two other members, then run \`hedgerow checkpoint take ${id}\``,
       conflict: ({ id, generation }) =>
         `a peer has checkpoint ${generation}, which does not follow from this node's. Compare \`hedgerow status\` on all members. If most show this id, run \`hedgerow checkpoint take ${id}\``,
+      undone: ({ member }) =>
+        `${member} has a checkpoint that a force-forget undid, so this node refuses it. Power off the force-forgotten machines. Stop the containers and agent of ${member}, and run \`hedgerow forget ${member}\` here. Then, on ${member}, ${joinAnew}`,
       'grant-too-old': ({ member, pool, prefix }) =>
         `${member} granted ${prefix} of pool ${pool} so many checkpoints ago that this node cannot tell whether it accepted the grant. It accepts no grants from ${member}, and these addresses are unusable. To recover them, stop ${member} and its containers, then run \`hedgerow forget ${member}\` and \`hedgerow forget --unsafe ${member}\``,
       'space-lost': ({ pool, prefix, blocks }) =>

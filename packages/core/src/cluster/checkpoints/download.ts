@@ -48,7 +48,7 @@ function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Report): b
   const own = turn.env.replica.checkpoint;
   const offered = checkpointsOf(turn).offered?.checkpoint;
   if (id === own?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
-  if (isForceForgotten(turn, peer)) return false;
+  if (isForceForgotten(turn, peer) || checkpointsOf(turn).undone.has(id)) return false;
   return generation >= (own?.generation ?? 1);
 }
 

@@ -25,6 +25,7 @@ import { checkpointsOf } from './state.ts';
 import { checkpointStatus, isDue } from './status.ts';
 import { switchDue } from './take.ts';
 import { offeredDue } from './trust.ts';
+import { watchUndone } from './undone.ts';
 import { votingDue } from './vote.ts';
 
 /** A checkpoint is overdue once it has been due for this many times `checkpointMs`: a day by default. */
@@ -83,13 +84,14 @@ export function checkpointsWakeMs(state: NodeState): number {
 
 /**
  * Once per heartbeat, tells peers about this node's checkpoint, closes the blocks that the checkpoint assigns to
- * others, and checks whether the next one is overdue.
+ * others, and updates the alarms about undone and overdue checkpoints.
  */
 export function checkpointsBeat(turn: Turn): void {
   if (!takesPart(turn.state)) return;
   checkpointsOf(turn).lookAtMs = 0;
   tellPeers(turn);
   closeContradicted(turn);
+  watchUndone(turn);
   watchOverdue(turn);
 }
 

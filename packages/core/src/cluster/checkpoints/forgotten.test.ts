@@ -1,20 +1,37 @@
 import { describe, expect, it } from 'vitest';
+import type { Checkpoint } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
 import { alarmsOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { network, wanted } from '../reducer/testEntries.ts';
+import { refuseIfUndone } from './undone.ts';
+import { mayVote } from './vote.ts';
 
 let renames = 0;
 
 /** Enough entries and time for one more checkpoint. */
-function age(cluster: TestCluster) {
-  for (const member of 'abcd'.repeat(10)) {
+function age(cluster: TestCluster, members = 'abcd') {
+  for (const member of members.repeat(10)) {
     const name = `${member}${++renames}`;
     const body = { zone: '', store: `s${member}`, nodeAddresses: [], dial: [], name };
     cluster.does(member, { type: 'announce', body, level: 2 });
   }
   cluster.pass(130_000);
+}
+
+function forceForget(cluster: TestCluster, members: string) {
+  const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'd' });
+  cluster.does('d', { type: 'giveUp', now: true, orders: [...members].map(order) });
+  cluster.pass(60_000);
+}
+
+function join(cluster: TestCluster, member: string) {
+  const node = cluster.join(member);
+  const body = { zone: '', store: `s${member}`, nodeAddresses: [], dial: [], name: member };
+  cluster.does(member, { type: 'announce', body, level: 2 });
+  cluster.pass(5_000);
+  return node;
 }
 
 /** `d` misses a new pool and a checkpoint, force-forgets the others, and adds an overlapping pool. */
@@ -30,9 +47,7 @@ function afterCensus(hasCheckpoint: boolean) {
   for (const peer of 'abc') cluster.of('d').take({ type: 'disconnected', peer });
   cluster.up('d');
   cluster.pass(200_000);
-  const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'd' });
-  cluster.does('d', { type: 'giveUp', now: true, orders: [order('a'), order('b'), order('c')] });
-  cluster.pass(60_000);
+  forceForget(cluster, 'abc');
   cluster.does('d', { type: 'membership', entries: [wanted('added', '10.9.0.0/21')] });
   cluster.pass(60_000);
   expect(poolsOf(cluster, 'a')).toEqual(['default', 'undone']);
@@ -69,10 +84,7 @@ describe.each([
     cluster.up('a');
     cluster.pass(1_000);
     cluster.down('d');
-    const { replica } = cluster.join('e');
-    const body = { zone: '', store: 'se', nodeAddresses: [], dial: [], name: 'e' };
-    cluster.does('e', { type: 'announce', body, level: 2 });
-    cluster.pass(5_000);
+    const { replica } = join(cluster, 'e');
     cluster.up('d');
     cluster.pass(60_000);
     expect(replica.checkpoint?.id).toBe(cluster.of('d').replica.checkpoint?.id);
@@ -85,4 +97,84 @@ describe.each([
     cluster.pass(1_000);
     expect(causesOf(cluster, 'a')).toContain('force-forgotten');
   });
+});
+
+/** `e` joins through `a` while the remaining members are unreachable, and then meets them. Returns its checkpoint's id. */
+function mislead(cluster: TestCluster, remaining = 'd') {
+  cluster.down(...remaining);
+  cluster.up('a');
+  const id = join(cluster, 'e').replica.checkpoint?.id ?? '';
+  expect(poolsOf(cluster, 'e')).toEqual(['default', 'undone']);
+  cluster.down('a');
+  for (const member of remaining) cluster.up(member);
+  cluster.pass(200_000);
+  return id;
+}
+
+describe('an undone checkpoint that a joining node offers', () => {
+  it.each([false, true])('is not taken (earlier checkpoint: %s)', (hasCheckpoint) => {
+    const cluster = afterCensus(hasCheckpoint);
+    const id = mislead(cluster);
+    cluster.does('d', { type: 'takeCheckpoint', id });
+    expect(poolsOf(cluster, 'd')).toEqual(['default', 'added']);
+    expect([...cluster.of('d').replica.view.ownedBy('a')]).toEqual([]);
+    expect(causesOf(cluster, 'd')).toEqual(['undone']);
+  });
+
+  it('does not replace a checkpoint that contains the census', () => {
+    const cluster = afterCensus(false);
+    for (const member of 'fg') join(cluster, member);
+    cluster.pass(130_000);
+    const id = mislead(cluster, 'dfg');
+    expect(causesOf(cluster, 'd')).toEqual(['undone']);
+    cluster.does('d', { type: 'takeCheckpoint', id });
+    expect(poolsOf(cluster, 'd')).toEqual(['default', 'added']);
+    expect(causesOf(cluster, 'e')).toContain('conflict');
+    cluster.does('e', { type: 'takeCheckpoint', id: cluster.of('d').replica.checkpoint?.id ?? '' });
+    cluster.pass(60_000);
+    expect(poolsOf(cluster, 'e')).toEqual(['default', 'added']);
+    expect(causesOf(cluster, 'd')).toEqual([]);
+  });
+
+  it('blocks neither votes nor the removal of that node', () => {
+    const cluster = afterCensus(false);
+    mislead(cluster);
+    expect(mayVote(cluster.of('d').turn())).toBe(true);
+    cluster.down('e');
+    cluster.pass(200_000);
+    forceForget(cluster, 'e');
+    expect(cluster.of('d').replica.registers.isGone('e')).toBe(true);
+    expect(causesOf(cluster, 'd')).toEqual([]);
+  });
+});
+
+it('a checkpoint from before a census is taken if the heir has it, and so is a later one', () => {
+  const cluster = new TestCluster([...'abcd'], { checkpointEntries: 8, checkpointMs: 60_000 });
+  const idOf = (member: string) => cluster.of(member).replica.checkpoint?.id;
+  cluster.does('a', { type: 'membership', entries: [wanted('kept', '10.9.0.0/20')] });
+  age(cluster);
+  cluster.down('a', 'b', 'c');
+  cluster.pass(200_000);
+  forceForget(cluster, 'abc');
+  const before = idOf('d');
+  const heir = cluster.of('d');
+  expect(refuseIfUndone(heir.turn(), heir.replica.checkpoint as Checkpoint)).toBe(false);
+  expect(join(cluster, 'e').replica.registers.isOverridden('a')).toBe(true);
+  expect(idOf('e')).toBe(before);
+  for (const member of 'fg') join(cluster, member);
+  cluster.down('e');
+  age(cluster, 'dfg');
+  cluster.up('e');
+  cluster.pass(60_000);
+  expect(idOf('e')).not.toBe(before);
+  expect(idOf('e')).toBe(idOf('d'));
+});
+
+it('a node does not refuse a checkpoint if it has missed entries of the previous owner', () => {
+  const cluster = afterCensus(false);
+  const checkpoint = cluster.of('a').replica.checkpoint as Checkpoint;
+  const logs = checkpoint.base.logs.map((log) => ({ ...log, next: log.next + 1_000 }));
+  const later = { ...checkpoint, base: { ...checkpoint.base, logs } };
+  expect(refuseIfUndone(cluster.of('d').turn(), later)).toBe(false);
+  expect(refuseIfUndone(cluster.of('d').turn(), checkpoint)).toBe(true);
 });

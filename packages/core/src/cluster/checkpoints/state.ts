@@ -16,6 +16,7 @@ export function checkpointsOf({ state, env }: Turn): CheckpointWork {
     lookedAtSize: -1,
     lookAtMs: 0,
     pausedUntilMs: 0,
+    undone: new Set(),
     jobs: [],
     itemsPerStep: 1024,
   };

@@ -29,6 +29,7 @@ import { isConnected } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 import { witnessesOf } from './status.ts';
 import { take } from './take.ts';
+import { refuseIfUndone } from './undone.ts';
 
 /** How long this node waits for its guardians to connect and report their checkpoints, in milliseconds. */
 const guardiansMs = 30_000;
@@ -54,6 +55,7 @@ export function consider(turn: Turn, id: string, bytes: Uint8Array): void {
     if (examined === undefined) return;
     const { isComputed, ...verified } = examined;
     if (isComputed) return take(later, verified.checkpoint, true);
+    if (refuseIfUndone(later, verified.checkpoint)) return;
     const slice = checkpointsOf(later);
     const offered = { ...verified, sinceMs: slice.offered?.sinceMs ?? later.env.nowMs };
     if (slice.offered === undefined || isBetter(later, offered, slice.offered))
@@ -154,7 +156,7 @@ function hasAnother(turn: Turn, peer: MemberId, { checkpoint }: Offered): boolea
  */
 export function offeredDue(turn: Turn): number {
   const { state, env } = turn;
-  dropWithdrawn(turn);
+  dropObsolete(turn);
   const { offered } = checkpointsOf(turn);
   if (offered === undefined) return Number.POSITIVE_INFINITY;
   const verdict = verdictOn(turn, offered);
@@ -171,19 +173,28 @@ export function offeredDue(turn: Turn): number {
   return atMs;
 }
 
-/**
- * Drops the offered checkpoint once every peer has this node's checkpoint or an earlier one. That happens, for example,
- * after the member that made the offered checkpoint was revoked. Force-forgotten peers do not count.
- */
-function dropWithdrawn(turn: Turn): void {
+/** Drops the offered checkpoint if it is withdrawn, or would undo a census that this node has learned of since. */
+function dropObsolete(turn: Turn): void {
   const slice = checkpointsOf(turn);
   if (slice.offered === undefined) return;
-  const own = turn.env.replica.checkpoint;
-  const least = own?.generation ?? 1;
-  for (const [peer, { id, generation = least }] of slice.reports)
-    if (id !== (own?.id ?? '') && generation >= least && !isForceForgotten(turn, peer)) return;
+  if (!isWithdrawn(turn) && !refuseIfUndone(turn, slice.offered.checkpoint)) return;
   slice.offered = undefined;
   lower(turn, 'checkpoint', 'offered');
+}
+
+/**
+ * True once every peer has this node's checkpoint or an earlier one. That happens, for example, after the member that
+ * made the offered checkpoint was revoked. Force-forgotten peers and undone checkpoints do not count.
+ */
+function isWithdrawn(turn: Turn): boolean {
+  const { reports, undone } = checkpointsOf(turn);
+  const own = turn.env.replica.checkpoint;
+  const least = own?.generation ?? 1;
+  for (const [peer, { id, generation = least }] of reports) {
+    if (isForceForgotten(turn, peer) || undone.has(id)) continue;
+    if (id !== (own?.id ?? '') && generation >= least) return false;
+  }
+  return true;
 }
 
 /** Raises the alarm about the offered checkpoint `id`, in place of the alarms about earlier offers. */
@@ -199,5 +210,6 @@ export function onTakeCheckpoint(
   { id }: Extract<Input, { type: 'takeCheckpoint' }>,
 ): void {
   const { offered } = checkpointsOf(turn);
-  if (offered?.checkpoint.id === id) take(turn, offered.checkpoint, false);
+  if (offered?.checkpoint.id !== id || refuseIfUndone(turn, offered.checkpoint)) return;
+  take(turn, offered.checkpoint, false);
 }

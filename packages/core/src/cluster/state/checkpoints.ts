@@ -115,6 +115,8 @@ export interface CheckpointWork extends Checkpoints {
   itemsPerStep: number;
   /** True once this start has looked up the feature level of every member that it knew. */
   areLevelsVerified?: boolean;
+  /** The ids of the checkpoints that peers report, and that this node refuses because they would undo a census. */
+  readonly undone: Set<string>;
   /** New entries cause no check before this time. */
   pausedUntilMs: number;
   /** The base that this node has computed for one of its turns to propose. */

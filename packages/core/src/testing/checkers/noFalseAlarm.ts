@@ -59,6 +59,8 @@ function concernsGivenUp({ cluster, member }: Machine, other: MemberId | undefin
 function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boolean {
   if (cause === 'overdue' || cause === 'unconfirmed') return true;
   if (cause === 'conflict' && node.cluster.checkpoints?.forged.size) return true;
+  if (cause === 'undone' && node.cluster.nodes.some((each) => concernsGivenUp(each, undefined)))
+    return true;
   // Excuse a cloned member. It is a documented limit that a clone can grant away blocks that the original has open.
   if (cause === 'space-lost' && node.cluster.nodesOf(node.member).length > 1) return true;
   return node.cluster.liars.size > 0 || concernsGivenUp(node, undefined);
