@@ -101,7 +101,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('the Secrets', { timeout }, 
   it.each([
     ['a replacing upgrade', `${install} ${force}`],
     ['a replacing rollback', `${helm} rollback hedgerow 2 ${force}`],
-    ['kubectl replace', `${rendered} | ${kubectl} replace -f -`],
+    ['kubectl replace', `${rendered} | kubectl replace -f -`],
     ['their deletion', `${kubectl} delete secret hedgerow-join hedgerow-authority`],
     [`a replacing rollback to ${release}`, `${helm} rollback hedgerow 1 ${force}; ${install}`],
     ['a reinstallation', `${helm} uninstall hedgerow --wait; ${install} ${force}`],
