@@ -65,8 +65,8 @@ describe('mutants', () => {
 
   it('show in situations in which nothing is wrong without them', async () => {
     const original = await loadTesting(undefined);
-    for (const play of sample(Object.values(situations), 12))
-      expect(play(original)).toBe(undefined);
+    for (const [name, play] of sample(Object.entries(situations), 12))
+      expect.soft(play(original), name).toBe(undefined);
   });
 
   // The soak tier runs all mutants through their command line.

@@ -95,8 +95,13 @@ export function offlineServed(): Checker {
       // Restart the count while the disk is full. It is a documented limit that a node opens no block while it cannot
       // write.
       ticks.set(node, node.disk.isFull ? 0 : count + 1);
-      if (count < mostTicks || !isEntitled(node, state) || phaseOf(state, 2) === 'isolated')
+      if (count < mostTicks - 1) return undefined;
+      if (!isEntitled(node, state)) {
+        // A node that becomes entitled later, as when its clock is set, needs one tick to publish the blocks.
+        ticks.set(node, node.disk.isFull ? 0 : mostTicks - 1);
         return undefined;
+      }
+      if (count < mostTicks || phaseOf(state, 2) === 'isolated') return undefined;
       return `${node.name} is cut off after a reboot, and does not open its offline blocks`;
     },
     settled({ nodes }) {
