@@ -330,6 +330,9 @@ export const census: readonly Regression[] = [
         replace: 'true',
       },
     ],
-    test: ['cluster/checkpoints/forgotten.test.ts', 'a joining node offers > is not taken'],
+    test: [
+      'cluster/checkpoints/forgotten.test.ts',
+      'a joining node offers > is not taken, earlier checkpoint: false',
+    ],
   },
 ];

@@ -112,7 +112,7 @@ function mislead(cluster: TestCluster, remaining = 'd') {
 }
 
 describe('an undone checkpoint that a joining node offers', () => {
-  it.each([false, true])('is not taken (earlier checkpoint: %s)', (hasCheckpoint) => {
+  it.each([false, true])('is not taken, earlier checkpoint: %s', (hasCheckpoint) => {
     const cluster = afterCensus(hasCheckpoint);
     const id = mislead(cluster);
     cluster.does('d', { type: 'takeCheckpoint', id });
