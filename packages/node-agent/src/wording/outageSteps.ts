@@ -134,7 +134,7 @@ function removalStep(
 
 /** A deleted Node cannot be started, and only the manager knows which Nodes exist. */
 const unlessDeleted =
-  'If the Node was deleted, skip this step: `kubectl events --types Warning --namespace default` shows whether it needs a command. Otherwise:';
+  'If the Node was deleted, skip these steps: after about 90 s, `kubectl events --types Warning --namespace default` shows whether it needs a command. Otherwise:';
 
 /** Adapts the steps to Kubernetes, if this is the environment of a pod. */
 export function stepsIn(
