@@ -154,19 +154,22 @@ function positionUsedTwice(all: Testing): string | undefined {
   return agreed(cluster) ?? (first.replica?.has(entryId(lost)) ? undefined : 'an entry is lost');
 }
 
-/** A node that is cut off publishes an entry, which lies after the cut of the others' checkpoint. */
+/** Two nodes that are cut off together publish entries, which lie after the cut of the others' checkpoint. */
 function writtenAfterCut(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5);
-  const [first, apart] = [at(cluster, 0), at(cluster, 2)];
-  cutOff(cluster, apart);
-  publish(apart, cluster.replicas.change('default', { exclude: [] }));
-  const places = apart.replica?.ownPlaces ?? 0;
+  const cluster = checkpointing(all, 7);
+  const [first, apart, companion] = [at(cluster, 0), at(cluster, 2), at(cluster, 6)];
+  cutOff(cluster, apart, companion);
+  for (const node of [apart, companion])
+    publish(node, cluster.replicas.change('default', { exclude: [] }));
   if (!age(first, 1)) return 'no checkpoint is made';
+  // A node publishes dropped entries again in its own log, so only the companion's log shows a loss.
+  const isLacking = () => apart.replica && companion.replica?.diff(apart.replica.vector());
+  if (isLacking()) return absent;
   cluster.links.mendAll();
-  const untilMs = cluster.nowMs + minute;
-  while (generationOf(apart) < generationOf(first) && cluster.nowMs < untilMs && !cluster.violation)
-    cluster.runUntil(untilMs, cluster.steps + 1);
-  return (apart.replica?.ownPlaces ?? 0) < places ? 'a checkpoint shortens a log' : agreed(cluster);
+  cutOff(cluster, companion);
+  wait(cluster, minute);
+  if (generationOf(apart) < generationOf(first)) return absent;
+  return isLacking() ? 'a checkpoint shortens a log' : agreed(cluster);
 }
 
 /** One member is revoked, and another forgotten. Many generations later their admissions are published again. */
