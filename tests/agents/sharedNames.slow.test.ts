@@ -16,6 +16,7 @@ import {
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { SharedNames } from '../../packages/node-agent/src/agent/runtime/sharedNames.ts';
+import { addPool, forceForget } from '../support/authorityActions.ts';
 import { generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { embedCluster, enter, found, quick, quickOptions, start } from '../support/embedded.ts';
@@ -48,33 +49,6 @@ async function add(...args: Parameters<typeof request>): Promise<string[]> {
 async function lookUp(agent: Agent, name: string): Promise<string[]> {
   const list = await until('a quorum answers', async () => must(await agent.findDurable({ name })));
   return list.allocations.map(({ address }) => address);
-}
-
-async function addPool(agent: Agent, founder: string, spec: string): Promise<void> {
-  const authority = authorityOf(founder);
-  const { addition } = await until('the pool is allowed', () =>
-    must(agent.planAddition(spec, authority.member)),
-  );
-  must(agent.publishMembership([encodeEntry(signAddition(authority, addition))]));
-  await until('the pool exists', () =>
-    agent.pools().some(({ name }) => name === addition.pool.name),
-  );
-}
-
-async function forceForget(
-  heir: Agent,
-  founder: string,
-  dead: readonly [Agent, ...Agent[]],
-): Promise<void> {
-  const orders = dead.map(({ member }) =>
-    signGiveUp(heir.network, authorityOf(founder), { member, heir: heir.member }),
-  );
-  await until('they are forgotten', () => {
-    const { state } = must(heir.aboutForget(dead[0].member));
-    if (state === 'none' || state === 'refused')
-      must(heir.forget(dead[0].member, { unsafe: { orders } }));
-    return state === 'done';
-  });
 }
 
 describe('replicas that serve no containers', () => {
@@ -243,7 +217,7 @@ describe('replicas that serve no containers', () => {
   });
 
   test('a new pool for containers is reported, and does not stop the names', async () => {
-    await addPool(birch, 'alder', 'pods=10.65.0.0/20');
+    await addPool(birch, authorityOf('alder'), 'pods=10.65.0.0/20');
     expect(birch.status().waiting).toContainEqual(expect.objectContaining({ cause: 'absent' }));
     expect(await add(birch, 'after')).toHaveLength(1);
   });
@@ -279,7 +253,7 @@ test('the survivor of three recovers by an import, and can then leave at once', 
   await add(ash, 'tablet', { pools: ['six'] });
   const backup = must(await ash.exportDurable());
   await Promise.all([oak.stop(), yew.stop()]);
-  await forceForget(ash, 'oak', [oak, yew]);
+  await forceForget(ash, authorityOf('oak'), [oak, yew]);
   must(await ash.importDurable(partial));
   must(await ash.importDurable('[]', { pools: ['vpn'] }));
   expect(await request(ash, 'new')).toMatchObject(refused('unverified'));
@@ -302,7 +276,7 @@ test('an heir that never received the table reissues no address', async () => {
   await until('gum has started', () => !gum.status().waiting.some(({ code }) => code === 'start'));
   await box.stop();
   dropping.mockRestore();
-  await forceForget(gum, 'box', [box]);
+  await forceForget(gum, authorityOf('box'), [box]);
   expect(await request(gum, 'new')).toMatchObject(refused('unverified'));
 });
 
@@ -346,7 +320,7 @@ test('a replica may change machines until it serves containers', async () => {
   await (await found(cleanup, on('first'), 'vpn=10.72.0.0/24,durable=only')).stop();
   const moved = await start(cleanup, on('second'));
   await moved.untilReady();
-  await addPool(moved, 'bay', 'pods=10.73.0.0/20');
+  await addPool(moved, authorityOf('bay'), 'pods=10.73.0.0/20');
   await moved.stop();
   const copy = await start(cleanup, on('third'));
   expect(JSON.stringify(copy.status().alarms)).toContain('was second and is third');
@@ -379,7 +353,7 @@ describe('a node that also serves containers', () => {
   beforeAll(async () => {
     fir = await found(cleanup, options, 'pods=10.66.0.0/20');
     await fir.untilReady();
-    await addPool(fir, 'fir', 'vpn=10.67.0.0/30,durable=only');
+    await addPool(fir, authorityOf('fir'), 'vpn=10.67.0.0/30,durable=only');
   });
 
   test('a name may be in both kinds of pool, but one request cannot', async () => {
@@ -401,7 +375,7 @@ describe('a node that also serves containers', () => {
   });
 
   test('concurrent requests with a fallback give a name one address', async () => {
-    await addPool(fir, 'fir', 'tiny=10.68.0.0/30,durable=only');
+    await addPool(fir, authorityOf('fir'), 'tiny=10.68.0.0/30,durable=only');
     const chain = { pools: ['tiny'], fallbackPools: { tiny: ['vpn'] } };
     const [one, two, again] = await Promise.all(
       ['one', 'two', 'two'].map((name) => add(fir, name, chain)),

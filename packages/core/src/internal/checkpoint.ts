@@ -1,6 +1,10 @@
 /** Checkpoints, for the agent and for tests. */
 export * from '../checkpoint/index.ts';
-export { type CheckpointStatus, checkpointStatus } from '../cluster/checkpoints/index.ts';
+export {
+  type CheckpointStatus,
+  checkpointStatus,
+  isCheckpointRefused,
+} from '../cluster/checkpoints/index.ts';
 export { checkpointTuning } from '../cluster/contract/index.ts';
 export {
   adoptCheckpoint,

@@ -5,10 +5,11 @@
  */
 
 import type { MemberId } from '../../crypto/index.ts';
+import type { Knowledge } from '../members/index.ts';
 import { send, type Turn } from '../state/index.ts';
 
 /** True if the peer was force-forgotten and this node was not. */
-export function isForceForgotten({ state, env }: Turn, peer: MemberId): boolean {
+export function isForceForgotten({ state, env }: Knowledge, peer: MemberId): boolean {
   const { registers } = env.replica;
   return registers.isOverridden(peer) && !registers.isOverridden(state.member);
 }

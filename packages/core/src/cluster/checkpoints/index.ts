@@ -7,6 +7,6 @@
 export { onCheckpointPart, onCheckpointRequest } from './download.ts';
 export { checkpointsBeat, checkpointsDue, checkpointsWakeMs } from './due.ts';
 export { hasOtherCheckpoint, onCheckpointNotice } from './notices.ts';
-export { type CheckpointStatus, checkpointStatus } from './status.ts';
+export { type CheckpointStatus, checkpointStatus, isCheckpointRefused } from './status.ts';
 export { onCheckpointStored } from './take.ts';
 export { onTakeCheckpoint } from './trust.ts';

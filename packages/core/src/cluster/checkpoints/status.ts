@@ -6,7 +6,8 @@ import { checkpointLevel } from '../../membership/levels.ts';
 import { entriesAfterCut } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Env } from '../contract/index.ts';
 import { type Knowledge, livingMembers } from '../members/index.ts';
-import type { NodeState } from '../state/index.ts';
+import { type NodeState, sliceOf } from '../state/index.ts';
+import { isForceForgotten } from './forgotten.ts';
 
 /** The state of this node's checkpoints, as `status` shows it. */
 export interface CheckpointStatus {
@@ -60,6 +61,14 @@ export function witnessesOf(
 ): ReadonlySet<MemberId> {
   const reporting = [...(checkpoints?.reports ?? [])].filter(([, { id }]) => id === checkpoint.id);
   return new Set([...voters, ...reporting.map(([peer]) => peer)]);
+}
+
+/** True if this node refuses a checkpoint because it would undo a census, or only force-forgotten peers report it. */
+export function isCheckpointRefused(known: Knowledge, id: string): boolean {
+  const { reports = [], undone } = sliceOf(known.state, 'checkpoints').checkpoints ?? {};
+  if (undone?.has(id)) return true;
+  const sources = [...reports].filter(([, report]) => report.id === id);
+  return sources.length > 0 && sources.every(([peer]) => isForceForgotten(known, peer));
 }
 
 /** Reports this node's checkpoint, and the progress towards the next. */

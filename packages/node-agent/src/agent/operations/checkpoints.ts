@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { checkpointStatus } from '@hedgerow/core/internal/checkpoint';
+import { checkpointStatus, isCheckpointRefused } from '@hedgerow/core/internal/checkpoint';
 import type { CheckpointMethods, CheckpointReport } from '../../contract/checkpoints.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -33,7 +33,10 @@ async function takeCheckpoint(
   if (!checked.ok) return checked;
   const before = checkpointOf(parts);
   if (before.id === id) return ok(before);
-  if (before.offered?.id !== id) return notOffered(before);
+  if (before.offered?.id !== id) {
+    const isRefused = isCheckpointRefused({ state: parts.shell.state, env: parts.env }, id);
+    return isRefused ? fromForgotten() : notOffered(before);
+  }
   parts.shell.dispatch({ type: 'takeCheckpoint', id });
   const deadlineMs = performance.now() + patienceMs;
   while (!end.aborted && performance.now() < deadlineMs) {
@@ -55,6 +58,13 @@ function checkId(id: string): Result<unknown> {
   return refuse(
     'bad-option',
     'A checkpoint id has 64 lower-case hexadecimal digits, and cannot be shortened. Copy it from "hedgerow status" on a member that you trust. Nothing was changed.',
+  );
+}
+
+function fromForgotten(): Result<never> {
+  return refuse(
+    'not-offered',
+    'This checkpoint comes from a force-forgotten machine, so taking it could duplicate addresses. Power that machine off, then check "hedgerow status". Nothing was changed.',
   );
 }
 
