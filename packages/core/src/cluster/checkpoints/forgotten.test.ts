@@ -22,7 +22,8 @@ function age(cluster: TestCluster, members = 'abcd') {
 
 function forceForget(cluster: TestCluster, members: string) {
   const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'd' });
-  cluster.does('d', { type: 'giveUp', now: true, orders: [...members].map(order) });
+  const [first = '', ...others] = members;
+  cluster.does('d', { type: 'giveUp', now: true, orders: [order(first), ...others.map(order)] });
   cluster.pass(60_000);
 }
 
