@@ -66,8 +66,8 @@ export const believing: readonly Mutant[] = [
       'givenBackWhole',
       'a restored register keeps space that the ownership view assigns to others',
       'cluster/register/givenBack.ts',
-      "    if (status !== 'active' && status !== 'dominated') return true;\n",
-      "    if (status !== 'active' && status !== 'dominated') return true;\n    if (status.length > 0) return true;\n",
+      '!hasTakenEffect(view, each)',
+      'true',
     ),
   ),
   shownIn(

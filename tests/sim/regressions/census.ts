@@ -133,6 +133,18 @@ export const census: readonly Regression[] = [
     test: ['cluster/register/givenBack.test.ts', 'holding that was granted in part'],
   },
   {
+    name: 'reclaimedKeptAfterCheckpoint',
+    says: 'a member that gets its register back keeps reclaimed space whose record a checkpoint has removed',
+    patches: [
+      {
+        file: 'cluster/register/givenBack.ts',
+        search: 'view.isOld?.(holding) === true',
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/register/givenBack.test.ts', 'whose record the checkpoint has removed'],
+  },
+  {
     name: 'lostEpochUnanswered',
     says: 'a guardian that lost an epoch ignores its seed, so the owner never starts or answers a census',
     patches: [

@@ -1,6 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { type Base, checkpointOf } from '../../checkpoint/index.ts';
+import { heldPrefixes } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { enlistedRecord, guardianKey } from '../../register/index.ts';
+import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import {
   ended,
@@ -124,6 +127,36 @@ describe('a register that a census gives back', () => {
     node.start();
     node.learns(givenBack('b', 2, 'c'));
     expect(node.holds).toEqual(['10.0.4.0/26 committed']);
+  });
+
+  describe('after a checkpoint', () => {
+    const accepted = granted('10.0.4.0/24', 'b');
+
+    /** What `b` keeps of the accepted prefix, if the checkpoint was made from these records. */
+    function keptAfter(...records: (typeof accepted)[]) {
+      const past = { guardians: setOf(2, 'c', 'd'), holdings: [pieceOf(accepted)] };
+      const node = new TestNode({ member: 'b', past });
+      node.knows(...records);
+      const base = baseAt(node.replica, wholeCut(node.replica)) as Base;
+      adoptCheckpoint(node.replica, checkpointOf(base, 1, new Map()));
+      node.start();
+      node.learns(givenBack('b', 2, 'c'));
+      expect(node.estate.guardians.epoch).toBe(3);
+      return heldPrefixes(node.estate).map(({ prefix }) => prefix);
+    }
+
+    it('drops a holding whose record the checkpoint has removed', () => {
+      expect(keptAfter(accepted, granted('10.0.4.0/24', 'z', accepted.body))).toEqual([]);
+    });
+
+    it('keeps the part that no other member has taken', () => {
+      const half = granted('10.0.4.0/25', 'z', accepted.body);
+      expect(keptAfter(accepted, half)).toEqual(['10.0.4.128/25']);
+    });
+
+    it('keeps a holding whose record is unpublished', () => {
+      expect(keptAfter(granted('10.0.5.0/24', 'z'))).toEqual(['10.0.4.0/24']);
+    });
   });
 
   it('is not taken back where it has moved on since', () => {

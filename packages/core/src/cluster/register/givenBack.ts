@@ -108,13 +108,19 @@ function takeBack(turn: Turn, set: GuardianSet): void {
  */
 function ours(view: OwnershipView, estate: Estate): Estate {
   const parts = estate.holdings.flatMap((each) => remainderOf(view, estate.member, each));
-  const holdings = parts.filter(({ pool, prefix, record }) => {
-    const status = view.status(record);
-    if (status !== 'active' && status !== 'dominated') return true;
-    return view.lookup(pool, prefix)?.owner === estate.member;
+  const holdings = parts.filter((each) => {
+    if (!hasTakenEffect(view, each)) return true;
+    return view.lookup(each.pool, each.prefix)?.owner === estate.member;
   });
   const current = holdings.map((each) => asCoalesced(view, estate.member, each));
   return { ...estate, holdings: normalise(current) };
+}
+
+/** True if the view has applied the holding's record. A checkpoint removes a record once others have replaced it. */
+function hasTakenEffect(view: OwnershipView, holding: Holding): boolean {
+  const status = view.status(holding.record);
+  if (status === undefined) return view.isOld?.(holding) === true;
+  return status === 'active' || status === 'dominated';
 }
 
 /**
