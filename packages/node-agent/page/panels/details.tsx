@@ -20,7 +20,7 @@ function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast:
   if (owners.every((owner) => members[owner]?.health === 'here')) return 'No open blocks.';
   if (isPast) return 'Unknown: the timeline does not record the usage of other nodes.';
   const isHeard = owners.some((owner) => members[owner]?.health === 'heard');
-  if (!isHeard) return 'Unknown: the owner is not connected to this node.';
+  if (!isHeard) return 'Unknown: the owner is not connected to this host.';
   return 'No open blocks reported. A node reports at most 1,024 blocks.';
 }
 

@@ -15,7 +15,7 @@ interface Props {
 }
 
 const healths: Readonly<Record<MemberRow['health'], readonly [string, string]>> = {
-  here: ['◆', 'this node'],
+  here: ['◆', 'this host'],
   heard: ['●', 'reachable'],
   silent: ['○', 'unreachable'],
   gone: ['✕', 'removed'],
@@ -28,14 +28,14 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
   return (
     <section class="members">
       <h2>
-        Members <small>{members.length}</small>
+        Hosts <small>{members.length}</small>
       </h2>
       <table>
         <thead>
           <tr>
             <th scope="col">Name</th>
             <th scope="col">Status</th>
-            <th scope="col" title="How many guardians of the member's register this node can reach">
+            <th scope="col" title="How many guardians of that host's register this host can reach">
               Guardians
             </th>
             <th scope="col" class="number" title="The member's share of the pool">
@@ -74,7 +74,7 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
 
 function InUse({ count }: { readonly count: number | undefined }) {
   return (
-    <td class="in-use" title={count === undefined ? 'No report from this member' : undefined}>
+    <td class="in-use" title={count === undefined ? 'No report from that host' : undefined}>
       {count?.toLocaleString('en') ?? 'unknown'}
     </td>
   );

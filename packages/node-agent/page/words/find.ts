@@ -57,7 +57,7 @@ function findMembers(words: string, { members }: Pick<Snapshot, 'members'>): rea
     .filter(([member, { name }]) =>
       [name, member].some((each) => each.toLowerCase().includes(words)),
     )
-    .map(([member, { name }]) => ({ title: name || member, about: 'member', member }));
+    .map(([member, { name }]) => ({ title: name || member, about: 'host', member }));
 }
 
 function findHeld(words: string, held: readonly ClusterAddress[]): readonly Found[] {

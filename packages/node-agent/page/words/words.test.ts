@@ -46,7 +46,7 @@ test('a search finds addresses, prefixes, members and containers', () => {
   expect(titles('10.0.0.9')).toEqual(['10.0.0.9: pool default', 'web-1: 10.0.0.9, pods, alder']);
   expect(titles('10.0.3.0/24')).toEqual(['10.0.3.0/24: pool default']);
   expect(titles('10.7.0.1')).toEqual(['10.7.0.1: not in any pool']);
-  expect(titles('ALD')).toEqual(['alder: member']);
+  expect(titles('ALD')).toEqual(['alder: host']);
   expect(titles('web')).toEqual(['web-1: 10.0.0.9, pods, alder']);
   expect(titles(' ')).toEqual([]);
 });
