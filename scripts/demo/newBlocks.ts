@@ -27,7 +27,7 @@ export async function measureNewBlocks(
     owned = now;
   }
   if (measured.length === 0) throw new Error('no ADD needed a block from a donor');
-  line(`dogwood used up its share; then ADD took ${measured.map(millis).join(', ')}`);
+  line(`a new agent, dogwood, used up its share; then ADD took ${measured.map(millis).join(', ')}`);
   return measured;
 }
 
