@@ -186,6 +186,21 @@ function lastResortAwaited(all: Testing): string | undefined {
   return next.containers.running.length === 5 ? undefined : 'a full pool withholds a kept address';
 }
 
+/** The only free address is in cooldown on another node. A container waits for it, and the name keeps its address. */
+function keptDuringCooldown(all: Testing): string | undefined {
+  const pool = { ...lan, prefix: '10.32.0.0/29', stickyMs: 600 * minute, restMs: minute };
+  const { cluster, next, address } = stage(all, { pools: [pool] });
+  stop(cluster, 'vm');
+  wait(cluster, 2 * minute);
+  const [released, ...others] = fill(next, 4);
+  if (others.length < 3) return 'the situation does not come about: the pool is not used up';
+  next.containers.del(0);
+  const third = at(cluster, 3);
+  if (start(third) === address) return 'a name loses its address while a free one is in cooldown';
+  wait(cluster, minute);
+  return start(third) === released ? cluster.violation?.message : 'the free address does not move';
+}
+
 /** On slow links a free address of another node takes longer than the wait before the last resort. */
 function freeAddressIsSlow(all: Testing): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
@@ -352,6 +367,7 @@ export const following = {
   holderLeft,
   keptUntilFull,
   lastResortAwaited,
+  keptDuringCooldown,
   freeAfterSlowLastResort: (all: Testing) => freeAfterLastResort(all, 60, 1),
   freeAfterLastResorts: (all: Testing) => freeAfterLastResort(all, 10, 7),
   freeAddressIsSlow,

@@ -82,6 +82,14 @@ export const names: readonly Mutant[] = [
     '.filter(() => false)',
   ),
   one(
+    'keptDuringCooldown',
+    'lastResortInCooldown',
+    'a kept address is fetched while a free one is in cooldown',
+    'cluster/names/awaited.ts',
+    '!isDue || isCoolingDown(turn, pool)',
+    '!isDue',
+  ),
+  one(
     'freeAfterSlowLastResort',
     'lastResortTwice',
     'two kept addresses are fetched for one container',

@@ -17,6 +17,7 @@ import { givenByOwner } from './givenByOwner.ts';
 import { handedOver } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
 import { notFenced } from './notFenced.ts';
+import { calmMs, notStarved, patienceMs } from './notStarved.ts';
 import { ownedOnce } from './ownerCounts.ts';
 import { served } from './served.ts';
 import { TakenBlocks } from './takenBlocks.ts';
@@ -302,4 +303,27 @@ it.each([
   lose(cluster, [other]);
   giveUp(one, [other]);
   expect(take(one, 'new')).toEqual(verdict);
+});
+
+describe('L8, when a container waits and another member has reserve,', () => {
+  it.each([
+    ['accepts it if that is kept for a name, and a block is in cooldown', true, true],
+    ['reports it if no block is in cooldown', true, false],
+    ['reports it if that is not kept', false, true],
+  ])('%s', (_title, isKept, isCooling) => {
+    const { cluster, one, other } = stage(2);
+    const { pool, prefix } = openBlock(other);
+    const cooling = isCooling ? [{ prefix, used: 0, free: 1, cooldownMs: 20_000 }] : [];
+    Object.assign(other.run, { stock: () => cooling });
+    Object.assign(one.run, { stock: () => [] });
+    Object.assign(one.state ?? {}, { names: { kept: { has: () => isKept } } });
+    cluster.healedAtMs = cluster.nowMs - calmMs;
+    const checker = notStarved();
+    let report: string | undefined;
+    for (let waitedMs = 0; waitedMs <= patienceMs; waitedMs += 500) {
+      report = checker.stepped?.(one, { type: 'wanted', pool });
+      cluster.nowMs += 500;
+    }
+    expect(report).toEqual(isKept && isCooling ? undefined : expect.stringContaining('in reserve'));
+  });
 });

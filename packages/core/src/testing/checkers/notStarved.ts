@@ -4,7 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import { allowedFor, sizeIn } from '../../cluster/blocks/index.ts';
-import { estateOf, isMarkedOffline, type NodeState } from '../../cluster/state/index.ts';
+import { estateOf, isKept, isMarkedOffline, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
@@ -25,9 +25,16 @@ interface Wait {
   readonly available: readonly string[];
 }
 
+/** Space that its owner could grant. */
+interface Spare {
+  readonly prefix: Cidr;
+  readonly description: string;
+}
+
 /**
  * Checks, once the faults have ended, that a waiting container gets an address if one is available. An address in
- * cooldown, in a partly used block or in an offline block is not available.
+ * cooldown, in a partly used block or in an offline block is not available. Nor is one that is kept for a name, while
+ * an unused block is in cooldown.
  */
 export function notStarved(): Checker {
   const waits = new Map<Machine, Map<string, Wait>>();
@@ -73,9 +80,24 @@ function availableTo(node: Machine, name: string, excluded: readonly Cidr[]): re
   if (hasNoGuardians(cluster, member) || state.fences?.get(name) !== undefined) return [];
   if (pool.quota !== undefined || state.said.quota !== undefined) return [];
   if (run.stock?.(name, excluded, cluster.nowMs).some(({ free }) => free > 0) !== false) return [];
-  return cluster.nodes
-    .filter((other) => isHealthy(other) && !givesWhatIsThere(cluster, other.member, member))
-    .flatMap((other) => [...reserveOf(other, pool, excluded), ...idleOf(other, pool, excluded)]);
+  const donors = cluster.nodes.filter(
+    (other) => isHealthy(other) && !givesWhatIsThere(cluster, other.member, member),
+  );
+  const isCooling = donors.some((other) => hasCoolingBlock(other, pool, excluded));
+  return donors
+    .flatMap((other) => [...reserveOf(other, pool, excluded), ...idleOf(other, pool, excluded)])
+    .filter(({ prefix }) => !(isCooling && isKept(state, name, prefix)))
+    .map(({ description }) => description);
+}
+
+/** True if the node has an unused block that becomes spare when its cooldown ends. */
+function hasCoolingBlock(
+  { run, cluster }: Machine,
+  pool: Pool,
+  excluded: readonly Cidr[],
+): boolean {
+  const blocks = run.stock?.(pool.name, excluded, cluster.nowMs) ?? [];
+  return blocks.some(({ used, free, cooldownMs }) => used === 0 && free > 0 && cooldownMs > 0);
 }
 
 /** True for a running, honest member that can write to its register. */
@@ -89,26 +111,26 @@ function reserveOf(
   { name, state, cluster }: Machine,
   pool: Pool,
   excluded: readonly Cidr[],
-): readonly string[] {
+): readonly Spare[] {
   if (state === undefined) return [];
   const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
   return ofUse(allowedFor('requested', state, estateOf(state)).holdings, pool.name, 'reserve')
     .filter(({ prefix }) => sizeIn(prefixOf(prefix), area) > 0n)
     .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
-    .map(({ prefix }) => `${name} has ${prefix} in reserve`);
+    .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} in reserve` }));
 }
 
 function idleOf(
   { name, state, cluster, run }: Machine,
   pool: Pool,
   excluded: readonly Cidr[],
-): readonly string[] {
+): readonly Spare[] {
   if (state === undefined) return [];
   return (run.stock?.(pool.name, excluded, cluster.nowMs) ?? [])
     .filter(({ used, free, cooldownMs }) => used === 0 && free > 0 && cooldownMs === 0)
     .filter(({ prefix }) => !isMarkedOffline(state, pool.name, prefix))
     .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
-    .map(({ prefix }) => `${name} has ${prefix} open and unused`);
+    .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} open and unused` }));
 }
 
 function falselyFull(
