@@ -1,6 +1,7 @@
 // Docker as docs/reference/docker.md sets it up, on hosts that share their pools.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { PreviousNames } from '../../packages/node-agent/src/allocator/previous.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { logLines } from '../support/logLines.ts';
 import { requires } from '../support/requires.ts';
@@ -98,6 +99,8 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     const names = ['backend', 'proxy', 'other'];
     // Docker starts these at once, so the driver learns their names only afterwards.
     await Promise.all(names.map((name) => start(host, name, { restart: 'always' })));
+    const previous = new PreviousNames(host.node.place.runDir, 'docker');
+    await until('it has all names', () => previous.known('default', names).length === names.length);
     const [known = ''] = await inDocker(host, 'pods', 'backend');
     await untilReached(host, 'proxy', known);
     await host.type('docker stop -t 0 backend\ndocker run --rm --network pods busybox sleep 2');
