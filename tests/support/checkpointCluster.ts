@@ -120,12 +120,12 @@ export class CheckpointCluster {
     await agent.allocate({ ...wish, requested: [formatAddress(address)] });
   }
 
-  /** Adds entries until the named member has this many more checkpoints, then waits until all agree. */
-  async advance(generations: number, name = 'alder'): Promise<void> {
-    const agent = this.agent(name);
-    const wanted = generationOf(agent) + generations;
+  /** Adds entries until the founder has this many more checkpoints, then waits until all agree. */
+  async advance(generations: number): Promise<void> {
+    const alder = this.agent('alder');
+    const wanted = generationOf(alder) + generations;
     await this.#until(`generation ${wanted} is made`, async () => {
-      const { generation = 0, entries = 0, dueAt = 0 } = agent.status().checkpoint ?? {};
+      const { generation = 0, entries = 0, dueAt = 0 } = alder.status().checkpoint ?? {};
       for (let left = generation < wanted ? dueAt - entries : 0; left > 0; left -= 1)
         await this.request();
       return generation >= wanted;
