@@ -65,6 +65,39 @@ it('replaces a replica that still seems connected, under the same name', { timeo
   expect(b.agent.status().sharedNames?.voters.toSorted()).toEqual([a.id, b.id].sort());
 });
 
+it('removes without force a replica that dies as soon as it has opened', { timeout }, async () => {
+  const a = await open('a', founding);
+  const join = must(await a.invite());
+  const b = await open('b', { join });
+
+  // The new replica's vote and its guardians race, so one round would often miss the fault.
+  for (const name of ['c', 'd', 'e', 'f']) {
+    const child = spawnReplica(optionsOf(name, { join }), "process.kill(process.pid, 'SIGKILL');");
+    expect(await once(child, 'exit')).toEqual([null, 'SIGKILL']);
+    must(await b.remove(name));
+  }
+  expect(b.agent.status().sharedNames?.voters.toSorted()).toEqual([a.id, b.id].sort());
+});
+
+it.each([
+  ['a', 'b'],
+  ['b', 'a'],
+] as const)(
+  'removes %s without force if it stops as soon as the third replica has opened',
+  { timeout },
+  async (lost, survivor) => {
+    const a = await open('a', founding);
+    const join = must(await a.invite());
+    const replicas = { a, b: await open('b', { join }) };
+    const c = await open('c', { join });
+
+    await replicas[lost].close();
+    must(await c.remove(lost));
+    const voters = [replicas[survivor].id, c.id];
+    expect(c.agent.status().sharedNames?.voters.toSorted()).toEqual(voters.sort());
+  },
+);
+
 it.skipIf(requires({ root: true, binaries: ['mkfs.ext4'] }))(
   'keeps its keys and every confirmed call',
   { timeout },

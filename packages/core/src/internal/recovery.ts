@@ -14,4 +14,9 @@ export {
   remediesOf,
   waitingForHoldDowns,
 } from '../cluster/reducer/index.ts';
-export { hasConfirmedQuorum, isIsolated, isKeptAlone } from '../cluster/register/index.ts';
+export {
+  guardedFrom,
+  hasConfirmedQuorum,
+  isIsolated,
+  isKeptAlone,
+} from '../cluster/register/index.ts';

@@ -12,6 +12,7 @@ import { type Settings, settingsOf } from './options.ts';
 import { warnOfPools } from './poolSpecs.ts';
 import { asSoleStart } from './soleStart.ts';
 import { type Running, startMember } from './startMember.ts';
+import { untilGuarded } from './untilGuarded.ts';
 
 /** A new replica waits this many milliseconds to become part of the quorum. */
 const firstStartMs = 60_000;
@@ -83,6 +84,7 @@ async function startNew(settings: Settings, options: IpamOptions): Promise<Resul
     await agent.stop();
     return ready;
   }
+  await untilGuarded(agent, options.signal);
   if (options.name) warnOfNamesakes(agent, options.name);
   return started;
 }

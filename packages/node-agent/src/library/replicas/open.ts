@@ -13,6 +13,7 @@ import { withServers } from '../createAgent.ts';
 import type { Settings } from '../options.ts';
 import { forceAdvice } from '../quorumAdvice.ts';
 import { type Running, startMember } from '../startMember.ts';
+import { untilGuarded } from '../untilGuarded.ts';
 import { hasEnded, isExpelled, pollService } from './answer.ts';
 import { clustersIn, failuresIn, isFoundingComplete } from './decide.ts';
 import { enterCluster } from './enter.ts';
@@ -70,6 +71,7 @@ async function openOnce(
     await agent.stop();
     return ready;
   }
+  if (mustWait) await untilGuarded(agent, signal);
   const served = await withServers(agent, settings.agent);
   return served.ok ? ok({ ...started.value, agent: served.value }) : served;
 }

@@ -1,0 +1,59 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { nextTurn } from '../support/turns.ts';
+import { untilGuarded } from './untilGuarded.ts';
+
+/** An agent that reports these members, all as voters. By default each is connected, and has the guardians a, b and c. */
+function agentWith(members: Record<string, object>) {
+  const guardians = { members: ['a', 'b', 'c'], quorum: 2 };
+  return {
+    status: () => ({ sharedNames: { voters: Object.keys(members) } }),
+    members: () =>
+      Object.entries(members).map(([member, differences]) => ({
+        member,
+        connected: true,
+        isGone: false,
+        guardians,
+        ...differences,
+      })),
+  } as unknown as Parameters<typeof untilGuarded>[0];
+}
+
+/** True if the call has not returned by the next turn of the event loop. */
+async function waitsFor(members: Record<string, object>): Promise<boolean> {
+  const caller = new AbortController();
+  const call = untilGuarded(agentWith(members), caller.signal).then(() => false);
+  const isWaiting = await Promise.race([call, nextTurn().then(() => true)]);
+  caller.abort();
+  await call;
+  return isWaiting;
+}
+
+const unguarded = { guardians: undefined };
+
+it('waits for a connected replica without guardians', async () => {
+  expect(await waitsFor({ a: {}, b: unguarded, c: {} })).toBe(true);
+});
+
+it('waits while a removed replica is one of only three guardians', async () => {
+  expect(await waitsFor({ a: {}, b: {}, c: { isGone: true }, d: {} })).toBe(true);
+});
+
+it('does not wait once all replicas have guardians', async () => {
+  expect(await waitsFor({ a: {}, b: {}, c: {} })).toBe(false);
+});
+
+it('does not wait for an unreachable replica', async () => {
+  const lost = { ...unguarded, connected: false };
+  expect(await waitsFor({ a: {}, b: {}, c: {}, d: lost })).toBe(false);
+});
+
+it('does not wait in a cluster of two', async () => {
+  expect(await waitsFor({ a: unguarded, b: unguarded })).toBe(false);
+});
+
+it('stops waiting after 15 s', async () => {
+  const clock = vi.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(15_000);
+  onTestFinished(() => clock.mockRestore());
+  const agent = agentWith({ a: {}, b: unguarded, c: {} });
+  await expect(untilGuarded(agent, undefined)).resolves.toBeUndefined();
+});

@@ -1,0 +1,33 @@
+/**
+ * Waits until a new replica and its peers have guardians. A replica gets its vote independently of its guardians, and
+ * one that is lost without guardians can only be removed by force.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { guardedFrom } from '@hedgerow/core/internal/recovery';
+import type { Agent } from '../contract/agent.ts';
+
+type Needs = Pick<Agent, 'members' | 'status'>;
+
+/** The longest wait, in milliseconds. Names need no guardians, so a replica that cannot get any still opens. */
+const patienceMs = 15_000;
+const pollMs = 25;
+
+/** Returns once `isGuarded` holds, the signal aborts, or `patienceMs` have passed. */
+export async function untilGuarded(agent: Needs, signal: AbortSignal | undefined): Promise<void> {
+  const deadline = performance.now() + patienceMs;
+  while (!isGuarded(agent) && !signal?.aborted && performance.now() < deadline) await sleep(pollMs);
+}
+
+/** True if this replica and all connected ones have guardians, or if the cluster is too small for that. */
+function isGuarded(agent: Needs): boolean {
+  const voters = agent.status().sharedNames?.voters ?? [];
+  if (voters.length < guardedFrom) return true;
+  const current = agent.members().filter(({ isGone }) => !isGone);
+  const currentIds = new Set(current.map(({ member }) => member));
+  return current
+    .filter(({ connected }) => connected)
+    .every(({ guardians }) => {
+      const remaining = guardians?.members.filter((member) => currentIds.has(member)) ?? [];
+      return remaining.length >= guardedFrom;
+    });
+}
