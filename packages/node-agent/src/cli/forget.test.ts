@@ -125,6 +125,17 @@ describe('forget', () => {
     expect(asked[1]).toBe('forget 12D3b now');
   });
 
+  test.each([false, true])(
+    'says that --now leaves the hold-down for another host in place (isGone: %s)',
+    async (isGone) => {
+      await serve({ forgets: [ok({ ...plan, isGone }), ok(done)] });
+      const ran = await hedgerow('forget birch --now', 'birch');
+      expect(ran.err).toContain(
+        'except any that are still in hold-down for another forgotten host',
+      );
+    },
+  );
+
   test('asks nobody about a member that is gone already', async () => {
     await serve({ forgets: [ok({ ...plan, isGone: true }), ok(done)] });
     expect(await hedgerow('forget birch')).toMatchObject({ code: 0, err: '' });

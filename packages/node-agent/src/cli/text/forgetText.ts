@@ -46,7 +46,7 @@ export function lateNowText(report: ForgetReport): string {
   return [
     `${whoText(report)} was already removed: ${confirmationText('it', true)}`,
     ...(warning === undefined ? [] : [warning]),
-    'Its addresses can be reused immediately (--now).',
+    immediateReuseText('Its addresses'),
     riskText([report], true),
   ].join('\n');
 }
@@ -114,12 +114,17 @@ function ownedText(reports: readonly ForgetReport[]): string {
 
 /** Says when the addresses are allocated again. `held` names those that get a hold-down. */
 function reuseText(held: string, reports: readonly ForgetReport[], now: boolean): string {
-  if (now) return 'They can be reused immediately (--now).';
+  if (now) return immediateReuseText('They');
   const time = timeText(Math.max(...reports.map(({ restMs }) => restMs)));
   const holdDown = `${held} stay unused for ${time}.`;
   const pinning = reports.filter(hasPins).map(nameOrId);
   if (pinning.length === 0) return holdDown;
   return `${holdDown} Those that ${pinning.join(' or ')} would use after booting alone stay unused until you free them: "hedgerow status" will list them.`;
+}
+
+/** `--now` confirms nothing about other members, so it does not end a hold-down that this member was keeping for one. */
+function immediateReuseText(subject: string): string {
+  return `${subject} can be reused immediately (--now), except any that are still in hold-down for another forgotten host.`;
 }
 
 function durableLines(report: ForgetReport, areKept: boolean): readonly string[] {
