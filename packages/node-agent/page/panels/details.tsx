@@ -18,10 +18,10 @@ const most = 8;
 /** Explains why no usage is shown for a prefix. */
 function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast: boolean): string {
   if (owners.every((owner) => members[owner]?.health === 'here')) return 'No open blocks.';
-  if (isPast) return 'Unknown: the timeline does not record the usage of other nodes.';
+  if (isPast) return 'Unknown: the timeline does not record the usage of other hosts.';
   const isHeard = owners.some((owner) => members[owner]?.health === 'heard');
   if (!isHeard) return 'Unknown: the owner is not connected to this host.';
-  return 'No open blocks reported. A node reports at most 1,024 blocks.';
+  return 'No open blocks reported. A host reports at most 1,024 blocks.';
 }
 
 export function Details(props: Props) {
@@ -118,7 +118,7 @@ function MemberDetails({
         <dt>Guardians</dt>
         <dd>
           {guardians === undefined
-            ? 'none: the member stores its own register'
+            ? 'none: the host stores its own register'
             : `${guardians.members.map((each) => nameOf(snapshot, each)).join(', ')}; quorum ${guardians.quorum}`}
         </dd>
       </dl>

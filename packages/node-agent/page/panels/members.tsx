@@ -38,10 +38,10 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
             <th scope="col" title="How many guardians of that host's register this host can reach">
               Guardians
             </th>
-            <th scope="col" class="number" title="The member's share of the pool">
+            <th scope="col" class="number" title="The host's share of the pool">
               Owns
             </th>
-            <th scope="col" title="Addresses that the member has allocated in the pool">
+            <th scope="col" title="Addresses that the host has allocated in the pool">
               In use
             </th>
           </tr>
