@@ -201,6 +201,19 @@ function keptDuringCooldown(all: Testing): string | undefined {
   return start(third) === released ? cluster.violation?.message : 'the free address does not move';
 }
 
+/** Only a kept address is left, and no block is in cooldown. L8 applies, because the faults ended long ago. */
+function keptAfterCooldown(all: Testing): string | undefined {
+  const pool = { ...lan, prefix: '10.32.0.0/29', stickyMs: 600 * minute };
+  const { cluster, next, address } = stage(all, { pools: [pool] });
+  stop(cluster, 'vm');
+  cluster.heal();
+  wait(cluster, 3 * minute);
+  if (fill(next, 4).length < 4) return 'the situation does not come about: the pool is not used up';
+  const got = start(next);
+  if (cluster.violation) return cluster.violation.message;
+  return got === address ? undefined : 'a full pool withholds a kept address';
+}
+
 /** On slow links a free address of another node takes longer than the wait before the last resort. */
 function freeAddressIsSlow(all: Testing): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
@@ -368,6 +381,7 @@ export const following = {
   keptUntilFull,
   lastResortAwaited,
   keptDuringCooldown,
+  keptAfterCooldown,
   freeAfterSlowLastResort: (all: Testing) => freeAfterLastResort(all, 60, 1),
   freeAfterLastResorts: (all: Testing) => freeAfterLastResort(all, 10, 7),
   freeAddressIsSlow,

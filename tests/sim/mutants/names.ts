@@ -90,6 +90,14 @@ export const names: readonly Mutant[] = [
     '!isDue',
   ),
   one(
+    'keptAfterCooldown',
+    'cooldownNeverEnds',
+    'a kept address is withheld although no block is in cooldown',
+    'cluster/names/awaited.ts',
+    '!isDue || isCoolingDown(turn, pool)',
+    'true',
+  ),
+  one(
     'freeAfterSlowLastResort',
     'lastResortTwice',
     'two kept addresses are fetched for one container',
