@@ -1,7 +1,7 @@
 // A conditional release beside agents of 0.4.0, which do not know the condition.
 
 import { join } from 'node:path';
-import { must, openIpam } from '@hedgerow/node-agent';
+import { type IpamAllocation, must, openIpam } from '@hedgerow/node-agent';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { maxVoters } from '../../packages/core/src/nameLog/limits.ts';
 import { callAgent } from '../../packages/node-agent/src/api/client.ts';
@@ -9,7 +9,7 @@ import { createCleanup } from '../support/cleanup.ts';
 import { createNodes, formCluster, numberedNames, startReady } from '../support/processCluster.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
-import { createHome, type TestNode, thisBuild } from '../support/testNode.ts';
+import { createHome, type Programs, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const pool = 'vpn=10.216.0.0/24,durable=only';
@@ -24,23 +24,35 @@ describe.skipIf(requires({ release: 'eb43d63f' }))('a conditional release', () =
   afterEach(() => cleanup.run());
 
   it('frees nothing while 0.4.0 leads, and works after the upgrade', async () => {
-    // Any voter can win an election. Agents of 0.4.0 take all votes first, so that the new replica cannot lead.
+    // Any voter can win an election. The agents take all votes first, so that the replica that joins later cannot lead.
     const nodes = await createNodes(cleanup, numberedNames(maxVoters));
-    for (const node of nodes) node.install(old);
     const start = (node: TestNode) => startReady(node, '--hold-down-probe', 'off');
     const { token, started } = await formCluster(nodes, [pool], start, 'at once');
+    let agents = started;
+    async function restartWith(programs: Programs): Promise<void> {
+      await Promise.all(agents.map((agent) => agent.stop()));
+      for (const node of nodes) node.install(programs);
+      agents = await Promise.all(nodes.map(start));
+    }
     const { runDir } = (nodes[0] as TestNode).place;
-    await until('all agents of 0.4.0 vote', async () => {
+    await until('all agents vote', async () => {
       const { sharedNames } = must(await callAgent(runDir, 'GET /v1/status'));
-      return sharedNames?.voters.length === maxVoters;
+      return sharedNames?.state === 'serving' && sharedNames.voters.length === maxVoters;
     });
+    const lease = { name: 'lease', pools: ['vpn'], value: 1 };
+    const allocated = must(await callAgent(runDir, 'POST /v1/durable', lease));
+    const { revision: stale } = allocated[0] as IpamAllocation;
+    const renewed = must(
+      await callAgent(runDir, 'POST /v1/durable/update', { name: 'lease', value: 2 }),
+    );
+    const { revision, address } = renewed[0] as IpamAllocation;
 
+    // 0.4.0 must also read the values and revisions that this version has stored.
+    await restartWith(old);
     const stateDir = join(createHome(cleanup), 'birch');
     const birch = must(await openIpam({ name: 'birch', stateDir, listen, join: token }));
     cleanup.add('birch', birch.close);
-    const [{ revision: stale }] = must(await birch.allocate('lease', { value: 1 }));
-    const renewed = must(await birch.update('lease', { value: 2 }));
-    const [{ revision, address }] = renewed;
+    await until('0.4.0 leads', async () => must(await birch.lookup('lease')));
     expect(birch.agent.status().sharedNames?.voters).not.toContain(birch.id);
 
     // The lookup may share the release's batch, which the old leader must not drop.
@@ -56,9 +68,7 @@ describe.skipIf(requires({ release: 'eb43d63f' }))('a conditional release', () =
       error: { code: 'too-old' },
     });
 
-    await Promise.all(started.map((agent) => agent.kill()));
-    for (const node of nodes) node.install(thisBuild);
-    await Promise.all(nodes.map(start));
+    await restartWith(thisBuild);
     await until('the upgraded agents decide', async () => must(await birch.lookup('lease')));
     expect(
       await callAgent(runDir, 'POST /v1/durable/release', { name: 'lease', ifRevision: stale }),
