@@ -74,24 +74,16 @@ Machine: ${machine}.`;
 function docker(report: string): string {
   const title = 'Starting Docker containers';
   const { text, rows, link, machine } = sourceOf(report, title);
-  const columns = ['ratio', 'range', 'goal, at most'];
-  const lines = rows.map((row) => ['measure', ...columns].map((column) => cellOf([row], column)));
-  const tunnel = sourceOf(report, 'Throughput of the VXLAN tunnel');
-  const ratio = (measure: string): string => cellOf(tunnel.rows, 'median', { measure });
+  const columns = ['ratio', 'range'];
+  const lines = rows
+    .filter((row) => !cellOf([row], 'measure').startsWith('floor:'))
+    .map((row) => ['measure', ...columns].map((column) => cellOf([row], column)));
   return `## ${title}
 
 ${table(['<measure', ...columns], lines)}
 
-[Method](${link}): ratios are to the bridge of Docker ${quote(text, /only Docker (\S+)/)}, and for names to Swarm's overlay. The floor is an IPAM driver
-that answers at once and does nothing else. [One TCP stream between hosts](${tunnel.link}) had ${ratio('ratio within a pair')} times
-the throughput of VXLAN set up by hand. ${floorsIn(tunnel.rows)}
+[Method](${link}): ratios are to the bridge of Docker ${quote(text, /only Docker (\S+)/)}, and for names to Swarm's overlay. Lower is faster.
 Machine: ${machine}.`;
-}
-
-function floorsIn(rows: readonly Row[]): string {
-  const floor = (how: string): string =>
-    cellOf(rows, 'median', { measure: `floor: ratio ${how} chains` });
-  return `The ratio was ${floor('with empty')} with Hedgerow's firewall chains emptied, and ${floor('without our')} without them.`;
 }
 
 function checkpoint(report: string): string {
@@ -207,7 +199,6 @@ function throughput(report: string): string {
 
 With \`--routes wireguard\`, one TCP stream between containers had ${ratio('median')} times the throughput of WireGuard set up by hand.
 [Method](${link}): this is the median of ${quote(text, /in (\d+ pairs of \d+ s runs)/)}, which ranged from ${ratio('lowest')} to ${ratio('highest')}.
-${floorsIn(rows)}
 All hosts share one machine, and use ${quote(text, /Both use ([^.]+)/)}.
 Machine: ${machine}.`;
 }
