@@ -159,7 +159,7 @@ export interface SignedMember {
   readonly signature: Uint8Array;
 }
 
-/** Proof that a register changed its guardians (a Stop) or was sealed. See `Certificate` in `register`. */
+/** Proof that a register changed its guardians (a reconfiguration) or was sealed. See `Certificate` in `register`. */
 export interface RegisterBody {
   readonly network: NetworkId;
   readonly owner: MemberId;

@@ -23,7 +23,7 @@ export type Change =
       readonly generation?: number;
       /** Grants a block in hold-down, instead of reserve. Needs feature level 5. */
       readonly rest?: true;
-      /** Grants the open block that is promised to this handover target, instead of reserve. */
+      /** Grants the open block that is earmarked for this handover target, instead of reserve. */
       readonly promisedTo?: HandoverTarget;
       /** Grants the committed block that has exactly these durable addresses, instead of reserve. */
       readonly durableKeys?: string;
@@ -52,7 +52,7 @@ export type Change =
   | Recovery
   | Census;
 
-/** Promises a committed block to the target of a handover, or cancels that promise. */
+/** Earmarks a committed block for the target of a handover, or cancels that earmark. */
 export interface Promising {
   readonly kind: 'promise' | 'cancelPromise';
   readonly pool: string;
@@ -155,7 +155,7 @@ export type Recovery =
    * the space to an heir.
    */
   | ({ readonly kind: 'takeBack'; readonly onward?: Numbered & Stamped } & Numbered)
-  /** Ends a prefix's hold-down, which makes it reserve unless it is promised or has durable addresses. */
+  /** Ends a prefix's hold-down, which makes it reserve unless it is earmarked or has durable addresses. */
   | { readonly kind: 'rested'; readonly pool: string; readonly prefix: Cidr }
   /** Drops the counter of grants from a member. The floor keeps its old grants from being accepted again. */
   | { readonly kind: 'dropCounter'; readonly member: MemberId }

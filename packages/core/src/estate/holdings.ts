@@ -21,7 +21,7 @@ import type { Estate, Holding, Use } from './types.ts';
 
 /**
  * True if two holdings may merge when they are adjacent. They must have the same record and `use`. Neither may be an
- * open block, be promised for a handover, or have durable addresses.
+ * open block, be earmarked for a handover, or have durable addresses.
  */
 function sameOrigin(a: Holding, b: Holding): boolean {
   if (a.promisedTo !== undefined || b.promisedTo !== undefined) return false;

@@ -1,7 +1,7 @@
 /**
- * Addresses that are promised to the target of a VM's live migration.
+ * Addresses that are earmarked for the target of a VM's live migration.
  *
- * Guarantee: a promised address is never reserve, so no node opens, grants or reclaims it as free space. The promise
+ * Guarantee: an earmarked address is never reserve, so no node opens, grants or reclaims it as free space. The earmark
  * follows the address to an heir, and ends when the target accepts the address, as a committed block.
  */
 import { ok, refuse } from '../result.ts';
@@ -20,8 +20,8 @@ export function isSameTarget(one?: HandoverTarget, other?: HandoverTarget): bool
 }
 
 /**
- * Adjusts a holding that was just accepted, or whose hold-down has ended. If it is promised for a handover, it becomes
- * an open block instead of reserve. The promise ends if this member is its target.
+ * Adjusts a holding that was just accepted, or whose hold-down has ended. If it is earmarked for a handover, it becomes
+ * an open block instead of reserve. The earmark ends if this member is its target.
  */
 export function withPromiseKept({ member }: Estate, holding: Holding): Holding {
   const { promisedTo, ...plain } = holding;
@@ -29,7 +29,7 @@ export function withPromiseKept({ member }: Estate, holding: Holding): Holding {
   return { ...(promisedTo.member === member ? plain : holding), use: 'committed' };
 }
 
-/** Promises a block to a handover's target, or cancels that. A block has at most one target. */
+/** Earmarks a block for a handover's target, or cancels that. A block has at most one target. */
 export function applyPromise(estate: Estate, change: Promising): Changed {
   const { kind, pool, block, promisedTo, rest } = change;
   const holding = estate.holdings.find((each) => each.pool === pool && each.prefix === block);

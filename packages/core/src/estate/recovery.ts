@@ -1,5 +1,5 @@
 /**
- * The changes that recover space from an estate whose owner is silent or gone.
+ * The changes that recover space from an estate whose owner is silent or has departed.
  *
  * Guarantees: space that leaves the holdings enters the outbox under the heir's next counters, and stays there until it
  * is acknowledged or taken back. So no space is duplicated or lost. A sealed estate has no holdings: space that it
@@ -206,8 +206,8 @@ export function applyTakeBack(
 }
 
 /**
- * Returns the hold-down and handover fields of a grant that is taken back. An address that was promised for a handover
- * returns in hold-down, because a pod on the target may use it. The address stays promised, unless the target is the
+ * Returns the hold-down and handover fields of a grant that is taken back. An address that was earmarked for a handover
+ * returns in hold-down, because a pod on the target may use it. The address stays earmarked, unless the target is the
  * grant's recipient, whose register is now sealed.
  */
 function returned({ to, rest, promisedTo }: OutboxEntry): Pick<OutboxEntry, 'rest' | 'promisedTo'> {

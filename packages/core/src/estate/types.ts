@@ -16,7 +16,7 @@ export interface HandoverTarget {
   readonly id: string;
 }
 
-/** A single address that may be promised to another node. Needs feature level 3. */
+/** A single address that may be earmarked for another node. Needs feature level 3. */
 export interface Promised {
   /**
    * The target of a handover. One of its pods may use the address, so the address is never reserve, and is granted to

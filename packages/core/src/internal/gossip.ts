@@ -1,3 +1,3 @@
-/** The pace of gossip, which the agent's transport shares with the simulator. */
+/** The rate of gossip, which the agent's transport shares with the simulator. */
 
 export { GossipBatches } from '../cluster/replication/index.ts';

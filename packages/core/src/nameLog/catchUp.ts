@@ -174,7 +174,7 @@ function storeChunk(
   return download;
 }
 
-/** Gives up all that this replica knew or did in a history that has lost a fork, except its names. */
+/** Discards all that this replica knew or did in a history that has lost a fork, except its names. */
 function abandonHistory(replica: Replica, winner: Table, winnerAt: Position): void {
   keepDiscarded(replica, winner, winnerAt);
   becomeNewStore(replica);

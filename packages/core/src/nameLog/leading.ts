@@ -46,7 +46,7 @@ function nextRows(replica: Replica, leader: Leader): readonly Row[] {
   const index = replica.storage.head.at.index + 1;
   const voters = nextVoters(replica, leader);
   if (voters === undefined) return executeBatches(replica, leader);
-  // A voter may have failed during a rest, so the new list could lack a majority.
+  // A voter may have failed while the log slept, so the new list could lack a majority.
   wake(replica);
   const isSafe = isMajority(voters, ({ member }) => hasAnsweredSinceRest(replica, member));
   return isSafe ? [{ kind: 'voters', voters, index }] : executeBatches(replica, leader);

@@ -25,11 +25,11 @@ export const defaultSizes: Sizes = { names: maxNames, tailRows: 32_768, chunkRow
 
 /** The interval of the leader's heartbeats, and of the `probe` messages that a leaderless or leaving replica sends. */
 export const heartbeatMs: number = 250;
-/** After this long without work, the log rests. */
+/** After this long without work, the log sleeps. */
 export const idleMs: number = 2000;
 /**
- * How much longer a resting leader waits between heartbeats. Higher values save traffic, but the status takes longer to
- * show a member that has stopped voting and is still connected.
+ * How much longer a sleeping leader waits between heartbeats. Higher values save traffic, but the status takes longer
+ * to show a member that has stopped voting and is still connected.
  */
 export const restMs: number = 60_000;
 /** How long a replica waits for an answer before it repeats a request. */

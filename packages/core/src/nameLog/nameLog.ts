@@ -121,7 +121,7 @@ export class NameLog {
     if (message) handle(replica, from, message);
   }
 
-  /** Makes a resting replica check that it still has a quorum. */
+  /** Makes a sleeping replica check that it still has a quorum. */
   wake(): void {
     wake(this.#replica);
   }

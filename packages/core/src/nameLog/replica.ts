@@ -107,11 +107,11 @@ interface Rest {
   programMs: number;
   /** When the replica last had work. */
   activeMs: number;
-  /** The time at which the replica's clock last stood. */
+  /** The time at which the replica's clock last paused. */
   stoodAtMs: number;
-  /** For how long the replica's clock may still stand before the next heartbeat. */
+  /** For how long the replica's clock may stay paused before the next heartbeat. */
   leftMs: number;
-  /** The peers that have offered the current rest, or agreed to it. */
+  /** The peers that have offered the current sleep, or agreed to it. */
   readonly idlePeers: Set<MemberId>;
 }
 
@@ -122,7 +122,7 @@ export interface Replica {
   readonly storage: Storage;
   readonly peers: Map<MemberId, Peer>;
   view: NameLogView;
-  /** The replica's own clock, which stands while it rests. */
+  /** The replica's own clock, which pauses while it sleeps. */
   nowMs: number;
   readonly rest: Rest;
   /** Numbers the calls, batches and snapshots of this start. */

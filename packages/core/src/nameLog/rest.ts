@@ -1,8 +1,8 @@
 /**
- * Lets an idle log rest. A resting replica stops its clock for up to `restMs` after each heartbeat, so the leader sends
- * few heartbeats, and no timeout ends between them. Safety depends on no clock, and thus not on this one.
+ * Lets an idle log sleep. A sleeping replica stops its clock for up to `restMs` after each heartbeat, so the leader
+ * sends few heartbeats, and no timeout ends between them. Safety depends on no clock, and thus not on this one.
  *
- * The leader offers the rest in its heartbeat, and takes it once every reachable member has agreed. Release 0.3.0
+ * The leader offers to sleep in its heartbeat, and does so once every reachable member has agreed. Release 0.3.0
  * never agrees. A call, or any message other than a heartbeat and its answer, wakes a replica.
  */
 import type { MemberId } from '../crypto/types.ts';
@@ -12,7 +12,7 @@ import { followers, isUnconfirmed, type Leader, leaderOf, type Replica } from '.
 import { isSamePosition } from './rows.ts';
 import { isReachable } from './voters.ts';
 
-/** Advances the replica's clock to the program's, less the time that the replica has rested. */
+/** Advances the replica's clock to the program's, less the time that the replica has slept. */
 export function advanceClock(replica: Replica, programMs: number): void {
   const { rest } = replica;
   const elapsedMs = programMs - rest.programMs;
@@ -23,7 +23,7 @@ export function advanceClock(replica: Replica, programMs: number): void {
   replica.nowMs += elapsedMs - restedMs;
 }
 
-/** Ends the rest, for at least `idleMs`. */
+/** Ends the sleep, for at least `idleMs`. */
 export function wake(replica: Replica): void {
   replica.rest.activeMs = replica.nowMs;
 }
@@ -43,7 +43,7 @@ export function renewRest({ rest }: Replica): void {
   rest.idlePeers.clear();
 }
 
-/** True if this replica offers a rest as the leader, or agrees to its leader's offer. */
+/** True if this replica offers to sleep as the leader, or agrees to its leader's offer. */
 export function isIdle(replica: Replica): boolean {
   const { role, rest, peers, storage } = replica;
   if (replica.nowMs - rest.activeMs < idleMs || hasWork(replica)) return false;
@@ -54,13 +54,13 @@ export function isIdle(replica: Replica): boolean {
   return leaderAt !== undefined && isSamePosition(leaderAt, storage.head.at);
 }
 
-/** True if this replica is awake and misses the heartbeats of a leader that rests. It must then wake the others. */
+/** True if this replica is awake and misses the heartbeats of a leader that sleeps. It must then wake the others. */
 export function missesRestingLeader({ following, rest, nowMs }: Replica): boolean {
   if (following === undefined || !rest.idlePeers.has(following.member)) return false;
   return nowMs - following.heardMs >= silenceMs / 2;
 }
 
-/** True for this member, and for one whose last message arrived after the last rest. */
+/** True for this member, and for one whose last message arrived after the last sleep. */
 export function hasAnsweredSinceRest({ self, peers, rest }: Replica, member: MemberId): boolean {
   return member === self.member || (peers.get(member)?.heardMs ?? -Infinity) > rest.stoodAtMs;
 }

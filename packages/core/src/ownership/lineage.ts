@@ -76,7 +76,7 @@ function isAuthorised(record: RecordState): boolean {
 /** A record's validity, given what is known about its predecessors. */
 export type Verdict = 'active' | 'pending' | 'void';
 
-/** Judges a record by its predecessors and signers. `active` and `void` are final. */
+/** Classifies a record by its predecessors and signers. `active` and `void` are final. */
 export function verdictOf(state: RecordState): Verdict {
   if (state.missing > 0) return 'pending';
   if (!state.lawful && !keepsRules(state)) return 'void';

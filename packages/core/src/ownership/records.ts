@@ -326,7 +326,8 @@ export class Records {
 }
 
 /**
- * Judges a record, and returns its verdict as an item for the work list. Returns no item while the record is pending.
+ * Classifies a record, and returns its verdict as an item for the work list. Returns no item while the record is
+ * pending.
  */
 function judged(state: RecordState): Work[] {
   const verdict = verdictOf(state);

@@ -189,8 +189,8 @@ function work<V, C>(
 type Request<V, C> = AcceptorState<V, C>['waiting'][number];
 
 /**
- * Judges the first queued request. If that is a write of the owner, each acceptable write that follows supersedes it.
- * Only the last gets a vote, as if the earlier ones had been lost and the owner had sent the last cell whole.
+ * Decides on the first queued request. If that is a write of the owner, each acceptable write that follows supersedes
+ * it. Only the last gets a vote, as if the earlier ones had been lost and the owner had sent the last cell whole.
  */
 function judgeQueue<V, C>(
   rules: Rules<V, C>,

@@ -3,7 +3,7 @@
  *
  * Guarantees: the result only grows, and does not depend on the order or repetition of proofs. A certificate counts if
  * a quorum of a proven guardian set of its epoch voted for it. In epoch 1 the owner is the only guardian, so its vote
- * suffices. Each later set is named by the previous epoch's Stop.
+ * suffices. Each later set is named by the previous epoch's reconfiguration.
  *
  * If a register has lost its quorum, an override ordered by an authority replaces the certificate. The override waits
  * until its ordering key is known to be an authority. A Byzantine owner can prove several sets for one epoch: all are
@@ -36,22 +36,25 @@ interface Told {
   readonly place: Readonly<{ entry: SignedEntry }>;
 }
 
-/** A Stop, and a reference to the entry from which its votes can be decoded. */
+/** A reconfiguration, and a reference to the entry from which its votes can be decoded. */
 interface KnownStop {
   readonly epoch: number;
-  /** The first digits of the Stop's digest. */
+  /** The first digits of the reconfiguration's digest. */
   readonly mark: string;
   readonly place: Told['place'];
 }
 
-/** How many epochs before the latest keep their Stops in memory. */
+/** How many epochs before the latest keep their reconfigurations in memory. */
 const keptStops = 2;
 
-/** Hex digits that tell the Stops of one epoch apart. In V8, a longer slice would keep the whole digest in memory. */
+/**
+ * Hex digits that tell the reconfigurations of one epoch apart. In V8, a longer slice would keep the whole digest in
+ * memory.
+ */
 const markLength = 12;
 
 /**
- * Keeps the Stops of each register's last few epochs, to seed guardians that missed a reconfiguration. No guardian asks
+ * Keeps the reconfigurations of each register's last few epochs, to seed guardians that missed one. No guardian asks
  * about older epochs. The methods' parameter `latest` is the register's latest known epoch.
  */
 class KnownStops {
@@ -68,7 +71,8 @@ class KnownStops {
     const known = this.stops.get(owner) ?? [];
     const mark = digestShown(this.network, certificate).slice(0, markLength);
     if (known.some((each) => each.epoch === epoch && each.mark === mark)) return;
-    // Drop old Stops to bound memory: a long-lived member changes guardians often, and each Stop has several votes.
+    // Drop old reconfigurations to bound memory: a long-lived member changes guardians often, and each reconfiguration
+    // has several votes.
     const others = known.filter((each) => !isOld(each.epoch, latest));
     this.stops.set(sharedText(owner), appended(others, { epoch, mark, place }));
   }
@@ -241,7 +245,7 @@ class Book implements RegisterBook {
       }
       const { owner, epoch, head } = certificate;
       // Store the guardian set of epoch 1, which only `setOf` needs. The set of a later epoch is already known from the
-      // previous epoch's Stop.
+      // previous epoch's reconfiguration.
       if (epoch === 1) this.sets.add(owner, set);
       if (head.sealed && !this.gone.has(owner)) {
         this.end(owner);

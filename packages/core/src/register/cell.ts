@@ -16,7 +16,10 @@ export interface Cell<V> {
    */
   readonly mark: string;
   readonly value: V;
-  /** The next epoch's guardians. If present, this cell is a Stop: it ends its epoch, and seeds those guardians. */
+  /**
+   * The next epoch's guardians. If present, this cell is a reconfiguration: it ends its epoch, and seeds those
+   * guardians.
+   */
   readonly next?: GuardianSet;
 }
 
@@ -63,7 +66,10 @@ export interface Step<C> {
   readonly next?: GuardianSet;
 }
 
-/** Applies `step` to `cell`, and returns the next version. Returns undefined if a change fails or `cell` is a Stop. */
+/**
+ * Applies `step` to `cell`, and returns the next version. Returns undefined if a change fails or `cell` is a
+ * reconfiguration.
+ */
 export function successor<V, C>(
   rules: Rules<V, C>,
   cell: Cell<V>,
@@ -80,7 +86,7 @@ export function successor<V, C>(
   return step.next === undefined ? after : { ...after, next: step.next };
 }
 
-/** Derives an epoch's first cell from the previous epoch's Stop. Every guardian derives the same cell. */
+/** Derives an epoch's first cell from the previous epoch's reconfiguration. Every guardian derives the same cell. */
 export function seededCell<V, C>(rules: Rules<V, C>, stop: Cell<V>, to: GuardianSet): Cell<V> {
   const { version, mark, value } = stop;
   return { version: version + 1, mark, value: rules.move(value, to) };

@@ -2,10 +2,11 @@
  * What a proposer does with the highest accepted cell in a quorum's promises. To confirm a cell, it proposes that cell
  * again, unless a quorum already reports it.
  *
- * 1. The cell is a Stop: nothing may follow it. Propose it again to collect votes, and continue in the next epoch.
+ * 1. The cell is a reconfiguration: nothing may follow it. Propose it again to collect votes, and continue in the next
+ *    epoch.
  * 2. A read: confirm the cell and return it.
- * 3. A change of guardians: propose the Stop, unless the register has already moved on. Enlist the next guardians first
- *    if that was skipped because the proposer began in an older epoch.
+ * 3. A change of guardians: propose the reconfiguration, unless the register has already moved on. Enlist the next
+ *    guardians first if that was skipped because the proposer began in an older epoch.
  * 4. A write that finds its own cell, or a later cell with its mark: the write took effect. Confirm the cell.
  * 5. A write whose base is still current: propose the change under the new ballot.
  * 6. A write that finds another cell: confirm it and report `conflict`. Report `uncertain` if later versions hide

@@ -34,7 +34,7 @@ export interface Head {
   /** Merkle root over the ids of the records that the votes vouch for. */
   readonly records: string;
   readonly sealed: boolean;
-  /** The guardians of the next epoch when this is a Stop. */
+  /** The guardians of the next epoch when this is a reconfiguration. */
   readonly next?: GuardianSet;
 }
 
@@ -105,7 +105,7 @@ function partsOf({ counter, proposer, bootNonce }: Ballot): readonly (number | s
   return [counter, proposer, bootNonce];
 }
 
-/** The changes that guardians may propose for an owner that is silent or gone. */
+/** The changes that guardians may propose for an owner that is silent or has departed. */
 const forGuardians: readonly Change['kind'][] = [
   'reclaim',
   'seal',

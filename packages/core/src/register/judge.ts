@@ -177,7 +177,9 @@ function isSuccession<V, C>(
   return set.epoch === previous.epoch + 1 && sameSet(previous, ask.previous);
 }
 
-/** Stores the epoch's first cell, given proof of the previous epoch's Stop. A second seed changes nothing. */
+/**
+ * Stores the epoch's first cell, given proof of the previous epoch's reconfiguration. A second seed changes nothing.
+ */
 function judgeSeed<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
@@ -196,8 +198,8 @@ function judgeSeed<V, C>(
   if (rules.isTooLarge?.(cell.value)) return refused(record, 'seed', 'invalid');
   const digest = rules.digest(owner, to.epoch, cell);
   const accepted = { ballot: seedBallot, digest, signature: new Uint8Array(0), cell };
-  // Start at the ballot counter that decided the Stop. Otherwise the proposer's next ballot could be refused for
-  // exceeding the promised counter by more than `longestLeap`.
+  // Start at the ballot counter that decided the reconfiguration. Otherwise the proposer's next ballot could be refused
+  // for exceeding the promised counter by more than `longestLeap`.
   const promised = { ...seedBallot, counter: seed.ballot.counter };
   return {
     record: { ...record, set: to, promised, accepted },

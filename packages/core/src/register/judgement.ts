@@ -13,7 +13,7 @@ export interface AcceptorRecord<V, C = Change> {
   readonly owner: MemberId;
   readonly guardian: Guardian;
   readonly set: GuardianSet;
-  /** The guardians of the previous epoch, whose Stop seeds this epoch. */
+  /** The guardians of the previous epoch, whose reconfiguration seeds this epoch. */
   readonly previous: GuardianSet;
   /** True once the guardian has enlisted. It answers `ready` only after this is durable. */
   readonly ready: boolean;

@@ -78,8 +78,8 @@ export interface Accepted<V, C = Change> extends Proposal {
 export type Report<V, C = Change> = Omit<Accepted<V, C>, 'cell'> & { readonly cell?: Cell<V> };
 
 /**
- * A Stop, with the votes by which the set `from` decided it. It gives each guardian of `stop.next` its first cell, and
- * is valid regardless of the sender.
+ * A reconfiguration, with the votes by which the set `from` decided it. It gives each guardian of `stop.next` its first
+ * cell, and is valid regardless of the sender.
  */
 export interface Seed<V> {
   readonly from: GuardianSet;

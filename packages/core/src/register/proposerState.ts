@@ -106,11 +106,11 @@ export interface ProposerState<V, C> {
   readonly current?: DecidedCell<V>;
   /** Evidence from earlier rounds. Present only if the proposer is not the owner. */
   readonly seen?: Seen<V>;
-  /** The previous epoch's Stop with its votes, for guardians of `set` that are not seeded yet. */
+  /** The previous epoch's reconfiguration with its votes, for guardians of `set` that are not seeded yet. */
   readonly seed?: Seed<V>;
   /**
-   * Proofs of the Stops that the current guardians have decided. If one promise reports such a Stop or the cell before
-   * it, the proposer enters the next epoch without waiting for a quorum.
+   * Proofs of the reconfigurations that the current guardians have decided. If one promise reports such a
+   * reconfiguration or the cell before it, the proposer enters the next epoch without waiting for a quorum.
    */
   readonly stops?: readonly StopProof[];
   readonly goal?: Goal<C>;

@@ -156,8 +156,8 @@ function accept<V, C>(
 }
 
 /**
- * Handles a cell that a quorum has accepted. After a Stop, the proposer continues with the next guardians. Any other
- * cell ends the goal.
+ * Handles a cell that a quorum has accepted. After a reconfiguration, the proposer continues with the next guardians.
+ * Any other cell ends the goal.
  */
 export function decided<V, C>(
   rules: Rules<V, C>,
@@ -181,7 +181,7 @@ export function decided<V, C>(
   });
 }
 
-/** Enters the next epoch after a decided Stop, and sends the seed to each new guardian. */
+/** Enters the next epoch after a decided reconfiguration, and sends the seed to each new guardian. */
 export function seedNext<V, C>(
   rules: Rules<V, C>,
   { standing: _, current: __, stops: ___, seen: ____, ...state }: ProposerState<V, C>,

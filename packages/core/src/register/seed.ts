@@ -37,7 +37,7 @@ export function isDecided(
   return counted.size >= quorumOf(set);
 }
 
-/** True if the seed proves that the guardians in `from` decided its Stop, which names the next guardians. */
+/** True if the seed proves that the guardians in `from` decided its reconfiguration, which names the next guardians. */
 export function isSeedValid<V, C>(
   rules: Rules<V, C>,
   owner: MemberId,
@@ -52,8 +52,8 @@ export function isSeedValid<V, C>(
 }
 
 /**
- * Builds a seed if `cell` is one of the proven Stops, or the parent of one. A Stop does not change the value, so it can
- * be recomputed from its parent and compared with the digest that was voted for.
+ * Builds a seed if `cell` is one of the proven reconfigurations, or the parent of one. A reconfiguration does not
+ * change the value, so it can be recomputed from its parent and compared with the digest that was voted for.
  */
 export function provenStop<V, C>(
   rules: Rules<V, C>,

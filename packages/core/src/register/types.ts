@@ -23,7 +23,7 @@ export interface Proof {
   readonly votes: readonly Vote[];
 }
 
-/** Proof that an epoch's guardians decided a Stop, which passes the register to the guardians in `next`. */
+/** Proof that an epoch's guardians decided a reconfiguration, which passes the register to the guardians in `next`. */
 export interface StopProof extends Proof {
   readonly next: GuardianSet;
 }
@@ -57,13 +57,13 @@ export interface RegisterBook {
    */
   setOf(owner: MemberId, epoch: number): GuardianSet | undefined;
   /**
-   * One proof for each known Stop of an epoch. Empty for epochs more than two before the latest, which no guardian
-   * needs.
+   * One proof for each known reconfiguration of an epoch. Empty for epochs more than two before the latest, which no
+   * guardian needs.
    */
   stopsOf(owner: MemberId, epoch: number): readonly StopProof[];
   /** True for a member that was a guardian of this owner's register in any epoch that is proven. */
   hasKept(member: MemberId, owner: MemberId): boolean;
-  /** How many registers a guardian keeps, as far as is proven: those of members that are gone do not count. */
+  /** How many registers a guardian keeps, as far as is proven: those of departed members do not count. */
   keptBy(guardian: Guardian): number;
   /** True for members whose estate was sealed or overridden: they left, or were forgotten. */
   isGone(member: MemberId): boolean;

@@ -105,7 +105,7 @@ const epochs = [
   [setOf(3, 'a', 'b', 'c', 'd')],
 ];
 
-/** A proof about the register of `silent`: the Stops of two epochs, one twice, and a seal. */
+/** A proof about the register of `silent`: the reconfigurations of two epochs, one twice, and a seal. */
 export function proof(n: number, publisher: string = 'publisher'): SignedEntry {
   const [set, next] = [
     [epochs[0]?.[0], epochs[1]?.[0]],

@@ -46,7 +46,7 @@ export const retentionGenerations = 4;
  */
 const keptSets = 8;
 
-/** How many proofs of Stops a checkpoint keeps per register, to seed guardians that missed a reconfiguration. */
+/** How many reconfiguration proofs a checkpoint keeps per register, to seed guardians that missed one. */
 const keptProofs = 2;
 
 /** The boundary of a checkpoint: for each log's client id, the first clock that the checkpoint does not cover. */

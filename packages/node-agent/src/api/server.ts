@@ -25,7 +25,7 @@ export interface ApiServer {
   close(): Promise<void>;
 }
 
-/** How often to look whether the socket is still there. */
+/** How often to check whether the socket is still there. */
 const lookMs = 1000;
 /** How long an idle connection stays open. */
 const keepAliveTimeout = 72_000;

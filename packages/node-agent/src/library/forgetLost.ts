@@ -15,8 +15,8 @@ type Forgetter = (members: readonly string[]) => Result<string | undefined>;
 const retryMs = 2_000;
 
 /**
- * Creates the function to call until the members are gone. It never removes a member that its caller has not named.
- * With `now`, their space skips the hold-down.
+ * Creates the function to call until the members have departed. It never removes a member that its caller has not
+ * named. With `now`, their space skips the hold-down.
  */
 export function createForgetter(
   running: Running,

@@ -27,7 +27,9 @@ interface Pace {
 }
 
 const watched: Pace = { everyMs: 1000, soonMs: 100, share: 0.01 };
-/** The pace while no page is open. Recording continues so that a page that opens later can show the last hour. */
+/**
+ * The sampling rate while no page is open. Recording continues so that a page that opens later can show the last hour.
+ */
 const alone: Pace = { everyMs: 15_000, soonMs: 5000, share: 0.001 };
 
 /** Records the agent's history by periodic samples, and passes each change to its readers. */
