@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { parseReport } from './reports.ts';
 
-/** The answer of `GET path`, or undefined when there is none: the agent is gone, or refused. */
+/** The answer of `GET path`, or undefined when there is none: the agent is unreachable, or refused. */
 export async function ask<T>(path: string): Promise<T | undefined> {
   try {
     const response = await fetch(path);

@@ -114,7 +114,7 @@ export class ClaimsRunDir implements RunDir {
   /** Called before each change that the agent makes to files or the block journal. Throw to kill the agent there. */
   beforeChange: () => void = () => undefined;
   /**
-   * @internal Calls `then` after a simulated look at the host. The agent takes that look before it opens a block, and
+   * @internal Calls `then` after a simulated scan of the host. The agent runs that scan before it opens a block, and
    * before it reports a block as withdrawn.
    */
   afterLook: (then: () => void) => void = (then) => then();

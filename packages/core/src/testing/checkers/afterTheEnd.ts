@@ -58,7 +58,7 @@ function reasonOf({ member, replica }: Machine, state: NodeState): string | unde
   return stopped === undefined ? undefined : `it raised ${stopped.code}`;
 }
 
-/** True while a connected, working agent knows that this node's member is gone. */
+/** True while a connected, working agent knows that this node's member has departed. */
 function isInReach({ cluster, member, state }: Machine): boolean {
   if (!cluster.wronglyForgotten.has(member) && !cluster.returned.has(member)) return false;
   return cluster.nodes.some(

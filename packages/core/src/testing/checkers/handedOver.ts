@@ -1,4 +1,4 @@
-/** S19: an address is live twice only in two pods of one VM, while it is promised to the second pod's node. */
+/** S19: an address is live twice only in two pods of one VM, while it is earmarked for the second pod's node. */
 import type { Estate } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, wasGivenUp } from '../truth/index.ts';
@@ -88,7 +88,7 @@ function isAccepted(
   to: string,
   counter: number,
 ): boolean {
-  // A Byzantine donor may have used the counter for another grant, so its promise counts until it leaves the outbox.
+  // A Byzantine donor may have used the counter for another grant, so its earmark counts until it leaves the outbox.
   if (liars.has(from)) return false;
   return registers.of(to).some((estate) => (estate.in[from] ?? 0) >= counter);
 }

@@ -1,4 +1,4 @@
-/** L9: every node learns which name each address is kept for, and whether its container runs. */
+/** L9: every node learns which sticky name each address is bound to, and whether its container runs. */
 import { bindingsOf, isFollowing } from '../../cluster/names/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { knownPool } from './poolRules.ts';

@@ -28,7 +28,7 @@ export interface FaultEvent {
   readonly hourly: (faults: Faults, random: Chance) => number;
   /** Draws the arguments of one action. */
   draw(random: Chance): readonly number[];
-  /** Carries the action out and describes it, or returns undefined if it had no target. */
+  /** Performs the action and describes it, or returns undefined if it had no target. */
   play(cluster: World, args: readonly number[]): string | undefined;
 }
 

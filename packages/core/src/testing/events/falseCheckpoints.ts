@@ -26,7 +26,7 @@ import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
-/** An update that publishes these entries in a new log of the liar. */
+/** An update that publishes these entries in a new log of the attacker. */
 export function inNewLog(liar: Machine, log: string, entries: readonly SignedEntry[]): Update {
   const { replicas } = liar.cluster;
   const replica = replicas.empty(liar.signer, log);
@@ -168,7 +168,7 @@ export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides
   const one = nextBase(liar);
   if (one === undefined || one.voters.length <= leastVoters) return undefined;
   // Stay below the limit on logs per publisher, or peers would reject the filler entry below. The margin covers logs
-  // that the liar has not received itself.
+  // that the attacker has not received itself.
   if (one.logs.filter(({ publisher }) => publisher === liar.member).length >= maxLogs - 8)
     return undefined;
   const round = nextRound(liar);

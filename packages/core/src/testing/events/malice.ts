@@ -184,7 +184,7 @@ export const greedy: FaultEvent = fault('greedy', (cluster, [pick, which]) => {
   return `${asker.name} asks ${donor.name} a hundred times`;
 });
 
-/** One member gives the same addresses to two others. */
+/** One member grants the same addresses to two others. */
 export const equivocate: FaultEvent = fault('equivocate', (cluster, [pick, which, kind = 0]) => {
   const liar = nodeAt(cluster, pick);
   const one = nodeAt(cluster, which);

@@ -13,7 +13,7 @@ export const slow: FaultEvent = fault('slow', (cluster, [pick, slowMs = 0, lasts
   return `${node.name} needs ${slowMs} ms a step for ${lastsMs} ms`;
 });
 
-/** A node stops between two steps and goes on later, as after SIGSTOP or a live migration. */
+/** A node is suspended between two steps and resumes later, as after SIGSTOP or a live migration. */
 export const pause: FaultEvent = fault('pause', (cluster, [pick, lastsMs = 0]) => {
   const node = nodeAt(cluster, pick);
   if (!node.isUp) return undefined;
@@ -28,7 +28,7 @@ export const clockSkew: FaultEvent = fault(
     changeRate(cluster, pick, permille / 1_000, lastsMs),
 );
 
-/** A clock stands still for a while. */
+/** A clock stops for a while. */
 export const clockFreeze: FaultEvent = fault('clockFreeze', (cluster, [pick, lastsMs = 0]) =>
   changeRate(cluster, pick, 0, lastsMs),
 );

@@ -3,7 +3,7 @@ import { bindingsOf, nameListsOf, vmReportsOf } from '../../cluster/names/index.
 import type { Machine } from '../contract/index.ts';
 import { wallMsOf } from './confirmation.ts';
 
-/** Reports the sticky names in the run directory to the reducer, and then writes the kept addresses for plugins. */
+/** Reports the sticky names in the run directory to the reducer, and then writes their bindings for plugins. */
 export function lookAtNames(node: Machine): void {
   const names = node.state?.names;
   if (names === undefined) return;

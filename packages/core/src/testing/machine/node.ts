@@ -1,5 +1,5 @@
 /**
- * One simulated node: a shell around the real reducer. It carries effects out in order, on a simulated
+ * One simulated node: a shell around the real reducer. It performs effects in order, on a simulated
  * disk, network and run directory, and can be killed between any two of them.
  */
 import type { Tuning } from '../../cluster/contract/index.ts';

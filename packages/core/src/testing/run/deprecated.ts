@@ -8,7 +8,7 @@ import type { Cluster } from '../world/index.ts';
 export interface Deed extends FaultEvent {
   /** Draws the arguments of one action. */
   draw(random: Random): readonly number[];
-  /** Carries the action out and describes it, or returns undefined if it had no target. */
+  /** Performs the action and describes it, or returns undefined if it had no target. */
   play(cluster: Cluster, args: readonly number[]): string | undefined;
 }
 

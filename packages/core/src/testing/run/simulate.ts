@@ -134,7 +134,7 @@ function playAll(
   return cluster.runUntil(lastsMs, maxSteps) || cluster.violation === undefined;
 }
 
-/** How long it takes at most until the machines that are gone count as silent. */
+/** The longest time until permanently stopped machines count as silent. */
 function reclaimDueMs({ nodes }: Cluster): number {
   if (!nodes.some(({ isGone }) => isGone)) return 0;
   return Math.max(0, ...nodes.map(({ state }) => state?.tuning.reclaimMs ?? 0));

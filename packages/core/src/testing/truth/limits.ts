@@ -38,7 +38,10 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
   return isStuck && counted(cluster, 'a register without a quorum of voting guardians');
 }
 
-/** Maps each store to its machine. A clone shares the store id of its original, so a machine that is not gone takes precedence. */
+/**
+ * Maps each store to its machine. A clone shares the store id of its original, so a machine whose agent may still start
+ * takes precedence.
+ */
 function machinesByStore({ nodes }: World): ReadonlyMap<string, Machine> {
   const byStore = new Map<string, Machine>();
   for (const node of nodes) {

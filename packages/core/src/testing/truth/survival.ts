@@ -94,7 +94,7 @@ function seesLoss({ containers, disk }: Machine, writes: number): boolean {
   return !containers.isWiped || disk.keepsNotes(writes);
 }
 
-/** True if, after the rollback, the disk would list an offline block that the node has since given up. */
+/** True if, after the rollback, the disk would list an offline block that the node has since dropped. */
 function revivesMark({ history, offline }: Disk, writes: number): boolean {
   const before = history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
   return before.some(
@@ -140,7 +140,7 @@ function isOwnBirth({ member }: Machine, { owner, set }: Kept): boolean {
 
 /**
  * True unless the epoch of this guarded register has ended. Cloning a guardian of an ended epoch does no harm, because
- * the Stop is final as long as that epoch's guardians lose no state.
+ * the reconfiguration is final as long as that epoch's guardians lose no state.
  */
 function isCurrent({ registers }: World, { owner, set }: Kept): boolean {
   return registers.setsOf(owner).every(({ epoch }) => set.epoch >= epoch);

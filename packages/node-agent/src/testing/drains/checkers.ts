@@ -47,7 +47,7 @@ export function cooldownsTravel(): Checker {
   };
 }
 
-/** Checks that draining nodes have handed over their seats and their reserve. */
+/** Checks that draining nodes have handed over their guardian roles and their reserve. */
 export function drainsComplete(): Checker {
   return afterFaults('L16', 'a draining node hands over its seats and its reserve', leftOnDraining);
 }
@@ -57,7 +57,7 @@ export function cordonsKeepGuardians(): Checker {
   return afterFaults('L17', 'a cordon leaves three guardians', weakenedByCordon);
 }
 
-/** A checker that looks once, some minutes after the faults, while the drain order is still in force. */
+/** A checker that runs once, some minutes after the faults, while the drain order is still in force. */
 function afterFaults(
   invariant: string,
   says: string,
