@@ -58,13 +58,13 @@ export function borrowStep(context: BlockContext, block: BlockRef, vm: string): 
   return error === undefined ? { kind: 'closed' } : failed('offer the address to the VM', error);
 }
 
-/** Withdraws the offer of the address to the VM. Call it before any other step on a borrowed block. */
+/** Withdraws the offer of the address to the VM. Call it before any other step on an offered block. */
 export function endOffer(context: BlockContext, block: BlockRef): void {
   offerTo(addressOf(context, block), undefined);
 }
 
 /**
- * True if this block was borrowed for a handover and a pod has claimed its address, so it must not be withdrawn. The
+ * True if this block was created for a handover and a pod has claimed its address, so it must not be withdrawn. The
  * function first stops offering the address to the VM, so that no pod can claim it after a result of false.
  */
 export function staysBorrowed(context: BlockContext, block: BlockRef | undefined): boolean {
@@ -77,7 +77,7 @@ export function staysBorrowed(context: BlockContext, block: BlockRef | undefined
   return true;
 }
 
-/** The handover for which an earlier start borrowed this block, if any. */
+/** The handover for which an earlier start created this block, if any. */
 export function borrowedFor(context: BlockContext, block: BlockRef): Pick<BlockRef, 'handover'> {
   const vm = offeredTo(addressOf(context, block));
   return vm === undefined ? {} : { handover: { role: 'borrow', vm } };

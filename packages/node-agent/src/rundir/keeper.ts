@@ -49,7 +49,7 @@ export interface BlockKeeper {
    */
   defer(goal: 'publish' | 'reopen', block: BlockRef): () => void;
   /**
-   * Closes a block. If the request lends the block for a handover, the block closes only if the VM has its address. The
+   * Closes a block. If this node is the source of a handover, the block closes only if the VM has its address. The
    * event `lent` then reports whether the VM has it.
    */
   close(block: BlockRef): void;

@@ -1,4 +1,4 @@
-/** A run directory of one pool for tests: notes in memory, events as they are told, agents that end with the test. */
+/** A run directory of one pool for tests: notes in memory, recorded events, agents that end with the test. */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -144,7 +144,7 @@ function dying(changes: number): { readonly files: Files; readonly notes: NoteSt
     ...nodeFiles,
     mkdir: change(mkdir),
     // Do not count the removal of a missing directory as a change. The watch for block requests attempts one at every
-    // look, even after its agent was "killed".
+    // check, even after its agent was "killed".
     rmdir: (path: string) => (nodeFiles.lstat(path) === 'ENOENT' ? 'ENOENT' : change(rmdir)(path)),
     rename: change(rename),
     unlink: change(unlink),

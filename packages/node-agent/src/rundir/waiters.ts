@@ -44,7 +44,7 @@ type Queued = Seen & { readonly ticket: TicketName };
 
 const lookMs = 100;
 /**
- * The shorter pause before the first look after a block has opened. The reducer seeks more space only once it sees that
+ * The shorter pause before the first check after a block opens. The reducer seeks more space only once it sees that
  * block in use.
  */
 const afterOpeningMs = 20;
@@ -104,7 +104,7 @@ export class Waiters {
 
   /**
    * True if a waiting ADD's request for a specific address should be passed to the reducer again. Repeating every
-   * request at every look would take quadratic time.
+   * request at every check would take quadratic time.
    */
   #isRepeatDue([first]: readonly Queued[]): boolean {
     const nowMs = this.#context.nowMs();

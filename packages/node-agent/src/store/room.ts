@@ -15,12 +15,12 @@ import { blankHeader, logPages, logPath, pageBytes } from './writeAheadLog.ts';
 
 /** The size of the log, and of the free pages. */
 const roomBytes = 1024 * 1024;
-/** No room is taken from a disk with less free space than this. */
+/** Nothing is preallocated on a disk with less free space than this. */
 const leastFreeBytes = 8 * roomBytes;
 
 const fillerNote = 'filler';
 
-/** Creates the store's methods that take and keep the room. */
+/** Creates the store's methods that preallocate disk space and keep it. */
 export function roomOf(
   database: DatabaseSync,
   path: string,

@@ -87,7 +87,7 @@ export class TestStores {
     return this.open();
   }
 
-  /** Arguments of Node that run a piece of JavaScript in another process, with `openStore` and `directory` at hand. */
+  /** Arguments of Node that run a piece of JavaScript in another process, with `openStore` and `directory` in scope. */
   childArguments(script: string): string[] {
     const code = `
       const { openStore } = await import(${JSON.stringify(join(import.meta.dirname, 'index.ts'))});

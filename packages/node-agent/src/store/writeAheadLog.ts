@@ -5,7 +5,7 @@ import { type Stored, storageRefusal } from './database.ts';
 
 /** The size of a page of the database. */
 export const pageBytes: number = 4096;
-/** The log starts again after this many pages. The rest of its room is for the transaction that passes this mark. */
+/** The log starts again after this many pages. The rest of its space is for the transaction that passes this limit. */
 export const logPages: number = 200;
 
 const header = { bytes: 32, saltAt: 16 };

@@ -34,7 +34,7 @@ export class Gate {
     this.isGuest = isGuest;
   }
 
-  /** Resolves to true as soon as the peer is known as a member, or to false after `mostMs`, stretched. */
+  /** Resolves to true as soon as the peer is known as a member, or to false after the adaptive timeout `mostMs`. */
   async awaits(peer: MemberId, mostMs: number = patienceMs): Promise<boolean> {
     const begunMs = performance.now();
     while (!this.admits(peer)) {

@@ -112,7 +112,7 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
       // Keep the advertised order: the member knows best which of its addresses others can reach.
       addressSorter: () => 0,
       dialTimeout: dialMs,
-      // These two cannot stretch, so set them so high that the timeouts of `stagedTcp` apply first.
+      // These two cannot adapt, so set them so high that the timeouts of `stagedTcp` apply first.
       addressDialTimeout: maxStretch * handshakeMs,
       inboundUpgradeTimeout: maxStretch * handshakeMs,
       outboundStreamProtocolNegotiationTimeout: negotiationTimeoutMs,

@@ -1,10 +1,10 @@
 /**
- * Timeouts that stretch while this node is slow, so that it does not blame its peers for its own delays. The idea is
+ * Timeouts that grow while this node is slow, so that it does not blame its peers for its own delays. The idea is
  * the local health multiplier of Lifeguard (arXiv 1707.00788). Here the event loop's delay sets the multiplier.
  */
 import { loopDelays } from '../support/loopDelay.ts';
 
-/** A timeout stretches to at most this multiple. A higher value makes a slow node notice a dead peer later. */
+/** A timeout grows to at most this multiple. A higher value makes a slow node notice a dead peer later. */
 export const maxStretch = 8;
 /** Each such delay of the event loop adds 1 to the multiplier. `allowedMs` has room for a shorter one. */
 const stepMs = 500;
@@ -43,7 +43,7 @@ export function afterStretched(
   };
 }
 
-/** Runs `work` with a signal that aborts with a `TimeoutError` after `ms`, stretched. */
+/** Runs `work` with a signal that aborts with a `TimeoutError` after `ms` times the multiplier. */
 export async function withinStretched<T>(
   ms: number,
   work: (signal: AbortSignal) => Promise<T>,

@@ -1,4 +1,4 @@
-/** Transports that write down what happens to them, for tests. */
+/** Transports that record their events, for tests. */
 import { createHash } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
@@ -19,7 +19,7 @@ export const keyOf = (n: number): AgentKey => keyFromSeed(new Uint8Array(32).fil
 const text = (update: Uint8Array): string => new TextDecoder().decode(update);
 export const bytes = (words: string): Uint8Array => new TextEncoder().encode(words);
 
-/** A transport that writes down what happens to it. */
+/** A transport that records its events. */
 export interface Peer {
   readonly member: string;
   readonly transport: Transport;

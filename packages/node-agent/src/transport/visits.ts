@@ -1,5 +1,5 @@
 /**
- * On-demand connections ("visits") to members that this node does not stay connected to. A message opens one, and it
+ * On-demand connections to members that this node does not stay connected to. A message opens one, and it
  * closes when idle.
  */
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -9,8 +9,8 @@ import { batchWrites } from './batchedWrites.ts';
 import { afterStretched } from './stretch.ts';
 
 /**
- * The ping interval. The peer has half of it, stretched, to answer. A side that received data in the last half skips
- * its ping, so one ping serves both sides.
+ * The ping interval. The peer has half of it to answer, or longer while this node is slow. A side that received data in
+ * the last half skips its ping, so one ping serves both sides.
  */
 const askEveryMs = 10_000;
 

@@ -118,7 +118,7 @@ export type Drained =
   | { readonly kind: 'resting'; readonly leftMs: number }
   | { readonly kind: 'failed'; readonly error: FileErrorCode };
 
-/** Checks whether a draining block can be removed. `restMs`: the cooldown. `wallMs`: milliseconds since the epoch. */
+/** Checks whether a closing block can be removed. `restMs`: the cooldown. `wallMs`: milliseconds since the epoch. */
 export function drainedState(
   files: Files,
   place: RunPlace,

@@ -1,8 +1,9 @@
 /**
  * A VM's address on the node that the VM migrates to, before that node owns it.
  *
- * The agent puts the borrowed block into `draining/`, where no ADD looks for an address, and then links `handovers/<address>` to the name
- * of the VM. Only an ADD of that VM claims it there. The claim is an ordinary one, so DEL, CHECK, GC and leak collection need nothing new.
+ * The agent puts the block into `draining/`, where no ADD looks for an address, and then links `handovers/<address>` to
+ * the name of the VM. Only an ADD of that VM claims it there. The claim is an ordinary one, so DEL, CHECK, GC and leak
+ * collection need nothing new.
  */
 import type { Address } from '../../address/types.ts';
 import { blockOf } from '../../book/index.ts';

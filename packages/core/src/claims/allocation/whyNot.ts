@@ -46,7 +46,7 @@ export function whyNotGiven(
 
 /**
  * Where the agent could get the address's block: from this node's reserve, or by a grant from another node. Undefined
- * if the block is already open or draining here, or cannot be inspected.
+ * if the block is already open or closing here, or cannot be inspected.
  */
 export function mayOpen(
   files: Files,
@@ -58,7 +58,7 @@ export function mayOpen(
   return ownerHint(files, place, pool.name, address) === undefined ? 'own' : 'from another';
 }
 
-/** True for a free address in a draining block. The agent can open that block again once it is withdrawn. */
+/** True for a free address in a closing block. The agent can open that block again once it is withdrawn. */
 export function isClosing(
   files: Files,
   place: RunPlace,

@@ -1,5 +1,5 @@
 /**
- * The outcome ("ending") of an ADD: a link beside its claims that only the first writer can create. The ADD writes
+ * The outcome of an ADD: a link beside its claims that only the first writer can create. The ADD writes
  * `answered` before it returns. A later ADD of the same attachment assumes that it was killed, and writes `undone`
  * before it undoes the claims. So an ADD is either answered or undone, never both.
  *

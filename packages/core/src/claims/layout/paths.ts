@@ -129,7 +129,7 @@ export function marksPath(place: RunPlace, pool: string): string {
   return `${place.boot}/pools/${pool}/marks`;
 }
 
-/** The path of a block's marker, whether the block is open or draining: see `marks.ts`. */
+/** The path of a block's marker, whether the block is open or closing: see `marks.ts`. */
 export function markPath(place: RunPlace, pool: string, block: Prefix): string {
   return `${marksPath(place, pool)}/${blockName(block)}`;
 }

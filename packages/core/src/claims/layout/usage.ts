@@ -31,7 +31,7 @@ export interface PublishedBlock {
   readonly isMarked: boolean;
 }
 
-/** Counts the allocated addresses in each open or draining block of a pool, or in the block `only` if that is given. */
+/** Counts the allocated addresses in each open or closing block of a pool, or in the block `only` if that is given. */
 export function blockUsage(
   files: Files,
   place: RunPlace,
@@ -92,7 +92,7 @@ function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]):
 /** The most reserved addresses in a block, exclusions aside: network, gateway, broadcast and a possible router. */
 const mostReserved = 4;
 
-/** Judges from the allocation count alone whether a block is full. Cheap enough for every block in every search. */
+/** Estimates from the allocation count alone whether a block is full. Cheap enough for every block in every search. */
 export function fullnessBy(
   taken: number,
   block: Prefix,

@@ -1,5 +1,5 @@
 /**
- * Block requests ("wishes"). A plugin that finds no free address leaves one in `wanted/`, which the agent watches and
+ * Block requests. A plugin that finds no free address leaves one in `wanted/`, which the agent watches and
  * empties.
  *
  * A directory named after the pool requests any address. A link `<pool>:<hash>` has as its target the requested address
