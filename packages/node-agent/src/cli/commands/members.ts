@@ -166,7 +166,7 @@ export function revokedText({ member, name }: RevocationPlan): string {
   return `${name} is revoked. Power it off, then reclaim its address space with: hedgerow forget ${memberWord(name, member)}`;
 }
 
-/** What `key rotate` says. */
+/** Text of `key rotate`. */
 export function keyChangeText({ keys, lacking }: KeyChangeReport): string {
   const names = lacking.map(nameOrId).join(', ');
   if (keys === 1) {

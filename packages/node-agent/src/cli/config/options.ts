@@ -124,7 +124,7 @@ export const commonOptions: readonly OptionSpec[] = [
   },
 ];
 
-/** Options that say what a new cluster is. */
+/** Options that define a new cluster. */
 export const initOptions: readonly OptionSpec[] = [
   {
     key: 'pool',

@@ -1,6 +1,6 @@
 /**
- * Looks at a host and says what keeps containers from getting addresses or reaching each other, and what to do about it.
- * `gather` collects facts, `diagnose` judges them. Works with the agent down. Leaves nothing behind.
+ * Diagnoses what keeps the containers of a host from getting addresses or reaching each other, and advises a remedy.
+ * `gather` collects facts, `diagnose` checks them. Works with the agent down. Leaves nothing behind.
  */
 export { diagnose } from './diagnose.ts';
 export { doctorText } from './doctorText.ts';

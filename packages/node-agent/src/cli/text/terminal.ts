@@ -42,7 +42,7 @@ export function table(rows: readonly (readonly string[])[]): string {
     .join('\n');
 }
 
-/** A table under a line of titles; columns in which no row says anything are left out. */
+/** A table under a line of titles; columns that are empty in every row are omitted. */
 export function titled(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const used = titles.map((_, column) => rows.some((row) => (row[column] ?? '') !== ''));
   return table([titles, ...rows].map((row) => row.filter((_, column) => used[column])));

@@ -16,7 +16,7 @@ const eventsPath = '/api/v1/namespaces/default/events';
 const raisedLabel = 'hedgerow.dev/raised-by';
 const codeLabel = 'hedgerow.dev/alarm';
 const component = 'hedgerow-controller';
-/** The interval at which a lasting warning is rewritten. Kubernetes deletes an Event an hour after its last update. */
+/** How often an unchanged warning is rewritten. Kubernetes deletes an Event an hour after its last update. */
 const repeatMs = 600_000;
 /** The most Event series (one per node and alarm code) that one report writes. The others follow in later reports. */
 const maxWrites = 20;

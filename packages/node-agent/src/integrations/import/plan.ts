@@ -175,8 +175,8 @@ function unlistedStep(facts: Facts, address: string): Step | undefined {
   const pool = poolOf(facts.cluster, address);
   const netns = facts.here.get(address);
   const needsLease = isIn(facts.space, address) && !facts.gateways?.includes(address);
-  // Hold the pool's gateway address if the old allocator leased it to a container. Otherwise the agent would report a
-  // stray address, and conclude that the old allocator still runs.
+  // Hold the pool's gateway address if the old allocator leased it to a container. Otherwise the agent would report an
+  // orphaned address, and conclude that the old allocator still runs.
   const isLeasedGateway = pool?.gateway === address && netns !== undefined && needsLease;
   if (pool === undefined || (isReserved(pool, address) && !isLeasedGateway)) return undefined;
   const holder = facts.allocator.holder(address);

@@ -21,7 +21,7 @@ import type { OldState } from './oldDatabase.ts';
 
 /** The blocks and addresses that release 0.1.0 left in the run directory of this boot. */
 export interface OldClaims {
-  /** Blocks that are open, and draining ones with live addresses. */
+  /** Blocks that are open, and closing ones with live addresses. */
   readonly blocks: readonly Part[];
   readonly addresses: number;
 }

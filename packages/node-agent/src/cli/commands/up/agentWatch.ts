@@ -1,4 +1,4 @@
-/** Accompanies a wait of `up` or `down` for the agent. It says what takes long, and ends a wait that cannot succeed. */
+/** Monitors a wait of `up` or `down` for the agent. It prints what takes long, and ends a wait that cannot succeed. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { OnWait } from '../../ask.ts';
 import { type Host, systemctl } from '../../system/host.ts';

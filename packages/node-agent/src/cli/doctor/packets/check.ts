@@ -1,5 +1,5 @@
 /**
- * Judges the results of the packet probe. An unanswered packet is a problem only if its target answers smaller packets,
+ * Checks the results of the packet probe. An unanswered packet is a problem only if its target answers smaller packets,
  * or packets from the host itself.
  */
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
@@ -17,7 +17,7 @@ interface Sender {
   readonly pool: string;
 }
 
-/** Judges the packet probe. Each network gets one finding for each probed member, and one for outbound traffic. */
+/** Checks the packet probe. Each network gets one finding for each probed member, and one for outbound traffic. */
 export function checkPackets(facts: Facts): readonly Finding[] {
   return (facts.packets ?? []).flatMap(
     ({ label: network, skipped: why, failure, repair, paths }) => {
