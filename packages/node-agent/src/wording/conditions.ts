@@ -1,4 +1,4 @@
-/** Words a node's alarms and waiting entries for the commands, the log, the live map and Kubernetes Events. */
+/** Formats a node's alarms and waiting entries for the commands, the log, the live map and Kubernetes Events. */
 import {
   adviceFor,
   causesAndEffects,

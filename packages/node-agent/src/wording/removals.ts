@@ -1,4 +1,4 @@
-/** Words the steps of a removal plan as commands. */
+/** Formats the steps of a removal plan as commands. */
 import { forgetCommand, memberWord } from '@hedgerow/core/internal/diagnostics';
 import type { RemovalReport, RemovalStep } from '../contract/departures.ts';
 import type { MemberReport } from '../contract/members.ts';

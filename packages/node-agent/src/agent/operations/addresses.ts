@@ -96,7 +96,7 @@ function releaseAddress(
     );
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
-    // The container may still be running. If so, this look at the host finds its address and withholds it.
+    // The container may still be running. If so, this scan of the host finds its address and withholds it.
     if (released.ok) detach(watchers.kernel.look());
     if (released.ok || released.error.code !== 'free') return released;
     const held = heldOf(parts, address);

@@ -23,7 +23,7 @@ type Outcome = ReturnType<DurableMethods['allocateDurable']>;
 /** One pool to try for an address. */
 interface Candidate {
   readonly pool: string;
-  /** The other pools to try before this one gives up an address that it keeps for a sticky name. */
+  /** The other pools to try before this one reuses an address that it keeps for a sticky name. */
   readonly fallbacks?: readonly string[];
 }
 

@@ -132,7 +132,7 @@ export async function checkUnused(
   );
 }
 
-// The last check before a migration ends: every member looks at its containers once more.
+// The last check before a migration ends: every member scans its containers once more.
 //
 // Guarantee: the end is refused while a member finds an address of the old allocator, cannot inspect all its network namespaces, or
 // does not answer. A member answers with CBOR `[unseen, [pool, ...]]`: what it could not inspect, and the pools with such an address.
@@ -144,7 +144,9 @@ type Answer = z.infer<typeof shape>;
 const mostNamed = 5;
 const noAnswer = 'it does not answer, or its agent is too old to check';
 
-/** Looks for stray addresses on this host, and encodes the reply to the operator that is about to end a migration. */
+/**
+ * Looks for orphaned addresses on this host, and encodes the reply to the operator that is about to end a migration.
+ */
 export async function answerLook(parts: Parts): Promise<Uint8Array> {
   return encode(await look(parts));
 }
@@ -156,8 +158,8 @@ async function look(parts: Parts): Promise<Answer> {
     ...pools.map((pool) => holdStrays(parts, pool)),
   ]);
   await parts.tasks.kernel.look();
-  // An unfinished import also keeps the migration open, even if this check found no stray address. The periodic check
-  // may have found one first, and the operator may not have received that fence statement yet.
+  // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic
+  // check may have found one first, and the operator may not have received that fence statement yet.
   const running = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
   return [unseen.slice(0, maxUnseen), running];
 }
@@ -168,7 +170,7 @@ async function ask(parts: Parts, member: MemberId): Promise<Answer | undefined> 
   return bytes && decodeAnswer(shape, bytes);
 }
 
-/** Refuses to end a migration unless each member finds no stray address. Codes: `not-imported`, `blind`. */
+/** Refuses to end a migration unless each member finds no orphaned address. Codes: `not-imported`, `blind`. */
 export async function checkEnd(
   parts: Parts,
   asked: Extract<MigrationStep, { step: 'end' }>,

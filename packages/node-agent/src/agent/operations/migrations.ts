@@ -83,7 +83,7 @@ const lookAgainMs = 20;
 const spreadMs = 3_000;
 /** An agent that has just connected announces its feature level within this time. */
 const announceMs = 3_000;
-/** The time allowed for the members' last search for stray addresses, which follows the end of a migration. */
+/** The time allowed for the members' last search for orphaned addresses, which follows the end of a migration. */
 const lastLookMs = 1_000;
 
 /** Waits for a condition. False when the time of this call is up or the agent has stopped. */
@@ -115,7 +115,7 @@ async function migrate(
       : await state(parts, pool, step.value, until);
   if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
   if (asked.step === 'end') await untilSpread(parts, pool, until);
-  // Look at the host again: the import has claimed the held addresses whose containers still run.
+  // Scan the host again: the import has claimed the held addresses whose containers still run.
   if (asked.step === 'imported') await parts.tasks.kernel.look();
   const report = migrationOf(parts, pool);
   return report === undefined
@@ -124,7 +124,7 @@ async function migrate(
 }
 
 /**
- * Waits briefly for connected members to confirm the end of a migration, and to hold any stray addresses. The report
+ * Waits briefly for connected members to confirm the end of a migration, and to hold any orphaned addresses. The report
  * then names only the members that have a problem.
  */
 async function untilSpread(parts: Parts, pool: string, until: Until): Promise<void> {

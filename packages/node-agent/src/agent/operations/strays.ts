@@ -1,5 +1,5 @@
 /**
- * Finds stray addresses, which show that the old allocator still runs on this node after `hedgerow import`. That
+ * Finds orphaned addresses, which show that the old allocator still runs on this node after `hedgerow import`. That
  * happens if the runtime never loaded the rewritten network file. The node holds these addresses and marks its import
  * as unfinished again, so that `hedgerow migration end` refuses.
  */
@@ -16,21 +16,21 @@ type Needs = Pick<Parts, 'pools' | 'runDirectory' | 'shell'>;
 /** How often this node checks whether the migration has ended. Milliseconds. */
 export const tickMs = 200;
 /**
- * The pause before a second look confirms a stray address, in milliseconds. A container that is being removed loses its
- * allocation a moment before its interface, so its address briefly looks stray.
+ * The pause before a second scan confirms an orphaned address, in milliseconds. A container that is being removed loses
+ * its allocation a moment before its interface, so its address briefly looks orphaned.
  */
 const lookAgainMs = 1_500;
 /**
  * How long a migration step waits for an earlier fence statement to be stored, in milliseconds. A step that still
- * cannot be taken is left to the next look.
+ * cannot be taken is left to the next scan.
  */
 const patienceMs = 2_000;
 
 const lastLooks = new WeakMap<Needs, Promise<unknown>>();
 
 /**
- * Finds and holds stray addresses, and returns true if there were any. It searches only if the pool's migration is open
- * and `hedgerow import` has finished on this node.
+ * Finds and holds orphaned addresses, and returns true if there were any. It searches only if the pool's migration is
+ * open and `hedgerow import` has finished on this node.
  */
 export function holdStrays(parts: Needs, pool: string): Promise<boolean> {
   // Run one search at a time. A concurrent search would skip the addresses that the first has just held, and report
@@ -60,7 +60,9 @@ async function lookForStrays(parts: Needs, pool: string): Promise<boolean> {
   return true;
 }
 
-/** Holds stray addresses once more after a migration has ended. `range` is the old allocator's range on this node. */
+/**
+ * Holds orphaned addresses once more after a migration has ended. `range` is the old allocator's range on this node.
+ */
 export async function holdLastStrays(
   parts: Needs,
   pool: string,
@@ -81,13 +83,15 @@ export function oldRangeOf({ shell: { state } }: Needs, pool: string): readonly 
   return own.length > 0 ? own : minus(fence.range, fence.othersOwn);
 }
 
-/** True while this node's `hedgerow import` is unfinished, or counts as unfinished again because of stray addresses. */
+/**
+ * True while this node's `hedgerow import` is unfinished, or counts as unfinished again because of orphaned addresses.
+ */
 export function isImporting({ shell: { state } }: Needs, pool: string): boolean {
   const fence = state.fences?.get(pool);
   return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
 }
 
-/** The stray addresses within `range`, in the network namespaces that this agent can inspect. */
+/** The orphaned addresses within `range`, in the network namespaces that this agent can inspect. */
 async function straysIn(
   parts: Needs,
   name: string,

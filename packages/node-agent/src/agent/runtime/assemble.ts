@@ -233,8 +233,8 @@ function openRunDirectory(
 }
 
 /**
- * Returns a function that passes run directory events to the shell in order. A `withdrawn` event first waits for a look
- * at this host's containers, because it returns the block to the reserve.
+ * Returns a function that passes run directory events to the shell in order. A `withdrawn` event first waits for a scan
+ * of this host's containers, because it returns the block to the reserve.
  */
 function inOrder(shell: Shell, look: Look): (event: Input) => void {
   let last: Promise<unknown> = Promise.resolve();

@@ -56,18 +56,18 @@ export function stepsFor(options: AgentOptions | undefined): Steps {
   return options !== undefined && key in options ? calls : commands;
 }
 
-/** Words a message for the user of this agent. */
+/** Phrases a message for the user of this agent. */
 export function messageFor(options: AgentOptions | undefined, message: string): string {
   return stepsFor(options) === calls ? inCalls(message) : message;
 }
 
-/** Words an alarm for the user of this agent. */
+/** Phrases an alarm for the user of this agent. */
 export function alarmFor(options: AgentOptions | undefined, raised: Alarm): Alarm {
   const forUp = options && isSetUpByUp(options) ? adviceForUp(raised).message : undefined;
   return { ...raised, message: forUp ?? messageFor(options, raised.message) };
 }
 
-/** Words the steps and remedies of a status as calls, unless the local API lets an operator run their commands. */
+/** Formats the steps and remedies of a status as calls, unless the local API lets an operator run their commands. */
 export function statusFor(options: AgentOptions, status: Status): Status {
   if (stepsFor(options) === commands || options.api) return status;
   const { alarms, waiting, notices, warnings, recovery } = status;

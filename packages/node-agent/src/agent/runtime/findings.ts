@@ -92,7 +92,7 @@ const heldShape = z.object({
 
 /**
  * Loads the held addresses that the previous start stored on this boot. A damaged note is only logged, because the
- * first look at the host finds them again.
+ * first scan of the host finds them again.
  */
 function loadHeld({ store }: State, log: Log, bootId: string): readonly Held[] {
   const text = store.note(heldNote);
@@ -130,7 +130,7 @@ export function heldInForce({ replica, signer }: Env, held: readonly Held[]): re
 
 const foreignNote = 'foreign-machines';
 
-/** The foreign machines that this node knows of. Replaced after each look at the neighbour table. */
+/** The foreign machines that this node knows of. Replaced after each scan of the neighbour table. */
 export interface Foreign {
   readonly machines: readonly Machine[];
   readonly reports: readonly ForeignStatus[];

@@ -6,7 +6,7 @@ import { decodeInvitation, decodeToken, type ReadToken } from '../../identity/to
 import type { Store } from '../../store/index.ts';
 
 const tokenNote = 'latest token';
-/** This is room for two tokens. */
+/** This is enough for the addresses of two tokens. */
 const mostAddresses = 64;
 
 /** Where members were when a token was created. */

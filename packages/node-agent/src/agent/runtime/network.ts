@@ -80,7 +80,7 @@ export async function openTransport(
           const blocks = blocksAskedBy(message, parts());
           shell.dispatch(blocks === undefined ? input : { ...input, blocks });
         };
-        // Look at the host before answering a request for space, so that no block with a live address is granted.
+        // Scan the host before answering a request for space, so that no block with a live address is granted.
         if (message.type === 'request') detach(parts().tasks.kernel.look(true).then(dispatch));
         else dispatch();
       },

@@ -279,7 +279,9 @@ export class SharedNames {
     this.#lastStatus = text;
   }
 
-  /** Wakes a resting log when a connection opens or closes, or this node is quarantined, so that its status is current. */
+  /**
+   * Wakes an idle log when a connection opens or closes, or this node is quarantined, so that its status is current.
+   */
   #noteConnections(): void {
     const { peers } = this.#node.shell.state;
     const connected = this.#needed.filter((member) => peers.get(member)?.connected).join();

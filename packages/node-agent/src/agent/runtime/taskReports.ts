@@ -18,7 +18,7 @@ export interface TaskReports {
   registerWrites: number;
   /** Returns the live members that the latest token or the roster names, and that this node does not know. */
   unknownMembers?: () => readonly MemberId[];
-  /** The names of this replica's former selves that the cluster lacks. `dismiss` deletes them. */
+  /** The names that this replica had as a former member, and that the cluster lacks. `dismiss` deletes them. */
   archived?: { readonly names: readonly NameBinding[]; dismiss(): Result<void> };
   /** The warnings that explain why some containers have no DNS name. */
   dnsWarnings?: readonly Condition[];

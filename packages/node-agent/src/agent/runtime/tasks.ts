@@ -42,7 +42,10 @@ export interface Tasks {
   /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
   readonly requests: Task & { handlers(): RequestHandlers | undefined };
   readonly lan: Task & {
-    /** Calls `open` after a look at this host's containers, and at the block's network if that is shared. Never calls it after `stop`. */
+    /**
+     * Calls `open` after a scan of this host's containers, and of the block's network if that is shared. Never calls it
+     * after `stop`.
+     */
     afterLooks(effect: Extract<Effect, { pool: string }>, open: () => void): void;
     /** Call when the networks of this host may have changed. */
     refresh(): void;
@@ -97,7 +100,7 @@ export interface Tasks {
     look(): void;
   };
   readonly migrationHolds: Task;
-  /** Watches for stray addresses. Call `changed` when a fence has changed. */
+  /** Watches for orphaned addresses. Call `changed` when a fence has changed. */
   readonly strays: Task & { changed(): void };
   readonly unreachable: Task;
   readonly isolation: Task;

@@ -1,4 +1,4 @@
-/** Words the warnings about DNS names that could lead to the wrong container. */
+/** Builds the warnings about DNS names that could lead to the wrong container. */
 /// <reference lib="es2024.collection" />
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { NameClaim, Settlement } from '../../host/dns/claims.ts';

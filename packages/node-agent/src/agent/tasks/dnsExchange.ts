@@ -39,7 +39,7 @@ interface Cluster extends Pick<Transport, 'query'> {
 
 interface Source {
   list: NameList;
-  /** Undefined until the member has told its projects. */
+  /** Undefined until the member has reported its projects. */
   projects?: readonly Project[] | undefined;
   /** The claims of the member's latest reply, until `takeClaims` has returned them. */
   claims?: readonly NameClaim[] | undefined;

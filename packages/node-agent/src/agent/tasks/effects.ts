@@ -1,4 +1,4 @@
-/** Carries out the reducer's effects on the database, the network and the run directory. */
+/** Performs the reducer's effects on the database, the network and the run directory. */
 
 import { refuse } from '@hedgerow/core';
 import type { BlockUsage, ClusterEvent, Effect } from '@hedgerow/core/cluster';
@@ -188,7 +188,7 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
     case 'ownership':
       journal.records(event.records.filter(isInForce(parts)), (member) => withNames(parts, member));
       events.emit('ownership', event.records);
-      // Look at the host when space arrives, because containers of an earlier member of this machine may use it.
+      // Scan the host when space arrives, because containers of an earlier member of this machine may use it.
       if (event.records.some(({ body }) => body.owner === parts.state.key.member))
         detach(tasks.kernel.look(true));
       routes?.update();

@@ -34,7 +34,7 @@ import { sharedWithHosts } from '../status/duplicates.ts';
 import { vmWarnings } from '../status/warnings.ts';
 import { every } from './schedule.ts';
 
-/** The interval between looks. Networks, and agents of other clusters, can appear while this agent runs. */
+/** The interval between scans. Networks, and agents of other clusters, can appear while this agent runs. */
 const lookEveryMs = 60_000;
 
 /** Changes of members within this time are handled together. */
@@ -128,7 +128,7 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
 /**
  * True if these announcements require the withheld addresses to be computed again. That reads all members, so a large
  * cluster does it only for an announced address inside a pool. An address that a host has dropped then becomes usable
- * at the next periodic look.
+ * at the next periodic scan.
  */
 function mayKeepBack({ shell, pools }: Needs, members: readonly MemberBody[]): boolean {
   if (!isLargeCluster(shell.state)) return true;

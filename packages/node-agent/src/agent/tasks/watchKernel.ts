@@ -1,8 +1,9 @@
 /**
  * Holds the addresses that are live on this host without a claim, and releases them when they are gone.
  *
- * The agent looks at its start, at each leak scan, and before a block opens, returns to the reserve or is granted. When `look` resolves,
- * plugins and the reducer have the result. An incomplete look holds what it saw, releases nothing, and is reported.
+ * The agent scans the host at its start, at each leak scan, and before a block opens, returns to the reserve or is
+ * granted. When `look` resolves, plugins and the reducer have the result. An incomplete scan holds what it saw,
+ * releases nothing, and is reported.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -21,7 +22,7 @@ import { type PoolSources, withoutHostsHere } from '../runtime/poolsHere.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { every, inSequence } from './schedule.ts';
 
-/** The interval between looks at the host while any address is held. */
+/** The interval between scans of the host while any address is held. */
 const lookEveryMs = 3_000;
 /**
  * How long to wait for running plugin calls to finish. A DEL may remove a claim this long before the interface, and an
@@ -29,7 +30,7 @@ const lookEveryMs = 3_000;
  */
 const settleMs = 100;
 /**
- * Looks that follow each other closely reuse one reading of the network namespaces, for up to `mostReuseMs`. The
+ * Scans that follow each other closely reuse one reading of the network namespaces, for up to `mostReuseMs`. The
  * reading also expires if it goes unused for `pauseFactor` times as long as it took.
  */
 const [pauseFactor, mostReuseMs] = [4, 1_000];

@@ -19,14 +19,14 @@ type Needs = Pick<
   'bootId' | 'env' | 'options' | 'pools' | 'reports' | 'runDirectory' | 'shell'
 >;
 
-/** The interval between looks at this host's interfaces. */
+/** The interval between scans of this host's interfaces. */
 const lookEveryMs = 5_000;
 
 /**
  * Creates the task that releases the addresses that a migration holds on this node, once their containers have ended.
  *
- * Guarantee: the task releases an address only if it was on no interface of this machine at every look during a whole
- * cooldown, and at two looks at least. An address that the import found on no interface stays held until its sandbox
+ * Guarantee: the task releases an address only if it was on no interface of this machine at every scan during a whole
+ * cooldown, and at two scans at least. An address that the import found on no interface stays held until its sandbox
  * has ended. The task releases nothing while the agent is blind. Nor does it while the import is unfinished, because
  * the old allocator may still list the addresses.
  */
@@ -65,8 +65,8 @@ function heldIn({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
 }
 
 /**
- * Creates the task that looks for stray addresses. It looks periodically after `hedgerow import` has finished on this
- * node, and once more when the migration ends.
+ * Creates the task that looks for orphaned addresses. It scans periodically after `hedgerow import` has finished on
+ * this node, and once more when the migration ends.
  */
 export function watchStrays(parts: Needs): Tasks['strays'] {
   const watched = new Map<string, readonly Prefix[]>();

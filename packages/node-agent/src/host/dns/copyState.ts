@@ -15,7 +15,7 @@ export interface Copy extends Container {
   readonly bootingSince?: number | undefined;
 }
 
-/** A running container's name and address. `project` is undefined until the member has told it. */
+/** A running container's name and address. `project` is undefined until the member has reported it. */
 export interface Holder {
   readonly name: string;
   readonly member: string;
@@ -38,7 +38,7 @@ export interface PresenceFacts extends MemberFacts {
   readonly own: OwnContainers;
 }
 
-/** What speaks for a copy on one member. */
+/** The evidence for a copy on one member. */
 interface Evidence {
   readonly holder: Holder | undefined;
   readonly before: Copy | undefined;

@@ -4,8 +4,8 @@
  * A wrong release duplicates a running container's address, while a missed one only costs an address until the next
  * boot. A claim is therefore released only if all of these hold:
  * - Its namespace was observed earlier.
- * - Its path was missing in consecutive looks at least `apartMs` apart, with no failed look between them.
- * - One of the looks since it went missing found the namespace without a process and without another mount.
+ * - Its path was missing in consecutive checks at least `apartMs` apart, with no failed check between them.
+ * - One of the checks since it went missing found the namespace without a process and without another mount.
  * - The path is still missing after the claim was set aside, when no ADD can return it any more.
  *
  * The kernel reuses the inodes of namespaces. If c1 ends without a DEL and c2 gets the same inode, the release of c1's
@@ -14,7 +14,7 @@
  * A path that now leads to another namespace counts as missing. The container could still run in an unmounted namespace
  * that was never observed, so in this case no namespace on the machine may have the address.
  *
- * A look takes time linear in the number of claims, and runs in slices. It lists the claims before it reads any
+ * A check takes time linear in the number of claims, and runs in slices. It lists the claims before it reads any
  * directory of namespaces, so a container that starts meanwhile is not judged by an older reading. A release is
  * synchronous, and applies to one claim id, so it cannot affect a later claim of the address.
  */

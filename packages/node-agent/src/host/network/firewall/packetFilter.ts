@@ -102,7 +102,9 @@ async function writeSupported(
   );
 }
 
-/** False if nft could not run or lacked resources, because a passing fault must not remove rules that are in force. */
+/**
+ * False if nft could not run or lacked resources, because a transient fault must not remove rules that are in force.
+ */
 async function isRefused(kernel: KernelAccess, section: Section): Promise<boolean> {
   const trial = nftArguments(tableWith('hedgerow_trial', [section]));
   const { status, stderr } = await kernel.run('nft', ['--check', ...trial]);
