@@ -19,7 +19,7 @@ export function isStatic({ pools, offline }: NodeState, { pool: name, prefix }: 
   return capacityOf(pool).unusable.some((each) => covers(each, prefixOf(prefix)));
 }
 
-/** True if this node gives up the offline block when it is empty, and another node requests one of its addresses. */
+/** True if this node releases the offline block when it is empty, and another node requests one of its addresses. */
 export function isMovable(state: NodeState, block: Piece): boolean {
   if (isStatic(state, block)) return true;
   if (!state.offline?.isFitted) return false;

@@ -22,7 +22,7 @@ import { requestBlock } from './requests.ts';
 import { isPromised, lend, reopenShared } from './shared.ts';
 
 /**
- * A block that has not opened after this time no longer counts as free space. An earlier start may have been draining
+ * A block that has not opened after this time no longer counts as free space. An earlier start may have been closing
  * it, and its containers may never end. Milliseconds.
  */
 export const openingMs = 2_000;

@@ -1,5 +1,5 @@
 /**
- * Hold-downs ("rests" in the code). A forgotten member's blocks wait before they are reused, because its containers may
+ * Hold-downs. A forgotten member's blocks wait before they are reused, because its containers may
  * still run. The wait is extended while a guardian is in contact with that member (see guarding/stillHeard.ts).
  * A holding that another member pins has no timer: it is in `pinnedRests`, and not in `rests` (see pinned.ts).
  */
@@ -35,7 +35,7 @@ export function startHoldDowns({ state }: Turn, probes: boolean | undefined): vo
 }
 
 /**
- * True if the holding's hold-down ends only after a hold-down probe. An address that a handover promises to a current
+ * True if the holding's hold-down ends only after a hold-down probe. An address that a handover earmarks for a current
  * member needs no probe: the VM there would answer, and no other workload can get the address.
  */
 function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): boolean {

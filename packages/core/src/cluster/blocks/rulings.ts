@@ -1,5 +1,5 @@
 /**
- * This node's part in dispute resolutions ("rulings"), by which an authority decides who keeps addresses that were
+ * This node's part in dispute resolutions, by which an authority decides who keeps addresses that were
  * granted twice.
  *
  * Guarantee: a member that must yield signs the resolution only once none of these addresses is in its register, its

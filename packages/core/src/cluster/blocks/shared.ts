@@ -13,7 +13,7 @@ import {
 } from '../state/index.ts';
 import { amendRequest, requestBlock } from './requests.ts';
 
-/** True if the register promises this block to another node. */
+/** True if the register earmarks this block for another node. */
 export function isPromised(state: NodeState, { pool, prefix }: Piece): boolean {
   return estateOf(state).holdings.some(
     (each) => each.promisedTo !== undefined && each.prefix === prefix && each.pool === pool,

@@ -65,7 +65,7 @@ export function consider(turn: Turn, id: string, bytes: Uint8Array): void {
 
 type Examined = Omit<Offered, 'sinceMs'> & { readonly isComputed: boolean };
 
-/** Undefined if the download is invalid, is not the checkpoint `wanted`, or is no news. */
+/** Undefined if the download is invalid, is not the checkpoint `wanted`, or is this node's own or an older one. */
 function* examine(turn: Turn, wanted: string, bytes: Uint8Array): Work<Examined | undefined> {
   const { replica, verify } = turn.env;
   const read = yield* readingCheckpoint(bytes);

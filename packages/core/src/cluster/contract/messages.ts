@@ -350,7 +350,7 @@ export type Message =
  * - `released`: no pod on the target has the address, or can get it under this request's id.
  * - `promised`: the holder lets the pod on the target start.
  * - `refused`: the holder rejects the request.
- * - `reminder`: the holder repeats that its promise still stands.
+ * - `reminder`: the holder repeats that its earmark still stands.
  */
 export type HandoverStep =
   | { readonly kind: 'request'; readonly vm: string }

@@ -277,7 +277,7 @@ export type Input =
    */
   | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceWish)
   /**
-   * Answers a `closeBlock` effect that lends a block for a handover. `isUsedByVm` means that the block is closed, and
+   * Answers a `closeBlock` effect that closes a block for a handover. `isUsedByVm` means that the block is closed, and
    * that a pod of the migrating VM has its address. This input is not a stable API.
    */
   | {

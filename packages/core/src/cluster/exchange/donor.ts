@@ -237,7 +237,7 @@ export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boo
 
 /**
  * Returns how many reserve blocks the donor keeps for itself when it serves this request. It keeps none if the
- * requester is starved. While the pool is scarce, it grants no reserve to any other requester.
+ * requester is starved. While the pool is out of reserve, it grants no reserve to any other requester.
  */
 function keptBack({ state, env }: Turn, pool: Pool, { length, needed }: Request): number {
   if (isHungry(pool, length)) return 0;

@@ -13,7 +13,7 @@ import type { Bound, Estate, OutboxEntry } from '../../estate/types.ts';
 import { mostHoldings } from '../contract/index.ts';
 import type { NodeState } from '../state/index.ts';
 
-/** True if the estate has room for these blocks and their durable addresses, not counting the names. */
+/** True if the estate has capacity for these blocks and their durable addresses, not counting the names. */
 export function hasRoomFor(estate: Estate, blocks: readonly Bound[]): boolean {
   if (countIn(blocks) === 0) return true;
   const unnamed = blocks.map((block) => ({ ...block, durableNames: '' }));
@@ -21,7 +21,7 @@ export function hasRoomFor(estate: Estate, blocks: readonly Bound[]): boolean {
 }
 
 /**
- * Returns the change that accepts a grant, if the estate has room for it. Omits the durable names if only their
+ * Returns the change that accepts a grant, if the estate has capacity for it. Omits the durable names if only their
  * addresses fit. Returns undefined if the addresses do not fit either, so that the grant must wait.
  */
 export function fitted<T extends Bound>(estate: Estate, accept: T): T | undefined {

@@ -1,7 +1,7 @@
 /**
- * A pool is scarce while a node is starved: a container waits there, or the node has no block at all, and a whole round
- * of requests found no reserve. The free addresses are then in open blocks of nodes that do not need them. While this
- * lasts:
+ * A pool is out of reserve while a node is starved: a container waits there, or the node has no block at all, and a
+ * whole round of requests found no reserve. The free addresses are then in open blocks of nodes that do not need them.
+ * While this lasts:
  *
  * - a donor closes an empty open block early, and grants it after its addresses' cooldown;
  * - no node opens, requests or grants spare blocks: each goes to a waiting container.
@@ -49,14 +49,14 @@ export function isLeftOut({ state }: Turn, pool: Pool, pauseMs: number): boolean
 }
 
 /**
- * True while the pool is scarce, which means that this node or a requester has recently found no reserve at any donor.
- * The state lasts for twice the longest pause between rounds of requests.
+ * True while the pool is out of reserve, which means that this node or a requester has recently found no reserve at any
+ * donor. The state lasts for twice the longest pause between rounds of requests.
  */
 export function isScarce(state: NodeState, pool: string, nowMs: number): boolean {
   return nowMs < (state.scarceUntilMs.get(pool) ?? Number.NEGATIVE_INFINITY);
 }
 
-/** Marks the pool as scarce, because this node or a requester has found no reserve at any donor. */
+/** Marks the pool as out of reserve, because this node or a requester has found no reserve at any donor. */
 export function noteScarce({ state, env }: Turn, pool: string): void {
   const untilMs = env.nowMs + 2 * state.tuning.roundPauseMaxMs;
   sliceOf(state, 'exchange').scarceUntilMs.set(pool, untilMs);

@@ -68,8 +68,8 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
 }
 
 /**
- * True for the grant of a block that this node still borrows under the same promise. This node cannot have accepted it
- * before, because that ends the loan, and each handover has a new id.
+ * True for the grant of a block that this node still borrows under the same earmark. This node cannot have accepted it
+ * before, because that ends the handover, and each handover has a new id.
  */
 function endsHandover(turn: Turn, from: MemberId, { record, promisedTo }: Grant): boolean {
   const { state } = turn;

@@ -16,7 +16,7 @@ import {
 
 export type HandoverMessage = Extract<Message, { type: 'handover' }>;
 
-/** A handover request, or an empty borrowed block, is given up after this time without a waiting ADD. Milliseconds. */
+/** A handover request, or an empty borrowed block, is dropped after this time without a waiting ADD. Milliseconds. */
 export const patienceMs = 5_000;
 
 export function keyOf({ pool, prefix }: Piece): string {

@@ -55,7 +55,7 @@ export function handoversWakeMs(state: State): number {
   return Math.min(...times);
 }
 
-/** One waiting code for each address that this node has promised or borrowed in a handover. */
+/** One waiting code for each address that this node has earmarked or borrowed in a handover. */
 export function waitingForHandovers(state: NodeState): readonly Waiting[] {
   const promised = promisedIn(estateOf(state)).flatMap(({ pool, prefix, promisedTo }) =>
     promisedTo === undefined || promisedTo.member === state.member

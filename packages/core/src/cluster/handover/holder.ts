@@ -1,9 +1,9 @@
 /**
  * Implements the holder's side of a handover. The holder closes the block, and checks that the VM's pod has the
- * address. It then records in its register that the block is promised to the target. Only then may the VM's new pod
+ * address. It then records in its register that the block is earmarked for the target. Only then may the VM's new pod
  * start. When the old pod has ended, the holder grants the block to the target.
  *
- * Guarantee: a promised handover ends only by that grant, because the target cancels it, or because the target was
+ * Guarantee: an agreed handover ends only by that grant, because the target cancels it, or because the target was
  * forgotten.
  */
 import { bitsOf, prefixOf } from '../../address/index.ts';
@@ -43,7 +43,7 @@ const remindMs = 5_000;
 /** Caches `promisedIn`, which every step calls. Holdings are immutable. */
 const known = new WeakMap<Estate['holdings'], readonly Holding[]>();
 
-/** The holdings that are promised to the target of a handover. */
+/** The holdings that are earmarked for the target of a handover. */
 export function promisedIn({ holdings }: Estate): readonly Holding[] {
   const promised = known.get(holdings) ?? holdings.filter(({ promisedTo }) => promisedTo);
   known.set(holdings, promised);
@@ -59,7 +59,7 @@ function isGone({ state, env }: Turn, member: MemberId): boolean {
   return replica.registers.isGone(member) || isRetired(replica, member) || isGivenUp(state, member);
 }
 
-/** True while a write that makes, cancels or fulfils the handover promise of this block is pending. */
+/** True while a write that makes, cancels or fulfils the earmark of this block is pending. */
 function isWriting(state: NodeState, at: Piece): boolean {
   const isGrant = (intent: Intent): boolean =>
     intent.kind === 'grant' && intent.prefix === at.prefix && intent.promisedTo !== undefined;
@@ -96,7 +96,7 @@ function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal 
   if (!mayReceive(state.fences.get(at.pool), target.member)) return 'not-ready';
   if (isMarkedOffline(state, at.pool, at.prefix)) return 'offline';
   const { promisedTo: other = target } = holding;
-  // Ignore an earlier promise whose target has departed, so that the VM can migrate again.
+  // Ignore an earlier earmark whose target has departed, so that the VM can migrate again.
   return isSameTarget(other, target) || isGone(turn, other.member) ? undefined : 'busy';
 }
 
@@ -123,7 +123,7 @@ export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, 
 }
 
 /**
- * Handles the result of the check that a migrating VM's pod has the requested address. If it has, the holder promises
+ * Handles the result of the check that a migrating VM's pod has the requested address. If it has, the holder earmarks
  * the address at the target's next request. Otherwise the holder refuses the handover.
  */
 export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): void {
@@ -138,7 +138,7 @@ export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): voi
   settle(turn, input);
 }
 
-/** Cancels a handover promise, because the target reports that none of its pods has the address. */
+/** Cancels an earmark, because the target reports that none of its pods has the address. */
 export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage): void {
   const promisedTo = { member: from, id: message.id };
   const standing = holdingAt(estateOf(turn.state), message)?.promisedTo;
@@ -146,7 +146,7 @@ export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage)
     write(turn, message, { kind: 'cancelPromise', promisedTo });
 }
 
-/** Returns a block to ordinary use after a handover request or promise has ended, unless it is promised again. */
+/** Returns a block to ordinary use after a handover request or earmark has ended, unless it is earmarked again. */
 export function settle(turn: Turn, at: Piece): void {
   const { state } = turn;
   const { lendings } = handoversOf(state);
@@ -180,7 +180,7 @@ export function holderDue(turn: Turn): void {
     if (!promised.has(key)) settle(turn, standing);
   }
   for (const [key, { pool, prefix, use, promisedTo }] of promised) {
-    // If this node inherited a block that was promised to itself, it only waits for the hold-down to end.
+    // If this node inherited a block that was earmarked for itself, it only waits for the hold-down to end.
     if (promisedTo === undefined || promisedTo.member === state.member) continue;
     const standing = promises.get(key) ?? { pool, prefix, promisedTo, remindAtMs: env.nowMs };
     promises.set(key, standing);
@@ -217,7 +217,7 @@ function advance(turn: Turn, standing: Standing): void {
 }
 
 /**
- * Reminds the target of a handover promise. If the target was forgotten, cancels the promise after the same hold-down
+ * Reminds the target of an earmark. If the target was forgotten, cancels the earmark after the same hold-down
  * as for that node's own blocks.
  */
 function remind(turn: Turn, standing: Standing): void {

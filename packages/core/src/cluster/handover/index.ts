@@ -2,6 +2,6 @@
  * Owns: the handover of a VM's address during a live migration, as the holder and as the target.
  * May call: blocks, guarding, members, supply, writes.
  * Notifies: the agent, with the event `names`.
- * Never: cancel a promised handover because the target is silent.
+ * Never: cancel an agreed handover because the target is silent.
  */
 export { handoversDue, handoversWakeMs, onHandover, waitingForHandovers } from './due.ts';

@@ -1,8 +1,8 @@
 /**
  * Implements the target's side of a handover. The target requests the address for the VM's new pod, and borrows the
- * block once the holder has promised it.
+ * block once the holder has earmarked it.
  *
- * Guarantee: the target cancels a promised handover only after its run directory has shown that no pod has the address.
+ * Guarantee: the target cancels an agreed handover only after its run directory has shown that no pod has the address.
  * It never borrows the block under that handover's id again.
  */
 import { prefixOf } from '../../address/index.ts';
@@ -70,8 +70,8 @@ export function onRefused(
 }
 
 /**
- * Handles a handover promise or reminder from the node that holds the address. If it answers a pending request, borrows
- * the block. Otherwise starts releasing the promise, unless the block is in the run directory.
+ * Handles an earmark or reminder from the node that holds the address. If it answers a pending request, borrows
+ * the block. Otherwise starts releasing the earmark, unless the block is in the run directory.
  */
 export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage): void {
   const { state, env } = turn;
@@ -92,7 +92,7 @@ export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage
   borrow(turn, message, request.vm);
 }
 
-/** A borrowed block has left the run directory: tells the holder that its handover promise is released. */
+/** A borrowed block has left the run directory: tells the holder that its earmark is released. */
 export function onReturned(turn: Turn, at: Piece): void {
   const { loans } = handoversOf(turn.state);
   const { promise } = loans.get(keyOf(at)) ?? {};

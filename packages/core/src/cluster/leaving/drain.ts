@@ -1,6 +1,6 @@
 /**
  * Acts on the drain order: has this node's register, and those of unreachable members that it guards, move to members
- * that stay. It looks at once after a change, and then less and less often.
+ * that stay. It checks at once after a change, and then less and less often.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { cordonedIn } from '../../entries/drainOrder.ts';
@@ -16,7 +16,7 @@ import { watchAway } from '../recovery/index.ts';
 import { confirmIfOthersDeleted, membersChanged } from '../register/index.ts';
 import { type Drains, type State, sliceOf, type Turn } from '../state/index.ts';
 
-/** The first pause between two looks. It doubles up to one heartbeat. Milliseconds. */
+/** The first pause between two checks. It doubles up to one heartbeat. Milliseconds. */
 const firstPauseMs = 500;
 
 /** Derives from the order and the current members which of them drain, are cordoned, are deleted, or stay. */

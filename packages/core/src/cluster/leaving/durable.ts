@@ -10,7 +10,7 @@ import { blockKey, estateOf, isMarkedOffline, type NodeState, type Turn } from '
 import { intend } from '../writes/index.ts';
 
 /**
- * At most this many grants of blocks with durable addresses may be unacknowledged, because a grant takes more room in
+ * At most this many grants of blocks with durable addresses may be unacknowledged, because a grant takes more space in
  * the register than its holding.
  */
 const mostInFlight = 64;
@@ -49,9 +49,9 @@ function isWithdrawn(state: NodeState, { pool, prefix, use, promisedTo }: Holdin
 
 /**
  * Chooses the recipient of a leaving node's durable addresses. It prefers the member with the lowest id that seems to
- * have room for all of them, so that they stay together. Otherwise it chooses the member with the fewest durable
- * addresses. Members announce only a count, so the estimate of room assumes that their addresses are as scattered as
- * this node's.
+ * have capacity for all of them, so that they stay together. Otherwise it chooses the member with the fewest durable
+ * addresses. Members announce only a count, so the estimate of capacity assumes that their addresses are as scattered
+ * as this node's.
  */
 function chooseHeir({ state, env }: Turn, heirs: readonly MemberId[]): MemberId | undefined {
   const { holdings, outbox } = estateOf(state);

@@ -1,4 +1,6 @@
-/** What the drain order says about each member. It decides where seats and space go, never who owns an address. */
+/**
+ * What the drain order says about each member. It decides where guardian roles and space go, never who owns an address.
+ */
 import type { MemberId } from '../../crypto/types.ts';
 import { type NodeState, stateOf } from '../state/index.ts';
 import { isReachable, type Knowledge, livingMembers, type Moment, seemsAlive } from './heard.ts';
@@ -8,7 +10,7 @@ export function hasDrains(state: NodeState): boolean {
   return (stateOf(state).drains?.listed.size ?? 0) > 0;
 }
 
-/** True if the member should hand over its seats and space. No member drains unless another one stays. */
+/** True if the member should hand over its guardian roles and space. No member drains unless another one stays. */
 export function isDraining(state: NodeState, member: MemberId = state.member): boolean {
   const { drains } = stateOf(state);
   return drains !== undefined && drains.staying > 0 && drains.listed.has(member);

@@ -1,9 +1,9 @@
 /**
- * Fetches the sticky ("kept") addresses that containers on this node wait for. The node requests such a block at once,
+ * Fetches the sticky addresses that containers on this node wait for. The node requests such a block at once,
  * and again when its owner announces the release. Timers repeat a request that was lost, or refused for another reason.
  *
- * A container without a name gets a kept address only as a last resort: once a survey has found no free address, or no
- * block has arrived for two seconds and none is on its way.
+ * A container without a name gets a sticky address only as a last resort: once a survey has found no free address, or
+ * no block has arrived for two seconds and none is on its way.
  */
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -38,7 +38,7 @@ const lostMs = 500;
  * does not bring the next request forward.
  */
 const fewAwaited = 4;
-/** For this many milliseconds after a refusal with a lasting cause, all other sticky addresses are tried first. */
+/** For this many milliseconds after a refusal with a persistent cause, all other sticky addresses are tried first. */
 const rememberMs = 60_000;
 const lastingCauses: ReadonlySet<unknown> = new Set([
   'offline',
@@ -85,7 +85,7 @@ function fetchLastResort(turn: Turn, names: Names, pool: Pool, excluded: readonl
 }
 
 /**
- * A member has refused a block. If it is a sticky address requested as a last resort and the cause is lasting, tries
+ * A member has refused a block. If it is a sticky address requested as a last resort and the cause is persistent, tries
  * another at once.
  */
 export function onKeptRefused(

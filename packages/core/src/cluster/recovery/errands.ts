@@ -1,5 +1,5 @@
 /**
- * Requests ("errands") that this node forwards to a guardian of a register that it does not guard: to look up which
+ * Requests that this node forwards to a guardian of a register that it does not guard: to look up which
  * grants the owner accepted, to collect transfers to this node, or to forget the owner.
  *
  * Guarantees: a value from a guardian counts only with a quorum's votes; if a guardian fails or does not answer,

@@ -52,7 +52,7 @@ export function forgetProblem(turn: Turn, member: MemberId): ForgetRefusal | und
   return presentProblem(turn, member);
 }
 
-/** Why this node cannot act on an operator's word that a member is off; undefined if it can. */
+/** Why this node cannot act on an operator's confirmation that a member is off; undefined if it can. */
 export function presentProblem(turn: Turn, member: MemberId): ForgetRefusal | undefined {
   const { state } = turn;
   if (isOwnSealed(turn)) return forgetRefusal('ended', {});

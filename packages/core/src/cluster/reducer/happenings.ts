@@ -1,4 +1,4 @@
-/** The handlers of internal events ("happenings"), in the order in which they run. */
+/** The handlers of internal events, in the order in which they run. */
 
 import { closeContradicted, recount, watchDisputes } from '../blocks/index.ts';
 import { retryWaiting } from '../exchange/index.ts';

@@ -47,7 +47,7 @@ export interface Removal {
   readonly waitMs: number;
   /** The time since the last contact with any of the members, in milliseconds. */
   readonly silentMs: number;
-  /** What happens if a member still runs: it is shut out, its addresses are duplicated, or the cluster splits in two. */
+  /** What happens if a member still runs: it is barred, its addresses are duplicated, or the cluster splits in two. */
   readonly risk: 'shut-out' | 'duplicate' | 'split';
   /** True for a `forget` that has failed here before. It may be repeated, but is no longer advised. */
   readonly hasFailed: boolean;

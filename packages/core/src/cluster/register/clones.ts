@@ -54,7 +54,7 @@ export function hasRival({ state, env }: Turn): boolean {
   return env.nowMs - rivalReportedAtMs < silentHeartbeats * state.tuning.heartbeatMs;
 }
 
-/** Makes room for further reports of other starts. Call it once per heartbeat. */
+/** Clears the other starts, so that further ones can be reported. Call it once per heartbeat. */
 export function dropPastRivals({ state }: Turn): void {
   if (state.booted) sliceOf(state, 'register').clones.rivals.clear();
 }

@@ -198,7 +198,7 @@ function hasEnough({ state, env }: Turn, guardian: Guardian): boolean {
   return isLargeCluster(state) && env.replica.registers.keptBy(guardian) >= mostKept;
 }
 
-/** The candidates that are in office or not overloaded. During a drain, all of them if too few would remain. */
+/** The candidates that are current guardians or not overloaded. During a drain, all of them if too few would remain. */
 function notOverloaded(
   turn: Turn,
   all: readonly Candidate[],

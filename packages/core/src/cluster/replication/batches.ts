@@ -1,5 +1,5 @@
 /**
- * Paces the gossip that one node forwards. The agent's transport and the simulator both send through this class.
+ * Rate-limits the gossip that one node forwards. The agent's transport and the simulator both send through this class.
  *
  * A quiet node forwards each update at once. A node under load collects updates, and sends each peer one message per
  * interval. Guarantees: an update waits for at most one interval; each peer gets updates in the order in which they

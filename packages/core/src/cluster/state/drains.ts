@@ -10,7 +10,7 @@ export interface Drains {
   /** The current members that the order names in either list. It is empty once the order has lapsed. */
   listed: ReadonlySet<MemberId>;
   deleted: ReadonlySet<MemberId>;
-  /** The listed members that are merely cordoned. They keep the seats that a register needs to have three. */
+  /** The listed members that are merely cordoned. They stay guardians where a register needs them to have three. */
   cordoned: ReadonlySet<MemberId>;
   /** The deleted members that still seem connected, but ignore a test message. */
   unresponsive: ReadonlySet<MemberId>;

@@ -15,7 +15,7 @@ interface Lending extends Piece {
   untilMs: number;
 }
 
-/** A handover that this node, which holds the address, has promised in its register. */
+/** A handover that this node, which holds the address, has recorded in its register. */
 export interface Standing extends Piece {
   readonly promisedTo: HandoverTarget;
   remindAtMs: number;
@@ -35,7 +35,7 @@ interface Request extends Piece {
 /** Another node's block that this node, the migration's target, has borrowed into its run directory. */
 interface Loan extends Piece {
   /**
-   * The holder's handover promise, which this node releases when it returns the block. After a restart it is unknown
+   * The holder's earmark, which this node releases when it returns the block. After a restart it is unknown
    * until the holder sends a reminder.
    */
   promise?: { readonly holder: MemberId; readonly id: string };

@@ -44,7 +44,7 @@ export interface Names {
   readonly awaited: Map<string, Awaited>;
   /** @internal The lookups of VMs' running pods, by the id of their question. */
   lookups?: ReadonlyMap<string, VmLookup>;
-  /** For each sticky address requested as a last resort: when its owner last refused it for a lasting reason. */
+  /** For each sticky address requested as a last resort: when its owner last refused it for a persistent reason. */
   readonly refusedAtMs?: Map<string, number>;
   /**
    * For each pool in which containers wait for any address: since when no block has arrived (`sinceMs`), and the times
@@ -79,7 +79,7 @@ export function isKept({ names }: HasNames, pool: string, prefix: Cidr): boolean
   return names?.kept.has(`${pool} ${prefix}`) === true;
 }
 
-/** True while a container on this node waits for the kept address of this block. */
+/** True while a container on this node waits for the sticky address of this block. */
 export function isAwaitedHere({ names }: HasNames, pool: string, prefix: Cidr): boolean {
   return names?.awaited.has(`${pool} ${prefix}`) === true;
 }

@@ -22,7 +22,7 @@ export type Intent =
       /** Grant exactly this prefix, instead of choosing one. */
       readonly prefix?: Cidr;
       /**
-       * Present if the grant completes a handover. `prefix` is then the withdrawn block that was promised to this
+       * Present if the grant completes a handover. `prefix` is then the withdrawn block that was earmarked for this
        * target.
        */
       readonly promisedTo?: HandoverTarget;
@@ -127,7 +127,7 @@ export interface PeerCounters {
  * The phase of a block in the run directory. The less obvious ones:
  *
  * - `found`: it was there when the agent started, and is used until the register has been read.
- * - `late`: it should be open by now; an earlier start may have been draining it.
+ * - `late`: it should be open by now; an earlier start may have been closing it.
  * - `closed`: its ownership is in doubt, or it is another member's.
  * - `lost`: it is not this node's, and is being withdrawn.
  * - `lent`: closed while its VM migrates away.
@@ -164,7 +164,7 @@ export interface BlockState {
   emptySinceMs: number | undefined;
   /** An offline block that this start is opening before it has booted. The run directory has not answered yet. */
   isPublishing?: boolean;
-  /** True if the run directory did not have the block when it began to open, so no earlier start was draining it. */
+  /** True if the run directory did not have the block when it began to open, so no earlier start was closing it. */
   readonly wasAbsent?: boolean;
 }
 
@@ -371,5 +371,5 @@ export interface Pace {
   readonly atMs: number;
 }
 
-/** The pace before any allocation. */
+/** The rate before any allocation. */
 export const idlePace: Pace = { level: 0, headroom: 0, atMs: 0 };

@@ -287,7 +287,7 @@ export interface PublicSlices {
     readonly waitingFrom: Set<MemberId>;
     /** True if this node has postponed requesting space or accepting a grant, because it cannot accept space yet. */
     isExchangeDeferred?: boolean;
-    /** Until when space is scarce, by pool. */
+    /** Until when each pool counts as out of reserve. */
     readonly scarceUntilMs: Map<string, number>;
     /** Blocks that are being closed for another node's container, by `blockKey`. */
     readonly promised?: Map<string, { readonly to: MemberId; readonly atMs: number }>;

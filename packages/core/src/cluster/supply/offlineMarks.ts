@@ -1,10 +1,10 @@
 /**
- * Which blocks are offline blocks, and the record of them on disk. A block in that record is "marked".
+ * Which blocks are offline blocks, and the record of them on disk.
  *
- * Guarantee: a block is marked only while it is open, and leaves the register's open blocks only after its mark is
- * durably gone. So every marked block is still this node's after any crash, unless an operator moved it. A mark is
+ * Guarantee: a block is recorded only while it is open, and leaves the register's open blocks only after its entry is
+ * durably gone. So every recorded block is still this node's after any crash, unless an operator moved it. An entry is
  * dropped only as a result of what an operator, a program (chosen.ts) or a Byzantine member did, or so that a fixed address can move
- * (blocks/movable.ts), because a reverted disk brings dropped marks back.
+ * (blocks/movable.ts), because a reverted disk brings dropped entries back.
  */
 
 import { alarm } from '../../diagnostics/index.ts';
@@ -176,7 +176,7 @@ function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
   return chosen.filter(({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.used !== 0);
 }
 
-/** True if a block that the program has chosen may get its mark, or keep it. */
+/** True if a block that the program has chosen may become an offline block, or stay one. */
 function isMarkable(turn: Turn, block: Piece): boolean {
   const { state } = turn;
   if (isMarkedOffline(state, block.pool, block.prefix)) return !isYielded(turn, block);

@@ -1,7 +1,7 @@
 /**
  * Decides what a node does to have enough addresses of a pool. It changes nothing: `ensureSpace` executes the plan.
  *
- * The node opens a block of its reserve if it is short of addresses, if the pace of ADDs calls for one, or if it lacks
+ * The node opens a block of its reserve if it is short of addresses, if the rate of ADDs calls for one, or if it lacks
  * offline blocks. What it asks of other members follows from the first of these cases that applies:
  *
  * 1. It is quarantined: it asks for nothing, and continues with its own reserve.
@@ -54,7 +54,7 @@ interface Plan {
 
 /** How much the node needs another block. */
 interface Need {
-  /** An ADD waits, no block is open, or the free addresses are below `lowFree` while space is not scarce. */
+  /** An ADD waits, no block is open, or the free addresses are below `lowFree` while the pool has reserve. */
   readonly isShort: boolean;
   /** A block should be opened if the reserve has one. */
   readonly isDue: boolean;
@@ -88,7 +88,10 @@ export function planSupply(supply: Supply): Plan {
   return { open, named, request: hasPlenty(spare, pool) ? request : 'urgent' };
 }
 
-/** Determines how much the node needs another block. While space is scarce, a node opens no block ahead of need. */
+/**
+ * Determines how much the node needs another block. While the pool is out of reserve, a node opens no block ahead of
+ * need.
+ */
 function needOf({ state, pool, nowMs }: Supply): Need {
   const free = freeCommitted(state, pool);
   const marks = watermarksOf(state, pool);

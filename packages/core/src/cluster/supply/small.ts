@@ -32,10 +32,9 @@ export function smallPoolsDue({ state, env }: Turn): void {
 }
 
 /**
- * Decides whether this node counts as ready without a block of the pool. In a small or scarce pool, or while it drains, a
- * node gets a block only for a waiting container.
- * It must then count as ready, because Kubernetes would otherwise start no container on
- * it. A joining node first makes one round of requests for space.
+ * Decides whether this node counts as ready without a block of the pool. In a pool that is small or out of reserve, or
+ * while it drains, a node gets a block only for a waiting container. It must then count as ready, because Kubernetes
+ * would otherwise start no container on it. A joining node first makes one round of requests for space.
  */
 export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   const { onDemand } = sliceOf(state, 'supply');

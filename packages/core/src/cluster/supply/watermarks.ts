@@ -5,7 +5,7 @@
  * Guarantees:
  * - A plugin's request leads to one write with enough blocks for the waiting ADDs, however often it is repeated.
  * - A block is withdrawn only if the remaining free addresses reach both the low watermark and `highFree`. The
- *   exceptions are a block without usable addresses, and scarce space that another node waits for
+ *   exceptions are a block without usable addresses, and space that a starved node waits for
  *   (`exchange/scarce.ts`).
  * - A high rate of ADDs raises the low watermark up to `highFree`. That opens reserve blocks sooner, but causes no
  *   additional requests to other members.
@@ -192,7 +192,7 @@ export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn
   const { cooldownMs = 0 } = isKept(turn.state, input.pool, input.prefix) ? {} : input;
   if (isOwn && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);
   if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
-  // An offline block is granted only once its mark is gone: see `settleWithdrawn`.
+  // An offline block is granted only once the disk no longer lists it: see `settleWithdrawn`.
   if (isOwn && isMarkedOffline(turn.state, input.pool, input.prefix)) return;
   keepPromise(turn, input, isOwn);
 }

@@ -1,5 +1,5 @@
 /**
- * Plugins' requests for a block ("wishes") that not every block can serve, because their network excludes addresses.
+ * Plugins' requests for a block that not every block can serve, because their network excludes addresses.
  *
  * Guarantee: no block is opened for a request that cannot use it. Example: a network excludes half of a pool. Opening
  * one block after another there would never help it, and would leave nothing for other nodes.
