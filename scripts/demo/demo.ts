@@ -48,7 +48,7 @@ function untilSignal(): Promise<number> {
   return new Promise((resolve) => {
     process.once('SIGINT', () => resolve(130));
     process.once('SIGTERM', () => resolve(143));
-    // `npm run demo | head`: nobody reads on, and what runs must end all the same.
+    // With `npm run demo | head`, the pipe closes early, and the agents must still be stopped.
     process.stdout.on('error', () => resolve(141));
   });
 }

@@ -1,4 +1,4 @@
-// Makes the packages that are wished for, each whole or not at all.
+// Builds the requested packages. Each appears complete or not at all.
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';

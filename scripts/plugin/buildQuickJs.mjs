@@ -18,7 +18,7 @@ import { fetchSources } from './debianSources.mjs';
 
 const SUITE = 'trixie';
 const PARTS = ['qjsc', 'libquickjs.a', 'quickjs.h', 'quickjs-libc.h'];
-/** Written last: what lies beside it is whole. */
+/** Written last, so its folder is complete. */
 const MARK = 'built';
 /** What the licences of the two are called here, and in their sources. */
 const LICENCES = { quickjs: 'LICENSE', musl: 'COPYRIGHT' };
@@ -55,7 +55,7 @@ function describe(place, version) {
  * what went wrong.
  */
 export async function buildQuickJs(target) {
-  // Somebody else may build at the same time: everything grows aside and is moved into place at the end.
+  // Another process may build at the same time, so build in a temporary folder and rename it at the end.
   const aside = join(cache, `${target.store}.${process.pid}`);
   rmSync(aside, { recursive: true, force: true });
   try {

@@ -19,7 +19,7 @@ export const commandsFile: string = fileURLToPath(
   new URL('../../docs/reference/cli.md', import.meta.url),
 );
 
-/** The command line, for who only looks at it. */
+/** The command tree, for inspection only. */
 export function program(): Command {
   const silent = { out: () => undefined, err: () => undefined };
   return createProgram(silent, async () => undefined);

@@ -1,4 +1,4 @@
-// What is said to `npm run sim`, as data. Throws, with a line for whoever mistyped it, before anything runs.
+// Parses the arguments of `npm run sim`. A mistake throws a one-line error before anything runs.
 import { existsSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { checkFaults, type Faults, type Script } from '@hedgerow/core/testing';

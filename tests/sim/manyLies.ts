@@ -1,4 +1,4 @@
-// Clusters in which members lie all the time: as many lies of each kind as fit into an hour.
+// Clusters whose members forge as many messages of each kind as fit into an hour.
 import { allFaultEvents, type FaultEvent, type Faults } from '@hedgerow/core/testing';
 
 /** An hour has so many tries of each. Most kinds are one of many that `lie` and `slander` draw from. */
@@ -16,12 +16,12 @@ const ordinary: Faults = { lose: 0.02, crash: 2, down: 1, disconnect: 4, partiti
 /** What happens to such a cluster in an hour. */
 export const manyLies: Faults = { ...ordinary, ...dishonest };
 
-/** A liar says so many things in a row: the last number of an action chooses the lie. */
+/** Consecutive forgeries per event. The last number of an action selects the forgery. */
 const inARow = 24;
-/** A stranger says so many things each time, a message of each type, and gossip. */
+/** What a non-member sends per event: a message of each type, and gossip. */
 const ofStranger = 22;
 
-/** All events; lies are told in a row, and counted in `told` by what each says that it did. */
+/** All events. Byzantine ones are repeated, and counted in `told` by the description that each returns. */
 export function lyingEvents(told: Map<string, number> = new Map()): readonly FaultEvent[] {
   return allFaultEvents.map((event) => (event.name in dishonest ? inRow(event, told) : event));
 }

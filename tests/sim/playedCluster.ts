@@ -19,7 +19,7 @@ export function clusterOf(seed: number, size: number, options: ClusterOptions = 
   return cluster;
 }
 
-/** The machine is gone for good. */
+/** The machine fails permanently. */
 export function die(node: SimNode): void {
   bury(node, 'die');
   node.cluster.tried.add('die');

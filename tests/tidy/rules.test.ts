@@ -71,7 +71,7 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
         'packages/core/src/cluster/blocks/a.ts':
           "import { a } from '../writes/index.ts'; import type { b } from '../state/index.ts'; import { c } from '../../book/index.ts';",
       },
-      { 'packages/core/src/cluster/reducer/index.ts': '/**\n * May call: all rooms.\n */' },
+      { 'packages/core/src/cluster/reducer/index.ts': '/**\n * May call: all modules.\n */' },
     ],
   },
   roomOrder: {

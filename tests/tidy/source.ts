@@ -11,7 +11,7 @@ export interface ProjectFile {
   readonly text: string;
 }
 
-/** A rule of the house. `check` returns one line per violation: `path:line: what to do`. */
+/** A structure rule. `check` returns one line per violation: `path:line: what to do`. */
 export interface Rule {
   readonly says: string;
   check(files: readonly ProjectFile[]): readonly string[];

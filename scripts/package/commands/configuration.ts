@@ -1,5 +1,4 @@
-// An example of the configuration file, written from the table of options. Nothing in it counts until somebody takes
-// away a `#`.
+// A sample configuration file, generated from the table of options. Every line is commented out.
 
 import { allOptions } from '../../../packages/node-agent/src/cli/config/index.ts';
 import { helpOf } from './helpOf.ts';

@@ -1,4 +1,4 @@
-// What an option of the configuration does, with what counts where nobody says it.
+// The help text of a configuration option, with its default.
 
 import { defaultOf, type OptionSpec } from '../../../packages/node-agent/src/cli/config/index.ts';
 

@@ -12,7 +12,7 @@ export interface Build {
   /** Everything that is installed, as below /usr. Its folder has the name of the archive. */
   readonly tree: string;
   readonly parts: readonly Part[];
-  /** A folder for what has to be laid out; somebody else removes it. */
+  /** A staging folder, which the caller removes. */
   readonly work: string;
   /** 0 (none) to 9. */
   readonly compression: number;

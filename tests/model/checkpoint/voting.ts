@@ -1,5 +1,6 @@
-// A model of the rules in cluster/checkpoints/vote.ts: two bases, a few rounds, one lying voter, and every order of events.
-// The liar has signed everything, and shows each member what it likes. A member acts on any part of what was signed.
+// A model of the rules in cluster/checkpoints/vote.ts: two bases, a few rounds, one Byzantine voter, and every order of
+// events. The Byzantine member has signed everything, and shows each member what it likes. A member acts on any part of
+// what was signed.
 import { checkpointQuorum } from '../../../packages/core/src/checkpoint/index.ts';
 
 /** The rules, or a variant of them. */
@@ -41,7 +42,10 @@ const lastOf = (bits: number): number => 31 - Math.clz32(bits);
 /** The result of a search. */
 export interface Explored {
   readonly states: number;
-  /** `fork`: both bases are decided. `deadlock`: the honest members cannot decide in a further round without the liar. */
+  /**
+   * `fork`: both bases are decided. `deadlock`: the honest members cannot decide in a further round without the
+   * Byzantine member.
+   */
   readonly problem?: 'fork' | 'deadlock';
   readonly trace: readonly string[];
 }
@@ -118,7 +122,10 @@ class Voting {
     return unlocks !== 'never' && this.#choices.some(frees);
   }
 
-  /** The liar shows a vote for something else, so it seems that only honest members can still vote for this choice. */
+  /**
+   * The Byzantine member shows a vote for something else, so it seems that only honest members can still vote for this
+   * choice.
+   */
   #seemsBeaten(state: State, choice: number): boolean {
     const possible = state.filter(
       ({ votes }) => has(votes, choice) || roundOf(lastOf(votes)) < roundOf(choice),

@@ -29,7 +29,7 @@ export function explore(model: Model, maxStates = 2_000_000): Explored {
   const began = performance.now();
   const moves = new Moves(model);
   const symmetry = new Symmetry(moves);
-  /** States as they came, before any renaming: a cheap first look. */
+  /** States before any renaming, as a cheap first check. */
   const met = new Set<string>();
   const seen = new Set<string>();
   const parents: number[] = [-1];

@@ -1,5 +1,5 @@
-// One member that lies, in the models: it answers what is not so, proposes what it read nowhere, and signs two cells under
-// one ballot. A signature is one byte, and says whether it is genuine: nobody has those of others.
+// The models' Byzantine member. It forges answers, proposes values that it never read, and signs two cells under one
+// ballot. A signature is one byte that says whether it is valid; no member can sign for another.
 import type { Guardian, GuardianSet } from '@hedgerow/core/estate';
 import {
   type Answer,
@@ -25,7 +25,7 @@ export function isKeptOut(keeper: Keeper, { from, body }: Post): boolean {
   return !mayPropose(owner, [record?.set, record?.accepted?.cell.next], from);
 }
 
-/** What a guardian that lies answers besides the truth, without storing anything. */
+/** The forged answers that a Byzantine guardian sends besides the true one, without storing anything. */
 export function falseAnswers(
   { liar }: Model,
   keeper: Keeper,
@@ -72,7 +72,7 @@ export function withTwins({ liar }: Model, reaction: Reaction<Life>): Reaction<L
   return { ...reaction, posts: [...reaction.posts, ...twins] };
 }
 
-/** Proposals of somebody who asked nobody for promises, to all guardians: they are under way from the start. */
+/** Proposals to all guardians from a member that collected no promises. They are in flight from the start. */
 export function proposalsOf(liar: string, { epoch, members }: GuardianSet): readonly Post[] {
   const ballot = { counter: 3, proposer: liar, bootNonce: 'lies' };
   const digestOf = (cell: typeof first): string => toyRules.digest(owner, epoch, cell);

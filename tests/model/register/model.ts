@@ -25,7 +25,7 @@ export interface Actor {
   readonly member: string;
   /** One script for each start; the next start needs a restart. */
   readonly lives: readonly (readonly ScriptGoal[])[];
-  /** A ballot counter that each life has heard of when it starts: it need not be outbid first. */
+  /** A ballot counter that each start already knows, so that it need not be outbid first. */
   readonly heard?: readonly number[];
 }
 
@@ -41,10 +41,10 @@ export interface Model {
   readonly reseeds?: number;
   /** Answers are never lost: fewer states, for finding what is known to be there. */
   readonly isLossless?: boolean;
-  /** One member that lies, and what it has sent to guardians from the start. */
+  /** One Byzantine member, and what it has sent to guardians from the start. */
   readonly liar?: string;
   readonly lies?: readonly Post[];
-  /** Patience ends while guardians are waited for that may be down. */
+  /** A proposer can time out while it waits for guardians that may be down. */
   readonly isHasty?: boolean;
   /** Highest ballot counter; what needs more is not explored. */
   readonly counters: number;
@@ -58,7 +58,7 @@ export interface Keeper {
   readonly records: readonly AcceptorRecord<string, Letter>[];
 }
 
-/** A proposer in one of its lives. */
+/** One start of a proposer. */
 export interface Life {
   readonly actor: number;
   readonly life: number;
@@ -105,7 +105,7 @@ export function newLife(model: Model, actor: number, life: number): Life {
   return { actor, life, done: 0, state };
 }
 
-/** The goal that a life turns to next; undefined when its script is done. */
+/** The proposer's next goal; undefined when its script is done. */
 export function nextGoal(model: Model, { actor, life, done }: Life): Goal<Letter> | undefined {
   const written = model.actors[actor]?.lives[life]?.[done];
   if (written === undefined) return undefined;
@@ -180,7 +180,7 @@ function runAcceptor(
   return [{ durable, answers }, ...crashes];
 }
 
-/** An answer arrives at a proposer, or its patience ends (`post` undefined). */
+/** An answer arrives at a proposer. Without a message, the proposer times out. */
 export function atLife(model: Model, life: Life, post: Post | undefined): Reaction<Life> {
   const input =
     post === undefined
@@ -194,7 +194,7 @@ function answerOf(post: Post): Answer<string, Letter> {
   return post.body.answer;
 }
 
-/** A life turns to its next goal. */
+/** A proposer begins its next goal. */
 export function begin(model: Model, life: Life, goal: Goal<Letter>): Reaction<Life> {
   const { current } = life.state;
   const { member } = model.actors[life.actor] as Actor;

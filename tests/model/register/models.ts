@@ -24,7 +24,7 @@ function model(fields: Partial<Model> & Pick<Model, 'set' | 'actors'>): Model {
   return { code: realCode, counters: 2, ...fields };
 }
 
-/** Has heard of ballot 2, so that its own come after the first of `x` without being outbid. */
+/** Knows of ballot 2, so that its ballots follow the owner's first without being outbid. */
 const later: Actor = { ...h, heard: [2] };
 const mover = (next: GuardianSet, ...heard: number[]): Actor => ({
   member: 'g1',
@@ -93,7 +93,7 @@ export const safe: Readonly<Record<string, Model>> = {
 
 const reader: Actor = { member: 'g2', lives: [['read']], heard: [4] };
 
-/** One member lies, and everybody that is asked answers in the end. */
+/** One member is Byzantine, and every request is answered eventually. */
 export const withLiar: Readonly<Record<string, Model>> = {
   '2 of 3, a member lies that is no guardian': model({
     set: guardians(3),

@@ -76,7 +76,7 @@ export class Moves {
   }
 
   /**
-   * An ask arrives at a guardian. Its answer is lost, or arrives at once: a late answer changes nothing but
+   * A request arrives at a guardian. Its answer is lost, or arrives at once: a late answer changes nothing but
    * when its proposer goes on, and what that sends can be late instead.
    */
   private deliver(state: State, postId: number, moves: Move[]): void {
@@ -90,7 +90,7 @@ export class Moves {
         for (const each of kept) moves.push({ state: this.settled(each, []), what });
       }
       if (part !== before && this.actorOf(post.from) < 0) {
-        // Of somebody who only sends lies, and waits for no answer.
+        // The sender only forges messages, and waits for no answer.
         for (const each of kept) {
           moves.push({ state: this.settled(each, []), what: () => describePost(post) });
         }
@@ -205,7 +205,7 @@ export class Moves {
   }
 
   /**
-   * An ask is kept while it can change its guardian, now or later, or the answer can change the proposer. An
+   * A request is kept while it can change its guardian, now or later, or the answer can change the proposer. An
    * answer that changes nothing when it comes never will: its round is over, or has counted it.
    */
   private isLive(state: State, postId: number): boolean {

@@ -10,7 +10,7 @@ export type State = readonly number[];
 export interface Places {
   readonly keepers: number;
   readonly lives: number;
-  /** A keeper's older durable state that it may fall back to, plus one; 0 for none. */
+  /** A guardian's older durable state that it may roll back to, plus one; 0 for none. */
   readonly saved: number;
   readonly network: number;
   readonly rollbacks: number;
@@ -33,7 +33,7 @@ export function isImpatient(
   return phase.kind === 'waiting' || ('outbid' in phase && phase.outbid.length > 0);
 }
 
-/** An ask that this guardian will never again be changed by, unless it is rolled back. */
+/** True if the request can never change this guardian again, unless the guardian is rolled back. */
 export function isSpent(keeper: Keeper, ask: Ask<string, Letter>): boolean {
   const record = keeper.records.find(({ set }) => set.epoch === ask.epoch);
   if (record === undefined) return false;

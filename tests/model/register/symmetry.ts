@@ -45,7 +45,7 @@ export class Symmetry {
     return `${[...key, ...state.slice(rollbacks)].join(' ')}:${posts.sort((a, b) => a - b).join(' ')}`;
   }
 
-  /** Guardians of one role by their looks: first by their disks, then, where those are alike, by all else. */
+  /** Sorts the guardians of one role by their disks, and breaks ties by the remaining state. */
   private sorted(state: State, role: readonly number[]): readonly number[] {
     const looks = role.map((keeper) => {
       const old = state[this.moves.places.saved + keeper] as number;
@@ -111,7 +111,7 @@ export class Symmetry {
   }
 }
 
-/** Keepers, lives, posts. */
+/** Acceptors (k), proposers (l) and messages (p). */
 type Kind = 'k' | 'l' | 'p';
 
 type Memo = Readonly<Record<Kind, number[][]>>;

@@ -6,7 +6,7 @@ export interface Letter {
   readonly letter: string;
 }
 
-/** A signature of whoever it names, and one of somebody else. */
+/** A valid signature, and a forged one. */
 export const genuine: Uint8Array = Uint8Array.of(1);
 export const forged: Uint8Array = Uint8Array.of(0);
 

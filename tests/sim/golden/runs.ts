@@ -1,4 +1,4 @@
-// Runs whose whole history is fixed: whoever only moves code about must end with the same hashes.
+// Runs whose whole history is recorded. A refactoring must leave their hashes unchanged.
 import {
   mixFaults,
   Random,

@@ -1,4 +1,4 @@
-// Breakages of whom and what is believed: disks that went back, guardians that were replaced, answers to a census.
+// Mutants that trust stale state: rolled-back disks, replaced guardians, and answers to a census.
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const adopt = 'cluster/register/adopt.ts';

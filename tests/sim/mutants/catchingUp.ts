@@ -92,7 +92,7 @@ function founderMissesFirst(all: Testing): string | undefined {
   return ids.size > 1 ? 'nodes have different checkpoints' : undefined;
 }
 
-/** The liar offers a checkpoint, and its own agent tells the target nothing else. */
+/** The Byzantine member offers a checkpoint, and its own agent tells the target nothing else. */
 function keepsOffering(liar: SimNode, target: SimNode, helpers = ownKeys): void {
   liar.cluster.links.cut(liar, target);
   wait(liar.cluster, 1_000);
@@ -107,7 +107,10 @@ function refused(target: SimNode): string | undefined {
   return cluster.violation?.message ?? (isAsked ? undefined : `${absent}: no operator is asked`);
 }
 
-/** The target reaches only the liar, a sponsor. That signs with new keys, or with those of two members that it has admitted. */
+/**
+ * The target reaches only the Byzantine member, a sponsor. That signs with new keys, or with those of two members that
+ * it has admitted.
+ */
 function sponsorAlone(all: Testing, areKnown: boolean): string | undefined {
   const cluster = checkpointing(all, 10);
   const liar = at(cluster, 3);

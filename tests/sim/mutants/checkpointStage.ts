@@ -63,7 +63,7 @@ export function publish(node: SimNode, ...entries: readonly SignedEntry[]): void
   wait(node.cluster, 1_000);
 }
 
-/** The members that support the proposal of this round, other than the liar, as far as node 0 knows. */
+/** The members that support the proposal of this round, other than the Byzantine member, as far as node 0 knows. */
 export function supportersOf(liar: SimNode, round: number): readonly string[] {
   const proposals = at(liar.cluster as Cluster, 0).replica?.proposals?.all() ?? [];
   const all = proposals.flatMap((each) => (each.round === round ? [...each.supporters] : []));

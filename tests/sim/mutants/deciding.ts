@@ -1,4 +1,5 @@
-// Situations in which members decide a checkpoint beside a liar or across a partition. Each returns what is wrong, or nothing.
+// Situations in which members decide a checkpoint beside a Byzantine member or across a partition. Each returns what is
+// wrong, or nothing.
 import { falsified, propose } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
 import {
   absent,
@@ -59,7 +60,7 @@ function wrongCutFirst(all: Testing): string | undefined {
   return generationOf(other) > 0 ? undefined : 'a wrong cut delays the proposal of another member';
 }
 
-/** Of five members, a liar votes with each half of the others for another base. */
+/** Of five members, a Byzantine member votes with each half of the others for another base. */
 function votesWithBothSides(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5, onlyLiarsPropose);
   const liar = at(cluster, 4);
@@ -74,7 +75,7 @@ function votesWithBothSides(all: Testing): string | undefined {
   return agreed(cluster);
 }
 
-/** A liar proposes a second base in the round of the first, which has too little support. */
+/** A Byzantine member proposes a second base in the round of the first, which has too little support. */
 function twoInOneRound(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5, onlyLiarsPropose);
   const [node, liar] = [at(cluster, 0), at(cluster, 4)];
@@ -87,7 +88,10 @@ function twoInOneRound(all: Testing): string | undefined {
   return [absent, undefined, 'a member supports two bases in one round'][length];
 }
 
-/** Two of four members have voted. The liar keeps its vote back, with which their base is decided, and proposes another. */
+/**
+ * Two of four members have voted. The Byzantine member keeps its vote back, with which their base is decided, and
+ * proposes another.
+ */
 function voteKeptBack(all: Testing): string | undefined {
   const cluster = checkpointing(all, 4, onlyLiarsPropose);
   const [one, other, liar] = [at(cluster, 0), at(cluster, 1), at(cluster, 3)];
@@ -117,7 +121,9 @@ function splitBesideDead(all: Testing): string | undefined {
   return agreed(cluster) ?? (generationOf(first) > before ? undefined : 'no round follows a split');
 }
 
-/** A liar proposes the cut of a node that was off while a member joined, or while most entries were written. */
+/**
+ * A Byzantine member proposes the cut of a node that was off while a member joined, or while most entries were written.
+ */
 function earlyCut(all: Testing, isJoin: boolean): string | undefined {
   const cluster = checkpointing(all, 5, onlyLiarsPropose);
   const liar = at(cluster, 4);
@@ -131,7 +137,7 @@ function earlyCut(all: Testing, isJoin: boolean): string | undefined {
   return generationOf(liar) > 0 ? `a checkpoint ${what}` : cluster.violation?.message;
 }
 
-/** A liar proposes a cut that has only the losing record of a dispute that an authority has resolved. */
+/** A Byzantine member proposes a cut that has only the losing record of a dispute that an authority has resolved. */
 function cutBeforeRuling(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5, onlyLiarsPropose);
   const [liar, one, other] = [at(cluster, 4), at(cluster, 1), at(cluster, 2)];

@@ -130,7 +130,7 @@ function clockBehind(all: Testing): string | undefined {
   return verdict(cluster, [counts.join() !== '0,1,0', `containers started: ${counts}`]);
 }
 
-/** While the marks cannot be written, a node whose number was lowered keeps the blocks. */
+/** A node whose number of offline blocks was lowered keeps them while it cannot store their list. */
 function loweredUnstored(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
   edge.offlineBlocks = 0;
@@ -141,7 +141,7 @@ function loweredUnstored(all: Testing): string | undefined {
   return verdict(cluster, [marksOf(edge).length > 0 || open.length > 1, 'the blocks stay']);
 }
 
-/** A leaving node keeps its blocks while it cannot drop their marks, and does not use them after a reboot. */
+/** A leaving node keeps its offline blocks while it cannot store their list, and does not use them after a reboot. */
 function leftUnstored(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
   edge.writeErrors = 1;
@@ -229,7 +229,7 @@ function copyWithMarks(all: Testing): string | undefined {
   return verdict(cluster, [counts.some((count) => count > 0), 'a connected clone allocates']);
 }
 
-/** An older version, which knows no marks, has run in between. */
+/** An older version, which has no offline blocks, has run in between. */
 function downgraded(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
   const marks = edge.disk.offline;

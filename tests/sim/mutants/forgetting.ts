@@ -1,8 +1,8 @@
-// Situations for mutants around what an operator says of members that others hear, or whose blocks were resting.
+// Situations in which an operator forgets a member that others can reach, or that has blocks in hold-down.
 import type { SimNode } from '@hedgerow/core/testing';
 import { at, clusterOf, forget, minute, separate, type Testing, tuning, wait } from './stage.ts';
 
-/** Only the operator's node does not hear a member: it is not forgotten, and goes on. */
+/** Only the operator's node cannot reach a member. That member is not forgotten, and keeps running. */
 export function cutFromOperator(all: Testing): string | undefined {
   const cluster = clusterOf(all, 3, 5);
   const victim = at(cluster, 2);
@@ -20,12 +20,12 @@ export function cutFromOperator(all: Testing): string | undefined {
   return cluster.violation?.message;
 }
 
-/** True when a node holds a piece that rests. */
+/** True if the node has a holding in hold-down. */
 function rests({ disk }: SimNode): boolean {
   return disk.register.estate.holdings.some(({ use }) => use === 'resting');
 }
 
-/** All but the heir hear a forgotten member: its blocks go on resting. */
+/** All but the heir can reach a forgotten member, so its blocks stay in hold-down. */
 export function cutFromHeir(all: Testing): string | undefined {
   const cluster = clusterOf(all, 5, 6);
   const [heir, victim] = [at(cluster, 0), at(cluster, 2)];
@@ -43,7 +43,7 @@ export function cutFromHeir(all: Testing): string | undefined {
   return rests(heir) ? undefined : 'the blocks of a forgotten member that is heard rest no more';
 }
 
-/** What rests at a member that is forgotten with --now rests on. */
+/** A hold-down continues when the member that inherited it is forgotten with --now. */
 export function nowAtBoth(all: Testing): string | undefined {
   const cluster = clusterOf(all, 6, 8);
   const [heir, dead] = [at(cluster, 4), at(cluster, 2)];

@@ -2,7 +2,7 @@
 import { type Cluster, type SimNode, tellGiveUp } from '@hedgerow/core/testing';
 import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
 
-/** An operator gives these up, at the first node, by a census. */
+/** An operator force-forgets these nodes, on the first node. */
 function giveUp(cluster: Cluster, lost: readonly SimNode[]): void {
   cluster.tried.add('forgetUnsafe');
   tellGiveUp(
@@ -66,8 +66,8 @@ function closeCircle(cluster: Cluster): readonly SimNode[] {
 }
 
 /**
- * Four machines are given up; a guardian of one of them answers the census amid a failing disk, and is killed. Then these
- * start among themselves: they may decide nothing.
+ * Four machines are force-forgotten. A guardian of one of them answers the census while its disk fails, and is killed.
+ * These five then start in a partition of their own, and must decide nothing.
  */
 export function fencedFirst(all: Testing): string | undefined {
   const cluster = clusterOf(all, 14, 8);

@@ -1,4 +1,4 @@
-// Breakages of the giving side: what leaves an estate, under which counter, and for how long it is kept.
+// Mutants of the donor: what leaves an estate, under which counter, and for how long it is kept.
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const change = 'estate/change.ts';

@@ -36,7 +36,7 @@ function halvesOf(prefix: string): readonly [string, string] {
   return [formatPrefix(low), formatPrefix(high)];
 }
 
-/** The node's largest holding in reserve. Its node counts as a liar from now on. */
+/** The node's largest holding in reserve. Its node counts as a Byzantine member from now on. */
 function reserveOf({ disk, cluster, member }: SimNode) {
   const holdings = disk.register.estate.holdings.filter(({ use }) => use === 'reserve');
   const [holding] = holdings.toSorted(
@@ -82,7 +82,9 @@ function replayedAcross(all: Testing): string | undefined {
   return first.replica?.has(entryId(two.entry)) ? 'a base keeps an old record' : undefined;
 }
 
-/** A liar coalesces a quarter that it owns at a high version with one that it granted before the checkpoint. */
+/**
+ * A Byzantine member coalesces a quarter that it owns at a high version with one that it granted before the checkpoint.
+ */
 function coalescedAcross(all: Testing): string | undefined {
   const cluster = checkpointing(all, 4);
   const [first, liar, other] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
@@ -97,7 +99,10 @@ function coalescedAcross(all: Testing): string | undefined {
   return ownerAt(first, low) === other.member ? undefined : 'a member takes back what it granted';
 }
 
-/** A liar grants a block to a node that hears and tells nothing, and to another. The others make a checkpoint of the second grant. */
+/**
+ * A Byzantine member grants a block to a node that exchanges no entries, and to another. The others make a checkpoint
+ * of the second grant.
+ */
 function grantedTwiceAcross(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5);
   const [first, liar, loser] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];

@@ -8,7 +8,7 @@ import { failureUnder } from './unitTest.ts';
 /** What became of a mutant. */
 export interface Kill {
   readonly mutant: Mutant;
-  /** The seed that found it; undefined when all were in vain. */
+  /** The seed that found it; undefined if none did. */
   readonly seed: number | undefined;
   /** Seeds that were needed. */
   readonly seeds: number;
@@ -70,7 +70,7 @@ type Run = (testing: Testing, seed: number, nodes: number, lastsMs: number) => O
 /** Options of a seed: the same for the run and for those that shorten it. */
 function optionsOf({ allCheckers }: Testing, seed: number, only: string | undefined) {
   const isHasty = only === undefined && seed % hastyEvery === 1;
-  // Idle traffic and patience are measured against an ordinary pace.
+  // The checks of idle traffic and timeouts assume the default timers.
   const counts = (invariant: string): boolean =>
     isHasty ? invariant.startsWith('S') : (only ?? invariant) === invariant;
   const checkers = () => allCheckers().filter(({ invariant }) => counts(invariant));
@@ -80,7 +80,7 @@ function optionsOf({ allCheckers }: Testing, seed: number, only: string | undefi
 function runnerOf({ faults: given, invariant }: KillOptions): Run {
   return (testing, seed, nodes, lastsMs) => {
     const mixed = given ?? testing.mixFaults(new testing.Random(seed, 9));
-    // A liar now and then: promises about what it gave twice are off, that it is named is not.
+    // Some seeds have a Byzantine member. The space that it grants twice is exempt, but it must be identified.
     const faults: Faults = seed % 3 === 2 ? { ...mixed, equivocate: 1 } : mixed;
     const options = optionsOf(testing, seed, invariant);
     return testing.simulate({ seed, nodes, lastsMs, events: { faults } }, options);

@@ -1,4 +1,4 @@
-// Mutants of the name log's rest, and of the syncs that it runs on another thread.
+// Mutants of the name log's sleep, and of the syncs that it runs on another thread.
 import { type Mutant, mutant } from './types.ts';
 
 type Parts = [test: string, name: string, says: string, search: string, replace: string];

@@ -1,4 +1,4 @@
-// Breakages of the one road to the disk: what follows from a write happens too early, or is forgotten.
+// Mutants of the write path: the effects of a write happen too early, or never.
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const writes = 'cluster/commit/commit.ts';

@@ -52,7 +52,7 @@ export function selfKeptWentBack(all: Testing): string | undefined {
     : 'a node goes on with a register that went back in time';
 }
 
-/** Forgotten while its agent was down, it starts where it hears nobody, and knows of its end by its own set. */
+/** A node is forgotten while its agent is down. It starts cut off, and learns of that from its own set. */
 export function endedStart(all: Testing): string | undefined {
   const cluster = clusterOf(all, 5, 6);
   const victim = at(cluster, 2);

@@ -1,4 +1,4 @@
-// A situation around rulings: two members use the same addresses, and one of them has to give way.
+// A situation for dispute resolutions: two members use the same addresses, and one of them must yield.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { at, minute, type Testing, tuning, wait } from './stage.ts';
 
@@ -13,7 +13,7 @@ export function play(
   allFaultEvents.find((event) => event.name === name)?.play(cluster, args);
 }
 
-/** The node hears nothing of what others publish until the function that this returns is called. */
+/** The node receives no published entries until the returned function is called. */
 export function deafen(node: SimNode): () => void {
   const take = node.take.bind(node);
   node.take = (input) => {
@@ -41,15 +41,15 @@ function usedIn({ containers }: SimNode, block: number): number {
   return addresses.filter((address) => address >> 8 === block).length;
 }
 
-/** Members that rulings ask to give way, as far as this node has heard. */
+/** The members that must yield, according to the dispute resolutions that this node has. */
 function yieldingIn({ replica }: SimNode): readonly string[] {
   const entries = replica?.ids().map((id) => replica.get(id)) ?? [];
   return entries.flatMap((entry) => (entry?.type === 'ruling' ? entry.body.yields : []));
 }
 
 /**
- * A liar gives one block to two members, and both use it before they hear of each other. An authority rules. Whoever it is for
- * gets the rest of the block only once the other one's containers have ended, and then it does.
+ * A Byzantine member grants one block to two members, and both use it before they learn of each other. An authority
+ * resolves the dispute. The winner must get the remainder of the block, but only after the loser's containers end.
  */
 export function gaveWay(all: Testing): string | undefined {
   const pools = [

@@ -1,5 +1,5 @@
-// Situations for mutants that random runs do not tell from the original: a liar beside an honest process of the
-// same member, an operator who is wrong, two disks that went back. Each says what is wrong, or nothing.
+// Situations for mutants that random runs do not detect, such as a clone beside its original, a mistaken operator, or
+// two rolled-back disks. Each returns what is wrong, or nothing.
 import type { SimNode } from '@hedgerow/core/testing';
 import { bursting } from './bursting.ts';
 import { catchingUp } from './catchingUp.ts';
@@ -57,7 +57,7 @@ import { thirdHost } from './thirdHost.ts';
 import { acceptedThenGone, droppedUntold } from './untold.ts';
 import { rezoned } from './zoning.ts';
 
-/** Forgotten by mistake, without containers: it may give no addresses once it has heard of it. */
+/** A node without containers is forgotten by mistake. It must not allocate once it has learned of that. */
 function wronglyForgotten(all: Testing): string | undefined {
   const cluster = clusterOf(all, 5, 6);
   const victim = at(cluster, 2);
@@ -72,7 +72,7 @@ function wronglyForgotten(all: Testing): string | undefined {
   return cluster.violation?.message;
 }
 
-/** What a forgotten member had committed rests at its heir for as long as it should. */
+/** A forgotten member's open blocks stay in hold-down at its heir for the required time. */
 function blocksRest(all: Testing): string | undefined {
   const cluster = clusterOf(all, 6, 6);
   const dead = at(cluster, 3);
@@ -92,7 +92,7 @@ function blocksRest(all: Testing): string | undefined {
   return early && `${early.prefix} of a forgotten member does not rest at its heir`;
 }
 
-/** A copy of a running machine: guardians do not listen to it while they hear the first one. */
+/** Guardians ignore a copy of a running machine while they are in contact with the original. */
 function copyBeside(all: Testing): string | undefined {
   const cluster = clusterOf(all, 7, 6);
   const first = at(cluster, 1);
@@ -133,7 +133,7 @@ function versionAt({ disk, cluster }: SimNode, owner: SimNode): number {
   return disk.acceptors.get(`${owner.member} ${epoch}`)?.accepted?.cell.version ?? 0;
 }
 
-/** Two of four guardians went back in time and notice: they do not vote any more. */
+/** Two of four guardians notice that they were rolled back, and stop voting. */
 function twoWentBack(all: Testing): string | undefined {
   const cluster = clusterOf(all, 3, 8);
   const owner = at(cluster, 0);
@@ -169,7 +169,7 @@ function twoWentBack(all: Testing): string | undefined {
   return cluster.violation?.message;
 }
 
-/** One of the next guardians cannot store, then another is gone: nobody may have moved to the two before. */
+/** One of the next guardians cannot store, and then another fails. No register may have moved to them meanwhile. */
 function oneIsNotReady(all: Testing): string | undefined {
   const cluster = clusterOf(all, 8, 2);
   const late = cluster.addNode();

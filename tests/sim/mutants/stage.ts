@@ -9,7 +9,7 @@ export type Testing = typeof testing;
 
 /** In virtual milliseconds. */
 export const minute = 60_000;
-/** Short times, so that deaths and rests can be watched. */
+/** Short timers, so that a run covers reclaims and hold-downs. */
 export const tuning = {
   heartbeatMs: 10_000,
   reclaimMs: 10 * minute,

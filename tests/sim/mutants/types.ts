@@ -7,7 +7,7 @@ export interface Mutant {
   /** What it breaks, in one sentence. */
   readonly says: string;
   readonly patches: readonly Patch[];
-  /** Where it shows: what random runs do not do, or nobody there looks at. */
+  /** The scripted situation that detects it, if random runs do not reach or check it. */
   readonly situation?: Situation;
   /** A test that must fail under this mutant. It takes precedence over a situation. */
   readonly test?: UnitTest;

@@ -1,14 +1,14 @@
-// Situations for mutants around a grant that was accepted and told to nobody: its taker died in that moment.
+// Situations in which a recipient accepts a grant, and dies before it reports that.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { at, clusterOf, forget, minute, type Testing, wait } from './stage.ts';
 
-/** A grant that its taker's guardians have decided to be taken, and nobody else knows of. */
+/** A grant whose acceptance the recipient's guardians have decided, and no other member knows of. */
 interface Untold {
   readonly taker: SimNode;
   readonly donor: SimNode;
 }
 
-/** Lets a node accept a grant; what it says to the giver is lost. Undefined: nobody gives. */
+/** Lets a node accept a grant, and drops its messages to the donor. Undefined if no member grants. */
 function acceptUntold(cluster: Cluster): Untold | undefined {
   const taker = at(cluster, 2);
   const given = () =>
@@ -38,7 +38,7 @@ function acceptUntold(cluster: Cluster): Untold | undefined {
   return { taker, donor };
 }
 
-/** A member accepts a grant, both it and the giver are gone at once: the heir of one has it, not that of the other. */
+/** A recipient accepts a grant, and dies together with the donor. Only one of their heirs gets the space. */
 export function acceptedThenGone(all: Testing): string | undefined {
   const cluster = clusterOf(all, 1, 7);
   const untold = acceptUntold(cluster);
@@ -53,8 +53,8 @@ export function acceptedThenGone(all: Testing): string | undefined {
 }
 
 /**
- * A member accepts a grant and dies. The giver, whose disk is full, reads that in its register, and is killed should it
- * drop the grant: it could not store the record.
+ * A recipient accepts a grant and dies. The donor, whose disk is full, reads that in the recipient's register. It is
+ * killed if it drops the grant, whose record it could not store.
  */
 export function droppedUntold(all: Testing): string | undefined {
   const cluster = clusterOf(all, 1, 7);
@@ -74,7 +74,7 @@ export function droppedUntold(all: Testing): string | undefined {
   donor.crash('test', true);
   wait(cluster, 5_000);
   donor.start();
-  // Long enough to find the taker silent once more.
+  // Long enough to find the recipient silent once more.
   wait(cluster, 40 * minute);
   const { view } = at(cluster, 0).replica ?? {};
   const [{ holdings, outbox } = { holdings: [], outbox: [] }] = cluster.registers.of(taker.member);

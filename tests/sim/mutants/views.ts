@@ -1,4 +1,4 @@
-// Breakages of the view, the gate and the replicated set.
+// Mutants of the ownership view, update validation and the replicated set.
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const lineage = 'ownership/lineage.ts';

@@ -1,4 +1,4 @@
-// Checks that an idle log rests, and that a fault during the rest delays neither calls nor the status for long.
+// Checks that an idle log sleeps, and that a fault meanwhile delays neither calls nor the status for long.
 import { Violation } from './checker.ts';
 import type { Machine } from './machine.ts';
 import type { World } from './world.ts';
@@ -19,7 +19,7 @@ export function idleMessages(world: World): number {
   return (world.sent - before) / Math.max(1, world.machines.length - 1);
 }
 
-/** Lets a healthy cluster rest, and then strikes one member. Returns the kind of fault, if the cluster survives one. */
+/** Injects a fault into one member of a healthy, sleeping cluster. Returns its kind, if the cluster survives one. */
 export function checkRest(world: World): string | undefined {
   world.run(6000);
   const sent = idleMessages(world);

@@ -8,7 +8,7 @@ export interface Way {
   readonly name: string;
   readonly alarm: Alarm['code'];
   readonly size: number;
-  /** Number of the node that it befalls. */
+  /** The index of the affected node. */
   readonly victim: number;
   /** A start that follows on the kill is in order: it reads what the other one wrote. */
   readonly endsWithRestart?: true;

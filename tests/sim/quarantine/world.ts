@@ -1,5 +1,5 @@
-// One member and what may befall it, over the run directory as it is: the reducer, the agent's block keeper and the
-// plugin's claims, all as they ship. Its agent can be killed before any change that it makes to files, notes or database.
+// One member under faults, with the real reducer, block keeper and plugin claims. Its agent can be killed before any
+// change that it makes to files, notes or database.
 import {
   type Checker,
   Cluster,
@@ -29,12 +29,12 @@ function neverKilled(): () => number {
   };
 }
 
-/** Whoever hears the alarm finds nothing open any more. */
+/** No block is still open when the alarm is raised. */
 const closedFirst: Checker = {
   invariant: 'closed first',
   says: 'what is in doubt is closed before the alarm that says so',
   alarm({ name, run, cluster }, { code, countsLive }) {
-    // Blocks of others that lie there close; this node's own go on serving.
+    // With orphaned allocations, only other members' blocks close. This node's own keep serving.
     if (countsLive !== true || code === 'strays') return undefined;
     const given = run.add(`probe of ${code}`, cluster.poolNames, cluster.nowMs);
     return given === undefined ? undefined : `${name} says ${code} and gives out an address`;
@@ -122,7 +122,7 @@ export class World {
     }
   }
 
-  /** Nobody hears the victim, and it hears nobody. */
+  /** Cuts all links of the victim, in both directions. */
   cutOff(): void {
     const { links, nodes } = this.cluster;
     for (const other of nodes) {
@@ -134,7 +134,7 @@ export class World {
     this.pass(10);
   }
 
-  /** All hear each other again. */
+  /** Restores all links. */
   mend(): void {
     this.survive(() => this.cluster.links.mendAll());
   }
@@ -157,7 +157,7 @@ export class World {
     this.survive(() => this.victim.take({ type: 'wanted', pool: 'default' }));
   }
 
-  /** Somebody empties its run directory. */
+  /** Empties the victim's run directory. */
   wipe(): void {
     this.run.wipe();
     this.victim.containers.isWiped = true;

@@ -1,6 +1,6 @@
-// Counts how often each kind of lie was told to honest members, all checkers looking on: `node -C hedgerow-source
-// tests/sim/report/lies.ts --each 100000`, and writes tests/sim/report/lies.json and its section of tests/sim/report/README.md. What is said may be wrong in every message
-// that a member can send. What it signs is well signed.
+// Counts the forged messages of each kind that honest members receive, with all checkers on. Any message that a member
+// can send may be false, but its signatures are valid. Writes tests/sim/report/lies.json and its section of
+// tests/sim/report/README.md. Run `node -C hedgerow-source tests/sim/report/lies.ts --each 100000`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -35,7 +35,7 @@ while (seeds === 0 || Math.min(...told.values()) < least) {
   record();
 }
 
-/** After each seed: this takes hours, and whoever ends it has what was counted until then. */
+/** Runs after each seed, because the whole run takes hours and may be interrupted. */
 function record(): void {
   const lies: Lies = {
     commit,

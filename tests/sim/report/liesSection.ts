@@ -1,4 +1,4 @@
-// What tests/sim/report/README.md says of lies.
+// The section of tests/sim/report/README.md about forged messages.
 import { table } from './table.ts';
 
 /** What `lies.ts` counted. */

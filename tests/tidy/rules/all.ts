@@ -12,7 +12,7 @@ import { ownSlices } from './slices.ts';
 import { noAny, noSilencing } from './types.ts';
 import { links, noRegistryHosts, numberedNotes } from './words.ts';
 
-/** All rules of the house that a program can check. */
+/** All structure rules that a program can check. */
 export const rules = {
   corePurity,
   docstrings,

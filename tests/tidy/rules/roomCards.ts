@@ -2,13 +2,13 @@ import { posix } from 'node:path';
 import { imports, isTest, type ProjectFile, packageSources, type Rule } from '../source.ts';
 import { houses } from './rooms.ts';
 
-/** Everybody knows these: cards do not name them. */
+/** Every module may use these, so headers do not list them. */
 const cellar = new Set(['contract', 'state']);
 
-/** What a card may say that is no room which others may call. */
+/** Names in a header that are not compared with the imports. */
 const others = new Set([...cellar, 'nobody']);
 
-/** A room's index begins with a card that says whom it calls. It is worth reading only while it is true. */
+/** The header of a module's index lists the modules that it calls. This rule keeps the list true. */
 export const roomCards: Rule = {
   says: "the header of a module's index.ts lists exactly the modules that it calls",
   check: (files) =>
@@ -21,13 +21,13 @@ function problemsIn(house: string, files: readonly ProjectFile[]): readonly stri
   return doors.flatMap((door) => {
     const room = roomOf(house, door.path);
     const [, card = ''] = /^ \* May call: (.*)\.$/m.exec(door.text) ?? [];
-    if (cellar.has(room) || card.startsWith('all rooms')) return [];
-    // "birth, shell, and the folders beside `agent/`" names two rooms.
+    if (cellar.has(room) || card.startsWith('all modules')) return [];
+    // "setup, runtime, and the folders beside `agent/`" names two modules.
     const [names = ''] = card.split(';');
     const named = names.split(', ').filter((name) => /^[a-z]+$/.test(name) && !others.has(name));
     const called = calledBy(room, house, inside);
     if (named.sort().join() === called.join()) return [];
-    return [`${door.path}:3: it calls ${called.join(', ') || 'no room'}: write "May call: ..."`];
+    return [`${door.path}:3: it calls ${called.join(', ') || 'no module'}: write "May call: ..."`];
   });
 }
 
@@ -35,7 +35,7 @@ function roomOf(house: string, path: string): string {
   return path.slice(house.length).split('/')[0] ?? '';
 }
 
-/** Other rooms of the house whose doors the files of a room import. */
+/** The sibling modules whose index this module imports. */
 function calledBy(room: string, house: string, inside: readonly ProjectFile[]): readonly string[] {
   const called = inside
     .filter(({ path }) => roomOf(house, path) === room && !isTest(path))

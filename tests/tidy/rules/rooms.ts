@@ -8,10 +8,10 @@ import {
   type Rule,
 } from '../source.ts';
 
-/** A house of rooms: a folder whose sub-folders import one way. Rooms on one floor do not know each other. */
+/** A folder whose modules form layers. Modules in the same layer do not import each other. */
 export interface House {
   readonly folder: string;
-  /** From the ground up. */
+  /** Lowest layer first. */
   readonly floors: readonly (readonly string[])[];
   /** Folders import each other's files directly, and need no index. */
   readonly isDirect?: boolean;
@@ -85,7 +85,7 @@ export const houses: readonly House[] = [
 /** Where the index is a public entry point, internal.ts lists what only other folders need. */
 const entryFiles = ['index.ts', 'internal.ts'];
 
-/** A room imports only from floors below its own. */
+/** A module imports only from lower layers. */
 export const roomOrder: Rule = {
   says: 'a module imports only from lower layers, and only through their index.ts',
   check: (files) => houses.flatMap((house) => checkHouse(house, files)),
@@ -107,15 +107,15 @@ function checkHouse(
     if (room === undefined || room === 'index.ts' || isTest(file.path)) return [];
     const floor = floorOf.get(room);
     if (floor === undefined)
-      return [`${file.path}:1: ${room} is on no floor of the house: name it`];
+      return [`${file.path}:1: ${room} is in no layer: add it to the list`];
     return imports(file).flatMap(({ from, node }) => {
       const target = posix.join(posix.dirname(file.path), from);
       const other = from.startsWith('.') ? roomIn(target) : undefined;
       if (other === undefined || other === room) return [];
       const isBelow = (floorOf.get(other) ?? floors.length) < floor;
-      if (!isBelow) return [problem(file, node.start, `${room} must not know ${other}`)];
+      if (!isBelow) return [problem(file, node.start, `${room} must not import ${other}`)];
       if (isDirect || entryFiles.includes(posix.basename(target))) return [];
-      return [problem(file, node.start, `come into ${other} by its door, ${other}/index.ts`)];
+      return [problem(file, node.start, `import ${other} only through ${other}/index.ts`)];
     });
   });
 }

@@ -10,7 +10,7 @@ import {
   type Rule,
 } from '../source.ts';
 
-/** Tests that may be skipped for good, with the reason. Each entry must still be needed. */
+/** Tests that may be skipped permanently, with the reason. Each entry must still be needed. */
 const ALLOWED: readonly { readonly path: string; readonly reason: string }[] = [];
 
 const TESTS = new Set(['it', 'test', 'describe', 'bench']);

@@ -5,7 +5,7 @@ const rooms = 'packages/core/src/cluster/';
 /** These create a slice at its first use, and return it writable. */
 const accessors = new Set<string | undefined>(['checkpointsOf', 'handoversOf']);
 
-/** A slice of the state is written by its room alone: nobody else makes it writable, or gives that away. */
+/** Only its own module writes a slice of the state. No other makes it writable, and none exports it so. */
 export const ownSlices: Rule = {
   says: 'each module of the reducer writes only its own slice of the state',
   check: (files) =>
@@ -13,12 +13,12 @@ export const ownSlices: Rule = {
       const room = file.path.startsWith(rooms) ? file.path.slice(rooms.length).split('/')[0] : '';
       return nodes(file).flatMap(({ node }) => {
         if (node.type === 'ExportSpecifier' && accessors.has(nameOf(child(node, 'exported'))))
-          return [problem(file, node.start, 'a writable slice does not leave its room')];
+          return [problem(file, node.start, 'a writable slice must stay in its module')];
         const isCall = node.type === 'CallExpression';
         if (!isCall || nameOf(child(node, 'callee')) !== 'sliceOf') return [];
         const slice = nameOf(children(node, 'arguments')[1]);
         if (slice === room) return [];
-        return [problem(file, node.start, `call a verb of ${slice}, which owns that slice`)];
+        return [problem(file, node.start, `call a function of ${slice}, which owns that slice`)];
       });
     }),
 };

@@ -1,6 +1,6 @@
 /**
  * Owns: routing inputs to modules, the order of a step, timers, and status reports.
- * May call: all rooms.
+ * May call: all modules.
  * Returns: the effects of a step.
  * Never: decide anything itself.
  */
