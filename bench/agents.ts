@@ -1,4 +1,4 @@
-// Real agents on loopback: how they come together, and what they use.
+// Forms clusters of real agents on loopback, and measures their start.
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentProcess } from '../tests/support/agentProcess.ts';
@@ -7,7 +7,7 @@ import { usageOf } from '../tests/support/processUsage.ts';
 import { createNode, type TestNode } from '../tests/support/testNode.ts';
 import { median, progress } from './page.ts';
 
-/** So many join at a time: more would only wait for the processors. */
+/** How many nodes join at a time. More would only wait for the CPUs. */
 export const atOnce = 4;
 
 /** An agent, and what it took from the start of its process until it gave addresses. */
@@ -35,7 +35,7 @@ export async function start(node: TestNode): Promise<Started> {
   throw new Error(`${node.place.name} gives no addresses:\n${log().slice(-3000)}`);
 }
 
-/** A cluster of so many; its founder comes first. */
+/** Forms a cluster of `count` agents. The first is the founder. */
 export async function form(
   cleanup: Cleanup,
   home: string,

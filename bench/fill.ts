@@ -12,7 +12,7 @@ export function openRun(base: string, allocated: number, room: number): RunDirec
   const count = Math.ceil((allocated + room) / 64) + 1;
   const blocks = times(count).map((at) => `10.244.${at >> 2}.${(at & 3) * 64}/26`);
   const pool = { name: 'default', prefix: '10.244.0.0/16', blockLength: 26, blocks };
-  // The bursts come round sooner than a rest ends.
+  // The bursts reuse addresses sooner than a cooldown would end.
   const run = makeRunDirectory([pool], { base, restMs: 0 });
   const wish = {
     pool: {

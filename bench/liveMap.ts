@@ -27,7 +27,7 @@ const { values } = parseArgs({
     write: { type: 'boolean', default: false },
   },
 });
-/** Closed and open, so many times. */
+/** Each round measures with the page closed, and then open. */
 const rounds = 5;
 /** A container starts and the one before it ends, so often. */
 const everyMs = 500;
@@ -36,7 +36,7 @@ const cleanup = createCleanup();
 const home = mkdtempSync(join(tmpdir(), 'hedgerow-page-'));
 let containers = 0;
 
-/** Share of one processor that the agent uses while containers come and go for so many seconds, in percent. */
+/** Returns the agent's share of one CPU, in percent, while containers start and stop. */
 async function shareOf(agent: AgentProcess, node: TestNode): Promise<number> {
   const [before, sinceMs] = [usageOf(agent.pid).cpuMs, performance.now()];
   const untilMs = sinceMs + Number(values.seconds) * 1000;

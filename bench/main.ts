@@ -10,7 +10,7 @@ interface Part {
   readonly flags?: readonly string[];
 }
 
-/** What one measures, and how long that takes on two idle processors. */
+/** What each benchmark measures, and how long it takes on two idle CPUs. */
 const parts: Readonly<Record<string, Part>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.2 and its peers: five minutes' },
   small: {

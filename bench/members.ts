@@ -18,9 +18,9 @@ import { idleCostOfAgents, idleWrites, settle } from './idle.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 import { founderTransport, joining } from './synthetic.ts';
 
-/** Agents that run. The founder does not: its reserve is given to those that are made up. */
+/** How many agents run. The founder does not, because its reserve is granted to the synthetic members. */
 const running = 4;
-/** So many more join while they run, one in so many milliseconds. */
+/** How many more members join while the agents run, and the time between two joins. */
 const [later, gapMs] = [100, 300];
 /** After three heartbeats, and within two more, the agents replace the stopped founder as their guardian. Until then they are not idle. */
 const settleSeconds = 330;
@@ -33,7 +33,7 @@ const { values } = parseArgs({
   },
 });
 
-/** The logs of so many members. */
+/** Creates the logs of `count` synthetic members. */
 function logsOf(founder: State, count: number): readonly Uint8Array[] {
   const { identity, storeId } = founder.store;
   const { network } = identity;
@@ -93,7 +93,7 @@ async function measure(count: number): Promise<string> {
       store.close();
     }
     const startAll = () => Promise.all(formed.slice(1).map(({ node }) => start(node)));
-    // The first start checks votes, as a node does when they come.
+    // The first start verifies the votes, as a node does when it receives them.
     await stop(await startAll());
     const all = await startAll();
     const pids = all.map(({ agent }) => agent.pid);

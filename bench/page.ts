@@ -17,7 +17,7 @@ export interface Section {
   write(): void;
 }
 
-/** Says what is being measured now, to whoever waits: tables come when they are whole. */
+/** Logs the current step, because tables are printed only when they are complete. */
 export function progress(text: string): void {
   process.stderr.write(`... ${process.uptime().toFixed(0)} s: ${text}\n`);
 }

@@ -11,7 +11,7 @@ const networks = {
   plain: 'Hedgerow, masquerade=false',
 };
 
-/** Wall clock, and processor time of all that podman waited for. Milliseconds. */
+/** Elapsed time, and the CPU time of all processes that podman waited for, in milliseconds. */
 interface Run {
   readonly wall: number;
   readonly cpu: number;

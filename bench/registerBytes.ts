@@ -65,7 +65,7 @@ function estateOf(
   };
 }
 
-/** Of an owner with so many open blocks that traded with so many members, both ways. */
+/** Measures an owner with `blocks` open blocks that has exchanged grants in both directions with `traded` members. */
 export function registerBytes(blocks: number, traded: number): RegisterBytes {
   const [owner, ...keepers] = Array.from({ length: 5 }, createKey);
   const [keeper] = keepers;

@@ -25,7 +25,7 @@ interface Holding {
   readonly body: RecordBody;
 }
 
-/** Honest grants: halves of what somebody holds until blocks are left, then whole blocks. */
+/** Generates valid grants: halves of a holding until only blocks are left, then whole blocks. */
 function historyOf(cidr: string, blockLength: number, count: number): History {
   const random = randomFrom(1);
   const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;

@@ -7,7 +7,7 @@ import { type Caller, subnet } from './caller.ts';
 /** An allocator under test. */
 export interface Allocator {
   readonly name: string;
-  /** A new network in which so many addresses are allocated. */
+  /** Creates a network that already has this number of allocated addresses. */
   network(allocated: number): Promise<Network>;
 }
 

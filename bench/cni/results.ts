@@ -46,7 +46,7 @@ export interface Outage {
 /** How much a run measures. */
 export interface Extent {
   readonly allocated: readonly number[];
-  /** The allocators take so many turns at each number of allocated addresses. */
+  /** How many turns the allocators take at each number of allocated addresses. */
   readonly turns: number;
   /** ADDs and DELs of one turn, and the time after which a turn begins no further ADD. */
   readonly callsPerTurn: number;

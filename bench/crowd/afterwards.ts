@@ -1,20 +1,20 @@
-// What a cluster that has formed costs, and how it gets over what happens: two tables, one line for each cluster.
+// The idle cost of a formed cluster, and its recovery from faults: two tables, with one row for each cluster.
 import { median, progress } from '../page.ts';
 import type { Crowd } from './crowd.ts';
 import { changeOne, forgetOne, loseMany, loseSilently, partition } from './troubles.ts';
 
-/** Heartbeats after which guardians are spread, and nothing more is said of how all came. */
+/** After this many heartbeats, guardians are spread and the joins cause no more traffic. */
 const settled = 30;
 
-/** So many are lost one after the other, at most. */
+/** The maximum number of nodes that fail one after the other. */
 const mostLost = 10;
 
-/** See the head of this file. */
+/** Measures the idle cost and the recovery times of formed clusters. */
 export class Afterwards {
   private readonly quiet: string[] = [];
   private readonly troubled: string[] = [];
 
-  /** Lets all of it happen to a cluster; a third of it is gone in the end. */
+  /** Runs all measurements on a cluster, which loses a third of its nodes in them. */
   add(crowd: Crowd): void {
     const count = crowd.cluster.nodes.length;
     crowd.pass(settled * crowd.pace.heartbeatMs);

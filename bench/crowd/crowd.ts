@@ -11,30 +11,30 @@ import {
 import { progress } from '../page.ts';
 import { Tally } from './tally.ts';
 
-/** How often a node gives a sign of life, and after how much silence others take over what it had in reserve. */
+/** The heartbeat interval, and the silence after which other members reclaim a node's reserve. */
 export type Pace = Pick<Tuning, 'heartbeatMs' | 'reclaimMs'>;
 
-/** Members that a token names: who made it, and some that can let newcomers in as well. */
+/** How many members a token names: its creator, and others that can admit joining nodes. */
 const tokenPlaces = 4;
 const pools = [
   { name: 'default', prefix: '10.0.0.0/12', blockLength: 26, subnet: 'pool' },
 ] as const;
 const patienceMs = 600_000;
 
-/** How the nodes of a crowd come. */
+/** How the nodes join. */
 export interface Coming {
   /** All start at once, or one after the other when this one has: then they share what they have, which takes far less memory and time. */
   readonly isOneByOne?: boolean;
-  /** Default: as of an agent that is told nothing else. */
+  /** Defaults to an agent's default timers. */
   readonly pace?: Pace;
   /** Overrides of the cluster's options. */
   readonly options?: ClusterOptions;
 }
 
-/** Between two that come one after the other. Milliseconds. */
+/** The time between two joins, if nodes join one by one. */
 const gapMs = 1_700;
 
-/** See the head of this file. */
+/** A large simulated cluster, with its traffic and the time of each node's first address. */
 export class Crowd {
   readonly tally: Tally;
   readonly cluster: Cluster;
@@ -42,7 +42,7 @@ export class Crowd {
   readonly pace: Pace;
   /** When each node could give its first address, virtual milliseconds. */
   readonly servedMs = new Map<SimNode, number>();
-  /** When those came that did not come at first. */
+  /** The join time of each node that was added after the start. */
   readonly cameMs = new Map<SimNode, number>();
 
   constructor(
@@ -82,7 +82,7 @@ export class Crowd {
     return this.cluster.nodes.filter(({ isUp }) => isUp);
   }
 
-  /** One more node comes, let in by the first one. */
+  /** Adds a node, which the first running node admits. */
   comes(): SimNode {
     const node = this.cluster.addNode(this.living[0]);
     this.cameMs.set(node, this.cluster.nowMs);
@@ -92,14 +92,14 @@ export class Crowd {
     return node;
   }
 
-  /** Lets so many milliseconds pass. Throws where a promise is broken. */
+  /** Advances virtual time. Throws if an invariant is violated. */
   pass(ms: number): void {
     this.cluster.runUntil(this.cluster.nowMs + ms);
     const { violation } = this.cluster;
     if (violation !== undefined) throw new Error(`${violation.invariant}: ${violation.message}`);
   }
 
-  /** Lets time pass until something is so, and returns how long that took; looks every `stepMs`. Undefined: it never was. */
+  /** Checks the condition every `stepMs` of virtual time. Returns the time until it held, or undefined on a timeout. */
   until(isSo: () => boolean, stepMs: number, mostMs: number = patienceMs): number | undefined {
     const { nowMs } = this.cluster;
     while (!isSo()) {

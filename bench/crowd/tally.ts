@@ -1,4 +1,4 @@
-// What simulated nodes send, counted by kind and weighed as agents would encode and squeeze it.
+// Counts the messages of simulated nodes by kind, with the size that they have once encoded and compressed.
 import { createHash } from 'node:crypto';
 import { encodeMessage } from '../../packages/core/src/codec/index.ts';
 import type { NetworkId } from '../../packages/core/src/crypto/index.ts';
@@ -30,7 +30,7 @@ export interface Weight {
   bytes: number;
 }
 
-/** See the head of this file. */
+/** Counts messages and bytes by kind. */
 export class Tally {
   /** Whether it counts: that takes time. */
   isOn = true;
@@ -123,7 +123,7 @@ export class Tally {
   }
 }
 
-/** Simulated members tell a short name of their store, and no place where they are dialled. */
+/** Simulated announcements have a short store id and no dial address. This makes them like those of real agents. */
 function asAgentsSay(entry: Place['entry'], store: string): Place['entry'] {
   if (entry.type !== 'member') return entry;
   const dial = entry.body.nodeAddresses.map((address) => `/ip4/${address}/tcp/4710`);
@@ -144,7 +144,7 @@ function hashOf(text: string): Buffer {
   return createHash('sha256').update(text).digest();
 }
 
-/** As long, and as much by chance, as the id of a member. */
+/** Returns a name that is as long and as random as a real member id. */
 function longNameOf(name: string): string {
   if (!shortName.test(name)) return name;
   const known = longNames.get(name) ?? `12D3KooW${hashOf(name).toString('base64url')}A`;

@@ -1,4 +1,4 @@
-// What one change costs a large cluster, and how long it takes to get over what happens to large clusters.
+// What one change costs a large cluster, and how long the cluster takes to recover from faults.
 import { prefixOf, sizeOf } from '../../packages/core/src/address/index.ts';
 import {
   allFaultEvents,
@@ -8,7 +8,7 @@ import {
 } from '../../packages/core/src/testing/index.ts';
 import type { Crowd } from './crowd.ts';
 
-/** One node says something new of itself: how long until everybody knows, in milliseconds, and what that cost each node. */
+/** One node announces a new name. Returns the milliseconds until all nodes know it, and the bytes per node. */
 export function changeOne(crowd: Crowd): { readonly ms: number; readonly bytes: number } {
   const { tally, living } = crowd;
   const author = pick(living, 0.4);
@@ -21,7 +21,7 @@ export function changeOne(crowd: Crowd): { readonly ms: number; readonly bytes: 
   author.take({ type: 'announce', body: { ...author.announcement(), name } });
   crowd.until(() => knows(author), 0.1, 1_000);
   const ms = crowd.until(() => living.every(knows), crowd.linkMs / 4, 60_000) ?? Number.NaN;
-  // Ids of what was new are told for some seconds.
+  // Gossip advertises the ids of new updates for some seconds.
   crowd.pass(5_000);
   tally.isOn = wasOn;
   let bytes = 0;
@@ -29,7 +29,7 @@ export function changeOne(crowd: Crowd): { readonly ms: number; readonly bytes: 
   return { ms, bytes: bytes / living.length };
 }
 
-/** A machine burns down, and somebody types `forget` on any other: until that has worked, milliseconds. */
+/** A machine dies, and an operator runs `forget` on another. Returns the milliseconds until that is done. */
 export function forgetOne(crowd: Crowd): number | undefined {
   const dead = pick(crowd.living, 0.7);
   bury(dead, 'die');
@@ -39,12 +39,12 @@ export function forgetOne(crowd: Crowd): number | undefined {
   return crowd.until(() => operator.forgotten.some(({ member }) => member === dead.member), 10);
 }
 
-/** Between two machines that burn down. Milliseconds. */
+/** The time between two machine failures. */
 const betweenMs = 5_000;
 
 /**
- * Some machines burn down, and nobody says so: until others have all that these had in reserve, milliseconds. Each register
- * keeps a quorum of its guardians; where one has lost it, an operator must say what becomes of it.
+ * Some machines die and are not forgotten. Returns the milliseconds until their reserve is reclaimed. Each register
+ * keeps a quorum of its guardians, because a lost quorum would need an operator.
  */
 export function loseSilently(crowd: Crowd, count: number): number | undefined {
   const { cluster } = crowd;
@@ -64,14 +64,14 @@ export function loseSilently(crowd: Crowd, count: number): number | undefined {
   return crowd.until(isBack, 5_000, 6 * crowd.pace.reclaimMs);
 }
 
-/** Addresses in blocks that containers of this node may use, or that rest there: nobody takes those over. */
+/** Counts the node's addresses in blocks that are open or in hold-down. Those are never reclaimed. */
 function inUse({ disk }: SimNode): bigint {
   const { holdings } = disk.register.estate;
   const used = holdings.filter(({ use }) => use !== 'reserve');
   return used.reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
 }
 
-/** Two halves do not hear each other for five minutes, while both change: until all are equal after that, milliseconds. */
+/** Partitions two halves for five minutes, while both change. Returns the milliseconds that they need to converge. */
 export function partition(crowd: Crowd): number | undefined {
   const { living } = crowd;
   const { links } = crowd.cluster;
@@ -85,7 +85,7 @@ export function partition(crowd: Crowd): number | undefined {
   return crowd.until(() => crowd.areEqual(), 50);
 }
 
-/** What is left of a cluster that loses so many nodes at once. */
+/** The state of the survivors after many nodes have failed at once. */
 export interface Remains {
   readonly isOnePiece: boolean;
   /** Share of the living that gave a container an address within five seconds. */

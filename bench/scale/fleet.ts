@@ -20,7 +20,7 @@ export const largestWave = 8;
 export const membersPerSponsor = 12;
 /** The agents' files are in memory, because real hosts do not wait for each other's disk. */
 export const filesRoot = '/dev/shm';
-/** So many `join` commands, departures or allocations run at a time. */
+/** How many `join` commands, departures or allocations run at a time. */
 const atOnce = 8;
 const retryPauseMs = 3000;
 const pool = 'default=10.0.0.0/14,block=28,rest=1s';

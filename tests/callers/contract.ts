@@ -1,5 +1,5 @@
-// What must hold whoever calls the plugin: containers get addresses of ours that work, and give them back,
-// with the agent or without it.
+// What must hold for every caller of the plugin: containers get working addresses from Hedgerow and release them, with
+// or without the agent.
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { letPass } from '../support/timePasses.ts';
 import { until } from '../support/until.ts';
 import { createSetting, type Held, heldBy, needed, type Setting } from './setting.ts';
 
-/** A container runtime, or whoever else starts containers and calls CNI plugins for them. */
+/** A container runtime, or another program that starts containers and calls CNI plugins for them. */
 export interface Caller {
   /** Starts a container of the setting's file system that does nothing, on the caller's network. */
   start(name: string): Promise<void>;
@@ -127,7 +127,7 @@ function addressOf({ address }: Held): string {
   return address;
 }
 
-/** Each reaches every address of the other; a first packet may be lost while neighbours are looked for. */
+/** Expects each container to reach every address of the other. Neighbour discovery may lose the first packet. */
 async function expectTalk(caller: Caller, one: string, two: string): Promise<void> {
   for (const [from, to] of [
     [one, two],
@@ -144,7 +144,7 @@ async function expectTalk(caller: Caller, one: string, two: string): Promise<voi
   }
 }
 
-/** Addresses on eth0 of all of them, in order, without those that the kernel made up. */
+/** Returns the sorted addresses on eth0 of these containers, without those that the kernel generated. */
 async function addressesIn(
   caller: Caller,
   ...names: readonly string[]

@@ -7,7 +7,7 @@ const packages = [
   ...['iproute2', 'iputils-ping', 'busybox-static', 'libstdc++6', 'mount', 'procps'],
 ];
 
-/** What it needs, beside somebody who asks for it. */
+/** The prerequisites of these tests, which run only on request. */
 export const debian13 = {
   asked: 'DEBIAN_13',
   root: true,

@@ -32,7 +32,7 @@ interface Endpoint {
   readonly IPv6Address: string;
 }
 
-/** What containers have by Docker's word, in order. `name`: that one only. */
+/** Returns the sorted addresses that Docker reports for its containers, or only for the container `name`. */
 export async function inDocker(
   { ask }: DockerHost,
   network = 'pods',
@@ -57,7 +57,7 @@ export async function heldOn({ agent }: DockerHost, pool = 'default'): Promise<r
     .sort();
 }
 
-/** A first packet may be lost while neighbours are looked for. */
+/** Retries the ping, because neighbour discovery may lose the first packet. */
 export async function untilReached(
   { docker }: DockerHost,
   name: string,
@@ -85,7 +85,7 @@ export async function claim(
   return addressOf(answer);
 }
 
-/** Resolves once the driver has looked twice at all that is held, and freed an address that no container of Docker has. */
+/** Resolves once the driver has scanned all allocations twice, and released one that no Docker container has. */
 export async function untilLooked(made: DockerHost): Promise<void> {
   const nobodys = await claim(made, 'nobody', { network: 'docker' });
   await until('the driver has looked', async () => !(await heldOn(made)).includes(nobodys));

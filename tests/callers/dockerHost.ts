@@ -30,7 +30,7 @@ export const packages: readonly string[] = [
   ...['podman', 'netavark', 'containernetworking-plugins'],
 ];
 
-/** See the head of this file. */
+/** A host with its own agent, driver and dockerd. */
 export interface DockerHost {
   readonly host: PrivateHost;
   readonly node: TestNode;
@@ -45,9 +45,9 @@ export interface DockerHost {
   startDriver(...args: readonly string[]): void;
   /** Resolves once it answers. */
   startDockerd(...args: readonly string[]): Promise<void>;
-  /** Runs a script as somebody would type it; rejects when it fails. */
+  /** Runs a shell script. Rejects if it fails. */
   type(script: string): Promise<Ran>;
-  /** Runs `docker`, whatever comes of it. */
+  /** Runs `docker`, and resolves whatever its exit code. */
   docker(...args: readonly string[]): Promise<Ran>;
   /** Asks dockerd itself, which costs no program; rejects when it refuses. */
   ask<T>(method: 'GET' | 'POST' | 'DELETE', path: string, body?: object): Promise<T>;
@@ -78,7 +78,7 @@ case $all in
 esac
 `;
 
-/** What lets dockerd run where there are no cgroups and no file system of its own, and no network that nobody asked for. */
+/** Configures dockerd to run without cgroups, a file system of its own or a default bridge. */
 function surroundings(runtime: string): string {
   return JSON.stringify({
     bridge: 'none',
@@ -90,8 +90,8 @@ function surroundings(runtime: string): string {
 }
 
 /**
- * Makes so many, members of one cluster with the pools of the page. Each has an image `busybox`. Those whose numbers, from 1 on, are in
- * `newer` run that suite of Debian, and the others this machine's Docker.
+ * Creates `count` hosts that form one cluster with the pools of the page. Each has an image `busybox`. Those whose
+ * numbers, from 1 on, are in `newer` run that suite of Debian, and the others this machine's Docker.
  */
 export async function createDockerHosts(
   cleanup: Cleanup,

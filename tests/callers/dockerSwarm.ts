@@ -23,7 +23,7 @@ export async function startService(nodes: readonly [DockerHost, ...DockerHost[]]
   await nodes[0].type(page.after('Then on a manager:'));
 }
 
-/** The same with Docker's own allocator, few replicas, and a link of their own, where they are in nobody's way. */
+/** Starts the same service with Docker's own allocator and few replicas, on a separate link to avoid conflicts. */
 export async function startControl(nodes: readonly [DockerHost, ...DockerHost[]]): Promise<void> {
   const network =
     'ip link add own0 type bridge && ip link set own0 up\n' +

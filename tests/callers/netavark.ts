@@ -27,7 +27,7 @@ export const typed: Json = {
   options: { pools: 'default+default6' },
 };
 
-/** What it says of a container: the name, what its user wished, ports. */
+/** Returns netavark's request for a container: its name, its user's options and its ports. */
 export function connect(
   name: string,
   wish: Json = { interface_name: 'eth0' },

@@ -23,7 +23,7 @@ export interface Machine {
   readonly name: string;
   readonly host: PrivateHost;
   readonly node: TestNode;
-  /** Runs a script with `hedgerow` on the path, whatever comes of it. */
+  /** Runs a script with `hedgerow` on the path, and resolves whatever its exit code. */
   type(script: string): Promise<Ran>;
   /** Starts a script in the same way. `kill` sends SIGKILL to the program that it ends with `exec`. */
   begin(script: string): { readonly ended: Promise<unknown>; kill(): void };

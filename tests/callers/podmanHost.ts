@@ -17,21 +17,23 @@ import { type Held, layRootfs } from './setting.ts';
 /** docs/reference/podman.md. */
 export const page: Page = openPage('reference/podman.md');
 
-/** See the head of this file. */
+/** A Debian 13 host with Podman 5 and an agent. */
 export interface PodmanHost {
   readonly host: PrivateHost;
   readonly node: TestNode;
   /** Runs, or ran last. */
   agent: AgentProcess;
-  /** Runs a script as somebody would type it; rejects when it fails. */
+  /** Runs a shell script. Rejects if it fails. */
   type(script: string): Promise<Ran>;
-  /** Runs `podman`, whatever comes of it. */
+  /** Runs `podman`, and resolves whatever its exit code. */
   podman(...args: readonly string[]): Promise<Ran>;
   /** What is held there; its agent must run. */
   held(): Promise<readonly Held[]>;
 }
 
-/** Makes so many, members of one cluster with the pools of the page, with the driver and an image `busybox`. */
+/**
+ * Creates `count` hosts that form one cluster with the pools of the page. Each has the driver and an image `busybox`.
+ */
 export async function createPodmanHosts(
   cleanup: Cleanup,
   count: number,

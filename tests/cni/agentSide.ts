@@ -25,7 +25,7 @@ export interface AgentSide {
   readonly root: string;
   /** Of this boot. */
   readonly place: RunPlace;
-  /** What the agent told since the last time it was asked. */
+  /** Returns the events that the agent has emitted since the last call. */
   told(): Promise<readonly string[]>;
   /** Starts it on a boot, without blocks. */
   start(boot?: string): void;

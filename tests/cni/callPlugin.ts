@@ -107,7 +107,7 @@ export function interrupter(
   return ['strace', '-qq', '-o', log, '-e', `trace=${name}`, '-e', inject];
 }
 
-/** The process that strace runs, once its log says that it stands still; undefined when it ended without. */
+/** Resolves to the id of the traced process once strace logs that it has stopped, or to undefined if it exits first. */
 export async function stoppedBelow(child: ChildProcess, log: string): Promise<number | undefined> {
   while (child.exitCode === null && child.signalCode === null) {
     if (read(log).includes('--- stopped by SIGSTOP ---'))

@@ -1,6 +1,5 @@
-// Everything that can come between: each verb killed or stopped at each of its file operations, and each other
-// verb, a withdrawal or a sweep run then. What is counted must be zero: an address of two, one freed that
-// somebody was answered, one left over after a DEL of all.
+// Kills or stops each verb at each of its file operations, and then runs each other verb, a withdrawal or a sweep. No
+// address may have two owners, be released while its container lives, or remain after a DEL of all containers.
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -48,7 +47,7 @@ const others: readonly NodeEvent[] = [
   'withdraw',
 ];
 
-/** Whatever may come by after a call was killed. */
+/** The events that may follow a killed call. */
 const repairs: readonly (readonly NodeEvent[])[] = [
   ['DEL a'],
   ['ADD a'],
@@ -60,11 +59,11 @@ const repairs: readonly (readonly NodeEvent[])[] = [
 /** The code of an ADD that is refused because a former one has its addresses. */
 const alreadyAdded = 105;
 
-/** One way to come between. */
+/** One way to interrupt a call. */
 export interface Case extends Scene {
   readonly signal: 'SIGKILL' | 'SIGSTOP';
   readonly operation: Operation;
-  /** What is done while it stands still, or after it was killed. */
+  /** The events that run while the call is stopped, or after it was killed. */
   readonly followers: readonly NodeEvent[];
 }
 
@@ -164,8 +163,8 @@ async function freeze(
 }
 
 /**
- * Whose calls the specification forbids to run at once: an ADD of what is being added, deleted or collected
- * may lose its answer to the other. Nobody else may. Of what was added before, both ADDs are refused.
+ * Returns the containers whose calls the specification forbids to run at once. Only an ADD of a container that is being
+ * added, deleted or collected may lose its addresses. If the container was added before, both ADDs are refused.
  */
 function quarrel(event: NodeEvent, other: NodeEvent, node: Node): readonly string[] {
   const [verb = '', id = ''] = event.split(' ');
@@ -177,7 +176,7 @@ function quarrel(event: NodeEvent, other: NodeEvent, node: Node): readonly strin
   return isSame || isCollected ? [otherId] : [];
 }
 
-/** Calls that nothing disturbs succeed: what stands still stops nobody. */
+/** An undisturbed call must succeed, because a stopped call blocks no other. */
 function callAlone(node: Node, event: NodeEvent): readonly string[] {
   const [verb = '', id = ''] = event.split(' ');
   const isLive = node.oracle.live().has(id);
@@ -185,7 +184,7 @@ function callAlone(node: Node, event: NodeEvent): readonly string[] {
   const mayFail = node.oracle.isContested(id);
   const ran = node.call(event);
   if (ran === undefined || mayFail || (ran.status === 0) !== mustFail) return [];
-  // One that was killed after it had all is as good as answered: nobody can tell.
+  // An ADD that was killed after it had all its addresses is indistinguishable from one that answered.
   if (verb === 'ADD' && ran.answer?.['code'] === alreadyAdded && node.hasAll(id)) return [];
   return [`${event} ended with ${ran.status}`];
 }

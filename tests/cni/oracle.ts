@@ -1,4 +1,4 @@
-// Knows nothing but what was asked of a node and answered, and says what is wrong with what lies there.
+// Finds violations in a node's run directory, knowing only the requests to the node and their answers.
 
 import { nodeFiles } from '@hedgerow/cni';
 import { formatAddress } from '@hedgerow/core/address';

@@ -1,4 +1,4 @@
-// Run directories with one small pool that a test may spoil, and calls that say in short what came of them.
+// Disposable run directories with one small pool, and plugin calls that return a short outcome.
 
 import { spawnSync } from 'node:child_process';
 import { plugin } from './callPlugin.ts';
@@ -44,7 +44,7 @@ const goodEnv = {
   CNI_NETNS: '/x',
 };
 
-/** What a call said. `words` are message and details. */
+/** The outcome of a call. `words` has the message and the details. */
 export interface Said {
   readonly status: number | null;
   readonly code: unknown;

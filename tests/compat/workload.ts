@@ -37,7 +37,7 @@ export class Workload {
     return container;
   }
 
-  /** Waits until so many more containers run on the node. */
+  /** Waits until `count` more containers run on the node. */
   async start(node: TestNode, count: number): Promise<readonly Container[]> {
     const started: Container[] = [];
     while (started.length < count) {
@@ -73,7 +73,7 @@ export class Workload {
     }
   }
 
-  /** Waits until so many addresses are live on the nodes together. */
+  /** Waits until `count` addresses are live on the nodes together. */
   async fill(nodes: readonly TestNode[], count: number): Promise<void> {
     await until(`${count} addresses are live`, async () => {
       await Promise.all(nodes.map((node) => this.#exhaust(node)));

@@ -1,4 +1,4 @@
-// One process of the plugin: exactly these variables, this standard input, and what came of it.
+// Runs the plugin once, with exactly the given variables and standard input, and returns the outcome.
 
 import { spawn } from 'node:child_process';
 import { isObject, type JsonObject } from './json.ts';

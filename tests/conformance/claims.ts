@@ -50,7 +50,7 @@ export interface Claims {
 /** Dual stack with few addresses (2 to 16), where the first family has more than the second. */
 interface DualFewClaims {
   readonly ipam: JsonObject;
-  /** How many attachments get a pair: so many addresses has the second family. */
+  /** How many attachments get a pair, which is the number of addresses of the second family. */
   readonly pairs: number;
   /** Gives the same addresses of the first family, and none of the second. */
   readonly alone: JsonObject;

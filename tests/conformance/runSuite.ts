@@ -8,7 +8,7 @@ import { isObject } from './json.ts';
 import type { Rule, RuleGroup } from './rule.ts';
 import { openEnvironment, type Subject } from './subject.ts';
 
-/** What came of a rule. */
+/** The outcome of a rule. */
 export type Outcome =
   | { readonly kind: 'kept' }
   | { readonly kind: 'broken'; readonly reason: string }
@@ -24,7 +24,7 @@ export interface Report {
 /** Versions whose results have the shape that the rules know. 0.1.0 and 0.2.0 have another. */
 const testedVersions: readonly string[] = ['0.3.0', '0.3.1', '0.4.0', '1.0.0', '1.1.0'];
 
-/** Runs the rules one after the other. `onOutcome` hears of each. */
+/** Runs the rules one after the other, and calls `onOutcome` after each. */
 export async function runSuite(
   subject: Subject,
   groups: readonly RuleGroup[],

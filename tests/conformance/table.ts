@@ -3,7 +3,7 @@
 import type { RuleGroup } from './rule.ts';
 import type { Outcome, Report } from './runSuite.ts';
 
-/** All rules with what came of them, by group, and the counts at the end. */
+/** Formats all rules with their outcomes, by group, and the counts at the end. */
 export function formatTable({ subject, outcomes }: Report, groups: readonly RuleGroup[]): string {
   const lines = groups.flatMap(({ title, rules }) => {
     const chosen = rules.filter(({ id }) => outcomes.has(id));

@@ -1,4 +1,4 @@
-// What agents say of their own registers, for tests of those who keep them.
+// Reads what agents report of their own registers, for tests of guardians.
 import type { AgentStatus } from '../support/agentProcess.ts';
 import { type HostNode, type Piece, piecesOf } from '../support/hostCluster.ts';
 

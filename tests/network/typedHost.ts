@@ -1,4 +1,4 @@
-// A host on which somebody sits and types what the pages say: programs find the paths that they are built with.
+// A host that runs the commands of the docs as a user would. Programs find their default paths there.
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
@@ -10,10 +10,10 @@ import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import type { Ran } from '../support/run.ts';
 
 const checkout = fileURLToPath(new URL('../..', import.meta.url));
-/** As the README has it: `dist/bin` is on the PATH of whoever sits in the checkout. */
+/** Runs a line in the checkout with `dist/bin` on the PATH, as the README advises. */
 const SHELL = 'cd "$0" && PATH="$PWD/dist/bin:$PATH" && eval "$1"';
 
-/** See the head of this file. */
+/** A host that runs shell commands. */
 export interface TypedHost {
   readonly name: string;
   readonly host: PrivateHost;
@@ -67,7 +67,7 @@ export function pageLine(page: string, start: string): string {
   return found.replace(/\s+#.*$/, '');
 }
 
-/** True when the page shows this line of output, whoever it is about there and whatever was counted. */
+/** True if the page shows this line of output, ignoring node names and numbers. */
 export function shows(page: string, line: string): boolean {
   const plain = (text: string): string =>
     text
@@ -77,7 +77,7 @@ export function shows(page: string, line: string): boolean {
   return plain(readFileSync(join(checkout, page), 'utf8')).includes(plain(line.trim()));
 }
 
-/** What commands print last: a token, or what came of them. */
+/** Returns the last line of a command's output: a token, or its outcome. */
 export function lastLine(text: string): string {
   return text.trim().split('\n').at(-1) ?? '';
 }

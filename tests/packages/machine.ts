@@ -12,7 +12,7 @@ import { until } from '../support/until.ts';
 /** What does the work of programs that the machine lacks, by their names: gets the whole line. */
 export type Substitutes = Readonly<Record<string, (line: string) => Promise<Ran>>>;
 
-/** See the head of this file. */
+/** A machine with its own root file system and network namespace. */
 export interface Machine {
   readonly root: string;
   /** Prepended to a command: runs it there. */

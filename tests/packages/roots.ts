@@ -27,7 +27,7 @@ export async function layBare(root: string, target: Target, made: Made): Promise
   };
 }
 
-/** What apt has dpkg do. What is installed there nobody has written down, so nothing can be depended on. */
+/** Runs dpkg as apt would. It ignores dependencies, because the root has no record of installed packages. */
 function dpkg(root: string, line: string, archive: string): Promise<Ran> {
   const database = join(root, 'var/lib/dpkg');
   for (const folder of ['info', 'updates', 'triggers'])
@@ -56,7 +56,7 @@ export async function layDebian(
 ): Promise<Substitutes> {
   await mustRun('cp', ['-a', await bootstrappedDebian(), root]);
   cpSync(debian, join(root, basename(debian)));
-  // The machine has no way out, and nobody who could be asked.
+  // The machine has no internet access, and no user to answer prompts.
   const settings = 'APT::Install-Recommends "false";\nAPT::Get::Assume-Yes "true";\n';
   writeFileSync(join(root, 'etc/apt/apt.conf.d/test'), settings);
   return {};

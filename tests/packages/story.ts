@@ -33,7 +33,7 @@ export async function install(debian: Machine, other: Machine): Promise<void> {
   expect(new Set(added.map(addressOf)).size).toBe(2);
 }
 
-/** The package is installed over itself, and then removed for good: the member has left, its state is still there. */
+/** Reinstalls the package, and then purges it. Afterwards the member has left, and its state remains. */
 export async function upgradeAndRemove(debian: Machine): Promise<void> {
   const options = join(debian.root, 'etc/hedgerow/config.yaml');
   writeFileSync(options, `${readFileSync(options, 'utf8')}name: alder\n`);

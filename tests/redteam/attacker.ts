@@ -1,6 +1,6 @@
-// An attacker as a process of its own, so that what it costs is not counted as the cluster's. Started as
-// `node attacker.ts NAME,NAME SECONDS ORDER`: one after the other, for so many seconds each, the order as JSON. Prints how
-// many blows each struck, as JSON.
+// An attacker in its own process, so that its cost does not count as the cluster's. Started as `node attacker.ts
+// NAME,NAME SECONDS ORDER`, where ORDER is its configuration as JSON. It runs each attack for SECONDS, and prints the
+// number of attempts of each as JSON.
 
 import { attacks } from './attacks/all.ts';
 
@@ -11,7 +11,7 @@ for (const name of names.split(',')) {
   if (attack === undefined) throw new Error(`there are ${Object.keys(attacks).join(', ')}`);
   const strikes = await attack(JSON.parse(order));
   let count = 0;
-  // On a busy machine the time may be over before the first blow: then there is twice as much.
+  // On a busy machine the time may end before the first attempt. It is then doubled.
   for (let round = 0; count === 0 && round < 7; round += 1)
     count = await strikes(AbortSignal.timeout(Number(seconds) * 1000 * 2 ** round));
   struck[name] = count;

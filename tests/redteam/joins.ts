@@ -1,4 +1,4 @@
-// Newcomers while somebody floods the port from another address.
+// Nodes join while an attacker floods the port from another address.
 
 import type { Cleanup } from '../support/cleanup.ts';
 import { createNode } from '../support/testNode.ts';
@@ -18,7 +18,7 @@ async function flooded<T>(cleanup: Cleanup, stand: Stand, work: () => Promise<T>
   return done;
 }
 
-/** How many attempts so many newcomers need together until each is connected. */
+/** Counts the attempts that the joining nodes need in total, until each is connected. */
 export function countAttempts(cleanup: Cleanup, stand: Stand, newcomers: number): Promise<number> {
   return flooded(cleanup, stand, async () => {
     let attempts = 0;

@@ -13,7 +13,7 @@ const turnMs = 1000;
 /** The median ADD of two adjacent turns, in milliseconds. */
 export type Latency = readonly [baseline: number, attacked: number];
 
-/** Measures so many pairs of turns, and resolves to the pair with the median ratio. */
+/** Measures `count` pairs of turns, and resolves to the pair with the median ratio. */
 export async function latencyUnder(
   cleanup: Cleanup,
   stand: Stand,

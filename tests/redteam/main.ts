@@ -35,7 +35,7 @@ if (!/^[1-9]\d*$/.test(asked) || unknown.length > 0) {
 const seconds = Number(asked);
 const page = new URL('README.md', import.meta.url);
 const rows: Row[] = [];
-/** While the agents of one attack calm down, which costs them nothing, the next ones are attacked. */
+/** The next attack starts while the agents of the last one recover, which costs them no CPU time. */
 const calming: Promise<void>[] = [];
 for (const [who, name] of chosen.length > 0 ? chosen : trials) {
   const cleanup = createCleanup();

@@ -1,4 +1,4 @@
-// What the long form measured, as the table of tests/redteam/README.md, and what it holds against it.
+// Formats the measurements as the table of tests/redteam/README.md, and checks them against the bounds.
 
 import type { Latency } from './latency.ts';
 import type { Outcome } from './trial.ts';
@@ -16,14 +16,14 @@ The other columns come from one unbroken attack. A _stranger_ has no secret, a _
 pre-shared key, and a _member_ was admitted. _Recovery_ is the time until no agent used more than 1.1 times its earlier memory. _Changed_
 is what differed in the agents' databases afterwards: nothing, entries of the replicated set and what follows from them, or open blocks.`;
 
-/** An attack, alone, beside what the agents used before anybody attacked. */
+/** The outcome of one attack, beside the agents' usage before it. */
 export interface Row extends Outcome {
   readonly who: string;
   readonly seconds: number;
   /** Absent if it was not measured. */
   readonly addMs?: Latency;
   readonly idleMb: number;
-  /** Seconds after the attack until memory was as before, or as long as anybody waited. */
+  /** Seconds after the attack until memory was as before, or until the wait timed out. */
   readonly calmS: number;
 }
 

@@ -1,4 +1,4 @@
-// Tokens that are good no more, by what a sponsor says of them.
+// Tokens that a sponsor rejects, by the code of its refusal.
 
 import { must } from '@hedgerow/core';
 import { createKey } from '../../packages/node-agent/src/identity/keys/index.ts';

@@ -1,4 +1,4 @@
-// Three real agents that are attacked, and what is looked at meanwhile.
+// Three real agents that are attacked, and the measurements taken on them.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -26,7 +26,7 @@ export interface Stand {
   readonly nodes: readonly TestNode[];
   readonly agents: readonly AgentProcess[];
   readonly order: Order;
-  /** What they used before anybody attacked. */
+  /** Their usage before any attack. */
   readonly idle: Use;
 }
 
@@ -104,7 +104,7 @@ export async function openIn({ agents }: Pick<Stand, 'agents'>): Promise<string>
   return JSON.stringify(open.map((each) => each.map(({ prefix, version }) => [prefix, version])));
 }
 
-/** Resolves when all are ready, hear each other, know the same members and have the same map. */
+/** Resolves when all agents are ready and connected, know the same members and have the same map. */
 export async function agreed(stand: Pick<Stand, 'agents'>): Promise<void> {
   const { agents } = stand;
   await until('the agents agree', async () => {

@@ -10,7 +10,7 @@ import type { Order } from './attacks/attack.ts';
 
 /** An attack under way. */
 export interface Attacking {
-  /** Blows by name, once it is over. Rejects when the attacker itself failed. */
+  /** The number of attempts of each attack, at the end. Rejects if the attacker itself failed. */
   readonly struck: Promise<Readonly<Record<string, number>>>;
   stop(): void;
 }
@@ -27,7 +27,7 @@ export function startNeighbour(cleanup: Cleanup): () => void {
   return stop;
 }
 
-/** Attacks by these names one after the other, for so many seconds each. */
+/** Runs the named attacks one after the other, for `seconds` each. */
 export function startAttack(
   cleanup: Cleanup,
   names: readonly string[],
@@ -40,7 +40,7 @@ export function startAttack(
     env: { ...process.env, ...compileCache },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
-  // It stands for another machine: its own work must not take the processor from those that it attacks.
+  // The attacker stands for another machine, so it must not take CPU time from the agents.
   if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   const stop = (): void => void child.kill('SIGKILL');
   cleanup.add(`attacker ${names.join()}`, stop);
@@ -65,7 +65,7 @@ export function startAttack(
 
 /** An attacker that waits for its turns. */
 export interface Turns {
-  /** Attacks for so many milliseconds, and resolves to the number of attempts. Rejects if the attacker ends. */
+  /** Attacks for `ms`, and resolves to the number of attempts. Rejects if the attacker ends. */
   strike(ms: number): Promise<number>;
   stop(): void;
 }

@@ -1,4 +1,4 @@
-// What the database of a running agent says, so that a test can tell whether anybody changed it.
+// Reads the database of a running agent, so that a test can detect changes.
 
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -36,7 +36,7 @@ function isPreviousAddress({ name }: Record<string, unknown>): boolean {
   return typeof name === 'string' && name.startsWith('previous ');
 }
 
-/** An owner looks into its own register now and then, which raises what its guardians promised it: that is no change. */
+/** Ignores promises to the owner, whose periodic reads of its register raise the promised ballot. */
 function textOf({ sum, ...row }: Record<string, unknown>): string {
   const { owner, value } = row;
   if (typeof owner !== 'string' || typeof value !== 'string')

@@ -16,7 +16,7 @@ export interface Outcome {
   readonly logBytes: number;
   /** What is not as it was: the blocks that are open for containers, or anything else in a database. */
   readonly changed: 'nothing' | 'entries' | 'blocks';
-  /** Processor time of the agent that used most, in a second of the attack. */
+  /** The highest CPU time of any agent, per second of the attack. */
   readonly cpuMs: number;
 }
 
@@ -24,13 +24,13 @@ export interface Outcome {
 export interface Assault {
   readonly names: readonly string[];
   readonly seconds: number;
-  /** Who attacks, where somebody let it in. */
+  /** The attacker's identity, if it is a member. */
   readonly identity?: Identity;
   /** The pause between rounds of ADDs. Without one, a busy machine leaves almost no CPU time to the attacker. */
   readonly pauseMs?: number;
 }
 
-/** Attacks for so many seconds, then waits until the agents agree and hold no more connections than before. */
+/** Attacks for `seconds`, then waits until the agents agree and hold no more connections than before. */
 export async function tryAttack(
   cleanup: Cleanup,
   stand: Stand,
@@ -48,7 +48,7 @@ export async function tryAttack(
   const over = struck.finally(() => {
     isOver = true;
   });
-  // Whoever waits for it hears of a failure below.
+  // The `await` below reports a failure.
   over.catch(() => {});
   let mostMb = 0;
   const look = (): void => {

@@ -89,7 +89,7 @@ function isRepeatedRename({ rows }: Table, { newName = '', renameId }: Change): 
   return renameId !== undefined && rows.get(newName)?.renameId === renameId;
 }
 
-/** Judges the refusals that concern names and revisions, and accepts all others. */
+/** Checks the refusals that concern names and revisions, and accepts all others. */
 function isJustified(table: Table, call: AnsweredChange): boolean {
   const { name, newName = name, ifRevision, refusal } = call;
   const row = table.rows.get(name);

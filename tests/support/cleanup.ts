@@ -1,5 +1,4 @@
-// Whatever a test or the demo makes outside its own memory is taken away again, last made first, also when
-// something fails or somebody presses Ctrl-C.
+// Removes the resources that a test or the demo has created, in reverse order, also after a failure or Ctrl-C.
 
 /** Things to undo. */
 export interface Cleanup {

@@ -65,7 +65,7 @@ export async function callCni(call: CniCall): Promise<CniAnswer> {
   }
 }
 
-/** The first address of a successful ADD, without its prefix length. Throws what the plugin said otherwise. */
+/** Returns the first address of a successful ADD, without its prefix length. Otherwise throws the plugin's error. */
 export function addressOf({ ok, answer, stderr }: CniAnswer): string {
   const address = answer?.ips?.[0]?.address.split('/')[0];
   if (ok && address !== undefined) return address;

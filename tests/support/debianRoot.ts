@@ -65,7 +65,7 @@ function emptyFolder(path: string): string {
   return path;
 }
 
-/** What the scripts of packages would have done, as far as anybody here needs it. */
+/** Does the work of the packages' install scripts, as far as the tests need it. */
 function configure(root: string): void {
   writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0:root:/root:/bin/sh\n');
   writeFileSync(join(root, 'etc/group'), 'root:x:0:\n');

@@ -1,4 +1,4 @@
-// Ports of loopback that nobody listens on, nor will before we do.
+// Finds loopback ports that are free, and stay free until the test uses them.
 
 import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
@@ -17,8 +17,8 @@ export async function freePort(): Promise<number> {
 }
 
 /**
- * Between a look at a port and its use minutes can pass, and tests that run beside this one look too. So we hold
- * the UDP port of the same number, which nobody needs, and which the system takes back when the process ends.
+ * Minutes can pass between the check of a port and its use, and parallel tests search too. The unused UDP port of the
+ * same number therefore serves as a lock, which the kernel releases when the process ends.
  */
 function reserve(port: number): Promise<boolean> {
   return new Promise((resolve) => {

@@ -1,5 +1,5 @@
-// A cluster whose members are hosts of their own: each agent runs in a network namespace, all on one link. Times
-// are short, so that deaths, rests and restarts can be watched.
+// A cluster whose agents each run in a network namespace, all on one link. Timers are short, so that tests can observe
+// deaths, hold-downs and restarts.
 
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -121,8 +121,8 @@ function mapLines({ pools }: AgentMap): readonly string[] {
 }
 
 /**
- * Waits until the registers of these members agree that no address is owned twice. Who lost something to others while
- * it was silent hears of it through the set first, and shows the old holdings until it has read its own register.
+ * Waits until the registers of these members agree that no address is owned twice. A member whose space was reclaimed
+ * learns of it from the replicated set first, and shows the old holdings until it has read its own register.
  */
 export async function untilOwnedOnce(members: readonly HostNode[]): Promise<void> {
   await until('no address is owned twice', async () => {
@@ -149,7 +149,7 @@ async function ownedTwice(members: readonly HostNode[]): Promise<readonly string
   );
 }
 
-/** Waits until each of these members is guarded by all others and by nobody else, and hears them all. */
+/** Waits until each of these members is guarded by exactly the others, and reaches them all. */
 export async function untilGuardedByAllOthers(
   members: readonly Pick<HostNode, 'agent'>[],
 ): Promise<void> {

@@ -14,7 +14,7 @@ export interface Needs {
   readonly binaries?: readonly string[];
   /** May create network namespaces. */
   readonly netns?: boolean;
-  /** A variable of the environment by which somebody asks for it: it takes long, and not every run needs it. */
+  /** The environment variable that opts in to a slow test, which not every run needs. */
   readonly asked?: string;
   /** A release, by its commit, that the test builds from the history of this clone. */
   readonly release?: string;

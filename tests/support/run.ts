@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 
-/** What a program said. */
+/** The outcome of a program. */
 export interface Ran {
   readonly code: number;
   readonly stdout: string;
@@ -51,7 +51,7 @@ export function run(
   });
 }
 
-/** Like `run`, but another exit code than 0 rejects with what the program said. */
+/** Like `run`, but rejects with the program's output unless the exit code is 0. */
 export async function mustRun(
   command: string,
   args: readonly string[],

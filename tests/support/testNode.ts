@@ -56,7 +56,7 @@ export interface TestNode {
   readonly address: string;
   /** Replaces the programs for all later calls, as a package manager does: a running agent stays what it is. */
   install(programs: Partial<Programs>): void;
-  /** Runs `hedgerow` with these words and the node's directories, whatever comes of it. */
+  /** Runs `hedgerow` with these arguments and the node's directories, and resolves whatever its exit code. */
   cli(...words: readonly string[]): Promise<Ran>;
   /** Like `cli` with `--json`; rejects when it fails. */
   json<T>(...words: readonly string[]): Promise<T>;
@@ -70,8 +70,8 @@ export interface TestNode {
 }
 
 /**
- * A node below `home` with nothing in its directories. What it does on the network runs behind `prefix`, and
- * it listens at `reachedAt`, by default a free port of loopback; with '' where an agent does that nobody tells.
+ * Creates a node below `home` with empty directories. Its networked commands run behind `prefix`. It listens at
+ * `reachedAt`: by default a free port of loopback, and with '' the agent's default address.
  */
 export async function createNode(
   cleanup: Cleanup,

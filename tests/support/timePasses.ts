@@ -1,5 +1,5 @@
-// Hours that nobody waits for. Whoever reads a run directory compares the times in it with now: so an hour has passed when all of
-// them are an hour older.
+// Simulates the passing of hours. Readers of a run directory compare its times with the present, so it is enough to
+// backdate all of them.
 
 import { lstatSync, lutimesSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
-// The rights of root that the packages' unit leaves to the agent: where a test starts agents with them, they suffice for what
-// it does.
+// The capabilities that the packaged unit leaves to the agent. Tests start agents with them to show that they suffice.
 
 import { readFileSync } from 'node:fs';
 import type { Prefix } from './agentProcess.ts';

@@ -30,7 +30,7 @@ export async function until<T>(
     }
     const waitedMs = performance.now() - beganMs;
     if (waitedMs > timeoutMs) throw new Error(`waited in vain until ${what}${why}`);
-    // A look costs the agent under test CPU time, so a long wait looks less often.
+    // A check costs the agent under test CPU time, so a long wait checks less often.
     const pauseMs = Math.min(200, Math.max(15, waitedMs / 10));
     const lookMs = performance.now() - lookBeganMs;
     await sleep(Math.max(pauseMs, Math.min(lookMs, longestPauseMs)));

@@ -51,7 +51,7 @@ export async function play(
 class Run {
   readonly history: string[] = [];
   readonly steps: Allowed['step'][] = [];
-  /** True while an answer is judged that came after the wait for another node. */
+  /** True while checking an answer that arrived after the wait for another node. */
   isLate = false;
   #followsSlowFetch = false;
   readonly #cluster: Cluster;

@@ -1,4 +1,4 @@
-// CHECK compares what a runtime was told with what is held.
+// CHECK compares the result that a runtime received with the current allocation.
 
 import type { Bench, Given } from '../bench.ts';
 import { said } from '../bench.ts';

@@ -38,7 +38,7 @@ async function collect(bench: Bench, config: object, succeeds = true): Promise<v
   );
 }
 
-/** So many addresses are free, neither fewer nor more. */
+/** Expects exactly `count` addresses to be free. */
 async function expectFree(bench: Bench, count: number): Promise<void> {
   const ipam = bench.claims.few?.ipam;
   let free = 0;

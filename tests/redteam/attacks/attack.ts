@@ -7,21 +7,21 @@ import type { Identity } from './identity.ts';
 export interface Order {
   /** Multiaddrs of the agents, each with its own. */
   readonly targets: readonly string[];
-  /** A join token of the cluster: strangers do not look into it. */
+  /** A join token of the cluster. Attacks without the pre-shared key ignore it. */
   readonly token: string;
-  /** Where connections come from: a loopback address that nobody else uses. */
+  /** The source of the connections: a loopback address that nothing else uses. */
   readonly from: string;
-  /** Who it is; without it somebody whom nobody let in, and another one at each agent. */
+  /** The member that attacks. Without it, each agent meets a different non-member. */
   readonly identity?: Identity;
 }
 
-/** Strikes until the signal says that it is enough; resolves to how many blows that were. */
+/** Attacks until the signal aborts, and resolves to the number of attempts. */
 type Strikes = (signal: AbortSignal) => Promise<number>;
 
 /** Makes ready, which may take a while. */
 export type Attack = (order: Order) => Promise<Strikes>;
 
-/** Strikes `perSecond` times a second, in beats of 20 ms, and does not wait for what comes of it. */
+/** Makes `perSecond` attempts a second, in batches every 20 ms, without waiting for their outcome. */
 export async function repeat(
   signal: AbortSignal,
   perSecond: number,

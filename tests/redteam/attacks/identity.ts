@@ -1,4 +1,4 @@
-// Who an attacker is: somebody whom a sponsor let in, with the key that it came with.
+// The identity of an attacker that a sponsor has admitted, with its key.
 
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import {
@@ -16,11 +16,11 @@ export interface Identity {
   readonly member: string;
   /** The seed of its key, in hex. */
   readonly seed: string;
-  /** The entries that show that it was let in, in hex. */
+  /** The entries that prove its admission, in hex. */
   readonly proof: readonly string[];
 }
 
-/** Asks to be let in, as whoever has this token can, and looks at none of its bounds. */
+/** Requests admission with this token, without checking the token's limits. */
 export async function comeIn(
   token: string,
   key: AgentKey = createKey(),

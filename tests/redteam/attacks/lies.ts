@@ -1,4 +1,4 @@
-// Attackers that speak the protocols well and say what is not so.
+// Attackers that send well-formed messages with false content.
 
 import { type SignedEntry, signMember } from '@hedgerow/core/entries';
 import { yjsEncoding } from '@hedgerow/core/replica';
@@ -8,7 +8,7 @@ import { begun, eachTarget, messageFrame, pour, type Thief } from './thief.ts';
 
 const anyHash = (n: number): string => n.toString(16).padStart(64, '0');
 
-/** Asks for everything, again and again: an empty vector under a hash that nobody has. */
+/** Repeatedly requests the whole set, with an empty vector and an unknown hash. */
 export const vectors: Attack = eachTarget(async (thief, target, signal) =>
   pour(await thief.open(target), signal, (n) =>
     messageFrame({
@@ -20,7 +20,7 @@ export const vectors: Attack = eachTarget(async (thief, target, signal) =>
   ),
 );
 
-/** Every question that costs an answer or a look, in turn. */
+/** Sends, in turn, every request that costs an answer or a lookup. */
 export const questions: Attack = eachTarget(async (thief, target, signal) => {
   const { network } = thief;
   const about = { epoch: 0, taken: 0, given: 0 };
@@ -41,7 +41,7 @@ export const questions: Attack = eachTarget(async (thief, target, signal) => {
   });
 });
 
-/** Greetings that say that the others have forgotten grants, and guardians that they have: a sign of a disk from the past, if it were true. */
+/** Sends `hello` with grant counters and an epoch ahead of the agent's. If true, they would indicate a rollback. */
 export const greetings: Attack = eachTarget(async (thief, target, signal) => {
   const { network } = thief;
   return pour(await thief.open(target), signal, (n) => {

@@ -62,7 +62,7 @@ export const topics: Attack = eachTarget(async (thief, target, signal) =>
   ),
 );
 
-/** Says that it has messages that nobody has, asks for such, and grafts and prunes in turn. */
+/** Advertises and requests messages that do not exist, and grafts and prunes in turn. */
 export const control: Attack = eachTarget(async (thief, target, signal) => {
   const topic = Buffer.from(gossipTopic);
   return pour(await thief.open(target, gossipProtocol), signal, () => {

@@ -1,4 +1,4 @@
-// Whoever reaches the agent's port and has no pre-shared key: raw TCP.
+// Attacks over raw TCP, which need only the agent's port and no pre-shared key.
 
 import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';

@@ -1,5 +1,5 @@
-// A node that has the pre-shared key, out of a join token: what all attacks are made of that get past it. Whether anybody let
-// it in is for the order to say.
+// A node with the pre-shared key from a join token, the basis of all attacks that need this key. The attack's
+// configuration says whether the node was admitted.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must } from '@hedgerow/core';
@@ -29,18 +29,18 @@ type Stream = Awaited<ReturnType<Connection['newStream']>>;
 /** As many updates of others are kept to send them again. */
 const maxUpdates = 64;
 
-/** A thief on the network. */
+/** A rogue node on the network. */
 export interface Thief {
   readonly network: string;
   readonly signer: ReturnType<typeof signerOf>;
-  /** What shows that it was let in; empty when nobody did. */
+  /** The entries that prove its admission. Empty for a non-member. */
   readonly proof: readonly SignedEntry[];
   readonly node: Node;
   /** What agents sent of their set: signed entries of honest members. */
   readonly updates: readonly Uint8Array[];
-  /** A connection to an agent; undefined while it lets nobody in. */
+  /** Connects to an agent. Undefined if the agent refuses. */
   connect(target: string): Promise<Connection | undefined>;
-  /** A stream on a connection to an agent; undefined when it is refused. Direct ones begin with a greeting. */
+  /** Opens a stream to an agent. Undefined if it is refused. Direct streams begin with `hello`. */
   open(target: string, protocol?: string): Promise<Stream | undefined>;
 }
 
@@ -67,7 +67,7 @@ export async function createThief({
   );
   const direct = directProtocol(network);
   const updates: Uint8Array[] = [];
-  // Agents greet whoever they can talk to, and tell members what they have.
+  // Agents send `hello` to every peer, and their entries to members.
   const listen: Parameters<Node['handle']>[1] = (stream) =>
     void readMessages(stream, Promise.resolve(true), new Squeezer(network), (message) => {
       const told = message.type === 'hello' ? message.proof : undefined;
@@ -92,14 +92,14 @@ export async function createThief({
       const signal = AbortSignal.timeout(5000);
       const options = { signal, maxOutboundStreams: 100_000 };
       const stream = await connection?.newStream(protocol, options).catch(() => undefined);
-      // Who offended before is cut off at once.
+      // The agent disconnects an earlier offender at once.
       if (protocol === direct && stream?.status === 'open') stream.send(greeting);
       return stream;
     },
   };
 }
 
-/** What a member says first, with what shows that it is one. */
+/** Returns the `hello` of a member, with the proof of its admission. */
 function greetingOf({ network, signer, proof }: Pick<Thief, 'network' | 'signer' | 'proof'>) {
   const [entry, ...before] = [...proof].reverse();
   const shown = entry && {
@@ -117,7 +117,7 @@ function greetingOf({ network, signer, proof }: Pick<Thief, 'network' | 'signer'
   return messageFrame({ type: 'hello', network, bootNonce: 'thief', hash, about, ...shown });
 }
 
-/** The update that begins a log of the thief with this entry. */
+/** Returns the update that begins a log of the rogue node with this entry. */
 export function begun(
   { network, signer, proof }: Thief,
   storeId: string,
@@ -127,7 +127,7 @@ export function begun(
   return yjsEncoding.update(published) as Uint8Array;
 }
 
-/** An attack on all agents at once, each by a thief of its own. */
+/** Attacks all agents at once, each from a separate rogue node. */
 export function eachTarget(
   strike: (thief: Thief, target: string, signal: AbortSignal) => Promise<number>,
 ): Attack {

@@ -1,4 +1,4 @@
-// Attackers that send updates of the replicated set which nobody honest would send.
+// Attackers that send updates of the replicated set which no correct member would send.
 
 import { randomInt } from 'node:crypto';
 import { yjsEncoding } from '@hedgerow/core/replica';

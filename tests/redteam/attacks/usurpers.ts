@@ -5,7 +5,10 @@ import { encodeOverride, signOverride } from '@hedgerow/core/register';
 import type { Attack } from './attack.ts';
 import { begun, eachTarget, messageFrame, pour } from './thief.ts';
 
-/** Says to each agent that it was given up, and that the thief is its heir: one that believes it stops for good. */
+/**
+ * Claims that each agent was force-forgotten, with the attacker as its heir. An agent that believed this would stop
+ * permanently.
+ */
 export const heirs: Attack = eachTarget(async (thief, target, signal) => {
   const { network, signer } = thief;
   const member = (await thief.connect(target))?.remotePeer.toString();

@@ -15,7 +15,7 @@ import { quickOptions } from '../embedded.ts';
 import { freePort } from '../freePort.ts';
 import { type CrashNode, crashPool, crashTuning } from './scenario.ts';
 
-/** Bundles the doomed process into `home`: it starts several times faster than from its sources. */
+/** Bundles the crashing program into `home`, where it starts several times faster than from its sources. */
 export async function bundleDoomed(home: string): Promise<void> {
   await build({
     entryPoints: [fileURLToPath(new URL('./doomed.ts', import.meta.url))],
@@ -30,7 +30,7 @@ export async function bundleDoomed(home: string): Promise<void> {
   await stop();
 }
 
-/** Two nodes below `home`: the donor has a cluster of its own, the asker a token for it. Neither runs. */
+/** Creates two nodes below `home`: the donor has a cluster, and the requester a token for it. Neither runs. */
 export async function createPair(
   home: string,
   name: string,
@@ -54,7 +54,7 @@ export async function createPair(
 /** The process that shall die. */
 export interface Doomed {
   readonly child: ChildProcess;
-  /** Commits of a life that came to its end; undefined when it was killed. */
+  /** The number of commits if the process exited normally, or undefined if it was killed. */
   readonly ended: Promise<number | undefined>;
 }
 

@@ -1,5 +1,5 @@
-// The process that is killed: one node of the scenario, told what it is by its argument. A donor runs until
-// its standard input ends, an asker until it has done its part.
+// The process that is killed: one node of the scenario, described by its argument. A donor runs until its standard
+// input ends, and a requester until it has done its part.
 
 import './killSwitch.ts';
 import { once } from 'node:events';

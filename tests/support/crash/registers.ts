@@ -1,4 +1,4 @@
-// What the databases of nodes that do not run say: their registers, which alone count.
+// Reads the registers, which decide ownership, from the databases of stopped nodes.
 
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -39,10 +39,10 @@ function addressesOf(cidr: string): readonly string[] {
   );
 }
 
-/** How far a donor's grants had come. */
+/** The progress of a donor's grants. */
 export type Phase = 'nothing under way' | 'granted, not accepted' | 'accepted, not acknowledged';
 
-/** Judges a donor's outbox by what the recipient holds. */
+/** Classifies a donor's outbox by what the recipient holds. */
 export function phaseOf(outbox: readonly string[], held: readonly string[]): Phase {
   if (outbox.length === 0) return 'nothing under way';
   const isHeld = (prefix: string): boolean =>

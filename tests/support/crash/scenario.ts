@@ -1,5 +1,5 @@
-// What the two nodes of the crash tests do, in the doomed process and, after its death, in the test itself:
-// every step may be repeated.
+// The steps of the two nodes of the crash tests. They run in the crashing process and, after its death, in the test
+// itself, so each is safe to repeat.
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { until } from '../until.ts';
 export interface CrashNode {
   readonly role: 'donor' | 'asker';
   readonly options: AgentOptions;
-  /** For the asker. */
+  /** The requester's join token. */
   readonly token: string;
 }
 
@@ -37,7 +37,7 @@ export async function startNode({ role, options, token }: CrashNode): Promise<Ag
   return must(await createAgent(options));
 }
 
-/** Takes so many addresses: all different, and the same again on a repeat. */
+/** Allocates a distinct address for each pod. A repeat returns the same addresses. */
 export async function fill(agent: Agent, pods: number): Promise<readonly string[]> {
   const taken: string[] = [];
   for (let pod = 0; pod < pods; pod++) {
@@ -48,7 +48,7 @@ export async function fill(agent: Agent, pods: number): Promise<readonly string[
   return taken;
 }
 
-/** Takes more than a first grant holds, so that a second comes, and gives back all blocks but one. */
+/** Allocates more than the first grant holds, which forces a second, and then withdraws all blocks but one. */
 export async function useBlocks(agent: Agent): Promise<void> {
   const pods = 18;
   await fill(agent, pods);
