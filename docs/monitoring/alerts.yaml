@@ -60,7 +60,7 @@ groups:
           severity: critical
           code: rolled-back
         annotations:
-          summary: "{{ $labels.instance }}: A node's state was rolled back."
+          summary: "{{ $labels.instance }}: A host's state was rolled back."
           description: |-
             The restored node may use addresses that it has since granted to others. It stops allocating once it detects this, and the two nodes transfer no space.
             1. Find the node whose state directory was restored from a snapshot or backup: this one, or the member that the message names.
@@ -74,7 +74,7 @@ groups:
           severity: critical
           code: names-forked
         annotations:
-          summary: "{{ $labels.instance }}: Members disagree on the names of durable=only pools."
+          summary: "{{ $labels.instance }}: Hosts disagree on the names of durable=only pools."
           description: |-
             Two devices may have the same address. Once a change is discarded, the pools allocate only requested addresses until an import.
             1. Start all members, so that the history of the majority can replace the other.
@@ -87,7 +87,7 @@ groups:
           severity: critical
           code: names-invalid
         annotations:
-          summary: "{{ $labels.instance }}: A member proposed an invalid change of durable names."
+          summary: "{{ $labels.instance }}: A host proposed an invalid change of durable names."
           description: |-
             This node did not store the change. Calls to the durable=only pools may time out while that member leads.
             1. Stop the agent of the member that the message names, so that another member leads.
@@ -126,7 +126,7 @@ groups:
           severity: critical
           code: clone
         annotations:
-          summary: "{{ $labels.instance }}: Two agents may be using this node's key."
+          summary: "{{ $labels.instance }}: Two agents may be using this host's key."
           description: |-
             Two agents with one key could allocate the same addresses, so the later or suspect one allocates none.
             1. Find the other machine with this state directory, such as a cloned VM or a copied disk.
@@ -141,7 +141,7 @@ groups:
           severity: critical
           code: frozen
         annotations:
-          summary: "{{ $labels.instance }}: This node's register is frozen."
+          summary: "{{ $labels.instance }}: This host's register is frozen."
           description: |-
             The register accepts no more writes, and the node allocates no new addresses.
             1. Find both agents that use the proposer's key. Stop them, and the containers and agent of this node.
@@ -155,7 +155,7 @@ groups:
           severity: critical
           code: forgotten
         annotations:
-          summary: "{{ $labels.instance }}: This node was removed from the cluster."
+          summary: "{{ $labels.instance }}: This host was removed from the cluster."
           description: |-
             Other nodes own its address space and may allocate addresses that its containers still use. It allocates no new addresses.
             1. Stop the containers of this node, then its agent. `hedgerow addr ls` lists them.
@@ -169,7 +169,7 @@ groups:
           severity: critical
           code: isolated
         annotations:
-          summary: "{{ $labels.instance }}: This node has had no quorum for so long that it may have been forgotten."
+          summary: "{{ $labels.instance }}: This host has had no quorum for so long that it may have been forgotten."
           description: |-
             It allocates no new addresses. If it was forgotten, other nodes may allocate the addresses of its containers after the hold-down.
             1. Repair the network, or start the guardians that `hedgerow status --verbose` lists. The node resumes when they confirm it.
@@ -182,7 +182,7 @@ groups:
           severity: warning
           code: abstains
         annotations:
-          summary: "{{ $labels.instance }}: This node has stopped voting as a guardian."
+          summary: "{{ $labels.instance }}: This host has stopped voting as a guardian."
           description: |-
             The node allocates normally. The registers that it guarded have one vote fewer until their owners move them to a new epoch.
             1. Make sure that no copy of this node is running.
@@ -195,7 +195,7 @@ groups:
           severity: critical
           code: strays
         annotations:
-          summary: "{{ $labels.instance }}: Containers use addresses that this node does not own."
+          summary: "{{ $labels.instance }}: Containers use addresses that this host does not own."
           description: |-
             The owner of these blocks may allocate the same addresses. This node allocates no new addresses from them.
             1. Run `hedgerow addr ls` to find the containers.
@@ -209,7 +209,7 @@ groups:
           severity: warning
           code: checkpoint
         annotations:
-          summary: "{{ $labels.instance }}: Checkpoints are overdue, or this node cannot follow them."
+          summary: "{{ $labels.instance }}: Checkpoints are overdue, or this host cannot follow them."
           description: |-
             Without checkpoints, the replicated set keeps growing. A node that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.
             1. Run `hedgerow status` on this node and on two others, and compare their checkpoints.
@@ -223,7 +223,7 @@ groups:
           severity: critical
           code: revoked
         annotations:
-          summary: "{{ $labels.instance }}: This node's membership was revoked."
+          summary: "{{ $labels.instance }}: This host's membership was revoked."
           description: |-
             Other members reject its connections and remove their routes to it. Running containers keep their addresses; it allocates no new ones.
             1. Stop the containers of this node, then its agent.
@@ -307,7 +307,7 @@ groups:
           severity: warning
           code: route
         annotations:
-          summary: "{{ $labels.instance }}: A route to another node is missing."
+          summary: "{{ $labels.instance }}: A route to another host is missing."
           description: |-
             Containers on this node cannot reach the containers in that prefix.
             1. Run `hedgerow doctor` to list the routes and the reasons.

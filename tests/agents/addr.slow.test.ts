@@ -37,7 +37,7 @@ describe('addr show', () => {
     const { code, out } = await hedgerow('addr', 'show', address);
     expect(code).toBe(0);
     expect(out).toMatch(/block +10\.96\.0\.\d+\/28 +open here/);
-    expect(out).toMatch(/owner +this node, .* 10\.96\.0\.0\/24 version 1/);
+    expect(out).toMatch(/owner +this host, .* 10\.96\.0\.0\/24 version 1/);
     expect(out).toMatch(/allocated to +pods\/web-1, interface eth0/);
     expect(out).toMatch(/since +20\d\d-\d\d-\d\dT/);
     expect(out).toContain(`${netns}  present`);
@@ -70,7 +70,7 @@ describe('addr show', () => {
       return / b /.test(out) && out;
     });
     expect(shown).toMatch(new RegExp(`owner +b ${other.member.slice(0, 16)}, .* 10.96.0.\\d+/`));
-    expect(shown).toMatch(/not on this node/);
+    expect(shown).toMatch(/not on this host/);
     expect(shown).toMatch(/allocated to +library\/on-b/);
     const released = await hedgerow('addr', 'release', address);
     expect(released.err).toMatch(/belongs to b:/);
@@ -132,7 +132,7 @@ describe('addr release', () => {
   });
 
   it.each([
-    ['10.96.0.9', 1, /10\.96\.0\.9 is not allocated on this node; nothing was changed/],
+    ['10.96.0.9', 1, /10\.96\.0\.9 is not allocated on this host; nothing was changed/],
     ['192.0.2.1', 2, /not in any pool.*default \(10\.96\.0\.0\/24\)/],
     ['web-1', 2, /web-1/],
   ])('refuses %s', async (address, code, message) => {

@@ -154,7 +154,7 @@ it.skipIf(requires({ release: '45f18412' }))(
     expect([...cluster.agents.values()].map(generationOf)).toEqual([0, 0, 0]);
     expect(alder.status().checkpoint?.waitsFor.map(({ name }) => name)).toEqual(['elm']);
     const text = statusText(alder.status(), { colour: false });
-    expect(text).toContain('waits for 1 member to be upgraded: elm');
+    expect(text).toContain('waits for 1 host to be upgraded: elm');
     const address = addressOf(await elm.cni('ADD', 'lasting'));
     await agent.kill();
 

@@ -105,7 +105,7 @@ it('addr ls --all fetches every page, and replaces control characters in names',
   expect(listed).toMatchObject({ code: 1, stderr: expect.stringContaining('cedar did not reply') });
   expect((await replied('addr', 'ls', '--all', '--name', 'Zo')).code).toBe(1);
   expect((await shown('addr ls --all --name PEER-619')).trimEnd().split('\n')).toEqual([
-    expect.stringContaining('NODE'),
+    expect.stringContaining('HOST'),
     expect.stringMatching(/birch +peer-619\ufffd\[2J\ufffd/),
     expect.stringContaining('incomplete: cedar'),
   ]);

@@ -66,7 +66,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const keys = [...authorities, ...spares].map((each) => each.key);
     await birch.json('authority', 'set', ...keys, '--authority-key', key);
     await until('alder has no warning', async () => (await noticesOf(alder)) === '');
-    expect((await alder.cli('leave')).stderr).not.toContain('the only member');
+    expect((await alder.cli('leave')).stderr).not.toContain('the only host');
   });
 
   it('warns when its only operator leaves, and afterwards', async () => {
@@ -74,7 +74,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const left = await alder.cli('leave');
     expect(left.code).toBe(0);
     expect(left.stderr).toContain(
-      'alder is the only member that may admit nodes and forget members',
+      'alder is the only host that may admit hosts and forget hosts',
     );
     await until('birch warns', async () =>
       (await noticesOf(birch)).startsWith('no operator is left'),

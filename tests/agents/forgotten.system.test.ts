@@ -93,7 +93,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     const { alarms } = await forgetAndRestart();
     const counted = expect.stringContaining('1 address is still in use here');
     expect(alarms).toMatchObject([{ code: 'forgotten', message: counted }]);
-    const refused = { code: 11, details: expect.stringContaining('this node was forgotten') };
+    const refused = { code: 11, details: expect.stringContaining('this host was forgotten') };
     expect((await victim.cni('ADD', 'c2', { waitMs: 0 })).answer).toMatchObject(refused);
     const config = { ...networkOf(victim.place.runDir), cniVersion: '1.1.0' };
     const status = { plugin: hedgerowIpam, verb: 'STATUS', containerId: '', config } as const;
@@ -186,7 +186,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
       (await victim.cni('ADD', 'c1', { waitMs: 0 })).answer;
     const stopped = {
       code: 11,
-      details: expect.stringContaining('may have been reclaimed by other nodes'),
+      details: expect.stringContaining('may have been reclaimed by other hosts'),
     };
     await agent.kill();
     await until('its agent is silent for too long', async () => {
@@ -201,10 +201,10 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     await until('it answers', () => agent.status());
     expect(await added()).toMatchObject({
       code: 11,
-      msg: 'the agent is starting and has not yet confirmed which blocks this node owns',
+      msg: 'the agent is starting and has not yet confirmed which blocks this host owns',
       // The agent names the missing hosts once a dial has failed.
       details: expect.stringMatching(
-        /may have been reclaimed by other nodes; .*(guardians|this host cannot reach)/,
+        /may have been reclaimed by other hosts; .*(guardians|this host cannot reach)/,
       ),
     });
     for (const [node] of others) node.start(...timing);

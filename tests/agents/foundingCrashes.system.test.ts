@@ -25,7 +25,7 @@ it('replicas found exactly one cluster although all are killed at each step of t
   for (const step of [
     /founding a new cluster/,
     /admitted a new member/,
-    /\d joined$|guardians of this node/,
+    /\d joined$|guardians of this host/,
   ]) {
     const children = [0, 1, 2].map((at) => {
       const own = JSON.stringify({ ...options, stateDir: volume(at) });

@@ -152,17 +152,17 @@ it("a joining node that reaches no member gives the reason in status and in the 
   expect(status.state).toBe('joining');
   const said = status.waiting.map(({ code, message }) => `${code}: ${message}`).join('\n');
   expect(said).toMatch(/connection: .*nothing listens at/);
-  expect(said).toMatch(/space: no free address on this node; no other member is reachable/);
+  expect(said).toMatch(/space: no free address on this host; no other host is reachable/);
   const shown = await b.cli('status');
   expect(shown.stdout).toMatch(/\ncause\n.*nothing listens at/);
-  expect(shown.stdout).not.toMatch(/no other member is reachable/);
-  expect((await b.cli('status', '--verbose')).stdout).toMatch(/no other member is reachable/);
+  expect(shown.stdout).not.toMatch(/no other host is reachable/);
+  expect((await b.cli('status', '--verbose')).stdout).toMatch(/no other host is reachable/);
   await until('the plugin can read it', () =>
-    readFileSync(`${b.place.runDir}/agent.json`, 'utf8').includes('no other member is reachable'),
+    readFileSync(`${b.place.runDir}/agent.json`, 'utf8').includes('no other host is reachable'),
   );
   const refused = await b.cni('ADD', 'early', { waitMs: 50 });
   expect(refused.answer).toMatchObject({ code: 11 });
-  expect(refused.answer?.details).toMatch(/no other member is reachable/);
+  expect(refused.answer?.details).toMatch(/no other host is reachable/);
   a.start();
   await lonely.untilReady();
   await until('it waits for nothing', async () => (await lonely.status()).waiting.length === 0);

@@ -115,7 +115,7 @@ it('a live migration hands over both addresses of a VM across agent restarts, an
   await untilNamed(birch, guest);
   expect(addressesOf(await hosts.add(birch, second))).toEqual(guest);
   await hosts.untilRefused(cedar, third, 'an earlier migration of this VM has not ended');
-  await hosts.untilRefused(alder, third, 'on this node still uses it');
+  await hosts.untilRefused(alder, third, 'on this host still uses it');
   expect(await birch.json('addr', 'ls')).toMatchObject(guest.map((address) => ({ address })));
 
   // The pending handover outlives both agents, the first pod and the name.

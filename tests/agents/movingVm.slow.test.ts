@@ -51,7 +51,7 @@ it("a VM's sticky address follows it between nodes, or its ADD is refused with t
     const { keptFor } = await birch.json<{ keptFor?: string }>('addr', 'show', address);
     return keptFor !== undefined;
   });
-  expect(await refusal(alder, second, 'on this node still uses it')).toContain(`11 ${address}`);
+  expect(await refusal(alder, second, 'on this host still uses it')).toContain(`11 ${address}`);
   const moving = add(birch, second);
   await del(alder, first);
   expect(addressOf(await moving)).toBe(address);
@@ -87,7 +87,7 @@ it("a VM's sticky address follows it between nodes, or its ADD is refused with t
   await other.kill();
   await agent.stop();
   agent = alder.start();
-  expect(await refusal(alder, second, 'node birch, is unreachable')).toContain(
+  expect(await refusal(alder, second, 'host birch, is unreachable')).toContain(
     'forget it as `hedgerow doctor` says',
   );
   expect((await add(alder, 'web-1')).ok).toBe(true);

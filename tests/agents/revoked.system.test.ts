@@ -81,7 +81,7 @@ it('a revoked sponsor cannot reconnect, and the member that it admitted stays', 
     ['token', 'create'],
   ]) {
     const said = await b.cli(...words, '--authority-key', key);
-    expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining('members ignore it') });
+    expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining('hosts ignore it') });
   }
   await agents[1]?.stop();
   agents[1] = b.start();

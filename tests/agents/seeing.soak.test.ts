@@ -59,10 +59,10 @@ it('a node lists its pods by name, passes doctor, stops its agent after a leave,
   expect(await b.cli('leave')).toMatchObject({ code: 0, stdout: expect.stringMatching(/stopped/) });
   // `status` must not advise starting the agent of a node that has left.
   expect((await b.cli('status')).stderr).toMatch(
-    /last agent reported: This node has left its cluster/,
+    /last agent reported: This host has left its cluster/,
   );
   const again = await b.cli('agent');
-  expect(again.stderr).toMatch(/This node has left its cluster/);
+  expect(again.stderr).toMatch(/This host has left its cluster/);
 
   expect(await b.cli('rejoin', token)).toMatchObject({ code: 0 });
   expect((await b.cli('status')).stderr).not.toMatch(/rejoin/);

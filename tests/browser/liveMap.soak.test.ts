@@ -88,7 +88,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
     afterAll(() => cleanup.run());
 
     it('shows blocks as they are opened', async () => {
-      await page.locator('.events li', { hasText: 'this node is ready' }).waitFor();
+      await page.locator('.events li', { hasText: 'this host is ready' }).waitFor();
       const opened = page.locator('.events li', { hasText: 'opened 10.244.' });
       const before = await opened.count();
       await startContainers(24);

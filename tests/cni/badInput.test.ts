@@ -84,7 +84,7 @@ describe.skipIf(requires({ binaries: [plugin] }))('the built plugin', () => {
     const before = run.remains();
     expect(call(config(run))).toMatchObject({
       code: 11,
-      words: expect.stringMatching(/no free address in pool default on this node: ./),
+      words: expect.stringMatching(/no free address in pool default on this host: ./),
     });
     expect(run.remains()).toEqual(before);
   });

@@ -77,7 +77,7 @@ describe.skipIf(blocked)('hosts that detect their own addresses', () => {
       return words.includes('connection to b') && words;
     });
     expect(said).toMatch(/nothing listens at \/ip4\/192\.0\.2\.22\//);
-    expect(said).not.toMatch(/127\.0\.0\.1|another node/);
+    expect(said).not.toMatch(/127\.0\.0\.1|another host/);
     await at(1).start();
     await at(1).agent.untilReady();
   });

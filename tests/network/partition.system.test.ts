@@ -120,7 +120,7 @@ describe.skipIf(blocked)('a running member that both sides of a partition try to
     const add = await victim.node.cni('ADD', 'after', { waitMs: 100 });
     expect(add.answer).toMatchObject({
       code: 11,
-      details: expect.stringContaining('this node was forgotten'),
+      details: expect.stringContaining('this host was forgotten'),
     });
   });
 

@@ -119,7 +119,7 @@ describe.skipIf(blocked)('host-gw routes', () => {
     expect(problems).toMatchObject([
       {
         prefix: '10.0.0.0/24',
-        reason: expect.stringContaining('host-gw needs all nodes on one link'),
+        reason: expect.stringContaining('host-gw needs all hosts on one link'),
       },
       { prefix: '10.1.0.0/24', reason: expect.stringContaining('another program has a route') },
     ]);

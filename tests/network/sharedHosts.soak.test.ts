@@ -95,7 +95,7 @@ describe.skipIf(blocked)('hosts that run two clusters', () => {
     await until('the routes are gone', async () => (await routes(a, '10.99.')).length === 0);
     const told = () => warnings(other[0]);
     await until('it is told', async () => (await told()).includes('the network of docker0'), 5000);
-    expect(await told()).toContain('no routes between nodes');
+    expect(await told()).toContain('no routes between hosts');
     await ip(a as Host, ['link', 'del', 'docker0']);
   });
 

@@ -165,7 +165,7 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     await until('nothing is left', async () => (await leftovers(b)) === '');
     await expect
       .poll(() => doctor(a))
-      .toContain('b has routes: none, but this node has vxlan on UDP port 4710');
+      .toContain('b has routes: none, but this host has vxlan on UDP port 4710');
     await expect.poll(async () => (await b.node.cli('addr', 'ls')).stdout).not.toContain('tunnel');
   });
 });

@@ -186,7 +186,7 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
     await untilOwned('rack1', [`${address}/32`], one);
     expect((await call(one, 'ADD', 'new')).answer).toMatchObject({ code: 7 });
     expect((await one.node.cli('status')).stdout).toContain(
-      'this node is in zone rack3, but pool rack1 serves only zone rack1',
+      'this host is in zone rack3, but pool rack1 serves only zone rack1',
     );
     expect((await one.node.cli('pool', 'ls')).stdout).toContain(`${address}  `);
     await call(one, 'DEL', 'kept');
@@ -204,7 +204,7 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
     await until('the member is forgotten', () =>
       founder.node.json('forget', 'rack1-12', '--now', '--yes'),
     );
-    expect((await founder.node.cli('pool', 'ls')).stdout).toContain('zone rack1 has no member');
+    expect((await founder.node.cli('pool', 'ls')).stdout).toContain('zone rack1 has no host');
     expect(await founder.agent?.ask('/v1/cluster/totals')).toContainEqual(
       expect.objectContaining({ pool: 'rack1', free: '0', withheld: '32' }),
     );

@@ -43,7 +43,7 @@ export async function upgradeAndRemove(debian: Machine): Promise<void> {
   await debian.type('hedgerow pool set default cooldown=1s');
   expect((await call(debian, '/opt/cni/bin/hedgerow-ipam', 'DEL')).ok).toBe(true);
   const [leave = '', purge = ''] = typed.remove;
-  expect((await debian.type(leave)).stdout).toContain('This node has left');
+  expect((await debian.type(leave)).stdout).toContain('This host has left');
   expect(await debian.untilEnded()).toBe(0);
   const { stdout, stderr } = await debian.type(purge);
   expect(stdout + stderr).toContain('kept /var/lib/hedgerow');

@@ -351,7 +351,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await cedar.sh('hedgerow down --yes');
     for (const [host, outcome] of [
       [birch, 'continues with 1 node'],
-      [alder, 'because this is its last node'],
+      [alder, 'because this is its last host'],
     ] as const) {
       await until('a durable address is stored', () => host.sh('hedgerow addr add peer'));
       for (const flag of ['--release-durable 2', ...(host === alder ? [''] : [])])
@@ -427,7 +427,7 @@ describe.skipIf(requires(oneHost))('hedgerow down beside a second member', { tim
       hedgerow down ${upFlags} >&2
       heir addr export`,
     );
-    expect(stderr).toContain('pass 1 durable address to another node');
+    expect(stderr).toContain('pass 1 durable address to another host');
     const [before, after] = stdout.split('---').map((text) => JSON.parse(text));
     expect(before).toMatchObject(['default', 'vpn'].map((pool) => ({ name: 'peer', pool })));
     expect(after).toEqual(before);

@@ -52,7 +52,7 @@ function isRootless(port: DriverPort): boolean {
 }
 
 const rootlessText =
-  'Hedgerow does not support rootless containers: the addresses of this node are not valid in ' +
+  'Hedgerow does not support rootless containers: the addresses of this host are not valid in ' +
   'their private network. Run podman as root, or use a network with another driver.';
 
 /**

@@ -138,7 +138,7 @@ describe('ADD', () => {
     expect(status).toBe(1);
     expect(node.clock.passedMs - start).toBe(700);
     expect(answer).toMatchObject({ cniVersion: '1.0.0', code: 11, details: reason });
-    expect(answer?.msg).toBe('no free address in pool default on this node');
+    expect(answer?.msg).toBe('no free address in pool default on this host');
     expect(log).toContain(reason);
   });
 
@@ -164,14 +164,14 @@ describe('ADD', () => {
     node.writeAgent({ ready: false, reasons: ['no quorum', ...more] });
     const { answer, log } = add(node, 'c1', { waitMs: 10 });
     expect(answer?.details).toMatch(
-      /^no quorum; .{1,340}\. Run `hedgerow status` on the node for more$/,
+      /^no quorum; .{1,340}\. Run `hedgerow status` on the host for more$/,
     );
     expect(log).toContain('no connection to n5');
   });
 
   test('reports a network that excludes every address of the pool', () => {
     const node = createTestNode(ipv4Block);
-    node.writeAgent({ pools: { default: { reason: 'no other member is reachable' } } });
+    node.writeAgent({ pools: { default: { reason: 'no other host is reachable' } } });
     const exclude = ['10.244.0.0/17', '10.244.128.0/17'];
     const details =
       'this network excludes all addresses of pool default: exclude fewer, or use another pool';
@@ -196,7 +196,7 @@ describe('ADD', () => {
       return node.clock.passedMs - start;
     };
     expect(waited('a')).toBe(100);
-    node.writeAgent({ pools: { default: { reason: 'no other member is reachable' } } });
+    node.writeAgent({ pools: { default: { reason: 'no other host is reachable' } } });
     expect(waited('b')).toBe(0);
     node.writeAgent({});
     node.clock.passedMs += 20_000;
@@ -223,9 +223,9 @@ describe('ADD', () => {
     node.writeAgent({ confirmedSeconds: 0, ready: false, reasons });
     expect(add(node, 'c1').answer).toMatchObject({
       code: 11,
-      msg: 'the agent is starting and has not yet confirmed which blocks this node owns',
+      msg: 'the agent is starting and has not yet confirmed which blocks this host owns',
       details:
-        'the blocks of this node may have been reclaimed by other nodes; no guardian is in reach',
+        'the blocks of this host may have been reclaimed by other hosts; no guardian is in reach',
     });
     node.writeAgent({});
     expect(add(node, 'c1').status).toBe(0);

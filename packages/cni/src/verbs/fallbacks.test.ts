@@ -90,7 +90,7 @@ test.each([
 });
 
 test.each([
-  ['', /^pool full: .* pool lan on any node, and no address was available in pool first$/],
+  ['', /^pool full: .* pool lan on any host, and no address was available in pool first$/],
   [',sticky=1h', /pool lan .* pool first .*just released takes about 2 s/],
 ])('a failed ADD names every pool that it tried (pool first%s)', (sticky, message) => {
   const node = createTestNode();

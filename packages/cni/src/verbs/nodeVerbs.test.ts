@@ -152,7 +152,7 @@ describe('STATUS', () => {
     expect([former.status, former.log]).toEqual([0, expect.stringContaining('notReadyWhenFull')]);
     const full = call(node, 'STATUS', {}, { notReadyWhenFull: true });
     expect(full.answer?.code).toBe(50);
-    expect(full.answer?.msg).toBe('this node has no free address in pool default');
+    expect(full.answer?.msg).toBe('this host has no free address in pool default');
     expect(call(node, 'STATUS', {}, { notReadyWhenFull: 1 }).answer?.code).toBe(7);
     // Nothing that happens on this node could help.
     const none = call(node, 'STATUS', {}, { exclude: ['10.244.0.0/16'] });

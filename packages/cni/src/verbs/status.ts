@@ -62,7 +62,7 @@ export const status: Verb = (request) => {
   const most = Math.max(...choices.value.map(({ pools }) => pools.length));
   const error = tryWriting(port.files, place, most);
   if (error !== undefined)
-    return cniError('notAvailable', 'this node cannot allocate addresses', unwritableText(error));
+    return cniError('notAvailable', 'this host cannot allocate addresses', unwritableText(error));
   const options = { ...ipam.value, notReadyWhenFull: notReadyWhenFull.value };
   const checked = choices.value.map((choice) => checkChoice(port, entered.value, choice, options));
   // One usable choice of pools is enough: a shortage in one namespace must not evict all other pods.
@@ -141,14 +141,14 @@ function checkPool(
   const unmarked = blocks.find(({ isMarked }) => !isMarked);
   const tidied = unmarked && unmarkedText(unmarked.block);
   const details =
-    tidied ?? (why || 'the agent is requesting one from other nodes; see `hedgerow status`');
+    tidied ?? (why || 'the agent is requesting one from other hosts; see `hedgerow status`');
   const isOnDemand = agent?.pools[pool.name]?.isOnDemand === true && unmarked === undefined;
   if (open.length === 0 && !isOnDemand)
-    return cniError('notAvailable', `this node has no block of pool ${pool.name}`, details);
+    return cniError('notAvailable', `this host has no block of pool ${pool.name}`, details);
   if (!options.notReadyWhenFull) return ok(undefined);
   const areFull = open.every(({ block, used }) =>
     isFull({ files, place, pool, ...options }, block, used),
   );
   if (!areFull) return ok(undefined);
-  return cniError('notAvailable', `this node has no free address in pool ${pool.name}`, details);
+  return cniError('notAvailable', `this host has no free address in pool ${pool.name}`, details);
 }

@@ -39,7 +39,7 @@ test.each([
   'without a pool for the zone "%s", ADD names the zones, and STATUS succeeds by default',
   (zone, text) => {
     const node = inZone(zone);
-    const msg = `this node ${text}, but pool rack1 serves only zone z1, pool rack2 serves only zone z2`;
+    const msg = `this host ${text}, but pool rack1 serves only zone z1, pool rack2 serves only zone z2`;
     expect(add(node, 'c', { pools }).answer).toMatchObject({ code: 7, msg });
     const status = (notReadyWhenFull: boolean): unknown =>
       node.call(envOf('STATUS', 'c'), config({ pools, notReadyWhenFull }, { cniVersion: '1.1.0' }))
@@ -68,7 +68,7 @@ test('an address of another zone is refused, unless one of this zone is requeste
     add(inZone('z2'), 'c', { pools }, { args: { cni: { ips: list } } });
   expect(request('10.1.0.2').answer).toMatchObject({
     code: 7,
-    msg: 'cannot allocate 10.1.0.2: this node is in zone z2, but pool rack1 serves only zone z1',
+    msg: 'cannot allocate 10.1.0.2: this host is in zone z2, but pool rack1 serves only zone z1',
   });
   expect(ips(request('10.1.0.2', '10.2.0.2'))).toEqual(['10.2.0.2/24']);
 });

@@ -88,14 +88,14 @@ export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[]
     );
   if (book.statics !== undefined && pool.blockLength < bits && !pool.durable) {
     warnings.push(
-      `its ${countSpans(book.statics)} static addresses lie in blocks of /${pool.blockLength}, and while a container uses a block, other nodes cannot allocate from it; ` +
-        `to request any static address on any node, use a pool with block=${bits}`,
+      `its ${countSpans(book.statics)} static addresses lie in blocks of /${pool.blockLength}, and while a container uses a block, other hosts cannot allocate from it; ` +
+        `to request any static address on any host, use a pool with block=${bits}`,
     );
   }
   if (pool.stickyMs && pool.blockLength < bits) {
     warnings.push(
-      `in blocks of /${pool.blockLength}, a name keeps its address only on its own node; ` +
-        `for addresses that follow names to other nodes, create a pool with block=${bits}`,
+      `in blocks of /${pool.blockLength}, a name keeps its address only on its own host; ` +
+        `for addresses that follow names to other hosts, create a pool with block=${bits}`,
     );
   }
   return warnings.map((warning) => `pool ${pool.name}: ${warning}`);

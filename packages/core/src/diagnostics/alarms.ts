@@ -84,20 +84,20 @@ const checkPeer = (member: string): string =>
   `Check whether ${member} was cloned or restored from a snapshot. If it cannot be trusted, run \`hedgerow member revoke ${member} --authority-key FILE\``;
 
 const rolledBack = (evidence: string): string =>
-  `this node's state was rolled back: ${evidence}. It allocates no new addresses. Stop its containers and agent, ${joinAnew}; then force-forget its old id on another member`;
+  `this host's state was rolled back: ${evidence}. It allocates no new addresses. Stop its containers and agent, ${joinAnew}; then force-forget its old id on another host`;
 
-const replaceRestored = `Stop the restored node's containers and agent, ${joinAnew}`;
+const replaceRestored = `Stop the restored host's containers and agent, ${joinAnew}`;
 
 const acceptLoss =
-  'The block is closed; new containers get addresses only while this node has other blocks. Stop all containers on this node, then run `hedgerow run-dir accept-loss` or reboot';
+  'The block is closed; new containers get addresses only while this host has other blocks. Stop all containers on this host, then run `hedgerow run-dir accept-loss` or reboot';
 
 const stopCopy = `Stop the copy, ${joinAnew}`;
 
 const rejoin =
-  'other nodes now own its address space, and it allocates no new addresses. Stop its containers and agent, then run `hedgerow rejoin TOKEN` to add the machine as a new member';
+  'other hosts now own its address space, and it allocates no new addresses. Stop its containers and agent, then run `hedgerow rejoin TOKEN` to add the machine as a new member';
 
 const usedTwice = ({ address, container }: Duplicate, other: string): string =>
-  `${address} is in use twice: by the container ${container} of this node, and by ${other}. Packets may reach either. Remove and recreate the container to give it another address`;
+  `${address} is in use twice: by the container ${container} of this host, and by ${other}. Packets may reach either. Remove and recreate the container to give it another address`;
 
 /** All alarms. */
 export const alarms: Catalogue<AlarmArguments> = {
@@ -105,7 +105,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     title: 'An address is in use twice',
     severity: 'critical',
     impact:
-      'Packets may reach either holder of the address. The node allocates other addresses normally.',
+      'Packets may reach either holder of the address. The host allocates other addresses normally.',
     steps: [
       'Stop or recreate the container, as `hedgerow status` says.',
       'If the other holder is a machine that keeps the address, run `hedgerow pool set POOL exclude+=ADDRESS`.',
@@ -119,53 +119,53 @@ export const alarms: Catalogue<AlarmArguments> = {
     },
   },
   'other-cluster': {
-    title: "Another cluster answers at a peer's address",
+    title: "Another cluster answers at a host's address",
     severity: 'critical',
     impact:
-      'If the two clusters have the same pools, they allocate the same addresses. This node keeps allocating.',
+      'If the two clusters have the same pools, they allocate the same addresses. This host keeps allocating.',
     steps: [
-      'Compare the field `network` of `hedgerow status --json` on this node and at the address in the message.',
-      'If it differs, stop the cluster that was founded by mistake, and join its nodes with empty state directories.',
-      'If it is the same, one node missed a key rotation. Stop its agent, and run `hedgerow key renew TOKEN` there.',
+      'Compare the field `network` of `hedgerow status --json` on this host and at the address in the message.',
+      'If it differs, stop the cluster that was founded by mistake, and join its hosts with empty state directories.',
+      'If it is the same, one host missed a key rotation. Stop its agent, and run `hedgerow key renew TOKEN` there.',
     ],
     runbook: 'docs/runbooks/other-cluster.md',
     messages: {
       'other-id': ({ address }) =>
         `the agent at ${address} belongs to another cluster, which may allocate the same addresses. Stop the cluster that was founded by mistake`,
       'other-key': ({ address }) =>
-        `the agent at ${address} has another pre-shared key. Unless a node missed a key rotation, it belongs to another cluster, which may allocate the same addresses. Compare \`network\` in \`hedgerow status --json\` on both`,
+        `the agent at ${address} has another pre-shared key. Unless a host missed a key rotation, it belongs to another cluster, which may allocate the same addresses. Compare \`network\` in \`hedgerow status --json\` on both`,
     },
   },
   dispute: {
     title: 'Address ownership is disputed',
     severity: 'critical',
     impact:
-      'No node allocates from the disputed addresses. Running containers keep theirs; do not request fixed addresses there.',
+      'No host allocates from the disputed addresses. Running containers keep theirs; do not request fixed addresses there.',
     steps: [
-      'Run `hedgerow dispute ls` to see which member granted the addresses twice, and to whom.',
-      'If that member is compromised, run `hedgerow member revoke NAME --authority-key FILE`.',
-      'Run `hedgerow dispute end --authority-key FILE` on any node.',
+      'Run `hedgerow dispute ls` to see which host granted the addresses twice, and to whom.',
+      'If that host is compromised, run `hedgerow member revoke NAME --authority-key FILE`.',
+      'Run `hedgerow dispute end --authority-key FILE` on any host.',
     ],
     risk: risks.revoke,
     runbook: 'docs/runbooks/dispute.md',
     messages: {
       'granted-twice': ({ member, pool, prefix }) =>
-        `${member} granted ${prefix} of pool ${pool} twice. No node allocates from these addresses; running containers keep theirs. Run \`hedgerow dispute ls\`, then \`hedgerow dispute end --authority-key FILE\``,
+        `${member} granted ${prefix} of pool ${pool} twice. No host allocates from these addresses; running containers keep theirs. Run \`hedgerow dispute ls\`, then \`hedgerow dispute end --authority-key FILE\``,
       'invalid-grant': ({ member, pool, prefix }) =>
-        `${member} granted ${prefix} of pool ${pool}, which it does not own or has already granted. This node rejected the grant. ${checkPeer(member)}`,
+        `${member} granted ${prefix} of pool ${pool}, which it does not own or has already granted. This host rejected the grant. ${checkPeer(member)}`,
       'invalid-recovered-grant': ({ member, pool, prefix }) =>
-        `the register of ${member} contains a grant of ${prefix} of pool ${pool}, which ${member} did not own. This node rejected the grant. ${checkPeer(member)}`,
+        `the register of ${member} contains a grant of ${prefix} of pool ${pool}, which ${member} did not own. This host rejected the grant. ${checkPeer(member)}`,
     },
   },
   'rolled-back': {
-    title: "A node's state was rolled back",
+    title: "A host's state was rolled back",
     severity: 'critical',
     impact:
-      'The restored node may use addresses that it has since granted to others. It stops allocating once it detects this, and the two nodes transfer no space.',
+      'The restored host may use addresses that it has since granted to others. It stops allocating once it detects this, and the two hosts transfer no space.',
     steps: [
-      'Find the node whose state directory was restored from a snapshot or backup: this one, or the member that the message names.',
+      'Find the host whose state directory was restored from a snapshot or backup: this one, or the host that the message names.',
       `${replaceRestored}.`,
-      `On another member, remove its old id: ${forceForget}.`,
+      `On another host, remove its old id: ${forceForget}.`,
     ],
     risk: risks.forceForget,
     runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
@@ -177,60 +177,60 @@ export const alarms: Catalogue<AlarmArguments> = {
       'own-pool-lost': () => rolledBack('it added a pool that its database does not have'),
       'own-transfers-lost': ({ member }) =>
         rolledBack(
-          `${member} has records of transfers or durable addresses that this node's database lacks`,
+          `${member} has records of transfers or durable addresses that this host's database lacks`,
         ),
       'peer-ahead': ({ member, accepted, granted }) =>
-        `${member} reports ${accepted} grants accepted from this node, which has made only ${granted}: the state of one of the two was rolled back. This node grants it no more space. ${replaceRestored}`,
+        `${member} reports ${accepted} grants accepted from this host, which has made only ${granted}: the state of one of the two was rolled back. This host grants it no more space. ${replaceRestored}`,
       'peer-behind': ({ member, accepted, acknowledged }) =>
-        `the state of ${member} was rolled back: it acknowledged ${acknowledged} grants from this node and now knows of ${accepted}. This node grants it no more space. ${replaceRestored}`,
+        `the state of ${member} was rolled back: it acknowledged ${acknowledged} grants from this host and now knows of ${accepted}. This host grants it no more space. ${replaceRestored}`,
       'counter-reused': ({ member, prefix }) =>
-        `the state of ${member} was rolled back: it reused the number of an earlier grant for ${prefix}. This node rejected the grant. ${replaceRestored}`,
+        `the state of ${member} was rolled back: it reused the number of an earlier grant for ${prefix}. This host rejected the grant. ${replaceRestored}`,
       'donor-refuses': ({ member, detail }) =>
-        `${member} refuses to grant space to this node (${detail}): the state of one of the two was rolled back. ${replaceRestored}`,
+        `${member} refuses to grant space to this host (${detail}): the state of one of the two was rolled back. ${replaceRestored}`,
     },
   },
   'names-forked': {
-    title: 'Members disagree on the names of durable=only pools',
+    title: 'Hosts disagree on the names of durable=only pools',
     severity: 'critical',
     impact:
       'Two devices may have the same address. Once a change is discarded, the pools allocate only requested addresses until an import.',
     steps: [
-      'Start all members, so that the history of the majority can replace the other.',
-      'Run `hedgerow addr export --discarded` on each node that has this alarm, and compare those names with your devices.',
+      'Start all hosts, so that the history of the majority can replace the other.',
+      'Run `hedgerow addr export --discarded` on each host that has this alarm, and compare those names with your devices.',
       'Run `hedgerow addr import FILE --complete` with all names that are in use.',
     ],
     runbook: 'docs/runbooks/name-log.md#alarm-names-forked',
     messages: {
       unsettled: ({ members }) =>
-        `this node's history of durable names contradicts that of ${names(members)}, because a state directory was restored or copied. Only a majority of the members serves calls. Start all members that \`hedgerow status\` lists as not connected`,
+        `this host's history of durable names contradicts that of ${names(members)}, because a state directory was restored or copied. Only a majority of the hosts serves calls. Start all hosts that \`hedgerow status\` lists as not connected`,
       discarded: ({ count }) =>
-        `this node replaced its history of durable names with that of the other members, and discarded ${counted(count, 'name')} that devices may still use. Run \`hedgerow addr export --discarded\` on this node to read them`,
+        `this host replaced its history of durable names with that of the other hosts, and discarded ${counted(count, 'name')} that devices may still use. Run \`hedgerow addr export --discarded\` on this host to read them`,
       archived: ({ count }) =>
-        `this node was removed and has joined anew, and its old state has ${counted(count, 'name')} that the cluster lacks. Devices may still use those addresses. Run \`hedgerow addr export --discarded\` on this node to read them. Then run \`hedgerow addr import FILE --complete\` here with all names that are in use`,
+        `this host was removed and has joined anew, and its old state has ${counted(count, 'name')} that the cluster lacks. Devices may still use those addresses. Run \`hedgerow addr export --discarded\` on this host to read them. Then run \`hedgerow addr import FILE --complete\` here with all names that are in use`,
     },
   },
   'names-invalid': {
-    title: 'A member proposed an invalid change of durable names',
+    title: 'A host proposed an invalid change of durable names',
     severity: 'critical',
     impact:
-      'This node did not store the change. Calls to the durable=only pools may time out while that member leads.',
+      'This host did not store the change. Calls to the durable=only pools may time out while that host leads.',
     steps: [
-      'Stop the agent of the member that the message names, so that another member leads.',
+      'Stop the agent of the host that the message names, so that another host leads.',
       'Report the message as a bug. Restart this agent to end the alarm.',
     ],
     runbook: 'docs/runbooks/name-log.md#alarm-names-invalid',
     messages: {
       refused: ({ member, detail }) =>
-        `this node refused a change of durable names from ${member}: ${detail}. Stop the agent of ${member}, and report this as a bug`,
+        `this host refused a change of durable names from ${member}: ${detail}. Stop the agent of ${member}, and report this as a bug`,
     },
   },
   wiped: {
     title: 'The run directory lost allocation records',
     severity: 'critical',
     impact:
-      'The affected blocks are closed, and the node neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up.',
+      'The affected blocks are closed, and the host neither requests nor grants space. Running containers keep their addresses; new ones get addresses until the reserve is used up.',
     steps: [
-      'Stop all containers on this node, or drain it.',
+      'Stop all containers on this host, or drain it.',
       'Run `hedgerow run-dir accept-loss`, or reboot the machine.',
       'Exclude the run directory from cleanup jobs such as systemd-tmpfiles.',
     ],
@@ -249,7 +249,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     title: 'The state database cannot be written',
     severity: 'critical',
     impact:
-      'The node cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.',
+      'The host cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.',
     steps: [
       'Read the cause in `hedgerow status`, and check the free space: `df -h /var/lib/hedgerow`.',
       'Fix that cause. Do not delete or restore files in the state directory.',
@@ -258,13 +258,13 @@ export const alarms: Catalogue<AlarmArguments> = {
     runbook: 'docs/runbooks/storage-failure.md',
     messages: {
       'write-failed': ({ detail }) =>
-        `a write to the state database failed (${detail}). This node cannot open blocks or transfer space. The agent retries automatically`,
+        `a write to the state database failed (${detail}). This host cannot open blocks or transfer space. The agent retries automatically`,
       'vote-failed': ({ detail }) =>
-        `this node cannot store its backup of a host's state (${detail}). Hosts that depend on it may get no new addresses. Run \`hedgerow doctor\``,
+        `this host cannot store its backup of a host's state (${detail}). Hosts that depend on it may get no new addresses. Run \`hedgerow doctor\``,
     },
   },
   clone: {
-    title: "Two agents may be using this node's key",
+    title: "Two agents may be using this host's key",
     severity: 'critical',
     impact:
       'Two agents with one key could allocate the same addresses, so the later or suspect one allocates none.',
@@ -278,145 +278,145 @@ export const alarms: Catalogue<AlarmArguments> = {
     runbook: 'docs/runbooks/clone.md#alarm-clone',
     messages: {
       'seen-by-guardian': ({ member, start }) =>
-        `${member} was in contact with another agent that uses this node's key (start ${start}). That agent may have allocated the same addresses. Stop the copy, ${joinAnew}`,
+        `${member} was in contact with another agent that uses this host's key (start ${start}). That agent may have allocated the same addresses. Stop the copy, ${joinAnew}`,
       'register-written': ({ start, ownStart }) =>
-        `another agent with this node's key wrote to its register (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. Stop the copy, ${joinAnew}`,
+        `another agent with this host's key wrote to its register (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. Stop the copy, ${joinAnew}`,
       disowned: () =>
-        `another agent was running with this node's key, so this state directory counts as a clone. It allocates nothing, does not vote, and stays disconnected. If the other machine is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
+        `another agent was running with this host's key, so this state directory counts as a clone. It allocates nothing, does not vote, and stays disconnected. If the other machine is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
       'no-hello': () =>
-        `a connected member ignores this agent, probably because it is talking to another agent with this node's key. This agent cannot become ready. Stop the copy, ${joinAnew}. Do not start it with \`alone\`: that would duplicate addresses`,
+        `a connected host ignores this agent, probably because it is talking to another agent with this host's key. This agent cannot become ready. Stop the copy, ${joinAnew}. Do not start it with \`alone\`: that would duplicate addresses`,
       'machine-changed': ({ detail }) =>
-        `${detail}: this may be a copy of a running node, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
+        `${detail}: this may be a copy of a running host, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
     },
   },
   frozen: {
-    title: "This node's register is frozen",
+    title: "This host's register is frozen",
     severity: 'critical',
-    impact: 'The register accepts no more writes, and the node allocates no new addresses.',
+    impact: 'The register accepts no more writes, and the host allocates no new addresses.',
     steps: [
-      "Find both agents that use the proposer's key. Stop them, and the containers and agent of this node.",
-      `On another member, remove this node: \`hedgerow forget NAME\`, and when that is refused, ${forceForget}.`,
+      "Find both agents that use the proposer's key. Stop them, and the containers and agent of this host.",
+      `On another host, remove this host: \`hedgerow forget NAME\`, and when that is refused, ${forceForget}.`,
       `On this machine, ${joinAnew}.`,
     ],
     risk: risks.forceForget,
     runbook: 'docs/runbooks/clone.md#alarm-frozen',
     messages: {
       'conflicting-writes': ({ proposer }) =>
-        `${proposer} signed two values for this node's register under one ballot, so two agents probably share its key. The register is frozen and this node allocates no new addresses. Stop the copy; then stop this node, ${joinAnew}`,
+        `${proposer} signed two values for this host's register under one ballot, so two agents probably share its key. The register is frozen and this host allocates no new addresses. Stop the copy; then stop this host, ${joinAnew}`,
     },
   },
   forgotten: {
-    title: 'This node was removed from the cluster',
+    title: 'This host was removed from the cluster',
     severity: 'critical',
     impact:
-      'Other nodes own its address space and may allocate addresses that its containers still use. It allocates no new addresses.',
+      'Other hosts own its address space and may allocate addresses that its containers still use. It allocates no new addresses.',
     steps: [
-      'Stop the containers of this node, then its agent. `hedgerow addr ls` lists them.',
-      'On an operator node, run `hedgerow token create`.',
+      'Stop the containers of this host, then its agent. `hedgerow addr ls` lists them.',
+      'On an operator host, run `hedgerow token create`.',
       'On this machine, run `hedgerow rejoin TOKEN` and start the agent.',
     ],
     risk: risks.rejoin,
     runbook: 'docs/runbooks/returning-node.md',
     messages: {
-      forgotten: () => `this node was forgotten (removed from the cluster): ${rejoin}`,
-      'force-forgotten': () => `this node was force-forgotten by an operator: ${rejoin}`,
+      forgotten: () => `this host was forgotten (removed from the cluster): ${rejoin}`,
+      'force-forgotten': () => `this host was force-forgotten by an operator: ${rejoin}`,
     },
   },
   isolated: {
-    title: 'This node has had no quorum for so long that it may have been forgotten',
+    title: 'This host has had no quorum for so long that it may have been forgotten',
     severity: 'critical',
     impact:
-      'It allocates no new addresses. If it was forgotten, other nodes may allocate the addresses of its containers after the hold-down.',
+      'It allocates no new addresses. If it was forgotten, other hosts may allocate the addresses of its containers after the hold-down.',
     steps: [
-      'Repair the network, or start the guardians that `hedgerow status --verbose` lists. The node resumes when they confirm it.',
-      'If that takes long, run `hedgerow member ls` on another member. If it lists this node as gone, stop the containers here.',
+      'Repair the network, or start the guardians that `hedgerow status --verbose` lists. The host resumes when they confirm it.',
+      'If that takes long, run `hedgerow member ls` on another host. If it lists this host as gone, stop the containers here.',
       'If the guardians are permanently off, follow the recovery steps of `hedgerow status --verbose`.',
     ],
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       'no-quorum': ({ afterMs }) =>
-        `this node has had no quorum for ${durationText(afterMs)} (\`forgetAfterMs\`), so the other members may have forgotten it. It allocates no new addresses until its guardians confirm it. Repair the network or start the guardians; \`hedgerow status\` lists them`,
+        `this host has had no quorum for ${durationText(afterMs)} (\`forgetAfterMs\`), so the other hosts may have forgotten it. It allocates no new addresses until its guardians confirm it. Repair the network or start the guardians; \`hedgerow status\` lists them`,
     },
   },
   abstains: {
-    title: 'This node has stopped voting as a guardian',
+    title: 'This host has stopped voting as a guardian',
     severity: 'warning',
     impact:
-      'The node allocates normally. The registers that it guarded have one vote fewer until their owners move them to a new epoch.',
+      'The host allocates normally. The registers that it guarded have one vote fewer until their owners move them to a new epoch.',
     steps: [
-      'Make sure that no copy of this node is running.',
+      'Make sure that no copy of this host is running.',
       'Restart the agent to clear the alarm.',
-      'Wait 10 minutes before you restore another node.',
+      'Wait 10 minutes before you restore another host.',
     ],
     runbook: 'docs/runbooks/restored-disk.md#alarm-abstains',
     messages: {
       'unknown-start': ({ start }) =>
-        `this node's disk was rolled back, or a copy of it ran elsewhere: an unknown start (${start}) wrote its register. It reloaded its state from its guardians and stopped voting for other nodes. Make sure that no copy is running, then restart the agent`,
+        `this host's disk was rolled back, or a copy of it ran elsewhere: an unknown start (${start}) wrote its register. It reloaded its state from its guardians and stopped voting for other hosts. Make sure that no copy is running, then restart the agent`,
     },
   },
   strays: {
-    title: 'Containers use addresses that this node does not own',
+    title: 'Containers use addresses that this host does not own',
     severity: 'critical',
     impact:
-      'The owner of these blocks may allocate the same addresses. This node allocates no new addresses from them.',
+      'The owner of these blocks may allocate the same addresses. This host allocates no new addresses from them.',
     steps: [
       'Run `hedgerow addr ls` to find the containers.',
-      'Stop them. When restarted, they get addresses that this node owns.',
+      'Stop them. When restarted, they get addresses that this host owns.',
       'Until then, do not run `hedgerow forget NAME --now` for the previous owner.',
     ],
     risk: risks.forget,
     runbook: 'docs/runbooks/orphaned-allocations.md',
     messages: {
       'block-unlisted': ({ pool, prefix }) =>
-        `block ${prefix} of pool ${pool} was open in the run directory, but this node's register does not list it, so another node may allocate its addresses. The agent has closed it. Find its containers with \`hedgerow addr ls\` and restart them`,
+        `block ${prefix} of pool ${pool} was open in the run directory, but this host's register does not list it, so another host may allocate its addresses. The agent has closed it. Find its containers with \`hedgerow addr ls\` and restart them`,
       'blocks-not-owned': () =>
-        'containers use addresses in blocks that this node does not own, after a rejoin, a disk rollback or a dispute resolution. The owner may allocate them again. Find the containers with `hedgerow addr ls` and restart them',
+        'containers use addresses in blocks that this host does not own, after a rejoin, a disk rollback or a dispute resolution. The owner may allocate them again. Find the containers with `hedgerow addr ls` and restart them',
     },
   },
   checkpoint: {
-    title: 'Checkpoints are overdue, or this node cannot follow them',
+    title: 'Checkpoints are overdue, or this host cannot follow them',
     severity: 'warning',
     impact:
-      'Without checkpoints, the replicated set keeps growing. A node that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.',
+      'Without checkpoints, the replicated set keeps growing. A host that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.',
     steps: [
-      'Run `hedgerow status` on this node and on two others, and compare their checkpoints.',
-      'If checkpoints are overdue, upgrade, start or forget the members that are missing.',
-      'If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this node.',
+      'Run `hedgerow status` on this host and on two others, and compare their checkpoints.',
+      'If checkpoints are overdue, upgrade, start or forget the hosts that are missing.',
+      'If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this host.',
     ],
     risk: `${risks.takeCheckpoint} ${risks.forget}`,
     runbook: 'docs/runbooks/checkpoint.md',
     messages: {
       overdue: ({ members, voters, quorum, unreachable }) =>
         members.length > 0
-          ? `the first checkpoint is overdue, so the replicated set keeps growing. It waits for ${names(members)}: upgrade the agent there, or forget a member that is permanently off`
-          : `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} members, and no open dispute. ${unreachable.length > 0 ? `This node does not reach ${names(unreachable)}: start or reconnect each, or forget it if it is permanently off. Also run` : 'Run'} \`hedgerow dispute ls\``,
+          ? `the first checkpoint is overdue, so the replicated set keeps growing. It waits for ${names(members)}: upgrade the agent there, or forget a host that is permanently off`
+          : `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} hosts, and no open dispute. ${unreachable.length > 0 ? `This host does not reach ${names(unreachable)}: start or reconnect each, or forget it if it is permanently off. Also run` : 'Run'} \`hedgerow dispute ls\``,
       unconfirmed: ({ id, generation }) =>
-        `this node is behind the cluster, and too few members that it knows confirm checkpoint ${generation}. Check that \`hedgerow status\` shows this id on two other members, then run \`hedgerow checkpoint take ${id}\``,
+        `this host is behind the cluster, and too few hosts that it knows confirm checkpoint ${generation}. Check that \`hedgerow status\` shows this id on two other hosts, then run \`hedgerow checkpoint take ${id}\``,
       conflict: ({ id, generation }) =>
-        `a peer has checkpoint ${generation}, which does not follow from this node's. Compare \`hedgerow status\` on all members. If most show this id, run \`hedgerow checkpoint take ${id}\``,
+        `another host has checkpoint ${generation}, which does not follow from this host's. Compare \`hedgerow status\` on all hosts. If most show this id, run \`hedgerow checkpoint take ${id}\``,
       undone: ({ member }) =>
-        `${member} has a checkpoint that a force-forget undid, so this node refuses it. Power off the force-forgotten machines. Stop the containers and agent of ${member}, and run \`hedgerow forget ${member}\` here. Then, on ${member}, ${joinAnew}`,
+        `${member} has a checkpoint that a force-forget undid, so this host refuses it. Power off the force-forgotten machines. Stop the containers and agent of ${member}, and run \`hedgerow forget ${member}\` here. Then, on ${member}, ${joinAnew}`,
       'grant-too-old': ({ member, pool, prefix }) =>
-        `${member} granted ${prefix} of pool ${pool} so many checkpoints ago that this node cannot tell whether it accepted the grant. It accepts no grants from ${member}, and these addresses are unusable. To recover them, stop ${member} and its containers, then run \`hedgerow forget ${member}\` and \`hedgerow forget --unsafe ${member}\``,
+        `${member} granted ${prefix} of pool ${pool} so many checkpoints ago that this host cannot tell whether it accepted the grant. It accepts no grants from ${member}, and these addresses are unusable. To recover them, stop ${member} and its containers, then run \`hedgerow forget ${member}\` and \`hedgerow forget --unsafe ${member}\``,
       'space-lost': ({ pool, prefix, blocks }) =>
-        `the last checkpoint gives ${counted(blocks, 'open block')} of this node to another member (first: ${prefix} of pool ${pool}), so addresses may be duplicated. This node allocates no new addresses there. Stop its containers, forget it on another member, and run \`hedgerow rejoin TOKEN\``,
+        `the last checkpoint gives ${counted(blocks, 'open block')} of this host to another host (first: ${prefix} of pool ${pool}), so addresses may be duplicated. This host allocates no new addresses there. Stop its containers, forget it on another host, and run \`hedgerow rejoin TOKEN\``,
     },
   },
   revoked: {
-    title: "This node's membership was revoked",
+    title: "This host's membership was revoked",
     severity: 'critical',
     impact:
-      'Other members reject its connections and remove their routes to it. Running containers keep their addresses; it allocates no new ones.',
+      'Other hosts reject its connections and remove their routes to it. Running containers keep their addresses; it allocates no new ones.',
     steps: [
-      'Stop the containers of this node, then its agent.',
-      'On the node of an operator, run `hedgerow forget NAME` to reclaim its address space.',
+      'Stop the containers of this host, then its agent.',
+      'On an operator host, run `hedgerow forget NAME` to reclaim its address space.',
       `If the machine can be trusted again, ${joinAnew} with a new token.`,
     ],
     risk: risks.forget,
     runbook: 'docs/runbooks/compromised-node-or-key.md#a-compromised-node',
     messages: {
       revoked: () =>
-        `an authority revoked this node's membership. Running containers keep their addresses; it allocates no new ones. Stop its containers and agent. To add the machine again, ${joinAnew} with a new token`,
+        `an authority revoked this host's membership. Running containers keep their addresses; it allocates no new ones. Stop its containers and agent. To add the machine again, ${joinAnew} with a new token`,
     },
   },
 };

@@ -126,8 +126,8 @@ export interface FindingArguments extends ContainerFindingArguments {
 
 const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
 const reinstall = 'reinstall it with "hedgerow install --bin-dir DIRECTORY"';
-const noContainer = 'no container can start on this node';
-const noTraffic = 'Containers get addresses, but may not reach those of other nodes.';
+const noContainer = 'no container can start on this host';
+const noTraffic = 'Containers get addresses, but may not reach those of other hosts.';
 
 function recover({ hasPlan }: Planned): string {
   return hasPlan
@@ -169,7 +169,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
   'agent-down': {
     title: 'The agent does not answer',
     severity: 'critical',
-    impact: 'The node opens no blocks and updates no routes.',
+    impact: 'The host opens no blocks and updates no routes.',
     steps: ['Start the agent. If it exits, read its log.'],
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
@@ -198,22 +198,22 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         remedy: recover(args),
       }),
       'no-address': (args) => ({
-        message: `no container can get an address of pool ${args.pool} on this node`,
+        message: `no container can get an address of pool ${args.pool} on this host`,
         remedy: recover(args),
       }),
     },
   },
   'space-unreachable': {
-    title: 'Unreachable members own address space',
+    title: 'Unreachable hosts own address space',
     severity: 'warning',
-    impact: 'No other node can allocate these addresses.',
-    steps: ['Start the members, or follow the recovery steps of `hedgerow doctor`.'],
+    impact: 'No other host can allocate these addresses.',
+    steps: ['Start the hosts, or follow the recovery steps of `hedgerow doctor`.'],
     runbook: 'docs/runbooks/dead-node.md',
     messages: {
       held: (args) => {
         const amounts = Object.entries(args.pools).map(([pool, sum]) => `${sum} of pool ${pool}`);
         return {
-          message: `addresses are owned by ${counted(args.count, 'unreachable member')}: ${amounts.join(', ')}`,
+          message: `addresses are owned by ${counted(args.count, 'unreachable host')}: ${amounts.join(', ')}`,
           remedy: recover(args),
         };
       },
@@ -239,7 +239,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
   'pool-disabled': {
     title: 'A pool is disabled',
     severity: 'warning',
-    impact: 'No node allocates new addresses from it.',
+    impact: 'No host allocates new addresses from it.',
     steps,
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
@@ -250,7 +250,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     },
   },
   'no-offline-blocks': {
-    title: 'This host needs other members to start containers after a reboot',
+    title: 'This host needs other hosts to start containers after a reboot',
     severity: 'info',
     impact: 'If it boots alone, its containers wait until it reaches them.',
     risk: risks.revoke,
@@ -304,7 +304,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
   port: {
     title: 'The agent does not have its port',
     severity: 'critical',
-    impact: 'Other members cannot connect to this node.',
+    impact: 'Other hosts cannot connect to this host.',
     steps,
     runbook: 'docs/how-to/troubleshooting.md#a-host-cannot-join-or-connect',
     messages: {
@@ -320,16 +320,16 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     },
   },
   peer: {
-    title: 'A member is not connected',
+    title: 'A host is not connected',
     severity: 'warning',
-    impact: 'It cannot vote for this node or grant it space.',
+    impact: 'It cannot vote for this host or grant it space.',
     steps,
     runbook: 'docs/runbooks/unreachable-peers.md',
     messages: {
       isolated: () => ({
         message:
-          'this node is isolated: it allocates its free addresses, but may be unable to get more',
-        remedy: `start the other members, or repair the network to them. ${replaceHost}`,
+          'this host is isolated: it allocates its free addresses, but may be unable to get more',
+        remedy: `start the other hosts, or repair the network to them. ${replaceHost}`,
       }),
       unreachable: ({ target, detail }) => ({
         message: `${target} cannot be reached: ${detail}`,
@@ -343,7 +343,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     },
   },
   clock: {
-    title: 'The clocks of members differ by more than 30 s',
+    title: 'The clocks of hosts differ by more than 30 s',
     severity: 'warning',
     impact: 'Join tokens expire too early or too late.',
     steps,
@@ -381,16 +381,16 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       drops: ({ chain, pool, ...remedy }) => ({
-        message: `the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other nodes`,
+        message: `the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other hosts`,
         remedy: runToAdmit(remedy),
       }),
       'rule-drops': ({ chain, rule, pool, command }) => ({
-        message: `the rule "${rule}" in the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other nodes`,
+        message: `the rule "${rule}" in the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other hosts`,
         remedy: `narrow the rule, or delete it, also from any file that restores it: ${command}`,
       }),
       'may-drop': ({ chain, pool, ...remedy }) => ({
         message: `the chain ${chain} drops packets of pool ${pool} unless a rule for certain interfaces, ports or addresses accepts them`,
-        remedy: `if containers cannot reach other nodes, ${runToAdmit(remedy)}`,
+        remedy: `if containers cannot reach other hosts, ${runToAdmit(remedy)}`,
         severity: 'warning',
       }),
     },
@@ -424,7 +424,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
   'kernel-state': {
     title: 'The kernel differs from what the agent has set up',
     severity: 'critical',
-    impact: 'Containers may not reach other nodes or outside networks.',
+    impact: 'Containers may not reach other hosts or outside networks.',
     steps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
@@ -442,7 +442,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     },
   },
   'tunnel-open': {
-    title: 'The tunnel accepts packets from non-members',
+    title: 'The tunnel accepts packets from outside the cluster',
     severity: 'warning',
     impact: 'Any machine that reaches the UDP port can send packets to containers.',
     steps,
@@ -450,12 +450,12 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     messages: {
       'no-filter': ({ detail, command }) => ({
         message: detail,
-        remedy: `run this at each boot and when members change: ${command}`,
+        remedy: `run this at each boot and when hosts change: ${command}`,
       }),
     },
   },
   routing: {
-    title: 'Packets do not reach the containers of other nodes',
+    title: 'Packets do not reach the containers of other hosts',
     severity: 'critical',
     impact: noTraffic,
     steps,
@@ -463,13 +463,13 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     messages: {
       unreadable: ({ detail }) => ({ message: detail, remedy: 'install iproute2' }),
       off: () => ({
-        message: 'this host has no routes to the containers of other nodes',
+        message: 'this host has no routes to the containers of other hosts',
         remedy:
           'start the agents with --routes host-gw (on one link) or --routes vxlan, unless your own network routes the pools',
         severity: 'warning',
       }),
       'not-restarted': ({ mode }) => ({
-        message: 'this host has no routes to the containers of other nodes',
+        message: 'this host has no routes to the containers of other hosts',
         remedy: `restart the agent: the configuration has routes: ${mode}, but the agent was started without it`,
         severity: 'warning',
       }),
@@ -487,7 +487,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         remedy: `allow UDP port ${port} between the hosts. If both are behind NAT, forward that port to one of them`,
       }),
       'modes-differ': ({ name, mode, ownMode }) => ({
-        message: `${name} has routes: ${mode}, but this node has ${ownMode}`,
+        message: `${name} has routes: ${mode}, but this host has ${ownMode}`,
         remedy: 'give all agents the same routes and tunnel-port, and restart them',
       }),
       'ufw-blocks': ({ name, port }) => ({
@@ -501,23 +501,23 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     },
   },
   bridge: {
-    title: 'A bridge does not answer for the containers of other nodes',
+    title: 'A bridge does not answer for the containers of other hosts',
     severity: 'critical',
     impact: noTraffic,
     steps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       'no-proxy': ({ bridge, command }) => ({
-        message: `containers on ${bridge} cannot reach those of other nodes`,
+        message: `containers on ${bridge} cannot reach those of other hosts`,
         remedy: command,
       }),
       'slow-proxy': ({ bridge, command }) => ({
-        message: `the first packet from ${bridge} to each container of another node waits up to 0.8 s`,
+        message: `the first packet from ${bridge} to each container of another host waits up to 0.8 s`,
         remedy: command,
         severity: 'warning',
       }),
       ipv6: ({ bridge, pool }) => ({
-        message: `containers on ${bridge} cannot reach those of other nodes in pool ${pool}: IPv6 has no proxy_arp`,
+        message: `containers on ${bridge} cannot reach those of other hosts in pool ${pool}: IPv6 has no proxy_arp`,
         remedy: 'use the ptp plugin for this network',
         severity: 'warning',
       }),

@@ -37,7 +37,7 @@ export interface GrantRefusalArguments {
 }
 
 const runbook = 'docs/runbooks/full-pool.md#why-a-donor-refuses';
-const impact = 'The requester asks other members and retries later.';
+const impact = 'The requester asks other hosts and retries later.';
 
 /** All reasons for which a donor refuses a request. */
 export const grantRefusals: Catalogue<GrantRefusalArguments> = {
@@ -61,7 +61,7 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       withheld: () =>
         'the address or one near it is excluded, claimed by two hosts, or used outside Hedgerow',
       moving: () => 'the owner is still changing how it uses the address',
-      contended: () => 'the requested address goes to a container on another node',
+      contended: () => 'the requested address goes to a container on another host',
       'owner-open': () => 'a container there may still use the address',
       fragmented: () => "the donor's space is too fragmented",
     },
@@ -92,14 +92,14 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
     title: 'The donor cannot grant now',
     severity: 'info',
     impact,
-    steps: ['If it lasts, run `hedgerow status` on both nodes.'],
+    steps: ['If it lasts, run `hedgerow status` on both hosts.'],
     runbook,
     messages: {
       donor: () => 'the donor is not ready to write',
       'requester-removed': () => 'the requester was forgotten or has left',
       // "This node" means the requester: an agent that is too old for migrations shows this text in its own status.
       'fence-unconfirmed': () =>
-        'the pool is being migrated, and this node has not confirmed the fence; if that lasts, upgrade its agent',
+        'the pool is being migrated, and this host has not confirmed the fence; if that lasts, upgrade its agent',
       rereading: () => 'the donor is reading its register again',
       unaccepted: () =>
         'the requester has not accepted an earlier grant; if that lasts, run `hedgerow doctor` on it',
@@ -112,15 +112,15 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
     title: 'The donor does not know the pool yet',
     severity: 'info',
     impact,
-    steps: ['If it lasts, compare `hedgerow pool ls` on both nodes.'],
+    steps: ['If it lasts, compare `hedgerow pool ls` on both hosts.'],
     runbook,
     messages: { name: ({ pool }) => `the donor has no pool named ${pool}` },
   },
   'rolled-back': {
-    title: 'The two nodes count different grants',
+    title: 'The two hosts count different grants',
     severity: 'warning',
     impact,
-    steps: ['Run `hedgerow status` on both nodes and look for the alarm `rolled-back`.'],
+    steps: ['Run `hedgerow status` on both hosts and look for the alarm `rolled-back`.'],
     runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
     messages: {
       ahead: ({ accepted, granted }) =>

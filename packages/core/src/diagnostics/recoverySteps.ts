@@ -81,28 +81,28 @@ export function formerNamesake(name: string, former: readonly string[]): string 
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   'repair-connection': (members, { reasons = [] }) => ({
     summary: [
-      `These members answer, so do not forget them while they run: ${names(members)}.`,
+      `These hosts answer, so do not forget them while they run: ${names(members)}.`,
       ...reasons.map((reason) => `Cause: ${reason.replace(/\.?$/, '.')}`),
-      'If another agent has taken over the address of a member that is gone, stop that agent until the member is forgotten.',
+      'If another agent has taken over the address of a host that is gone, stop that agent until the host is forgotten.',
     ].join(' '),
     commands: [],
   }),
   'check-others': (members, { hasUp }) => ({
-    summary: `Check from another machine whether these members still run: ${names(members)}. This node cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this node as gone, stop the containers here, and join again once the network is repaired. If this node was off for long, the cluster may have replaced them all: ${hasUp ? upWithToken : 'restart its agent with `--peer` and the address of a current member'}.`,
+    summary: `Check from another machine whether these hosts still run: ${names(members)}. This host cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this host as gone, stop the containers here, and join again once the network is repaired. If this host was off for long, the cluster may have replaced them all: ${hasUp ? upWithToken : 'restart its agent with `--peer` and the address of a current host'}.`,
     commands: [],
-    risk: 'If they run, they may have forgotten this node. They then allocate the addresses of its containers again after the hold-down.',
+    risk: 'If they run, they may have forgotten this host. They then allocate the addresses of its containers again after the hold-down.',
   }),
   reconnect: (members) => ({
     summary: `Start ${names(members)} or repair the network, if you can. Then check \`hedgerow status\` again before you take any other step.`,
     commands: [],
   }),
   synchronize: (members) => ({
-    summary: `This node has never synchronized with the cluster, so it does not know the other members and cannot forget any. Start ${names(members)} or repair the network. Otherwise restart this agent with \`--peer\` and the address of any running member, or move its state directory away and join with a token of such a member. Only if all other members are permanently off, found a new cluster: move the state directory away and run \`hedgerow init\`.`,
+    summary: `This host has never synchronized with the cluster, so it does not know the other hosts and cannot forget any. Start ${names(members)} or repair the network. Otherwise restart this agent with \`--peer\` and the address of any running host, or move its state directory away and join with a token of such a host. Only if all other hosts are permanently off, found a new cluster: move the state directory away and run \`hedgerow init\`.`,
     commands: [],
-    risk: 'If a member still runs, a new cluster with the same pools allocates its addresses again.',
+    risk: 'If a host still runs, a new cluster with the same pools allocates its addresses again.',
   }),
   'catch-up': (members) => ({
-    summary: `The cluster has running members that this node does not know yet: ${names(members)}. Repair the network to them. Until then it removes no member, because that could split the cluster.`,
+    summary: `The cluster has running hosts that this host does not know yet: ${names(members)}. Repair the network to them. Until then it removes no host, because that could split the cluster.`,
     commands: [],
   }),
   'power-off': (members) => ({
@@ -111,17 +111,17 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
     risk: 'Their containers stop. The machines can return only as new members.',
   }),
   forget: (members, { isOperator, holdDownMs, mustWait = false }) => ({
-    summary: `Forget each of these members that is permanently off, to reclaim its address space: ${names(members)}. ${holdDown('Addresses that may have been in use', holdDownMs)}`,
+    summary: `Forget each of these hosts that is permanently off, to reclaim its address space: ${names(members)}. ${holdDown('Addresses that may have been in use', holdDownMs)}`,
     commands: members.map((each) => forgetCommand([each], { mustWait, needsKey: !isOperator })),
-    risk: 'If the member still runs containers, their addresses are allocated again after the hold-down. Power it off first.',
+    risk: 'If the host still runs containers, their addresses are allocated again after the hold-down. Power it off first.',
   }),
   'force-forget': (members, { holdDownMs, isKeyStored, mustWait = false }) => ({
-    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it. ${holdDown('All their addresses', holdDownMs)}`,
+    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these hosts are permanently off, force-forget them together: ${names(members)}. Run this on one host only. If it fails, wait a minute before you repeat it. ${holdDown('All their addresses', holdDownMs)}`,
     commands: [forgetCommand(members, { isForced: true, mustWait, needsKey: !isKeyStored })],
-    risk: 'This cannot be undone. If one of them still runs beyond a network partition, or a member that joined them since, the cluster splits in two and both parts allocate the same addresses.',
+    risk: 'This cannot be undone. If one of them still runs beyond a network partition, or a host that joined them since, the cluster splits in two and both parts allocate the same addresses.',
   }),
   'accept-loss': () => ({
-    summary: 'Stop all containers on this node, then release the blocks whose records were lost.',
+    summary: 'Stop all containers on this host, then release the blocks whose records were lost.',
     commands: ['hedgerow run-dir accept-loss'],
     risk: 'If a container still runs, its address is allocated again.',
   }),
@@ -133,19 +133,19 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   }),
   'stop-copy': () => ({
     summary:
-      "Find the other machine with this node's state directory. Stop the containers and the agent of the copy, then restart the agent of the original.",
+      "Find the other machine with this host's state directory. Stop the containers and the agent of the copy, then restart the agent of the original.",
     commands: [],
     risk: 'While both run, they can allocate the same addresses.',
   }),
   rejoin: () => ({
     summary:
-      'Stop the containers and the agent of this node, and get a token from `hedgerow token create` on another member. Rejoin, then start the agent.',
+      'Stop the containers and the agent of this host, and get a token from `hedgerow token create` on another host. Rejoin, then start the agent.',
     commands: ['hedgerow rejoin TOKEN'],
-    risk: 'Other nodes own the addresses of containers that still run here.',
+    risk: 'Other hosts own the addresses of containers that still run here.',
   }),
   replace: () => ({
     summary:
-      'Stop the containers and the agent of this node, and move its state directory away. Join as a new member and start the agent. Then follow `hedgerow doctor` on another member to forget the old one.',
+      'Stop the containers and the agent of this host, and move its state directory away. Join as a new member and start the agent. Then follow `hedgerow doctor` on another host to forget the old one.',
     commands: ['hedgerow join TOKEN'],
     risk: 'Never start the old state directory again. The addresses of containers that still run here are allocated again.',
   }),

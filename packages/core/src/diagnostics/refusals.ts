@@ -87,31 +87,31 @@ const orOtherDirectory = 'name its run directory with --run';
  */
 export const refusals: Catalogue<RefusalArguments> = {
   refused: {
-    title: 'The member was not forgotten',
+    title: 'The host was not forgotten',
     severity: 'warning',
-    impact: 'The member keeps its address space.',
+    impact: 'The host keeps its address space.',
     steps: ['Remove the cause that the message names, then run `hedgerow forget NAME` again.'],
     runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
     messages: {
-      self: () => 'a node cannot forget itself: run `hedgerow leave` instead',
+      self: () => 'a host cannot forget itself: run `hedgerow leave` instead',
       unknown: ({ member }) =>
-        `no member ${member} is known here: \`hedgerow member ls\` lists them`,
+        `no host ${member} is known here: \`hedgerow member ls\` lists them`,
       ended: () =>
-        'this node has left its cluster or was forgotten, so it cannot take over space: run the command on another member',
+        'this host has left its cluster or was forgotten, so it cannot take over space: run the command on another host',
       starting: () =>
         'this host has not finished starting: try again later. If it waits for hosts that are permanently off, name all of them in one command with `unsafe`; `hedgerow doctor` prints it',
-      quarantined: () => 'this node is in quarantine: run the command on another member',
+      quarantined: () => 'this host is in quarantine: run the command on another host',
       connected: ({ member }) =>
         `${member} is connected right now: if it runs, run \`hedgerow leave\` on it; if it has just lost power, try again in a minute`,
       'still-running': ({ member, seenBy }) => stillRunning(member, seenBy),
       'no-heir': ({ member, heir, quorum, guardians, reachable }) =>
         `${heir} cannot take over the addresses of ${member}: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. Forget the other permanently stopped hosts first, or all of them at once with \`unsafe\``,
       'not-operator': ({ operators }) =>
-        `only an operator or an authority may forget a member: ${operators.length === 0 ? '' : `run it on ${operators.join(' or ')}, or `}pass an authority key with \`authorityKey\``,
+        `only an operator or an authority may forget a host: ${operators.length === 0 ? '' : `run it on ${operators.join(' or ')}, or `}pass an authority key with \`authorityKey\``,
       frozen: ({ member }) =>
         `the record of the addresses of ${member} is frozen, because two conflicting versions were signed: run ${forceForget}`,
       'never-started': ({ member }) =>
-        `${member} was admitted but has never started, as far as this node knows, so it owns nothing: remove it with \`hedgerow member revoke\``,
+        `${member} was admitted but has never started, as far as this host knows, so it owns nothing: remove it with \`hedgerow member revoke\``,
       'no-guardians': ({ member }) =>
         `as far as this host knows, only the disk of ${member} records which addresses it owned: start it and run \`hedgerow leave\` on it, or, if that disk is lost, forget it with \`unsafe\``,
       'needs-force': ({ member, command }) =>
@@ -119,9 +119,9 @@ export const refusals: Catalogue<RefusalArguments> = {
       'not-signed': () =>
         "no authority of this cluster signed the order for this host to take over the addresses: pass an authority's key with `authorityKey`",
       behind: () =>
-        'this node is behind the checkpoints of the cluster, so it does not know the current members: follow the alarm `checkpoint` in `hedgerow status` first',
+        'this host is behind the checkpoints of the cluster, so it does not know the current hosts: follow the alarm `checkpoint` in `hedgerow status` first',
       'never-synchronized': () =>
-        'this node has never synchronized with the cluster, so it does not know the other members or their space: run the command on another member, or restart this agent with `--peer` and the address of one. If no other member is left, move the state directory away and run `hedgerow init`',
+        'this host has never synchronized with the cluster, so it does not know the other hosts or their space: run the command on another host, or restart this agent with `--peer` and the address of one. If no other host is left, move the state directory away and run `hedgerow init`',
       durable: ({ members, count }) =>
         `durable addresses would be released: ${count} on ${names(members)}. Once their holders no longer use them, repeat the command with \`releaseDurable\` ${count}`,
       'heir-full': ({ member, heir, count }) =>
@@ -136,16 +136,16 @@ export const refusals: Catalogue<RefusalArguments> = {
     },
   },
   connected: {
-    title: 'The member is still connected',
+    title: 'The host is still connected',
     severity: 'info',
-    impact: 'Nothing was changed. Forgetting a running node would duplicate its addresses.',
+    impact: 'Nothing was changed. Forgetting a running host would duplicate its addresses.',
     steps: [
-      'Run `hedgerow leave` on the member, or power it off, wait a minute and run `hedgerow forget NAME` again.',
+      'Run `hedgerow leave` on the host, or power it off, wait a minute and run `hedgerow forget NAME` again.',
     ],
     runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
     messages: {
       forget: ({ member }) =>
-        `${member} is still connected to this node; nothing was changed. If it runs, run \`hedgerow leave\` on it. If it has just lost power, try again in a minute, when its connection has timed out.`,
+        `${member} is still connected to this host; nothing was changed. If it runs, run \`hedgerow leave\` on it. If it has just lost power, try again in a minute, when its connection has timed out.`,
       successor: ({ member, former }) =>
         `${member} is a current member, and is connected; nothing was changed. ${formerNamesake(member, former)}`,
     },
@@ -162,24 +162,24 @@ export const refusals: Catalogue<RefusalArguments> = {
       forget: ({ timeout, detail }) =>
         `Not done within ${timeout}: ${detail}. The agent keeps trying while it runs; repeat the command to wait for the result.`,
       leave: ({ timeout }) =>
-        `Not done within ${timeout}. The node continues to leave while its agent runs; repeat the command to wait for the result.`,
+        `Not done within ${timeout}. The host continues to leave while its agent runs; repeat the command to wait for the result.`,
     },
   },
   alone: {
-    title: 'The last member cannot leave',
+    title: 'The last host cannot leave',
     severity: 'info',
     impact: 'Nothing was changed.',
     steps: ['To shut down the cluster, stop the agent and remove its state directory.'],
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       leave: () =>
-        "No other member exists to take over this node's space; nothing was changed. To shut down the whole cluster, stop the agent and remove its state directory.",
+        "No other host exists to take over this host's space; nothing was changed. To shut down the whole cluster, stop the agent and remove its state directory.",
     },
   },
   'cannot-leave': {
-    title: 'The node could not finish leaving',
+    title: 'The host could not finish leaving',
     severity: 'info',
-    impact: 'Nothing was changed. The node remains a member.',
+    impact: 'Nothing was changed. The host remains a member.',
     steps: [
       'Remove the cause that the message names, then repeat `hedgerow leave` or `hedgerow down`.',
     ],
@@ -188,47 +188,47 @@ export const refusals: Catalogue<RefusalArguments> = {
       'no-recipient': needsHosts,
       guardians: needsHosts,
       needed: needsHosts,
-      migration: ({ addresses, node = 'This node' }) =>
+      migration: ({ addresses, node = 'This host' }) =>
         `${node} cannot leave while addresses of the old allocator are in use on it: ${names(addresses)}. Remove the containers or interfaces that have them. \`hedgerow migration status\` lists them all.`,
       'hold-down': ({ time }) =>
         `This host cannot leave until the addresses of a forgotten host can be reused, in ${time}. Repeat the command then.`,
       'hold-down-extended': () =>
         'This host cannot leave while the addresses of a forgotten host must stay unused. `hedgerow status` says why.',
       'not-ready': ({ state }) =>
-        `This node cannot leave while it is ${state}. \`hedgerow status\` says what to do.`,
+        `This host cannot leave while it is ${state}. \`hedgerow status\` says what to do.`,
     },
   },
   quarantined: {
-    title: 'A quarantined node cannot leave',
+    title: 'A quarantined host cannot leave',
     severity: 'warning',
-    impact: 'The node hands over no space, because other nodes may already own it.',
+    impact: 'The host hands over no space, because other hosts may already own it.',
     steps: ['Run `hedgerow status` and follow the steps of the alarm.'],
     runbook: 'docs/runbooks/node-not-ready.md#the-node-is-quarantined',
     messages: {
       leave: ({ detail, isForgotten }) =>
-        `This node is in quarantine, so it cannot hand over its space and has not left: ${detail}.${isForgotten ? '' : ' To remove it instead, power it off and run `hedgerow forget NAME` on another member.'}`,
+        `This host is in quarantine, so it cannot hand over its space and has not left: ${detail}.${isForgotten ? '' : ' To remove it instead, power it off and run `hedgerow forget NAME` on another host.'}`,
     },
   },
   left: {
-    title: 'The node has left its cluster',
+    title: 'The host has left its cluster',
     severity: 'info',
     impact: 'The agent does not start with this state directory, and containers get no addresses.',
     steps: ['Run `hedgerow rejoin TOKEN` with a new token, then start the agent.'],
     runbook: 'docs/runbooks/returning-node.md',
     messages: {
       start: () =>
-        'This node has left its cluster, and other nodes own its address space. Run `hedgerow rejoin TOKEN` to add this machine as a new member.',
+        'This host has left its cluster, and other hosts own its address space. Run `hedgerow rejoin TOKEN` to add this machine as a new member.',
     },
   },
   leaving: {
-    title: 'The node has not finished leaving',
+    title: 'The host has not finished leaving',
     severity: 'info',
     impact: 'Nothing was changed.',
     steps: ['Wait until `hedgerow leave` finishes, then repeat the command.'],
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       rejoin: () =>
-        'This node is leaving its cluster, and its agent stops once others own all of its space. `hedgerow status` shows what it waits for. Repeat this command afterwards.',
+        'This host is leaving its cluster, and its agent stops once others own all of its space. `hedgerow status` shows what it waits for. Repeat this command afterwards.',
     },
   },
   'agent-runs': {
@@ -239,18 +239,18 @@ export const refusals: Catalogue<RefusalArguments> = {
     runbook: 'docs/runbooks/returning-node.md',
     messages: {
       rejoin: ({ detail }) =>
-        `The agent of this node still runs, and reports: ${detail}. Stop it, then repeat this command. With \`hedgerow agent --rejoin FILE\` the agent does this automatically.`,
+        `The agent of this host still runs, and reports: ${detail}. Stop it, then repeat this command. With \`hedgerow agent --rejoin FILE\` the agent does this automatically.`,
     },
   },
   'rolled-back': {
-    title: 'A rolled-back node cannot rejoin',
+    title: 'A rolled-back host cannot rejoin',
     severity: 'warning',
     impact: 'Nothing was changed. The old member still owns its address space.',
-    steps: [`Stop the agent, ${joinAnew}.`, `On another member, run ${forceForget}.`],
+    steps: [`Stop the agent, ${joinAnew}.`, `On another host, run ${forceForget}.`],
     runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
     messages: {
       rejoin: ({ member }) =>
-        `This node's state was rolled back, and the node has not been forgotten yet. Stop its agent, ${joinAnew}. Then run \`hedgerow forget ${member} --unsafe --authority-key FILE\` on another member.`,
+        `This host's state was rolled back, and the host has not been forgotten yet. Stop its agent, ${joinAnew}. Then run \`hedgerow forget ${member} --unsafe --authority-key FILE\` on another host.`,
     },
   },
   'agent-down': {
@@ -260,7 +260,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       'Running containers keep their addresses. New ones get addresses from the open blocks for half the hold-down (12 h by default).',
     steps: [
       'Run `hedgerow doctor`, which works without an agent.',
-      'Start the agent: `systemctl start hedgerow`, or `hedgerow agent`. On Kubernetes, check the agent pod of this node.',
+      'Start the agent: `systemctl start hedgerow`, or `hedgerow agent`. On Kubernetes, check the agent pod of this host.',
     ],
     runbook: 'docs/runbooks/node-not-ready.md#the-agent-is-down',
     messages: {
@@ -269,7 +269,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       failed: ({ socket, detail }) =>
         `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} Resolve that and start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${orOtherDirectory}.`,
       left: ({ detail }) =>
-        `No agent runs here. The last agent reported: ${detail} Get the token from \`hedgerow token create\` on an operator node, and start the agent after the rejoin.`,
+        `No agent runs here. The last agent reported: ${detail} Get the token from \`hedgerow token create\` on an operator host, and start the agent after the rejoin.`,
       'no-permission': ({ socket }) =>
         `Only the agent's user may use ${socket}. Run this as that user.`,
       ended: () => 'The agent stopped, which ended its event stream.',

@@ -40,7 +40,7 @@ const replacements: Replacements<AlarmArguments & Pick<WaitingArguments, 'connec
   connection: {
     messages: {
       'all-moved': () =>
-        `no member answers at its known address: check that the other hosts are on. If the hosts have new addresses, ${upWithToken}`,
+        `no host answers at its known address: check that the other hosts are on. If the hosts have new addresses, ${upWithToken}`,
     },
   },
   forgotten: {
@@ -53,7 +53,7 @@ const replacements: Replacements<AlarmArguments & Pick<WaitingArguments, 'connec
   revoked: {
     steps: [
       "Remove this host's containers and run `hedgerow down`.",
-      'On the host of an operator, run `hedgerow forget NAME` to reclaim its address space.',
+      'On an operator host, run `hedgerow forget NAME` to reclaim its address space.',
       `If the machine can be trusted again, ${upWithToken}.`,
     ],
     messages: {
@@ -63,7 +63,7 @@ const replacements: Replacements<AlarmArguments & Pick<WaitingArguments, 'connec
   },
   'rolled-back': {
     steps: [
-      'Find the host that was restored from a snapshot or backup: this one, or the member that the message names.',
+      'Find the host that was restored from a snapshot or backup: this one, or the host that the message names.',
       `${replaceRestored}.`,
     ],
     messages: {
@@ -95,11 +95,11 @@ const replacements: Replacements<AlarmArguments & Pick<WaitingArguments, 'connec
       'register-written': () =>
         `another machine with this host's key wrote to its register. This host allocates no new addresses. ${replaceCopy}`,
       'no-hello': () =>
-        `a connected member ignores this host, probably because another machine uses its key. ${replaceCopy}. Do not confirm the copy's disk: that would duplicate addresses`,
+        `a connected host ignores this host, probably because another machine uses its key. ${replaceCopy}. Do not confirm the copy's disk: that would duplicate addresses`,
       disowned: () =>
         `another machine was running with this host's key, so this one counts as a clone and allocates nothing. If the other machine is permanently off, run \`hedgerow confirm-disk\`. Otherwise ${startOver}`,
       'machine-changed': ({ detail }) =>
-        `${detail}: this may be a copy of a running node, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, run \`hedgerow confirm-disk\`. Otherwise ${startOver}`,
+        `${detail}: this may be a copy of a running host, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, run \`hedgerow confirm-disk\`. Otherwise ${startOver}`,
     },
   },
   frozen: {
@@ -117,7 +117,7 @@ const replacements: Replacements<AlarmArguments & Pick<WaitingArguments, 'connec
       undone: ({ member }) =>
         `${member} has a checkpoint that a force-forget undid, so this host refuses it. Power off the force-forgotten machines. On ${member}, ${startOver}. ${forgetOld}`,
       'space-lost': ({ pool, prefix, blocks }) =>
-        `the last checkpoint gives ${counted(blocks, 'open block')} of this host to another member (first: ${prefix} of pool ${pool}), so addresses may be duplicated. ${replaceWithUp}`,
+        `the last checkpoint gives ${counted(blocks, 'open block')} of this host to another host (first: ${prefix} of pool ${pool}), so addresses may be duplicated. ${replaceWithUp}`,
     },
   },
 };

@@ -173,7 +173,7 @@ export interface WaitingArguments {
 }
 
 const aloneIfLast =
-  'Only if all other members are permanently off and no copy of this node runs, start the agent once with `alone`; otherwise that can duplicate addresses';
+  'Only if all other hosts are permanently off and no copy of this host runs, start the agent once with `alone`; otherwise that can duplicate addresses';
 
 /** `removal` is the sentence with the command of the removal plan, which the agent adds. */
 type Removable = { readonly removal?: string };
@@ -197,7 +197,7 @@ const allocations: Readonly<Record<Allocation, (limit: string) => string>> = {
 };
 
 function shortage({ free }: Shortage): string {
-  return free === 0 ? 'no free address on this node' : 'few free addresses on this node';
+  return free === 0 ? 'no free address on this host' : 'few free addresses on this host';
 }
 
 function request(args: Request): string {
@@ -205,8 +205,8 @@ function request(args: Request): string {
   const facts = [
     shortage(args),
     ...(asking === undefined ? [] : [`requesting space from ${asking}`]),
-    ...(donors === 'unreachable' ? ['no other member is reachable'] : []),
-    ...(donors === 'none' ? ['this node owns the whole pool'] : []),
+    ...(donors === 'unreachable' ? ['no other host is reachable'] : []),
+    ...(donors === 'none' ? ['this host owns the whole pool'] : []),
     ...answers.map(({ member, freeBlocks, detail }) =>
       freeBlocks === undefined
         ? `${member}: ${detail}`
@@ -214,7 +214,7 @@ function request(args: Request): string {
     ),
   ].join('; ');
   if (partnerLimit !== undefined) {
-    return `${facts}. This node has reached its limit of ${partnerLimit} trading partners and asks no new one: run \`hedgerow leave\`, then join again`;
+    return `${facts}. This host has reached its limit of ${partnerLimit} trading partners and asks no new one: run \`hedgerow leave\`, then join again`;
   }
   if (donors === 'unreachable') return `${facts}. Check the network with \`hedgerow doctor\``;
   // Suggest that the pool is too small only if every donor that answered has no free block.
@@ -264,7 +264,7 @@ const routeMessages: Omit<Catalogue<WaitingArguments>['route']['messages'], 'enc
 export const cooldownAdvice: Advice = {
   title: 'A block waits for its cooldown',
   severity: 'info',
-  impact: 'No node can allocate its addresses until the cooldown ends.',
+  impact: 'No host can allocate its addresses until the cooldown ends.',
   steps: ['No action is needed. `hedgerow pool set NAME cooldown=TIME` shortens such waits.'],
   runbook: 'docs/how-to/pools.md#keep-static-addresses',
 };
@@ -272,10 +272,10 @@ export const cooldownAdvice: Advice = {
 /** All waiting codes. */
 export const waits: Catalogue<WaitingArguments> = {
   start: {
-    title: 'The node is not ready',
+    title: 'The host is not ready',
     severity: 'warning',
     impact:
-      'The node opens no blocks, so new containers may get no addresses. A start normally takes seconds, or three heartbeats after a power loss.',
+      'The host opens no blocks, so new containers may get no addresses. A start normally takes seconds, or three heartbeats after a power loss.',
     steps: [
       'Run `hedgerow status` and resolve any alarm, `quorum` or `connection` entry first.',
       'Make sure that no other machine runs with a copy of this state directory.',
@@ -286,55 +286,55 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/node-not-ready.md',
     messages: {
       'first-write': () => 'the agent is starting and has not written its register yet',
-      listening: () => 'the agent is starting and listens briefly for other members',
+      listening: () => 'the agent is starting and listens briefly for other hosts',
       'no-quorum': () =>
         'the agent cannot finish starting until it reaches a quorum of its guardians. Start their agents or repair the network',
       'earlier-start': ({ waitMs }) =>
-        `the agent is starting, and its guardians have not accepted its first write yet. If they are still in contact with an earlier start of this node, they wait three heartbeats (${durationText(waitMs)}) after its last one`,
+        `the agent is starting, and its guardians have not accepted its first write yet. If they are still in contact with an earlier start of this host, they wait three heartbeats (${durationText(waitMs)}) after its last one`,
       'write-refused': () =>
-        "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this node's key, stop the copy",
+        "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this host's key, stop the copy",
       'guardians-lost': ({ members, quorum, guardians }) =>
         `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and its register is no longer kept by ${names(members)} (disk rollback or census). Run \`hedgerow doctor\` for the recovery steps`,
       doubted: ({ members }) =>
-        `the agent cannot finish starting: more grants are known to ${names(members)} than to this node, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
+        `the agent cannot finish starting: more grants are known to ${names(members)} than to this host, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
       confirmation: ({ members, removal = aloneIfLast }) =>
-        `the agent cannot finish starting until another member confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${names(members) || 'another member'} or repair the network. ${removal}`,
+        `the agent cannot finish starting until another host confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${names(members) || 'another host'} or repair the network. ${removal}`,
       copied: ({ members }) =>
-        `the state directory was copied, moved or restored, so this node neither votes nor opens blocks until its peers confirm it. Start ${names(members)} or repair the network. ${aloneIfCurrent}`,
+        `the state directory was copied, moved or restored, so this host neither votes nor opens blocks until other hosts confirm it. Start ${names(members)} or repair the network. ${aloneIfCurrent}`,
       behind: () =>
-        "the agent cannot finish starting until it has the cluster's latest checkpoint. It takes that once members that it knows confirm it; otherwise the alarm `checkpoint` follows within three heartbeats",
+        "the agent cannot finish starting until it has the cluster's latest checkpoint. It takes that once hosts that it knows confirm it; otherwise the alarm `checkpoint` follows within three heartbeats",
       'no-hello': () =>
-        "the agent cannot finish starting: a connected member does not confirm its state, probably because another agent uses this node's key. Stop the copy. Do not start this agent with `alone`: that would duplicate addresses",
+        "the agent cannot finish starting: a connected host does not confirm its state, probably because another agent uses this host's key. Stop the copy. Do not start this agent with `alone`: that would duplicate addresses",
       offline: () =>
-        'only offline blocks are usable until other members confirm the state of this node. Start them or repair the network',
+        'only offline blocks are usable until other hosts confirm the state of this host. Start them or repair the network',
       'offline-expired': ({ time }) =>
-        `the offline blocks expired at ${time}, half the hold-down after this node last confirmed them. Start the other hosts`,
+        `the offline blocks expired at ${time}, half the hold-down after this host last confirmed them. Start the other hosts`,
       'offline-clock': ({ time }) =>
         `the offline blocks stay closed, because the clock is unset or was set back: it has already shown ${time}. Set the clock, or start the other hosts`,
       suspended: () =>
-        `this node was suspended and may have been forgotten. It allocates no new addresses until other members confirm its blocks. ${aloneIfLast}`,
+        `this host was suspended and may have been forgotten. It allocates no new addresses until other hosts confirm its blocks. ${aloneIfLast}`,
     },
   },
   storage: {
     title: 'A database write is being retried',
     severity: 'warning',
-    impact: 'The node cannot open blocks or transfer space.',
+    impact: 'The host cannot open blocks or transfer space.',
     steps: ['Fix the cause that the alarm `storage` names, such as a full disk.'],
     runbook: 'docs/runbooks/storage-failure.md',
     messages: {
       retrying: () =>
-        'the state database rejects writes, so this node cannot open blocks or transfer space. Run `hedgerow status` for the cause, such as a full disk',
+        'the state database rejects writes, so this host cannot open blocks or transfer space. Run `hedgerow status` for the cause, such as a full disk',
     },
   },
   quorum: {
     title: 'Too few guardians are reachable',
     severity: 'warning',
     impact:
-      'The node allocates from its open blocks, but cannot open blocks, transfer space or leave.',
+      'The host allocates from its open blocks, but cannot open blocks, transfer space or leave.',
     steps: [
       'Run `hedgerow status --verbose` to see which guardians are not connected.',
-      'Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.',
-      'If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.',
+      'Check on those machines whether they still run: this host may be the one that is cut off. Start their agents or repair the network.',
+      'If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a host that still runs duplicates addresses.',
       'If the machine id of a guardian changed, and it is not a copy, run `hedgerow confirm-disk` there.',
     ],
     risk: risks.adopt,
@@ -343,7 +343,7 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
-        `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as not connected`,
+        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as not connected`,
       unconfirmed: ({ members }) =>
         `no quorum: the machine id of ${names(members)} changed, and a guardian does not vote until an operator confirms its disk. ${confirmDiskOn(members)}`,
     },
@@ -352,34 +352,34 @@ export const waits: Catalogue<WaitingArguments> = {
     title: 'The names of durable=only pools cannot change',
     severity: 'warning',
     impact:
-      'Names keep their addresses, but this node may refuse calls, and its list may be stale.',
+      'Names keep their addresses, but this host may refuse calls, and its list may be stale.',
     steps: [
-      'Start the members that the message names, or repair the network.',
-      'Forget each member that is permanently off. If that was a majority, import the latest export afterwards.',
+      'Start the hosts that the message names, or repair the network.',
+      'Forget each host that is permanently off. If that was a majority, import the latest export afterwards.',
     ],
     runbook: 'docs/runbooks/lost-quorum.md#names-of-durable-pools',
     messages: {
       'no-quorum': ({ members }) =>
-        `the durable=only pools have no quorum, so this node refuses changes and its list is stale${toStart(members)}`,
+        `the durable=only pools have no quorum, so this host refuses changes and its list is stale${toStart(members)}`,
       census: ({ members }) =>
-        `the table of the durable=only pools is being created or recovered, which needs every member${toStart(members)}`,
+        `the table of the durable=only pools is being created or recovered, which needs every host${toStart(members)}`,
       lost: () =>
-        'most members that stored the names of the durable=only pools are gone: run `hedgerow addr import FILE` with the latest export to recover them',
+        'most hosts that stored the names of the durable=only pools are gone: run `hedgerow addr import FILE` with the latest export to recover them',
       unverified: () =>
         'recent names of the durable=only pools may be lost, so only requested addresses are allocated: run `hedgerow addr import FILE --complete` with every address that devices use',
-      storage: ({ detail }) => `this node cannot store durable names: ${detail}`,
+      storage: ({ detail }) => `this host cannot store durable names: ${detail}`,
       leaving: () =>
-        'another member must take over the vote of this node on the durable=only pools before it leaves',
+        'another host must take over the vote of this host on the durable=only pools before it leaves',
     },
   },
   guardians: {
     title: 'The register cannot be replicated',
     severity: 'warning',
     impact:
-      'The node allocates addresses, but only its own disk records which space it owns. If that disk is lost, the space needs a force-forget. Restoring it from a backup can duplicate addresses.',
+      'The host allocates addresses, but only its own disk records which space it owns. If that disk is lost, the space needs a force-forget. Restoring it from a backup can duplicate addresses.',
     steps: [
-      'Open the agent port (TCP 4710 by default) between all nodes.',
-      'Forget each member that is permanently off or was reinstalled. `hedgerow doctor` prints the command.',
+      'Open the agent port (TCP 4710 by default) between all hosts.',
+      'Forget each host that is permanently off or was reinstalled. `hedgerow doctor` prints the command.',
     ],
     risk: risks.forget,
     riskyCauses: ['unreachable'],
@@ -393,10 +393,10 @@ export const waits: Catalogue<WaitingArguments> = {
     },
   },
   connection: {
-    title: 'A member is unreachable',
+    title: 'A host is unreachable',
     severity: 'warning',
     impact:
-      'An unreachable member keeps its open blocks, and containers on both sides keep their addresses.',
+      'An unreachable host keeps its open blocks, and containers on both sides keep their addresses.',
     steps: [
       'Check that its agent runs and that its port (TCP 4710 by default) is open.',
       'If the machine is permanently off, run `hedgerow forget` as `hedgerow doctor` advises.',
@@ -408,13 +408,13 @@ export const waits: Catalogue<WaitingArguments> = {
     messages: {
       failed: ({ target, detail }) => `no connection to ${target}: ${detail}`,
       'all-moved': () =>
-        "no member answers at its known address: check that the other hosts are on and run their agents. If the hosts have new addresses, start this agent once with `peers` and one member's new address, as /ip4/ADDRESS/tcp/PORT",
+        "no host answers at its known address: check that the other hosts are on and run their agents. If the hosts have new addresses, start this agent once with `peers` and one host's new address, as /ip4/ADDRESS/tcp/PORT",
     },
   },
   words: {
-    title: 'A connected member sends only short messages',
+    title: 'A connected host sends only short messages',
     severity: 'warning',
-    impact: 'This node does not learn the name, addresses or blocks of that member.',
+    impact: 'This host does not learn the name, addresses or blocks of that host.',
     steps: [
       'Lower the interface MTU, or clamp the TCP MSS on the router.',
       'Make sure that no other machine runs with a copy of this state directory.',
@@ -422,16 +422,16 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#large-packets-are-dropped',
     messages: {
       'no-announcement': ({ members }) =>
-        `${names(members)} connected over 30 s ago, but no announcement has arrived. The path may drop large packets: lower the interface MTU or clamp the TCP MSS. If another machine uses a copy of this node's key, stop the copy`,
+        `${names(members)} connected over 30 s ago, but no announcement has arrived. The path may drop large packets: lower the interface MTU or clamp the TCP MSS. If another machine uses a copy of this host's key, stop the copy`,
     },
   },
   space: {
-    title: 'The node is running out of addresses',
+    title: 'The host is running out of addresses',
     severity: 'warning',
     impact: 'When no address is free, new containers fail with CNI code 11.',
     steps: [
-      'Run `hedgerow map` to see which nodes own the pool.',
-      'Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.',
+      'Run `hedgerow map` to see which hosts own the pool.',
+      'Reclaim the space of permanently stopped hosts with `hedgerow forget NAME`.',
       'Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.',
     ],
     risk: risks.forget,
@@ -449,7 +449,7 @@ export const waits: Catalogue<WaitingArguments> = {
         `no address is available yet: ${addresses(cooling)} in cooldown on ${names(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with \`hedgerow pool set ${pool} cooldown=TIME\``,
       'owners-unreachable': ownersText,
       'no-quorum': ({ free }) =>
-        `the open blocks of this node are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. Run \`hedgerow doctor\` for the recovery steps`,
+        `the open blocks of this host are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. Run \`hedgerow doctor\` for the recovery steps`,
       migration: (args) =>
         `${shortage(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run \`hedgerow migration status\``,
       storage: (args) =>
@@ -460,10 +460,10 @@ export const waits: Catalogue<WaitingArguments> = {
     title: 'A hold-down is extended',
     severity: 'warning',
     impact:
-      'Containers of a forgotten member may still run, so no node allocates from the affected blocks.',
+      'Containers of a forgotten host may still run, so no host allocates from the affected blocks.',
     steps: [
-      'Stop the containers and the agent of the forgotten member, or power it off.',
-      'If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`, then `hedgerow addr release ADDRESS --force` on this node.',
+      'Stop the containers and the agent of the forgotten host, or power it off.',
+      'If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`, then `hedgerow addr release ADDRESS --force` on this host.',
       'If the probe fails, remove the cause that the message names. The agent tries again at each heartbeat.',
     ],
     risk: risks.release,
@@ -473,13 +473,13 @@ export const waits: Catalogue<WaitingArguments> = {
       contact: () =>
         'the addresses of a forgotten host stay unused, because it or its containers were still running at the last check. Stop them; the wait ends two heartbeats later',
       answers: ({ pool, addresses, count }) =>
-        `addresses of a forgotten member still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays in hold-down until its addresses stop answering. Stop the containers of that member. Only for an address of another machine, such as a printer, run \`hedgerow pool set ${pool} exclude+=ADDRESS\`, then \`hedgerow addr release ADDRESS --force\` on this node`,
+        `addresses of a forgotten host still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays in hold-down until its addresses stop answering. Stop the containers of that host. Only for an address of another machine, such as a printer, run \`hedgerow pool set ${pool} exclude+=ADDRESS\`, then \`hedgerow addr release ADDRESS --force\` on this host`,
       'probe-failed': ({ detail }) =>
-        `addresses of a forgotten member stay in hold-down, because the probe for its containers failed (${detail}). Remove the cause. If you cannot, make sure that those containers have all stopped, and restart this agent with \`holdDownProbe\` off: the hold-down starts again, and ends without a probe`,
+        `addresses of a forgotten host stay in hold-down, because the probe for its containers failed (${detail}). Remove the cause. If you cannot, make sure that those containers have all stopped, and restart this agent with \`holdDownProbe\` off: the hold-down starts again, and ends without a probe`,
     },
   },
   pieces: {
-    title: "The node's address space is too fragmented",
+    title: "The host's address space is too fragmented",
     severity: 'warning',
     impact: 'A container that requests an address outside the open blocks does not get it.',
     steps: [
@@ -490,13 +490,13 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/full-pool.md#fragmented-space',
     messages: {
       fragmented: ({ fragments }) =>
-        `this node's space is split into ${fragments} fragments because containers requested widely scattered addresses. It opens no more blocks for requested addresses until some of those containers stop. Request addresses that lie close together`,
+        `this host's space is split into ${fragments} fragments because containers requested widely scattered addresses. It opens no more blocks for requested addresses until some of those containers stop. Request addresses that lie close together`,
     },
   },
   acknowledgement: {
     title: 'A grant is not acknowledged',
     severity: 'info',
-    impact: 'Neither node allocates from the granted space until the recipient accepts it.',
+    impact: 'Neither host allocates from the granted space until the recipient accepts it.',
     steps: [
       'If the recipient is down, start it.',
       'If it is permanently off, run `hedgerow forget NAME`.',
@@ -513,28 +513,28 @@ export const waits: Catalogue<WaitingArguments> = {
   handover: {
     title: "A VM's address is being handed over",
     severity: 'info',
-    impact: 'No other workload gets the address, and the VM cannot migrate to a third node.',
+    impact: 'No other workload gets the address, and the VM cannot migrate to a third host.',
     steps: [
       'It ends with the live migration, a few seconds after one of the two pods.',
-      'If one of the two nodes is down, start it. If it is permanently off, run `hedgerow forget NAME`.',
+      'If one of the two hosts is down, start it. If it is permanently off, run `hedgerow forget NAME`.',
     ],
     risk: risks.forget,
     riskyCauses: [],
     runbook: 'docs/runbooks/dead-node.md',
     messages: {
       promised: ({ member, pool, prefix }) =>
-        `${prefix} of pool ${pool} is promised to ${member} for a live migration. It moves there when the VM's pod on this node ends, and stays here if ${member} reports that its pod has ended.`,
+        `${prefix} of pool ${pool} is promised to ${member} for a live migration. It moves there when the VM's pod on this host ends, and stays here if ${member} reports that its pod has ended.`,
       borrowed: ({ pool, prefix }) =>
-        `a migrating VM's pod uses ${prefix} of pool ${pool}, which another node owns. It moves here when the VM's pod on that node ends.`,
+        `a migrating VM's pod uses ${prefix} of pool ${pool}, which another host owns. It moves here when the VM's pod on that host ends.`,
     },
   },
   forget: {
-    title: 'A member is being forgotten',
+    title: 'A host is being forgotten',
     severity: 'info',
-    impact: "The member's address space stays unavailable until a quorum of its guardians agrees.",
+    impact: "The host's address space stays unavailable until a quorum of its guardians agrees.",
     steps: [
       'Run `hedgerow forget NAME` again to wait for the result.',
-      `A force-forget of a member that still runs duplicates addresses. Only if its guardians are permanently off too, run ${forceForget}, naming all of them.`,
+      `A force-forget of a host that still runs duplicates addresses. Only if its guardians are permanently off too, run ${forceForget}, naming all of them.`,
     ],
     risk: risks.forget,
     riskyCauses: ['no-quorum', 'still-running'],
@@ -553,32 +553,32 @@ export const waits: Catalogue<WaitingArguments> = {
     },
   },
   leaving: {
-    title: 'The node is leaving the cluster',
+    title: 'The host is leaving the cluster',
     severity: 'info',
     impact:
-      'The node allocates no new addresses. Its agent stops once others own all of its space.',
+      'The host allocates no new addresses. Its agent stops once others own all of its space.',
     steps: [
       'Stop the containers that `hedgerow addr ls` lists.',
-      'Keep at least one other member running and reachable.',
+      'Keep at least one other host running and reachable.',
     ],
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       containers: () =>
-        'this node is leaving. It waits for the cooldown of released addresses, and for you to stop any container that `hedgerow addr ls` lists',
+        'this host is leaving. It waits for the cooldown of released addresses, and for you to stop any container that `hedgerow addr ls` lists',
       'hold-down': () =>
-        'this node is leaving once the addresses of a forgotten host can be reused',
+        'this host is leaving once the addresses of a forgotten host can be reused',
       migration: ({ addresses }) =>
-        `this node cannot leave while addresses of the old allocator are in use on it (${addresses} left). \`hedgerow migration status\` lists them`,
+        `this host cannot leave while addresses of the old allocator are in use on it (${addresses} left). \`hedgerow migration status\` lists them`,
       handover: () =>
-        'this node is leaving: other hosts are taking over its remaining addresses and duties',
+        'this host is leaving: other hosts are taking over its remaining addresses and duties',
       'no-recipient': () =>
-        'this node cannot leave until it reaches a member that stays and can take its space. To shut down the whole cluster, stop the remaining agents instead',
+        'this host cannot leave until it reaches a host that stays and can take its space. To shut down the whole cluster, stop the remaining agents instead',
       needed: ({ member }) =>
-        `this node cannot finish leaving, because ${member} still depends on it. Run \`hedgerow doctor\` on ${member}`,
+        `this host cannot finish leaving, because ${member} still depends on it. Run \`hedgerow doctor\` on ${member}`,
       unreachable: ({ member }) =>
-        `this node cannot finish leaving without ${member}. Start it. If it is permanently off, \`hedgerow doctor\` on a host that stays says how to forget it`,
+        `this host cannot finish leaving without ${member}. Start it. If it is permanently off, \`hedgerow doctor\` on a host that stays says how to forget it`,
       stranded: ({ member }) =>
-        `this node cannot finish leaving until another host has the addresses of ${member}, which was removed. Run \`hedgerow doctor\` on a host that stays`,
+        `this host cannot finish leaving until another host has the addresses of ${member}, which was removed. Run \`hedgerow doctor\` on a host that stays`,
     },
   },
   'run-directory': {
@@ -597,14 +597,14 @@ export const waits: Catalogue<WaitingArguments> = {
       block: ({ action, pool, prefix, detail }) =>
         `cannot ${action} block ${prefix} of pool ${pool} yet: ${detail}`,
       cooldown: ({ prefix, seconds }) =>
-        `block ${prefix} is closing, and can move to another node when its cooldown ends in ${seconds} s`,
+        `block ${prefix} is closing, and can move to another host when its cooldown ends in ${seconds} s`,
       unwritable: ({ detail }) => detail,
       unsafe: ({ path, detail }) =>
         `containers get no addresses here: the run directory ${path} ${detail}`,
       absent: ({ pool }) =>
         `this agent started without a run directory, so it does not serve the new pool ${pool}: restart it with \`runDir\` set to a directory that it may write to, and a state directory of mode 0700`,
       'records-lost': () =>
-        'attachment records were deleted from the run directory, so their addresses stay allocated until the next reboot. To release them sooner, stop all containers on this node and run `hedgerow run-dir accept-loss`',
+        'attachment records were deleted from the run directory, so their addresses stay allocated until the next reboot. To release them sooner, stop all containers on this host and run `hedgerow run-dir accept-loss`',
       'old-boot': ({ path, detail }) =>
         `cannot remove ${path}, which is left from an earlier boot: ${detail}. Allocation is not affected; remove it manually`,
     },
@@ -614,7 +614,7 @@ export const waits: Catalogue<WaitingArguments> = {
     severity: 'warning',
     impact: 'Addresses of the old allocator stay fenced after their containers stop.',
     steps: [
-      'Run `hedgerow migration status` to list the addresses that this node holds.',
+      'Run `hedgerow migration status` to list the addresses that this host holds.',
       'For each one whose container has stopped, run `hedgerow migration release ADDRESS`.',
     ],
     risk: risks.release,
@@ -622,14 +622,14 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/full-pool.md#during-a-migration',
     messages: {
       'cannot-observe': ({ detail }) =>
-        `this node cannot see whether old containers still use their fenced addresses. ${detail} Release those of stopped containers with \`hedgerow migration release ADDRESS\``,
+        `this host cannot see whether old containers still use their fenced addresses. ${detail} Release those of stopped containers with \`hedgerow migration release ADDRESS\``,
     },
   },
   held: {
-    title: 'Addresses are live on this node without an allocation',
+    title: 'Addresses are live on this host without an allocation',
     severity: 'warning',
     impact:
-      'No container gets these addresses, and their blocks stay on this node, which cannot finish leaving.',
+      'No container gets these addresses, and their blocks stay on this host, which cannot finish leaving.',
     steps: [
       'If another allocator assigned them, run `hedgerow import`.',
       'Otherwise restart the containers. The agent releases each address when it is gone.',
@@ -639,14 +639,14 @@ export const waits: Catalogue<WaitingArguments> = {
       'no-claim': ({ pool, addresses }) => {
         const named = addresses.slice(0, 8).map(({ address, where }) => `${address} (in ${where})`);
         const more = addresses.length > 8 ? ` and ${addresses.length - 8} more` : '';
-        return `addresses of pool ${pool} are live on this node without an allocation, and are held until they are gone: ${named.join(', ')}${more}. Restart those containers, or run \`hedgerow import\` if another allocator started them`;
+        return `addresses of pool ${pool} are live on this host without an allocation, and are held until they are gone: ${named.join(', ')}${more}. Restart those containers, or run \`hedgerow import\` if another allocator started them`;
       },
     },
   },
   blind: {
     title: 'A safety check cannot run',
     severity: 'warning',
-    impact: 'This node may allocate an address that is in use where it cannot see it.',
+    impact: 'This host may allocate an address that is in use where it cannot see it.',
     steps: [
       "Run the agent as root in the host's PID namespace, with CAP_NET_ADMIN, CAP_SYS_PTRACE and iproute2.",
       'Run `hedgerow addr gc` to check the containers again.',
@@ -654,24 +654,24 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/held-addresses.md#the-agent-is-blind',
     messages: {
       containers: ({ detail }) =>
-        `this node cannot inspect all its containers, so it may miss addresses that are in use: ${detail}. It releases no held address, and \`hedgerow migration end\` is refused`,
+        `this host cannot inspect all its containers, so it may miss addresses that are in use: ${detail}. It releases no held address, and \`hedgerow migration end\` is refused`,
       'too-many': ({ detail }) =>
-        `too many addresses are live on this node without an allocation (${detail}). The others can be allocated twice: stop those containers, or run \`hedgerow import\``,
+        `too many addresses are live on this host without an allocation (${detail}). The others can be allocated twice: stop those containers, or run \`hedgerow import\``,
       neighbours: ({ detail }) =>
-        `this node cannot check the neighbour table, so it may allocate addresses of other machines: ${detail}`,
+        `this host cannot check the neighbour table, so it may allocate addresses of other machines: ${detail}`,
       networks: ({ detail }) =>
-        `this node cannot list its networks and routers, so it may allocate addresses of other machines: ${detail}. Install iproute2`,
+        `this host cannot list its networks and routers, so it may allocate addresses of other machines: ${detail}. Install iproute2`,
       machine: ({ detail }) =>
-        `this node cannot check whether it is a copy, because it can read no machine id: ${detail}. Provide /etc/machine-id, and restart the agent`,
+        `this host cannot check whether it is a copy, because it can read no machine id: ${detail}. Provide /etc/machine-id, and restart the agent`,
     },
   },
   route: {
-    title: 'A route to another node is missing',
+    title: 'A route to another host is missing',
     severity: 'warning',
-    impact: 'Containers on this node cannot reach the containers in that prefix.',
+    impact: 'Containers on this host cannot reach the containers in that prefix.',
     steps: [
       'Run `hedgerow doctor` to list the routes and the reasons.',
-      'Put all nodes on one link, or run `hedgerow up --node-address ADDRESS` on the other node. Without `up`, start its agent with that option.',
+      'Put all hosts on one link, or run `hedgerow up --node-address ADDRESS` on the other host. Without `up`, start its agent with that option.',
     ],
     next: 'hedgerow doctor',
     runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
@@ -685,7 +685,7 @@ export const waits: Catalogue<WaitingArguments> = {
     title: 'This host rejects routes',
     severity: 'warning',
     impact:
-      'Containers on this node cannot reach the containers in that prefix, and /readyz returns 503.',
+      'Containers on this host cannot reach the containers in that prefix, and /readyz returns 503.',
     steps: [
       'Run `hedgerow doctor` to list the routes and the reasons.',
       'Remove the conflicting route, or run the agent with CAP_NET_ADMIN and iproute2 installed.',
@@ -694,20 +694,20 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
     messages: {
       ...routeMessages,
-      all: ({ detail }) => `routes to other nodes cannot be updated: ${detail}`,
+      all: ({ detail }) => `routes to other hosts cannot be updated: ${detail}`,
     },
   },
   forwarding: {
     title: 'IP forwarding is off',
     severity: 'warning',
-    impact: 'Containers on other nodes cannot reach the containers on this one.',
+    impact: 'Containers on other hosts cannot reach the containers on this one.',
     steps: [
       'Run the `sysctl -w` command in the message, and persist the setting in /etc/sysctl.d.',
     ],
     runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
     messages: {
       off: ({ setting }) =>
-        `IP forwarding is off, so containers on other nodes cannot reach those here. Run: sysctl -w ${setting}=1`,
+        `IP forwarding is off, so containers on other hosts cannot reach those here. Run: sysctl -w ${setting}=1`,
     },
   },
 };

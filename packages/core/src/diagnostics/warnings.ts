@@ -125,14 +125,14 @@ export function promotionCommand(member: string): string {
 const maxExcluded = 8;
 
 const steps = ['Apply the remedy that `hedgerow doctor` prints.'];
-const noAdmission = 'no member may admit nodes or forget members, and no token works';
+const noAdmission = 'no host may admit hosts or forget hosts, and no token works';
 
 function overlapped({ pool, prefix, network, device }: Network): string {
   return `pool ${pool} (${prefix}) overlaps ${network}, the network of ${device} on this host`;
 }
 
 function conflicting(args: Network): string {
-  return `${overlapped(args)}: containers could get addresses that are in use there, and this host installs no routes between nodes inside that network`;
+  return `${overlapped(args)}: containers could get addresses that are in use there, and this host installs no routes between hosts inside that network`;
 }
 
 function unsafeVms({ pool, pod, others }: Vms): string {
@@ -165,8 +165,8 @@ function promote({ member, name }: Promotion): string {
 
 function withoutOperator({ sponsors }: Promotion): string {
   if (sponsors.length === 0) return noAdmission;
-  const admits = sponsors.length === 1 ? `, and only ${sponsors[0]} may admit nodes` : '';
-  return `no member may forget members${admits}`;
+  const admits = sponsors.length === 1 ? `, and only ${sponsors[0]} may admit hosts` : '';
+  return `no host may forget hosts${admits}`;
 }
 
 /** All warnings and advice. */
@@ -195,18 +195,18 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
         remedy: `To migrate its containers to Hedgerow, run: hedgerow migration begin ${args.pool}. If the bridge is this host's LAN uplink, keep it; to put containers on that LAN, run: hedgerow pool set ${args.pool} routes=none. If nothing uses the bridge, remove it: ${args.removal}. Otherwise move that network out of the pool`,
       }),
       'kept-bridge': (args) => ({
-        message: `${overlapped(args)}, so this host cannot reach containers of other nodes inside that network`,
+        message: `${overlapped(args)}, so this host cannot reach containers of other hosts inside that network`,
         remedy: `If an imported network uses the bridge, exclude its gateway: hedgerow pool set ${args.pool} exclude+=${args.address}. If another allocator uses it, import that network. If it is unused, remove it: ${args.removal}`,
       }),
       route: ({ pool, prefix, network, gateway, device }) => {
         const route = [network, gateway && `via ${gateway}`, device && `dev ${device}`];
         return {
-          message: `pool ${pool} (${prefix}) overlaps the route ${route.filter(Boolean).join(' ')} of this host: nodes and containers cannot reach hosts behind it that have addresses in the pool`,
+          message: `pool ${pool} (${prefix}) overlaps the route ${route.filter(Boolean).join(' ')} of this host: hosts and containers cannot reach machines behind it that have addresses in the pool`,
           remedy: 'Choose another prefix, or remove the route if it is unused',
         };
       },
       'host-address': ({ pool, prefix, address, device }) => ({
-        message: `pool ${pool} (${prefix}) contains ${address}, the address of ${device} on this host. The host addresses of members are never allocated, but Hedgerow cannot detect every other machine, or DHCP ranges`,
+        message: `pool ${pool} (${prefix}) contains ${address}, the address of ${device} on this host. The addresses of the cluster's hosts are never allocated, but Hedgerow cannot detect every other machine, or DHCP ranges`,
         remedy: `For each of them run hedgerow pool set ${pool} exclude+=CIDR`,
       }),
       router: ({ pool, prefix, address }) => ({
@@ -232,7 +232,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
   foreign: {
     title: 'Other machines answer for addresses of a pool',
     severity: 'warning',
-    impact: 'This node does not allocate the addresses of the machines that it detects.',
+    impact: 'This host does not allocate the addresses of the machines that it detects.',
     steps,
     risk: risks.release,
     riskyCauses: ['machines'],
@@ -242,8 +242,8 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
         const list = machines.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
         const changes = machines.slice(0, maxExcluded).map(({ address }) => `exclude+=${address}`);
         return {
-          message: `pool ${pool} has addresses that other machines use: ${names(list)}. This node does not allocate them`,
-          remedy: `An address is usable 24 h after its last answer or, if its machine is gone, after \`hedgerow addr release ADDRESS --force\`. To exclude them on all nodes, run: hedgerow pool set ${pool} ${changes.join(' ')}`,
+          message: `pool ${pool} has addresses that other machines use: ${names(list)}. This host does not allocate them`,
+          remedy: `An address is usable 24 h after its last answer or, if its machine is gone, after \`hedgerow addr release ADDRESS --force\`. To exclude them on all hosts, run: hedgerow pool set ${pool} ${changes.join(' ')}`,
         };
       },
       proxy: ({ pool, device, mac }) => ({
@@ -275,9 +275,9 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     },
   },
   'no-pool': {
-    title: "No pool serves this node's zone",
+    title: "No pool serves this host's zone",
     severity: 'warning',
-    impact: 'No container gets an address on this node.',
+    impact: 'No container gets an address on this host.',
     steps,
     runbook: 'docs/how-to/pools.md#give-each-rack-its-own-pool',
     messages: {
@@ -293,7 +293,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'The disk of the state directory is full',
     severity: 'warning',
     impact:
-      'The node stops opening blocks when the space that its database has reserved is used up.',
+      'The host stops opening blocks when the space that its database has reserved is used up.',
     steps,
     runbook: 'docs/runbooks/storage-failure.md#the-disk-is-full',
     messages: {
@@ -304,9 +304,9 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     },
   },
   slow: {
-    title: 'The disk or the event loop of this node is slow',
+    title: 'The disk or the event loop of this host is slow',
     severity: 'warning',
-    impact: 'Writes that need this node are slow, and other members may report it as unreachable.',
+    impact: 'Writes that need this host are slow, and other hosts may report it as unreachable.',
     steps,
     runbook: 'docs/runbooks/storage-failure.md#the-node-is-slow',
     messages: {
@@ -323,13 +323,13 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
   'state-removed': {
     title: 'The state database was deleted',
     severity: 'warning',
-    impact: 'The node loses its membership when its agent stops.',
+    impact: 'The host loses its membership when its agent stops.',
     steps,
     risk: risks.leave,
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       database: ({ path }) => ({
-        message: `the database ${path} was removed while this agent was running. When the agent stops, this node loses its membership, and its space is unusable until it is forgotten`,
+        message: `the database ${path} was removed while this agent was running. When the agent stops, this host loses its membership, and its space is unusable until it is forgotten`,
         remedy: 'Run "hedgerow leave" before stopping it, then "hedgerow join"',
       }),
     },
@@ -338,28 +338,28 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     title: 'The state directory was copied, moved or restored',
     severity: 'warning',
     impact:
-      'The node may have forgotten votes and allocations. It withholds votes until its peers confirm it, if it has any.',
+      'The host may have forgotten votes and allocations. It withholds votes until the other hosts confirm it, if there are any.',
     steps,
     risk: risks.alone,
     runbook: 'docs/runbooks/restored-disk.md#the-node-waits-for-its-peers',
     messages: {
       unconfirmed: ({ members }) => ({
         message:
-          'the state directory was copied, moved or restored, so this node withholds votes until its peers confirm it',
+          'the state directory was copied, moved or restored, so this host withholds votes until other hosts confirm it',
         remedy: `Start or upgrade ${names(members)}, or repair the network. ${aloneIfCurrent}`,
       }),
       'no-peers': () => ({
         message:
-          'the state directory was copied, moved or restored, and no other member can confirm that it is current. An old copy allocates addresses again that were allocated after it was made',
+          'the state directory was copied, moved or restored, and no other host can confirm that it is current. An old copy allocates addresses again that were allocated after it was made',
         remedy:
           'Compare "hedgerow addr ls" with the addresses in use. The next start clears this warning',
       }),
     },
   },
   'peer-unconfirmed': {
-    title: 'Another member waits for an operator to confirm its disk',
+    title: 'Another host waits for an operator to confirm its disk',
     severity: 'warning',
-    impact: 'That member allocates no new addresses, and does not vote.',
+    impact: 'That host allocates no new addresses, and does not vote.',
     steps,
     risk: risks.adopt,
     runbook: 'docs/runbooks/clone.md#alarm-clone',
@@ -371,9 +371,9 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     },
   },
   'forget-paused': {
-    title: 'Dead members are not forgotten automatically',
+    title: 'Dead hosts are not forgotten automatically',
     severity: 'warning',
-    impact: 'Unreachable members keep their address space.',
+    impact: 'Unreachable hosts keep their address space.',
     steps,
     risk: risks.forget,
     riskyCauses: ['cut-off'],
@@ -381,7 +381,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       'cut-off': () => ({
         message:
-          '`forgetAfterMs` is paused: this node lost contact with half of the members or more at once, so it may be cut off itself',
+          '`forgetAfterMs` is paused: this host lost contact with half of the hosts or more at once, so it may be cut off itself',
         remedy: 'If they are permanently off, run "hedgerow forget"',
       }),
       storage: ({ detail }) => ({ message: `\`forgetAfterMs\` is paused. ${detail}` }),
@@ -390,7 +390,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
   'no-operator': {
     title: 'The cluster has no operator',
     severity: 'warning',
-    impact: 'Forgetting a member needs an authority key.',
+    impact: 'Forgetting a host needs an authority key.',
     steps,
     runbook: 'docs/how-to/membership.md#operators',
     messages: {
@@ -408,7 +408,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/membership.md#operators',
     messages: {
       only: (args) => ({
-        message: `${args.operator} is the only operator: if it is lost, ${args.sponsors.length === 1 ? noAdmission : 'no member may forget members'}`,
+        message: `${args.operator} is the only operator: if it is lost, ${args.sponsors.length === 1 ? noAdmission : 'no host may forget hosts'}`,
         remedy: promote(args),
       }),
     },
@@ -435,15 +435,15 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/names.md#limits',
     messages: {
       members: ({ count, limit }) => ({
-        message: `the cluster has ${count} members, but this node resolves the names of only ${limit}`,
+        message: `the cluster has ${count} hosts, but this host resolves the names of only ${limit}`,
         remedy: 'Use another service discovery for a cluster of this size, and set "dns: off"',
       }),
       names: ({ count, limit }) => ({
-        message: `the containers of this node have ${count} names, but only ${limit} fit in its list`,
+        message: `the containers of this host have ${count} names, but only ${limit} fit in its list`,
         remedy: 'Remove aliases, or move containers to other hosts',
       }),
       records: ({ count, limit }) => ({
-        message: `the containers of the cluster have ${count} pairs of a name and an address, but this node serves only ${limit}`,
+        message: `the containers of the cluster have ${count} pairs of a name and an address, but this host serves only ${limit}`,
         remedy: 'Remove aliases, or use another service discovery and set "dns: off"',
       }),
       invalid: ({ name }) => ({
@@ -516,7 +516,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     messages: {
       one: () => ({
         message:
-          'the cluster has only one authority key. If it is lost, pools cannot be changed and members cannot be revoked or promoted',
+          'the cluster has only one authority key. If it is lost, pools cannot be changed and hosts cannot be revoked or promoted',
         remedy:
           'Create two more with "hedgerow authority create FILE", add them with "hedgerow authority set KEY KEY KEY", and keep the three in different places',
       }),

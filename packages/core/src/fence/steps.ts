@@ -149,7 +149,7 @@ export function afterStep(
   if (!fitsInEntry(next.value)) {
     return refuse(
       'too-many',
-      `The migration of pool ${known.pool} does not fit into one signed entry: a node may hold ${maxHeld} addresses, and a range may have ${maxRangePrefixes} prefixes. Stop some old containers on this node, or specify a simpler range.`,
+      `The migration of pool ${known.pool} does not fit into one signed entry: a host may hold ${maxHeld} addresses, and a range may have ${maxRangePrefixes} prefixes. Stop some old containers on this host, or specify a simpler range.`,
     );
   }
   const last = known.fence.statements.get(known.self);
@@ -193,7 +193,7 @@ function widen(
     const why = fence.state === 'ended' ? 'its last migration has ended' : 'it is already in use';
     return refuse(
       'not-operator',
-      `Only an operator may fence pool ${pool}, because ${why}. Run "hedgerow migration begin ${pool}" on an operator node, then repeat this command.`,
+      `Only an operator may fence pool ${pool}, because ${why}. Run "hedgerow migration begin ${pool}" on an operator host, then repeat this command.`,
     );
   }
   const next = fence.state === 'ended' ? inGeneration(base, fence.generation + 1) : base;
@@ -236,7 +236,7 @@ function end(
   if (!isOperator(self)) {
     return refuse(
       'not-operator',
-      `Only an operator may end the migration of pool ${pool}. Run this command on an operator node: "hedgerow member ls" lists them.`,
+      `Only an operator may end the migration of pool ${pool}. Run this command on an operator host: "hedgerow member ls" lists them.`,
     );
   }
   if (fence.state === 'none' && force !== true && abandon !== true) return notMigrating(pool);
@@ -245,8 +245,8 @@ function end(
   if (hasBegun || (behind.length > 0 && force !== true)) {
     const names = behind.map((member) => `${member} (${stageText[stageOf(fence, member)]})`);
     const advice = hasBegun
-      ? 'If the old allocator and all its containers are gone from those nodes, add `abandon`'
-      : 'If these nodes never used the old allocator, add `force`';
+      ? 'If the old allocator and all its containers are gone from those hosts, add `abandon`'
+      : 'If these hosts never used the old allocator, add `force`';
     return refuse(
       'not-imported',
       `The old allocator of pool ${pool} may still run on ${names.join(', ')}. Run "hedgerow import" there. ${advice}.`,

@@ -122,12 +122,12 @@ function warningsOf({ prefix, blockLength, subnet, durable }: Pool): readonly st
   const { family, length } = prefixOf(prefix);
   const bits = bitsOf(family);
   if (blockLength === length) {
-    warnings.push('it is a single block, so only one node at a time can allocate from it');
+    warnings.push('it is a single block, so only one host at a time can allocate from it');
   }
   if (subnet === 'block') {
     warnings.push(
       'subnet=block gives each block a gateway of its own: the standard bridge plugin refuses the second ' +
-        "IPv4 block on a node, and with ipMasq, containers on other hosts see this host's address as the source; " +
+        "IPv4 block on a host, and with ipMasq, containers on other hosts see this host's address as the source; " +
         'subnet=pool avoids both',
     );
   }

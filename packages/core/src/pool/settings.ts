@@ -37,7 +37,7 @@ const layout: readonly Setting[] = [
     key: 'durable',
     field: 'durable',
     form: 'only',
-    help: 'serve no containers, only durable names that all members share',
+    help: 'serve no containers, only durable names that all hosts share',
     parse: (text) => (/^only$/i.test(text) ? ok('only') : invalid(text, 'durable=only')),
   },
 ];

@@ -17,8 +17,8 @@ test.each([
   ['low-free=0', /low-free=0 is out of range: .* between 1 and 65536/],
   ['high-free=99999', /high-free=99999 is out of range/],
   ['reserve-blocks=999', /reserve-blocks=999 is out of range: .* between 0 and 256/],
-  ['reserve-blocks=16', /reserve-blocks=16 is more than one node can have: the pool has 16 blocks/],
-  ['low-free=200', /low-free is 200 and high-free 160 by default: nodes would open and close/],
+  ['reserve-blocks=16', /reserve-blocks=16 is more than one host can have: the pool has 16 blocks/],
+  ['low-free=200', /low-free is 200 and high-free 160 by default: hosts would open and close/],
   ['high-free=10', /low-free is 16 by default and high-free 10: /],
   ['low-free=few', /as in low-free=16/],
 ])('the pool setting %s is refused', (text, message) => {

@@ -25,7 +25,7 @@ export const highestWatermarks: Required<Watermarks> = {
 export function reserveProblem(spare: number, prefix: Prefix, pool: Pool): string | undefined {
   const blocks = 2 ** (pool.blockLength - prefix.length);
   if (spare < blocks || spare <= defaultWatermarks.reserveBlocks) return undefined;
-  return `reserve-blocks=${spare} is more than one node can have: the pool has ${blocks} blocks; choose fewer`;
+  return `reserve-blocks=${spare} is more than one host can have: the pool has ${blocks} blocks; choose fewer`;
 }
 
 /** An error message if `lowFree` exceeds `highFree` after defaults are applied, otherwise undefined. */
@@ -34,5 +34,5 @@ export function watermarksProblem({ lowFree, highFree }: Watermarks): string | u
   const high = highFree ?? defaultWatermarks.highFree;
   if (low <= high) return undefined;
   const marks = `low-free is ${low}${lowFree === undefined ? ' by default' : ''} and high-free ${high}${highFree === undefined ? ' by default' : ''}`;
-  return `${marks}: nodes would open and close blocks endlessly; low-free must not exceed high-free`;
+  return `${marks}: hosts would open and close blocks endlessly; low-free must not exceed high-free`;
 }

@@ -22,7 +22,7 @@ export function countInZones(zones: Zones, counts: ReadonlyMap<string, number>):
 /** Why a value is not a list of zones, or undefined. */
 export function zonesProblem(zones: unknown): string | undefined {
   if (!Array.isArray(zones) || zones.length === 0)
-    return 'name a zone, as in zone=rack1, or write zone=default to serve all nodes';
+    return 'name a zone, as in zone=rack1, or write zone=default to serve all hosts';
   if (zones.length > maxZones) return `a pool can have at most ${maxZones} zones`;
   for (const zone of zones) {
     if (typeof zone !== 'string' || !/^[\w.-]{1,63}$/.test(zone) || /^default$/i.test(zone))

@@ -198,7 +198,7 @@ function mayGiveUp<V, C>({ goal, phase, member, owner }: ProposerState<V, C>): b
 
 function reasonOf<V, C>({ set, phase, owner }: ProposerState<V, C>): string {
   const what = `the register of ${owner} (epoch ${set.epoch})`;
-  if (phase.kind === 'waiting') return `other members keep writing to ${what}`;
+  if (phase.kind === 'waiting') return `other hosts keep writing to ${what}`;
   if (phase.kind === 'enlisting') return `not all of the next guardians of ${what} answered`;
   return `fewer than ${quorumOf(set)} of ${set.members.length} guardians of ${what} answered`;
 }

@@ -98,7 +98,7 @@ describe('when guardians do not answer', () => {
     const waiting = { ...half.state, phase: { kind: 'waiting' as const } };
     expect(timeout(waiting).outcome).toEqual({
       kind: 'unreachable',
-      reason: 'other members keep writing to the register of x (epoch 1)',
+      reason: 'other hosts keep writing to the register of x (epoch 1)',
     });
   });
 

@@ -170,8 +170,8 @@ function notRunning(runDir: string, socket: string): Result<never> {
   const [reason] = reasons;
   if (ready || reason === undefined || ordinaryReasons.includes(reason))
     return refusal('agent-down', 'not-running', { socket });
-  // agent.json has only the text of a reason, and no code.
-  if (reason.startsWith(refusal('left', 'start', {}).error.message))
+  // agent.json has only the text of a reason, and no code. Releases up to 0.5.0 wrote "node".
+  if (/^This (host|node) has left its cluster/.test(reason))
     return refusal('agent-down', 'left', { detail: reason });
   return refusal('agent-down', 'failed', { socket, detail: reason });
 }

@@ -49,7 +49,7 @@ export const status: Handlers<StatusRoutes> = {
       if (alarms !== undefined) return ok(alarms);
       return refuse(
         'no-answer',
-        `No alarm report from ${member}: this is not a member's id, the member is unreachable, or its agent is too old. Run "hedgerow status" on that node.`,
+        `No alarm report from ${member}: this is not a member's id, the host is unreachable, or its agent is too old. Run "hedgerow status" on that host.`,
       );
     },
   },
@@ -59,7 +59,7 @@ export const status: Handlers<StatusRoutes> = {
     input: whichMember,
     async run(agent, { member }) {
       const routes = await agent.askRoutes(member);
-      const why = `${member} is not a connected member's id, or its agent is too old. Run "hedgerow doctor" on that node.`;
+      const why = `${member} is not a connected host's id, or its agent is too old. Run "hedgerow doctor" on that host.`;
       return routes === undefined ? refuse('no-answer', why) : ok(routes);
     },
   },
@@ -70,7 +70,7 @@ export const status: Handlers<StatusRoutes> = {
     input: whichMember,
     async run(agent, { member }) {
       const health = await agent.askHealth(member);
-      const why = `${member} is not a reachable member's id, or its agent is too old. Run "hedgerow doctor" on that node.`;
+      const why = `${member} is not a reachable host's id, or its agent is too old. Run "hedgerow doctor" on that host.`;
       return health === undefined ? refuse('no-answer', why) : ok(health);
     },
   },

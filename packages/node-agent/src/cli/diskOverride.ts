@@ -28,6 +28,6 @@ export function checkOverride(status: Status, override: DiskOverride): Result<vo
   if (needed.value === override) return ok(undefined);
   return refuse(
     'not-confirmed',
-    'This node does not wait for that confirmation. Nothing was changed. Run "hedgerow status".',
+    'This host does not wait for that confirmation. Nothing was changed. Run "hedgerow status".',
   );
 }

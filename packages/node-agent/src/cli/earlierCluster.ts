@@ -45,7 +45,7 @@ export function checkBeforeInit({ config, command }: Place, pools: readonly Pool
   return refuse(
     'live-addresses',
     `Containers on this machine still have addresses that an earlier cluster allocated: ${liveText(inside)}. A new cluster would ` +
-      "allocate them again. Stop that cluster's containers on every node, or restore its state directory, or choose a pool that " +
+      "allocate them again. Stop that cluster's containers on every host, or restore its state directory, or choose a pool that " +
       'does not overlap. Nothing was changed.',
   );
 }
@@ -68,7 +68,7 @@ export function checkBeforeJoin({ config, command }: Place, token: string): Resu
   return refuse(
     'live-addresses',
     `Containers on this machine still have addresses that ${whose} allocated: ${liveText(live.value)}. If the token's cluster has a ` +
-      'pool with these addresses, any of its nodes can allocate them again, so stop these containers now. If it has no such pool, or ' +
+      'pool with these addresses, any of its hosts can allocate them again, so stop these containers now. If it has no such pool, or ' +
       'is the same cluster, run "hedgerow join" with --ignore-live-addresses. Nothing was changed.',
   );
 }

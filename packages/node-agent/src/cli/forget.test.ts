@@ -232,7 +232,7 @@ describe('forget', () => {
     const asked = await serve({ forgets: [ok(plan)] });
     expect(await hedgerow('forget birch oak --yes --release-durable 2')).toMatchObject({
       code: 2,
-      err: expect.stringMatching(/once for each member/),
+      err: expect.stringMatching(/once for each host/),
     });
     expect(asked).toEqual([]);
   });

@@ -213,5 +213,5 @@ export function untilFree(running: Agent, { rejoin, run }: Config): Promise<'for
  */
 export const forgottenEnd: Result<never> = refuse(
   'forgotten',
-  'The cluster has forgotten this node, and no container uses its addresses any more. The next start makes it a new member.',
+  'The cluster has forgotten this host, and no container uses its addresses any more. The next start makes it a new member.',
 );

@@ -77,7 +77,7 @@ describe('leave', () => {
     await serve([...[blocks, blocks, grant(true)].map(leaving), left]);
     expect(await hedgerow('leave')).toMatchObject({
       code: 0,
-      err: 'waiting: this node is leaving once the cooldown of any released addresses ends',
+      err: 'waiting: this host is leaving once the cooldown of any released addresses ends',
     });
   });
 

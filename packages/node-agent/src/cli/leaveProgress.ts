@@ -44,7 +44,7 @@ async function reasonText(runDir: string, { code, cause, message }: Reason): Pro
   // The agent reports this cause for any open block, even an empty one.
   const hasOpenBlocks = code === 'leaving' && cause === 'containers';
   return hasOpenBlocks && (await hasNoContainers(runDir))
-    ? 'this node is leaving once the cooldown of any released addresses ends'
+    ? 'this host is leaving once the cooldown of any released addresses ends'
     : message;
 }
 

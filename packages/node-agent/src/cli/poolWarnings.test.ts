@@ -9,7 +9,7 @@ test.each([
   ['a=10.0.0.0/16', 400, /stranded .*block=30/],
   ['a=fd00::/64', 400, undefined],
   ['a=10.0.0.0/25', undefined, undefined],
-  ['a=10.0.0.0/25,block=26', 3, /2 blocks of \/26 for 3 nodes, .*no addresses .*block=32/],
+  ['a=10.0.0.0/25,block=26', 3, /2 blocks of \/26 for 3 hosts, .*no addresses .*block=32/],
   ['a=10.0.0.0/25,block=28', 3, /8 blocks of \/28 .* stranded .*block=32/],
   ['a=10.0.0.0/24,block=26', 3, /up to 126 free .*block=31.*larger prefix/],
   ['a=10.0.0.0/24', 12, undefined],
@@ -33,7 +33,7 @@ test.each([
   ['a=10.0.0.0/22', /1020 usable addresses lie in 64 blocks of \/28.* up to 15 free/],
   [
     'a=10.0.0.200-10.0.0.250/24,block=26',
-    /51 usable addresses lie in one block.* one node.* up to 50 free/,
+    /51 usable addresses lie in one block.* one host.* up to 50 free/,
   ],
 ])(
   'the pool %s gets a note on stranded addresses only if its blocks are large for its size',

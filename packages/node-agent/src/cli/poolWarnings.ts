@@ -46,11 +46,11 @@ export function crowdWarnings(
     const isScarce =
       size > 1 && blocks * size < plenty * members && blocks < coarseBlocks * members;
     if (blocks === 0 || (blocks >= members && !isScarce)) return [];
-    const has = `pool ${pool.name}: ${pool.prefix} has ${blocks} blocks of /${pool.blockLength} for ${members} nodes, so`;
+    const has = `pool ${pool.name}: ${pool.prefix} has ${blocks} blocks of /${pool.blockLength} for ${members} hosts, so`;
     const why =
       blocks < members
-        ? 'some nodes will have no addresses to allocate'
-        : `once it is nearly full, up to ${(size - 1) * (members - 1)} free addresses can be stranded in open blocks of nodes that do not need them`;
+        ? 'some hosts will have no addresses to allocate'
+        : `once it is nearly full, up to ${(size - 1) * (members - 1)} free addresses can be stranded in open blocks of hosts that do not need them`;
     const bits = bitsOf(bookPool(pool).prefix.family);
     const finer = Math.min(
       bits,
@@ -75,10 +75,10 @@ export function strandingNotes(pools: readonly Pool[]): readonly string[] {
     const most = Math.min(size, addresses) - 1;
     if (pool.durable || most < 1 || addresses >= smallPool || pool.subnet === 'block') return [];
     const lie = `its ${addresses} usable addresses lie in ${blocks === 1 ? 'one block' : `${blocks} blocks`} of /${pool.blockLength}`;
-    const nodes = blocks === 1 ? 'one node' : `${blocks} nodes`;
+    const nodes = blocks === 1 ? 'one host' : `${blocks} hosts`;
     const bits = bitsOf(bookPool(pool).prefix.family);
     return [
-      `pool ${pool.name}: ${lie}. At most ${nodes} can use it at a time, and each block in use can strand up to ${most} free addresses on its node. With block=${bits}, none is stranded`,
+      `pool ${pool.name}: ${lie}. At most ${nodes} can use it at a time, and each block in use can strand up to ${most} free addresses on its host. With block=${bits}, none is stranded`,
     ];
   });
 }

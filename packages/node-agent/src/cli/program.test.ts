@@ -35,7 +35,7 @@ const unparsed: readonly (readonly [string, RegExp])[] = [
   ['init --pol default=10.0.0.0/16', /no option --pol\. Did you mean --pool\?/],
   ['init --pool', /--pool needs a value: --pool <spec>/],
   [`${pool} init`, /hedgerow init --pool/],
-  ['forget', /hedgerow forget needs <member>\.\.\./],
+  ['forget', /hedgerow forget needs <host>\.\.\./],
   ['token revoke', /hedgerow token revoke needs <id>/],
 ];
 

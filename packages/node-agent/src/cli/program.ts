@@ -12,11 +12,11 @@ import { addCommonOptions, addOptions } from './options.ts';
 
 const groups: Readonly<Record<string, string>> = {
   token: 'manage join tokens',
-  member: 'list and revoke members',
-  authority: 'manage the keys that admit and revoke members',
+  member: 'list and revoke hosts',
+  authority: 'manage the keys that admit and revoke hosts',
   pool: 'list, add and change address pools',
   dispute: 'list and resolve disputes over addresses that were granted twice',
-  checkpoint: 'confirm a checkpoint on a node that was off for long',
+  checkpoint: 'confirm a checkpoint on a host that was off for long',
   addr: 'inspect, allocate, release, export and import addresses',
   import: 'take over from another allocator; running containers keep their addresses',
   migration: 'fence the addresses of another allocator while a pool moves to Hedgerow',

@@ -61,5 +61,5 @@ function reasonOf({ state, waiting, alarms }: Status): string {
   const more = reasons.length - mostReasons;
   const rest = more > 0 ? `; and ${more} more, which "hedgerow status" lists` : '';
   const told = reasons.slice(0, mostReasons).join('; ');
-  return `The node is ${state}${told === '' ? '' : `: ${told}${rest}`}.`;
+  return `The host is ${state}${told === '' ? '' : `: ${told}${rest}`}.`;
 }

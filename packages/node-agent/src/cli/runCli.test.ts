@@ -32,7 +32,7 @@ describe('init', () => {
     const made = await hedgerow(`init --pool p=10.0.0.0/26,subnet=block --members 3`);
     expect(made.code).toBe(0);
     expect(made.err).toMatch(/single block/);
-    expect(made.err).toMatch(/has 1 blocks of \/26 for 3 nodes/);
+    expect(made.err).toMatch(/has 1 blocks of \/26 for 3 hosts/);
     expect(made.err).toMatch(/ipMasq/);
     const token = decodeToken(lastLine(made.out));
     expect(token.ok && made.out.includes(token.value.invitation.network)).toBe(true);
@@ -140,7 +140,7 @@ test('init, agent, the query commands, key rotate, token create and join work in
     ['map --pool none', 'default'],
     ['addr show banana', 'banana'],
     ['addr release 192.0.2.1', 'not in any pool'],
-    ['forget nobody --yes', 'No member has the name or id prefix "nobody"'],
+    ['forget nobody --yes', 'No host has the name or id prefix "nobody"'],
     ['token revoke nope', 'token ls'],
   ] as const) {
     expect(await hedgerow(words)).toMatchObject({ code: 2, err: expect.stringContaining(known) });
@@ -152,7 +152,7 @@ test('init, agent, the query commands, key rotate, token create and join work in
   expect(watched).toMatchObject({ code: 0, out: expect.stringMatching(/^alder {2}ready\n/) });
   await expect
     .poll(async () => (await hedgerow('events')).out)
-    .toMatch(/info {3}this node is ready/);
+    .toMatch(/info {3}this host is ready/);
   expect((await hedgerow('addr ls')).out).toMatch(/^no addresses/);
   const second = await hedgerow(`agent ${reach}`);
   expect(second).toMatchObject({ code: 1, err: expect.stringContaining('already') });

@@ -37,12 +37,12 @@ export async function checkSponsorAnswers(
   }
   const here =
     role === 'member'
-      ? `, or first make this node an operator with "${promotionCommand(self)}"`
+      ? `, or first make this host an operator with "${promotionCommand(self)}"`
       : '';
   return refuse(
     'not-allowed',
-    `This token would not work: no member that may admit a node as ${role} answers (${asked.map(nameOrId).join(', ')}). ` +
-      `Add --for with the id that "hedgerow key" prints on the new node${here}. Nothing was changed.`,
+    `This token would not work: no host that may admit a host as ${role} answers (${asked.map(nameOrId).join(', ')}). ` +
+      `Add --for with the id that "hedgerow key" prints on the new host${here}. Nothing was changed.`,
   );
 }
 
@@ -65,9 +65,9 @@ export function leaveWarning(
   const admits = own.role !== 'member' && others.every(({ role }) => role === 'member');
   const forgets = own.role === 'operator' && others.every(({ role }) => role !== 'operator');
   if (!admits && !forgets) return undefined;
-  const rights = [admits && 'admit nodes', forgets && 'forget members']
+  const rights = [admits && 'admit hosts', forgets && 'forget hosts']
     .filter(Boolean)
     .join(' and ');
   const tokens = admits ? ' Once it has left, no token works.' : '';
-  return `${nameOrId(own)} is the only member that may ${rights}.${tokens} To make ${nameOrId(heir)} an operator, run "${promotionCommand(heir.member)}" there.`;
+  return `${nameOrId(own)} is the only host that may ${rights}.${tokens} To make ${nameOrId(heir)} an operator, run "${promotionCommand(heir.member)}" there.`;
 }

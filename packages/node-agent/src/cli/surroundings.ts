@@ -39,9 +39,9 @@ export function startAdvice(
   exists: (path: string) => boolean = existsSync,
 ): { readonly start: string; readonly routes: string } {
   const hint = (how: string): string =>
-    `(add ${how} to install routes to containers on other nodes)`;
+    `(add ${how} to install routes to containers on other hosts)`;
   if (surroundings === 'pod') {
-    const start = "Kubernetes starts the agent, in the DaemonSet's pod on this node";
+    const start = "Kubernetes starts the agent, in the DaemonSet's pod on this host";
     return { start, routes: '(it takes its options, such as routes, from its ConfigMap)' };
   }
   const words = agentWords(command);

@@ -26,15 +26,15 @@ export async function findTokenTarget(
   if (id === undefined)
     return refuse(
       'usage',
-      `--for must be a name or id from "hedgerow member ls", which needs a running agent, or the full id that "hedgerow key" prints on a joining node, not "${text}".`,
+      `--for must be a name or id from "hedgerow member ls", which needs a running agent, or the full id that "hedgerow key" prints on a joining host, not "${text}".`,
     );
   if (ids.length > 1)
     return refuse(
       'ambiguous',
-      `Several members match "${text}": ${ids.join(', ')}. Pass the id that "hedgerow key" prints on the host. Nothing was changed.`,
+      `Several hosts match "${text}": ${ids.join(', ')}. Pass the id that "hedgerow key" prints on the host. Nothing was changed.`,
     );
   if (isId) return ok(id);
-  const check = `Members choose their own names. Check that "hedgerow key" on ${text} prints ${id}`;
+  const check = `Hosts choose their own names. Check that "hedgerow key" on ${text} prints ${id}`;
   const answer = await ask?.(`${check}. Continue? [y/N] `);
   if (/^y(es)?$/i.test(answer?.trim() ?? '')) return ok(id);
   return refuse(

@@ -9,7 +9,7 @@ export function forgetAfterProblem(
   const leastMs = silentHeartbeats * heartbeatMs;
   if (afterMs === undefined || (afterMs >= leastMs && Number.isFinite(afterMs))) return undefined;
   return (
-    `must be at least ${leastMs / 1000}s (${silentHeartbeats} heartbeats): a few lost messages would make a live node look dead. ` +
+    `must be at least ${leastMs / 1000}s (${silentHeartbeats} heartbeats): a few lost messages would make a live host look dead. ` +
     'Choose a time that is longer than any reboot or network outage'
   );
 }

@@ -24,7 +24,7 @@ const reasons: Readonly<Record<MissingMember['reason'], string>> = {
 
 /** Says why the names of `durable=only` pools may be out of date. */
 export const staleText =
-  'this node reaches no quorum, so its names of durable=only pools are stale';
+  'this host reaches no quorum, so its names of durable=only pools are stale';
 
 /** Says why a member's addresses are unknown, such as `birch did not reply`. */
 export function missingText(missing: MissingMember): string {

@@ -54,7 +54,7 @@ export function parseInvitation(text: string): Result<Invitation> {
   if (!decoded.ok && decoded.error.code === 'token-malformed')
     return refuse(
       'token-malformed',
-      '`join` is not a complete invitation. Pass the whole result of invite(), from a running member of the cluster.',
+      '`join` is not a complete invitation. Pass the whole result of invite(), from a running peer or replica of the cluster.',
     );
   if (!decoded.ok) return decoded;
   const { network } = decoded.value.invitation;

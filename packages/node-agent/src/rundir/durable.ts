@@ -226,7 +226,7 @@ export class DurableAddresses {
     this.#duplicates.add(id);
     if (!isReported) return;
     this.#context.onDuplicate?.(
-      `this node inherited ${addressOf(binding)} for ${this.#label(binding) ?? 'a name'}, which already had an address in pool ${binding.pool}. It keeps both. Release the unused one by its address`,
+      `this host inherited ${addressOf(binding)} for ${this.#label(binding) ?? 'a name'}, which already had an address in pool ${binding.pool}. It keeps both. Release the unused one by its address`,
     );
   }
 

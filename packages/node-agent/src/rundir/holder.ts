@@ -76,7 +76,7 @@ export function releaseHeld(
   const address = formatAddress(at.address);
   const holder = holderOf(files, place, namespaces, at, durable);
   if (holder === undefined) {
-    return refuse('free', `${address} is not allocated on this node; nothing was changed.`);
+    return refuse('free', `${address} is not allocated on this host; nothing was changed.`);
   }
   if (holder.durable)
     return refuse(

@@ -76,7 +76,7 @@ function otherLayout(files: Files, place: RunPlace): string | undefined {
     if (parsed?.ok !== false || parsed.error.code !== 'other-layout') continue;
     const meaning = 'containers started since boot have addresses that this version would not see';
     const advice =
-      'Stop all containers of this node and reboot it, or run that version again. For layout 1, `hedgerow import 623671a` on the old state directory keeps the containers.';
+      'Stop all containers of this host and reboot it, or run that version again. For layout 1, `hedgerow import 623671a` on the old state directory keeps the containers.';
     return `In the run directory ${place.boot}, ${parsed.error.message}; ${meaning}. ${advice}`;
   }
   return undefined;

@@ -89,7 +89,7 @@ function isWhole({ files, place, notes }: BlockContext): boolean {
 function inUseText(inUse: string): string {
   return (
     `A container still has an address from the lost run directory: ${inUse}. That address could be ` +
-    'allocated twice. Stop all containers of this node first; nothing was changed.'
+    'allocated twice. Stop all containers of this host first; nothing was changed.'
   );
 }
 

@@ -86,7 +86,7 @@ function blocksOf(
 
 function unreadable(path: string, error: FileErrorCode): Result<never> {
   const meaning =
-    'so the addresses that containers of this node use are unknown; nothing was changed';
+    'so the addresses that containers of this host use are unknown; nothing was changed';
   return refuse(
     'run-directory',
     `Cannot read ${path}: ${error}, ${meaning}. Repair that directory.`,

@@ -27,7 +27,7 @@ export function createStore(directory: string, contents: NewStore): Result<void>
     if (code === 'EEXIST') {
       return refuse(
         'storage-exists',
-        `${path} exists: this node is already a member, and starting over would allocate its addresses ` +
+        `${path} exists: this host is already a member, and starting over would allocate its addresses ` +
           'twice. Use another state directory with `stateDir`.',
       );
     }

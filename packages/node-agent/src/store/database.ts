@@ -62,7 +62,7 @@ const explanations: Readonly<Record<StorageFault, string>> = {
     'another agent is running on this state directory, or is hung. Stop it, or give this agent its ' +
     'own directory with `stateDir`',
   'storage-corrupt':
-    'it is damaged, so the space that this node owns is unknown. Do not restore an old copy: ' +
+    'it is damaged, so the space that this host owns is unknown. Do not restore an old copy: ' +
     'addresses would be allocated twice',
   'storage-readonly': 'it cannot be written. Mount its file system read-write',
   'storage-newer': 'a newer version of Hedgerow wrote it. Run that version, or a later one',
@@ -76,7 +76,7 @@ const explanations: Readonly<Record<StorageFault, string>> = {
 export function replacementAdvice(stateDir: string): string {
   return isManagedByUp(stateDir)
     ? replaceWithUp
-    : 'Stop the containers of this node, then run `hedgerow rejoin TOKEN` to join again as a new member';
+    : 'Stop the containers of this host, then run `hedgerow rejoin TOKEN` to join again as a new member';
 }
 
 /** A refusal that says which file, what happened to it, and what to do. */

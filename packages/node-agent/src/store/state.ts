@@ -44,9 +44,9 @@ export function checkUnused(directory: string): Result<void> {
   if (used === undefined) return checkStatePath(directory);
   return refuse(
     'state-used',
-    `The state directory ${directory} is in use: ${used} exists. Run \`hedgerow agent\` to start this member. If it ` +
+    `The state directory ${directory} is in use: ${used} exists. Run \`hedgerow agent\` to start its agent. If it ` +
       'was forgotten or has left, run `hedgerow rejoin TOKEN`. To discard a cluster that no container ' +
-      'uses, stop the agent and remove the directory. For a second node on this machine, choose ' +
+      'uses, stop the agent and remove the directory. For a second agent on this machine, choose ' +
       'another directory with `stateDir`.',
   );
 }
@@ -117,7 +117,7 @@ function checkWhole(directory: string): Result<void> {
   }
   return refuse(
     'state-lost',
-    `${directory} has a key but no database: the record of what this member owns and granted is lost, so it ` +
+    `${directory} has a key but no database: the record of what this host owns and granted is lost, so it ` +
       'cannot run. Do not restore an old copy of the database: addresses would be allocated twice. ' +
       `${replacementAdvice(directory)}.`,
   );
@@ -132,7 +132,7 @@ function ownKey(directory: string, member: MemberId): Result<AgentKey> {
   if (!key.ok && key.error.code === 'key-missing') {
     return refuse(
       'state-lost',
-      `${directory} has a database but no key: without it this node cannot act as member ${member}. ` +
+      `${directory} has a database but no key: without it this host cannot act as member ${member}. ` +
         `Restore the file ${keyPath(directory)} (a key never changes, so any copy will do), or move the ` +
         'directory away and join again as a new member.',
     );

@@ -92,7 +92,7 @@ export function checkStateDirectory(path: string): Result<void, Refusal<StateDir
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unusable(path, error);
     return refuse(
       'state-missing',
-      `There is no state directory ${path}: this node is not in a cluster yet. Create one with \`hedgerow ` +
+      `There is no state directory ${path}: this host is not in a cluster yet. Create one with \`hedgerow ` +
         'init`, or join one with `hedgerow join TOKEN`.',
     );
   }
@@ -175,7 +175,7 @@ function checkMode(path: string, stat: Stats): Refused {
   if ((stat.mode & 0o077) !== 0) {
     return refuse(
       'state-permissions',
-      `The state directory ${path} has mode ${mode}: other users can access it, and it holds this node's key. ` +
+      `The state directory ${path} has mode ${mode}: other users can access it, and it holds this host's key. ` +
         `Run: chmod 700 ${path}`,
     );
   }

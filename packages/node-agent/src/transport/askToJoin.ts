@@ -113,15 +113,15 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
     const code = told.at(-1)?.code ?? 'bad-address';
     const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
     if (words.length > 0 || told.length === 0) return { code, message };
-    const advice = 'If the nodes in the token are gone, create a new token on a running operator.';
+    const advice = 'If the hosts in the token are gone, create a new token on a running operator.';
     return { code, message: `${message.replace(/\.?$/, '.')} ${advice}` };
   }
   return {
     code: 'no-sponsor',
     message:
-      'Cannot join: only members that may not admit nodes answered. Start the agent of a founder or a ' +
-      'sponsor ("hedgerow member ls" lists them). If none remains, create a token for this node on ' +
-      'any member, with ' +
+      'Cannot join: only hosts that may not admit hosts answered. Start the agent of a founder or a ' +
+      'sponsor ("hedgerow member ls" lists them). If none remains, create a token for this host on ' +
+      'any host, with ' +
       `\`authorityKey\`, and with \`member\` set to the id that "hedgerow key" prints here. ${messages}`.trimEnd(),
   };
 }

@@ -18,35 +18,35 @@ const dialFaults: readonly Known<DialFault>[] = [
     shows: /WrongKeyError/,
     message: (where) =>
       `wrong key: the agent at ${where} has another pre-shared key. It belongs to another cluster, or the ` +
-      'key was rotated after the token was created or while one of the two nodes was off. Get a new ' +
-      'token from a member. If this node is already a member, stop its agent, run "hedgerow key renew ' +
+      'key was rotated after the token was created or while one of the two hosts was off. Get a new ' +
+      'token from a host. If this host is already a member, stop its agent, run "hedgerow key renew ' +
       'TOKEN", and start it again.',
   },
   {
     fault: 'self',
     shows: /dial self/i,
-    message: (where) => `${where} is this node itself, and is skipped.`,
+    message: (where) => `${where} is this host itself, and is skipped.`,
   },
   {
     fault: 'same-address',
     shows: /SameAddressError/,
     message: (where) =>
-      `the last known address of the member (${where}) belongs to this host, and no other is known. This ` +
-      'node waits for the member to connect. If both hosts have that address, start the agent there ' +
+      `the last known address of the host (${where}) belongs to this host, and no other is known. This ` +
+      'host waits for the host to connect. If both hosts have that address, start the agent there ' +
       'with a unique address in `advertise`.',
   },
   {
     fault: 'wrong-identity',
     shows: /does not match expected|UnexpectedPeerError|expected remote|did not match/i,
     message: (where) =>
-      `the agent at ${where} is not the member expected there: another node now has that address. This node ` +
-      'will connect when the member announces its new address. If that host was reinstalled or restored, forget ' +
+      `the agent at ${where} is not the host expected there: another host now has that address. This host ` +
+      'will connect when the host announces its new address. If that host was reinstalled or restored, forget ' +
       'its former member.',
   },
   {
     fault: 'not-admitted',
     shows: /ConnectionInterceptedError|DialDeniedError|blocked by gater/,
-    message: (where) => `the peer at ${where} is temporarily blocked: it violated the protocol.`,
+    message: (where) => `the agent at ${where} is temporarily blocked: it violated the protocol.`,
   },
   {
     fault: 'refused',

@@ -91,14 +91,14 @@ export async function askJoin(
     const answer = answerShape.parse(answered);
     if (answer.kind === 'other-network') return otherNetwork(answer.network, network);
     if (answer.kind !== 'welcome' || networkOf(answer.genesis) === network) return ok(answer);
-    return refuse('not-hedgerow', 'the member sent the genesis of another cluster');
+    return refuse('not-hedgerow', 'the host sent the genesis of another cluster');
   } catch (error) {
     stream.abort(error as Error);
     const isLate = (error as Error).name === 'TimeoutError';
     const why = isLate
       ? `timed out after ${exchangeTimeoutMs / 1000} seconds. ${largePackets}`
       : reasonOf(error);
-    return refuse('not-hedgerow', `the member did not answer: ${why}`);
+    return refuse('not-hedgerow', `the host did not answer: ${why}`);
   }
 }
 
@@ -108,7 +108,7 @@ const largePackets = `It may be busy, or the round trip may exceed ${maxRoundTri
 function otherNetwork(theirs: string, ours: NetworkId): Result<never, Refusal<DialFault>> {
   return refuse(
     'other-network',
-    `other cluster: the agent there belongs to ${theirs.slice(0, 23)}..., and this node to ${ours.slice(0, 23)}... Separately created ` +
+    `other cluster: the agent there belongs to ${theirs.slice(0, 23)}..., and this host to ${ours.slice(0, 23)}... Separately created ` +
       'clusters cannot merge; use a token from the right one.',
   );
 }

@@ -28,7 +28,7 @@ describe('parseDialAddress', () => {
     ['/ip4/192.0.2.0/ipcidr/24/tcp/4710', 'it is not TCP'],
     ['/unix/run%2Fdocker.sock', 'it is not TCP'],
     [`/p2p/${'x'.repeat(52)}`, 'it is not TCP'],
-    [`/ip4/192.0.2.1/tcp/4710/p2p/${'x'.repeat(52)}`, 'is not the id of a member'],
+    [`/ip4/192.0.2.1/tcp/4710/p2p/${'x'.repeat(52)}`, 'is not a member id'],
     [`/ip4/192.0.2.1/tcp/4710/p2p/${member}/p2p-circuit`, 'the port is followed by'],
     ['/ip4/192.0.2/tcp/4710', '192.0.2'],
     ['/ip4/192.0.2.1/tcp/65536', '65535'],

@@ -25,7 +25,7 @@ export function parseDialAddress(text: string): Result<DialAddress, Refusal<Dial
     const address = parseAgentAddress(text);
     const member = writtenMember(address);
     if (member === undefined || isMemberId(member)) return ok({ address, member });
-    throw new Error(`"${member}" is not the id of a member`);
+    throw new Error(`"${member}" is not a member id`);
   } catch (error) {
     return refuse(
       'bad-address',

@@ -85,7 +85,7 @@ async function announce(
   psk: Uint8Array | undefined,
   signal: AbortSignal,
 ): Promise<Agreed> {
-  if (psk === undefined) throw new Error('a node without a pre-shared key');
+  if (psk === undefined) throw new Error('a host without a pre-shared key');
   const bytes = byteStream(connection);
   await bytes.write(nameOf(psk, randomBytes(saltLength)), { signal });
   return { connection: bytes.unwrap(), psk };
@@ -108,7 +108,7 @@ async function recognise(
   const told = name.subarray();
   const salt = told.subarray(0, saltLength);
   const psk = [...keys, pollKey].find((key) => key && nameOf(key, salt).equals(told)) ?? keys[0];
-  if (psk === undefined) throw new NoHandshakeError('this node belongs to no cluster yet');
+  if (psk === undefined) throw new NoHandshakeError('this host belongs to no cluster yet');
   return { connection: bytes.unwrap(), psk };
 }
 

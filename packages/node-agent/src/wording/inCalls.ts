@@ -6,22 +6,22 @@
 const openAnew = 'open an empty `stateDir` with `replicas` or `join`';
 const forced = 'call remove() with all lost replicas and `force`, and erase their volumes';
 
-/** Advice that differs for a replica, and its replacement. */
+/** Advice that differs for a replica, and its replacement. Releases up to 0.5.0 say "node" or "member" for "host". */
 const sentences: readonly (readonly [RegExp, string])[] = [
   [
     /Stop (?:its|the) containers[^.`]*, then run `hedgerow rejoin TOKEN`/g,
     `Close this replica, move its state directory away and ${openAnew}`,
   ],
   [
-    /Get a new token from a member\. If this node[^.]*"hedgerow key renew TOKEN", and start it again/g,
+    /Get a new token from a (?:host|member)\. If this (?:host|node)[^.]*"hedgerow key renew TOKEN", and start it again/g,
     'Check that the address leads to a replica of this cluster',
   ],
   [
-    /Stop the containers of this node, then its agent\.(?: `hedgerow addr ls` lists them\.)?/g,
+    /Stop the containers of this (?:host|node), then its agent\.(?: `hedgerow addr ls` lists them\.)?/g,
     'Call close().',
   ],
   [
-    /On an operator node, run `hedgerow token create`/g,
+    /On an operator (?:host|node), run `hedgerow token create`/g,
     'Unless you use `replicas`, call invite() on another replica',
   ],
   [/ \("hedgerow member ls" lists them\)\. If none remains.*?prints here/g, ''],

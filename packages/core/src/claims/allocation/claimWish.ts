@@ -106,7 +106,7 @@ export function claimAny(
       // Concurrent ADDs claimed all remaining candidates first, so wait for space again.
       if (context.waitForSpace(wish, noneRests)) continue;
     }
-    const message = `no free address in pool ${pool.name} on this node`;
+    const message = `no free address in pool ${pool.name} on this host`;
     return refuseFor(pool, 'no-space', message, shortage);
   }
 }

@@ -32,12 +32,12 @@ test.each([
   [
     'used',
     'taken',
-    'a container on node birch still uses it',
+    'a container on host birch still uses it',
     'a live migration needs both agents',
   ],
   ['unreachable', 'not-here', 'node birch, is unreachable', 'forget it as `hedgerow doctor` says'],
   ['hold-down', 'not-here', 'the hold-down has not ended', 'hedgerow addr drop-name 10.244.0.9'],
-  ['released', 'not-here', 'did not arrive from node birch', 'hedgerow status'],
+  ['released', 'not-here', 'did not arrive from host birch', 'hedgerow status'],
 ] as const)(
   'a VM gets no other address while its sticky address on another node has the state %s',
   (state, code, why, advice) => {

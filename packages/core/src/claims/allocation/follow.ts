@@ -179,21 +179,21 @@ function whyNotFollowed(
   };
   const stop = 'stop that container, or give this one another name';
   const local = takenBy(files, place, pool, line.address);
-  if (local !== undefined) return refused('taken', `${local} on this node still uses it`, stop);
+  if (local !== undefined) return refused('taken', `${local} on this host still uses it`, stop);
   switch (state) {
     case 'used':
       return refused(
         'taken',
-        `a container on node ${node} still uses it`,
+        `a container on host ${node} still uses it`,
         isVm
           ? handoverAdvice(line.refusal)
-          : `${stop}; if it has ended, check \`hedgerow status\` on both nodes`,
+          : `${stop}; if it has ended, check \`hedgerow status\` on both hosts`,
       );
     case 'unreachable':
       return refused(
         'not-here',
-        `its owner, node ${node}, is unreachable`,
-        `bring that node back; if it is permanently off, forget it as \`hedgerow doctor\` says, and the address moves after the hold-down (forgetting a running node duplicates addresses); to start now with another address, run ${drop}`,
+        `its owner, host ${node}, is unreachable`,
+        `bring that host back; if it is permanently off, forget it as \`hedgerow doctor\` says, and the address moves after the hold-down (forgetting a running host duplicates addresses); to start now with another address, run ${drop}`,
       );
     case 'hold-down':
       return refused(
@@ -206,8 +206,8 @@ function whyNotFollowed(
       const isRefused = owner?.obstacle === 'refused' || owner?.obstacle === 'requester';
       const next = isRefused
         ? obstacleText(pool, line.address, owner)
-        : 'try again, and check `hedgerow status` on both nodes; an offline block never moves';
-      const why = `it did not arrive from node ${node} in time`;
+        : 'try again, and check `hedgerow status` on both hosts; an offline block never moves';
+      const why = `it did not arrive from host ${node} in time`;
       return refused('not-here', why, `${next}; to start with another address, run ${drop}`);
     }
   }

@@ -33,7 +33,7 @@ const refusal = (text: string) => ({ error: { message: expect.stringContaining(t
 test('a VM gets no new address while it may run elsewhere', () => {
   const { add } = node();
   expect(add({ doubt: 'no-agent' })).toMatchObject(refusal('stopped or still starting'));
-  expect(add({ doubt: 'no-majority' })).toMatchObject(refusal('too few members'));
+  expect(add({ doubt: 'no-majority' })).toMatchObject(refusal('too few hosts'));
   expect(add({}).ok).toBe(true);
 });
 

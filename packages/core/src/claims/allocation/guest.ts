@@ -33,9 +33,9 @@ const doubts = {
     advice: 'start the agent, or wait until `hedgerow status` shows it as ready',
   },
   'no-majority': {
-    why: 'this node reaches too few members',
+    why: 'this host reaches too few hosts',
     advice:
-      'check `hedgerow status`: reconnect the unreachable members, or forget those that are permanently off',
+      'check `hedgerow status`: reconnect the unreachable hosts, or forget those that are permanently off',
   },
 };
 
@@ -62,7 +62,7 @@ export function requiredAddresses(
   if (guest.doubt === undefined) return ok(inherited.map(({ prefix }) => prefixOf(prefix)));
   if (known.length === planned.length) return ok(known);
   const { why, advice } = doubts[guest.doubt] ?? doubts['no-agent'];
-  return refused(`cannot tell whether this VM already runs on another node: ${why}`, advice);
+  return refused(`cannot tell whether this VM already runs on another host: ${why}`, advice);
 }
 
 /**
@@ -132,7 +132,7 @@ function cannotTakeOver(context: WishContext, used: Used, pools: readonly OpenPo
   const address = formatAddress(prefixOf(used.prefix));
   const because = (why: string, advice: string): Refused =>
     refused(
-      `this VM runs on node ${used.node} with ${address} of pool ${used.pool}, which its guest would keep, but ${why}`,
+      `this VM runs on host ${used.node} with ${address} of pool ${used.pool}, which its guest would keep, but ${why}`,
       `${advice}, or stop the VM and start it again`,
     );
   const pool = pools.find(({ name }) => name === used.pool);

@@ -125,14 +125,14 @@ export function claimBorrowed(
 
 const advice: Readonly<Record<HandoverRefusal, string>> = {
   'old-agent':
-    'a live migration needs this version of the agent on every member: upgrade the others, or forget those that are permanently off',
+    'a live migration needs this version of the agent on every host: upgrade the others, or forget those that are permanently off',
   'other-workload':
     "that container is not known to be a pod of this VM, because two names have one hash or the VM's name has more than 42 characters: stop it, or rename the VM",
-  busy: 'an earlier migration of this VM has not ended: `hedgerow status` on that node says what it waits for',
+  busy: 'an earlier migration of this VM has not ended: `hedgerow status` on that host says what it waits for',
   offline:
-    'the address is an offline block of that node, which never moves: keep no offline blocks on nodes whose VMs migrate',
+    'the address is an offline block of that host, which never moves: keep no offline blocks on hosts whose VMs migrate',
   'not-ready':
-    'a live migration needs both agents and their quorums: check `hedgerow status` on both nodes',
+    'a live migration needs both agents and their quorums: check `hedgerow status` on both hosts',
 };
 
 /**

@@ -34,7 +34,7 @@ export function refuseOutside(
 }
 
 function notPinned(pool: string): Refused {
-  const message = `this node may use only its pinned blocks, and none has a suitable address of pool ${pool}`;
+  const message = `this host may use only its pinned blocks, and none has a suitable address of pool ${pool}`;
   const advice =
     'its other blocks have been unconfirmed for too long: start the agent and the other hosts';
   return { ok: false, error: { code: 'no-space', message, pool, advice } };

@@ -22,7 +22,7 @@ import { outsideZoneText, zoneAdvice } from './zones.ts';
  * remedied.
  */
 export const rebootAdvice: string =
-  'stop all containers of this node, then run `hedgerow run-dir accept-loss` or reboot';
+  'stop all containers of this host, then run `hedgerow run-dir accept-loss` or reboot';
 
 /** The reasons why `pool` had no free address, as clauses for a message. `excluded`: the network's exclusions. */
 export function whyNoSpace(
@@ -69,7 +69,7 @@ export function noSpaceMessage(
   message: string,
   shortage?: string,
 ): string {
-  if (shortage === 'full') return `pool full: no free address in pool ${pool} on any node`;
+  if (shortage === 'full') return `pool full: no free address in pool ${pool} on any host`;
   const agent = readAgent(host, place);
   const file = agent.ok ? agent.value : undefined;
   const isBlocked = file !== undefined && (!file.ready || file.pools[pool]?.isBlocked === true);
@@ -93,7 +93,7 @@ export function noSpaceNotes(
     earlier.length === 0 ? '' : `, and no address was available in pool ${earlier.join(' or ')}`;
   const mayLag = shortage === 'full' && chain.some(({ pool }) => pool.stickyMs);
   return mayLag
-    ? `${tried} (a sticky address that another node has just released takes about 2 s to become available)`
+    ? `${tried} (a sticky address that another host has just released takes about 2 s to become available)`
     : tried;
 }
 

@@ -19,7 +19,7 @@ export interface ZoneChoice {
 
 /** What to do about a pool that does not serve the node. */
 export const zoneAdvice: string =
-  "use a pool of this node's zone, restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`. " +
+  "use a pool of this host's zone, restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`. " +
   "On Kubernetes, label the Node with its zone, then delete the agent's pod there";
 
 /** A message names at most this many pools. */
@@ -35,7 +35,7 @@ export function outsideZoneText(pools: readonly Pick<OpenPool, 'name' | 'outside
     );
   const more =
     pools.length > maxNamed ? `, and ${pools.length - maxNamed} more serve other zones` : '';
-  return `this node ${zone ? `is in zone ${zone}` : 'has no zone'}, but ${named.join(', ')}${more}`;
+  return `this host ${zone ? `is in zone ${zone}` : 'has no zone'}, but ${named.join(', ')}${more}`;
 }
 
 /**

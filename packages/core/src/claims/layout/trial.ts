@@ -55,5 +55,5 @@ export function errnoText(error: FileErrorCode): string {
 /** The message for a write to the run directory that failed with this errno. */
 export function unwritableText(error: FileErrorCode): string {
   const why = whys[error] ?? 'its file system failed';
-  return `the run directory is not writable, so this node cannot allocate addresses: ${why} (${error})`;
+  return `the run directory is not writable, so this host cannot allocate addresses: ${why} (${error})`;
 }

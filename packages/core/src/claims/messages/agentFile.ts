@@ -235,7 +235,7 @@ function numberOf(value: unknown): number {
   return typeof value === 'number' && Number.isFinite(value) && value >= 0 ? value : 0;
 }
 
-const seeStatus = 'Run `hedgerow status` on the node for more';
+const seeStatus = 'Run `hedgerow status` on the host for more';
 
 /**
  * Shortens a reason to `max` characters, which must be 100 or more. It keeps the cause, which comes first, and a

@@ -43,16 +43,16 @@ export function checkHeard(
   const silent = silentSeconds(clock, agent, 'confirmedSeconds');
   if (agent === undefined || silent === undefined) return notUp();
   if (agent.forgetRestMs === 0 || silent * 1000 <= agent.forgetRestMs / 2) return ok(undefined);
-  const reason = 'the blocks of this node may have been reclaimed by other nodes';
+  const reason = 'the blocks of this host may have been reclaimed by other hosts';
   if (agent.quorumDeadline === 'passed') {
-    const message = 'this node has stopped allocating: it has had no quorum for too long';
+    const message = 'this host has stopped allocating: it has had no quorum for too long';
     return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
   }
   if (!isRunning(clock, agent)) {
     const message = `the agent has sent no heartbeat for ${Math.round(silent)} s`;
     return refuseHost('silent', message, `${reason}: start the agent`);
   }
-  const message = 'the agent is starting and has not yet confirmed which blocks this node owns';
+  const message = 'the agent is starting and has not yet confirmed which blocks this host owns';
   return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
 }
 

@@ -14,7 +14,7 @@ import { publishAdditions } from './additions.ts';
 const silence = {
   ...{ owners: [founder], stuck: [], isShut: true, held: [], leaving: [], dealings: [], owned: '' },
 };
-const done = 'done: this node now owns its addresses';
+const done = 'done: this host now owns its addresses';
 
 test('a census takes over a pool whose addition only the guardians of the lost member knew of', () => {
   const spare = {

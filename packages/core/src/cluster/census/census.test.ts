@@ -7,7 +7,7 @@ import { giveUp, grown, lose, problemsOf } from '../../testing/run/lossFixtures.
 import { estateOf } from '../state/index.ts';
 
 const minute = 60_000;
-const done = 'done: this node now owns its addresses';
+const done = 'done: this host now owns its addresses';
 
 function usesOf(node: SimNode): readonly string[] {
   return node.disk.register.estate.holdings.map(({ use }) => use);
@@ -157,8 +157,8 @@ describe('a census', () => {
 
   test.each([
     ['a member that is connected', 'node-1', /connected right now/],
-    ['this node itself', 'node-0', /cannot forget itself/],
-    ['an unknown member', 'node-99', /no member node-99 is known/],
+    ['this host itself', 'node-0', /cannot forget itself/],
+    ['an unknown member', 'node-99', /no host node-99 is known/],
   ])('is refused for %s', (_name, member, expected) => {
     const [node] = grown(3).nodes as [SimNode];
     tellGiveUp(node, [member]);

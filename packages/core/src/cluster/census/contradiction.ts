@@ -66,7 +66,7 @@ function between(
     (theirs?.taken ?? 0) > (ours?.out ?? 0) || (theirs?.given ?? 0) > (ours?.taken ?? 0);
   const advice = adviceFor(member);
   if (isAhead)
-    return `${other} has recorded grants from or to ${member} that are missing from that member's own state; ${advice}`;
+    return `${other} has recorded grants from or to ${member} that are missing from that host's own state; ${advice}`;
   const leaving = answer.leaving.filter(({ to }) => to !== member);
   const both = own.held.find((each) =>
     [...answer.held, ...leaving].some((piece) => meet(each, piece)),

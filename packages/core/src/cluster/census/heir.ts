@@ -148,7 +148,7 @@ export function censusDue(turn: Turn): void {
   const counted = countedMembers(turn, census.owners);
   if (env.nowMs >= census.deadlineMs) {
     const silent = counted.filter((member) => !census.answers.has(member));
-    const who = silent.length > 0 ? silent.join(', ') : 'some members';
+    const who = silent.length > 0 ? silent.join(', ') : 'some hosts';
     return fail(turn, census, `no complete answer from ${who}`);
   }
   if (env.nowMs >= census.nextAtMs) {
@@ -269,13 +269,13 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
     if (count === undefined) {
       reportEnd(turn, member, 'done', 'it was already forgotten; no register depends on it now');
     } else if (isGivenUp && (estate.in[member] ?? 0) >= count) {
-      reportEnd(turn, member, 'done', 'this node now owns its addresses', state.member);
+      reportEnd(turn, member, 'done', 'this host now owns its addresses', state.member);
     } else
       reportEnd(
         turn,
         member,
         'refused',
-        'this node could not take over all of its space: repeat the command',
+        'this host could not take over all of its space: repeat the command',
       );
   }
 }
@@ -283,7 +283,7 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
 function fail(turn: Turn, census: Census, problem: string): void {
   sliceOf(turn.state, 'census').censuses.taken = undefined;
   for (const owner of census.named) {
-    const message = `${problem}; its addresses have not been reclaimed yet. Members that answered now reject it, so it cannot return: fix the cause and repeat the command`;
+    const message = `${problem}; its addresses have not been reclaimed yet. Hosts that answered now reject it, so it cannot return: fix the cause and repeat the command`;
     reportEnd(turn, owner, 'refused', message);
   }
 }

@@ -24,7 +24,7 @@ describe('a census', () => {
     const [first, second, third, ...others] = cluster.nodes as [SimNode, SimNode, SimNode];
     const lost = [first, ...others] as readonly SimNode[];
     lose(cluster, lost);
-    expect(giveUp(third, lost)).toEqual(lost.map(() => 'done: this node now owns its addresses'));
+    expect(giveUp(third, lost)).toEqual(lost.map(() => 'done: this host now owns its addresses'));
     expect(problemsOf(cluster, [second, third])).toEqual([]);
     expect(cluster.violation).toBeUndefined();
   });

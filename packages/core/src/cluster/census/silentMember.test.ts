@@ -18,7 +18,7 @@ test('a force-forget recovers space that was granted to a member that never anno
   cluster.runUntil(cluster.nowMs + 10_000);
   expect(first.disk.register.estate.outbox).toMatchObject([{ to: silent.member }]);
   silent.isGone = true;
-  expect(giveUp(first, [silent])).toEqual(['done: this node now owns its addresses']);
+  expect(giveUp(first, [silent])).toEqual(['done: this host now owns its addresses']);
   cluster.runUntil(cluster.nowMs + 60_000);
   expect(first.disk.register.estate.outbox).toEqual([]);
   expect(problemsOf(cluster, [first, second])).toEqual([]);

@@ -101,7 +101,7 @@ function guardianFor(turn: Turn, errand: ErrandCase): MemberId | undefined {
 function nobody(turn: Turn, owner: MemberId): string {
   const { members = [] } = guardiansKnown(turn, owner) ?? {};
   const names = members.map(({ member }) => member).join(', ');
-  return `no guardian of its register answers this node: a connection to one of ${names} is required`;
+  return `no guardian of its register answers this host: a connection to one of ${names} is required`;
 }
 
 /** Handles a guardian's answer to a forwarded request. */

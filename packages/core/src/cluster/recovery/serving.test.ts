@@ -176,7 +176,7 @@ describe('when a recovery case ends', () => {
   });
 
   it.each([
-    [founder, 'this node now owns its addresses'],
+    [founder, 'this host now owns its addresses'],
     ['c', 'c now owns its addresses'],
     [undefined, 'it was already forgotten'],
   ])('the local operator is told which member is the heir: %s', (heir, message) => {

@@ -153,7 +153,7 @@ export function tellForgotten(
   if (problem !== undefined && isObjection(problem))
     sliceOf(turn.state, 'recovery').failedForgets.delete(member);
   const outcome = problem === undefined ? 'done' : 'refused';
-  const who = heir === turn.state.member ? 'this node' : heir;
+  const who = heir === turn.state.member ? 'this host' : heir;
   const done = who === undefined ? 'it was already forgotten' : `${who} now owns its addresses`;
   reportEnd(turn, member, outcome, problem?.message ?? done, heir);
 }

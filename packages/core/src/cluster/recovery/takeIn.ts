@@ -42,12 +42,12 @@ function isRuledLater({ env }: Turn, owner: MemberId, { body }: SignedRecord): b
 
 /** Returns why this node cannot accept a grant yet, even if the grant's record is valid. */
 function whyNotYet(turn: Turn, owner: MemberId, entry: OutboxEntry): string | undefined {
-  if (!mayAccept(turn)) return "this node's register needs guardians first";
+  if (!mayAccept(turn)) return "this host's register needs guardians first";
   if (!hasRoomFor(estateOf(turn.state), [entry]))
-    return "this node's register has no room for more durable addresses";
-  if (isPremature(turn, entry)) return 'this node needs the first checkpoint';
+    return "this host's register has no room for more durable addresses";
+  if (isPremature(turn, entry)) return 'this host needs the first checkpoint';
   if (!refuseTooOld(turn, owner, entry)) return undefined;
-  return `grant ${entry.counter} of ${owner} is older than the counters that this node keeps`;
+  return `grant ${entry.counter} of ${owner} is older than the counters that this host keeps`;
 }
 
 /**

@@ -147,7 +147,7 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
       return goOn(turn, recovery, outcome.value);
     case 'conflict':
     case 'uncertain':
-      return tryLater(turn, recovery, 'other members keep writing to its register');
+      return tryLater(turn, recovery, 'other hosts keep writing to its register');
     case 'unreachable': {
       const isHeard =
         recovery.kind === 'forget' && hearers(recovery).length > 0 && !isEndRead(recovery);

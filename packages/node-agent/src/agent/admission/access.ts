@@ -78,7 +78,7 @@ export function createAllowance(
       told.add(member);
       log.warn(
         { member, ...published },
-        'a member exceeded its publishing limit, and its further entries are rejected: it is faulty or ' +
+        'a host exceeded its publishing limit, and its further entries are rejected: it is faulty or ' +
           'compromised. To remove it, run: hedgerow member revoke',
       );
     }

@@ -178,7 +178,7 @@ export function whyNot({ env }: Pick<Entrance, 'env'>, peer: MemberId): string {
   }
   const why = isRevoked
     ? 'an authority revoked it'
-    : 'it was never admitted, or its sponsor may no longer admit nodes';
+    : 'it was never admitted, or its sponsor may no longer admit hosts';
   return (
     `${peer} is not a member of this cluster: ${why}. To add this machine, move its state directory away and ` +
     'join with a new token.'

@@ -64,12 +64,12 @@ export function checkLevel(known: Known, level: number, change: string): Result<
     return listed(names, maxNamed);
   };
   const sentences = [
-    `${change} needs this version of Hedgerow on every member: an older agent would stop following the cluster.`,
+    `${change} needs this version of Hedgerow on every host: an older agent would stop following the cluster.`,
     old.length > 0 &&
       `Too old: ${namesOf(old)}. Upgrade the agent there, and wait until it is ready.`,
     unknown.length > 0 &&
       `Not connected, and not known to be upgraded: ${namesOf(unknown)}. Start or reconnect an upgraded agent there, ` +
-        'or run "hedgerow forget" for a node that is permanently off, or "hedgerow member revoke" for one that never started.',
+        'or run "hedgerow forget" for a host that is permanently off, or "hedgerow member revoke" for one that never started.',
     'Then try again. Nothing was changed.',
   ];
   return refuse(
@@ -88,7 +88,7 @@ export function checkJoinerLevel(
   const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
   if (!lacksCheckpoints && level >= needed) return ok(undefined);
   let why = 'whose pools have settings or durable addresses';
-  if (needed >= encryptionLevel) why = 'whose members have WireGuard keys';
+  if (needed >= encryptionLevel) why = 'whose hosts have WireGuard keys';
   if (lacksCheckpoints) why = 'whose history has been replaced by a checkpoint';
   return refuse(
     'too-old',

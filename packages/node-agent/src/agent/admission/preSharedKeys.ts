@@ -144,14 +144,14 @@ export class PreSharedKeys {
         .some((member) => admissions.mayOrder(member) && !registers.isGone(member));
       const who = isOneLeft
         ? '"hedgerow member ls" lists the operators.'
-        : 'No operator remains. To make a member or a new node an operator, create a token with `authorityKey`, `member` and the operator role.';
+        : 'No operator remains. To make a current or a new host an operator, create a token with `authorityKey`, `member` and the operator role.';
       return refuse('not-allowed', `Only an operator may rotate the key. ${who}`);
     }
     if (this.isOrphaned) {
       if (!isEnd) return undefined;
       return refuse(
         'key-change',
-        'The member that began this key rotation has since been revoked, and knows the new key. Start again with: hedgerow key rotate',
+        'The host that began this key rotation has since been revoked, and knows the new key. Start again with: hedgerow key rotate',
       );
     }
     if (isEnd !== (count === 1)) return undefined;
@@ -159,7 +159,7 @@ export class PreSharedKeys {
       'key-change',
       isEnd
         ? 'No key rotation is in progress. Start one with: hedgerow key rotate'
-        : 'A key rotation is already in progress. Once all members have the new key, retire the old one with `isEnd`.',
+        : 'A key rotation is already in progress. Once all hosts have the new key, retire the old one with `isEnd`.',
     );
   }
 

@@ -93,7 +93,7 @@ export function dueToForget(
       ...tracked.flatMap(durableProblem),
       ...[...shared].map(
         (name) =>
-          `two members are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
+          `two hosts are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
       ),
     ],
   };

@@ -24,7 +24,7 @@ function stateNews(before: Status | undefined, { state }: Status): readonly News
   if (before?.state === state) return [];
   const was = before === undefined ? '' : ` (was ${before.state})`;
   const level = state === 'isolated' || state === 'quarantined' ? 'warn' : 'info';
-  return [{ level, code: 'state', message: `this node is ${state}${was}` }];
+  return [{ level, code: 'state', message: `this host is ${state}${was}` }];
 }
 
 function blockNews(before: Status, after: Status): readonly News[] {
@@ -96,8 +96,8 @@ function guardianNews(before: Status | undefined, { guardians }: Status): readon
   if (before === undefined || before.guardians.members.join() === guardians.members.join())
     return [];
   const names = guardians.connections.map(nameOrId);
-  const who = names.length === 0 ? 'this node itself' : names.join(', ');
-  return [{ level: 'info', code: 'guardians', message: `guardians of this node: ${who}` }];
+  const who = names.length === 0 ? 'this host itself' : names.join(', ');
+  return [{ level: 'info', code: 'guardians', message: `guardians of this host: ${who}` }];
 }
 
 /** The journal entry for a grant or a reclaim. Undefined for other kinds of record. */
@@ -106,7 +106,7 @@ export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News 
   if (kind !== 'grant' && kind !== 'reclaim') return undefined;
   const from =
     writer === owner
-      ? 'from a member that was unreachable, left or was forgotten'
+      ? 'from a host that was unreachable, left or was forgotten'
       : `from ${nameOf(writer)}`;
   const message = `${nameOf(owner)} now owns ${prefix} of ${pool}, ${from}`;
   return { level: 'info', code: 'space', message, member: owner, pool, prefix };

@@ -120,12 +120,12 @@ describe('the journal, for a change,', () => {
     } as Status;
     journal.look(next, 1);
     expect(lines).toEqual([
-      'warn state: this node is isolated (was ready)',
+      'warn state: this host is isolated (was ready)',
       'info block: opened 10.0.0.64/26 of default',
       'info block: closed 10.0.0.0/26 of default',
       'info member: cedar joined',
       'info member: birch is no longer a member',
-      'info guardians: guardians of this node: birch',
+      'info guardians: guardians of this host: birch',
     ]);
   });
 
@@ -156,7 +156,7 @@ describe('the journal, for a change,', () => {
     journal.records([{ body, writer: '12D3b' } as SignedRecord], () => 'birch');
     for (const nowMs of [1000, 12_000]) journal.look(calm, nowMs);
     expect(lines).toContain(
-      'info space: birch now owns 10.0.1.0/24 of default, from a member that was unreachable, left or was forgotten',
+      'info space: birch now owns 10.0.1.0/24 of default, from a host that was unreachable, left or was forgotten',
     );
   });
 

@@ -109,7 +109,7 @@ function releaseAddress(
       return exemptFromProbe(parts, pool, address, isForced);
     const owner = ownerIn(parts, pool, address);
     if (owner === undefined || owner.isSelf) return released;
-    const where = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that node`;
+    const where = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that host`;
     return refuse('free', `${released.error.message} ${where}.`);
   }
   const pools = parts.pools.map(({ name, prefix }) => `${name} (${prefix})`).join(', ');
@@ -161,7 +161,7 @@ function exemptFromProbe(
   isForced: boolean,
 ): Result<ReleaseReport> {
   const text = formatAddress(address);
-  const used = `${text} is in hold-down, because a container of a forgotten member may still use it.`;
+  const used = `${text} is in hold-down, because a container of a forgotten host may still use it.`;
   const sure = 'If you are sure that it belongs to another machine, such as a printer,';
   if (!isExcluded(pool, address))
     return refuse(
@@ -211,7 +211,7 @@ function dropName(
   const prefix = `${address}/${bitsOf(parsed.value.family)}`;
   const kept = pools.map(({ name }) => keptAt(shell.state, name, prefix)).find(Boolean);
   if (kept === undefined) {
-    const why = 'Only a sticky pool of single-address blocks keeps addresses across nodes.';
+    const why = 'Only a sticky pool of single-address blocks keeps addresses across hosts.';
     return refuse('not-kept', `${address} does not follow a name, so nothing was changed. ${why}`);
   }
   shell.dispatch({ type: 'dropName', pool: kept.pool, prefix });

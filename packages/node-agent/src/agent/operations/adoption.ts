@@ -8,7 +8,7 @@ const adoptable: Partial<Record<Cause, string>> = {
   held: 'is live on this host without an allocation',
   foreign: 'is used by another machine',
   'host-or-router': 'belongs to this host or its router',
-  'member-host': "belongs to a member's host",
+  'member-host': "belongs to a host of the cluster",
   fenced: 'is behind the fence of a migration',
   'outside-range': "is outside the pool's ranges",
   disabled: 'is in a disabled pool',
@@ -18,7 +18,7 @@ const forbidden: Partial<Record<Cause, string>> = {
   subnet: "is reserved as the subnet's first or last address, or for its gateway",
   'pool-excluded': 'is excluded from its pool',
   closed: 'is in a closed block',
-  'outside-zone': "is in a pool that does not serve this node's zone",
+  'outside-zone': "is in a pool that does not serve this host's zone",
   'hold-down': 'is in hold-down',
 };
 

@@ -47,7 +47,7 @@ async function takeCheckpoint(
   if (end.aborted) return stopped();
   return refuse(
     'not-taken',
-    'This node has not taken the checkpoint yet: its database cannot be written, or a write of its register waits for its guardians. ' +
+    'This host has not taken the checkpoint yet: its database cannot be written, or a write of its register waits for its guardians. ' +
       'Check "hedgerow status" and the log, then repeat this command.',
   );
 }
@@ -57,7 +57,7 @@ function checkId(id: string): Result<unknown> {
   if (!given.ok || /^[0-9a-f]{64}$/.test(id)) return given;
   return refuse(
     'bad-option',
-    'A checkpoint id has 64 lower-case hexadecimal digits, and cannot be shortened. Copy it from "hedgerow status" on a member that you trust. Nothing was changed.',
+    'A checkpoint id has 64 lower-case hexadecimal digits, and cannot be shortened. Copy it from "hedgerow status" on a host that you trust. Nothing was changed.',
   );
 }
 
@@ -71,8 +71,8 @@ function fromForgotten(): Result<never> {
 function notOffered({ offered }: CheckpointReport): Result<never> {
   const why =
     offered === undefined
-      ? 'No connected member offers this node a checkpoint that it lacks. If it is behind, start its agent with `peers` and the address of a current member'
-      : `This node is offered another checkpoint, of generation ${offered.generation}. The cluster may have moved on: read the id again from "hedgerow status" on a member that you trust`;
+      ? 'No connected host offers this host a checkpoint that it lacks. If it is behind, start its agent with `peers` and the address of a current host'
+      : `This host is offered another checkpoint, of generation ${offered.generation}. The cluster may have moved on: read the id again from "hedgerow status" on a host that you trust`;
   return refuse('not-offered', `${why}. Nothing was changed.`);
 }
 

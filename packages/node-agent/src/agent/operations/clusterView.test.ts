@@ -73,7 +73,7 @@ test.each([
   ['a malformed address', { rows: [{ ...row, address: '10.0.0' }] }],
   ['a long name', { rows: [{ ...row, pod: 'x'.repeat(513) }] }],
   ['too many rows', { rows: Array(501).fill(row) }],
-  ['too many unreachable members', { rows: [], unreachable: Array(501).fill('m1') }],
+  ['too many unreachable hosts', { rows: [], unreachable: Array(501).fill('m1') }],
   ['endless pages', { rows: [], next: row.address }],
 ])(
   "the cluster's address list reports an invalid reply for a member that sends %s",

@@ -52,7 +52,7 @@ export type DepartureNeeds = StatusSources &
 export type LeaveCallees = Pick<Tasks, 'kernel' | 'durable'>;
 
 const ordersNeeded =
-  'forget: `unsafe` needs `orders`, because only an authority may force-forget a member. Nothing was changed. Sign an order for each lost member with `signGiveUp` of @hedgerow/core/entries.';
+  'forget: `unsafe` needs `orders`, because only an authority may force-forget a host. Nothing was changed. Sign an order for each lost host with `signGiveUp` of @hedgerow/core/entries.';
 
 const forgetKinds = {
   now: 'true or false?',
@@ -95,7 +95,7 @@ export function onForgotten(parts: DepartureNeeds, event: Forgotten): void {
   const { member, outcome } = event;
   const gap = { code: 'allocation-gap', cause: 'forget', member };
   if (outcome === 'done')
-    parts.log.info(gap, 'all addresses of a forgotten member are released or inherited');
+    parts.log.info(gap, 'all addresses of a forgotten host are released or inherited');
   parts.events.emit('forgotten', event);
 }
 
@@ -148,7 +148,7 @@ export function forget(
   if (unknown.length > 0)
     return refuse(
       'refused',
-      `The cluster has running members that this host does not know yet (${listed(unknown.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
+      `The cluster has running hosts that this host does not know yet (${listed(unknown.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
     );
   if (unsafe !== undefined) {
     const begun = giveUp(parts, member, now, unsafe, releaseDurable);
@@ -247,7 +247,7 @@ export function leave(
   const count = own + (isAlone(parts) ? sharedCount(parts) : 0);
   const releases = count > 0 && (Boolean(options.releaseDurable) || !hasHeir(parts));
   if (releases && !isReleaseConfirmed(count, options.releaseDurable))
-    return wouldRelease('This node', count);
+    return wouldRelease('This host', count);
   // Refuse with `alone` only after the durable addresses were checked above. On that refusal `hedgerow down` ends the
   // cluster, which would lose those addresses without a confirmation.
   if (isAlone(parts)) return refusal('alone', 'leave', {});
@@ -255,7 +255,7 @@ export function leave(
   if (releases && (pending.size > 0 || !knowsDurable(shell.state)))
     return refuse(
       'durable',
-      'The durable addresses of this node are changing or unconfirmed. Nothing was changed; try again.',
+      'The durable addresses of this host are changing or unconfirmed. Nothing was changed; try again.',
     );
   if (departures.own === 'no') {
     const noted = state.store.putNotes({
@@ -332,7 +332,7 @@ function stayIfLast(parts: DepartureNeeds): void {
   state.store.putNotes({ [leavingNote]: undefined });
   sharedNames.stay();
   departures.own = 'no';
-  log.warn({}, 'this node does not leave, because it has become the last member');
+  log.warn({}, 'this host does not leave, because it has become the last host');
 }
 
 /** Resumes a `leave` that a stop or a crash interrupted. Returns true if the reducer may continue it at once. */
@@ -438,18 +438,18 @@ async function orderLeave(
     if (said !== undefined) return notOrdered(said.by);
     return refuse(
       'not-authority',
-      'Only an operator or an authority may order another node to leave: run this on an operator node, or specify an authority key with `authorityKey`. Nothing was changed.',
+      'Only an operator or an authority may order another host to leave: run this on an operator host, or specify an authority key with `authorityKey`. Nothing was changed.',
     );
   }
   const name = env.replica.members.get(member)?.name ?? '';
   const count = knownDurable(parts.shell.state, env, member);
   if (count > 0 && !isDurableInheritable(env))
-    return wouldRelease(name || member, count, ' on that node');
+    return wouldRelease(name || member, count, ' on that host');
   const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });
   return refuse(
     'not-connected',
-    `Cannot send the leave order: ${name || member} is not connected to this node, or its version does not support remote leave. Nothing was changed. Retry in a few seconds, or run "hedgerow leave" on that node. If it is permanently off, use "hedgerow forget".`,
+    `Cannot send the leave order: ${name || member} is not connected to this host, or its version does not support remote leave. Nothing was changed. Retry in a few seconds, or run "hedgerow leave" on that host. If it is permanently off, use "hedgerow forget".`,
   );
 }
 
@@ -463,10 +463,10 @@ export function obeyLeave(parts: DepartureNeeds, tasks: LeaveCallees, bytes: Uin
     return log.warn({ by: order.by }, 'ignored a leave order from an unauthorized sender');
   }
   const begun = leave(parts, tasks);
-  if (begun.ok) log.info({ by: order.by }, 'this node was ordered to leave');
+  if (begun.ok) log.info({ by: order.by }, 'this host was ordered to leave');
   else
     log.warn(
       { by: order.by },
-      `this node was ordered to leave, but cannot: ${begun.error.message}`,
+      `this host was ordered to leave, but cannot: ${begun.error.message}`,
     );
 }

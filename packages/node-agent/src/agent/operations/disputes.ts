@@ -90,7 +90,7 @@ function planRuling(
   }
   const disputes = env.replica.view.disputes().length;
   if (disputes === 0) {
-    return refuse('no-dispute', 'This node knows of no disputed addresses. Nothing was changed.');
+    return refuse('no-dispute', 'This host knows of no disputed addresses. Nothing was changed.');
   }
   const { network } = state.store.identity;
   const { rulings, undecided } = settlementOf(env.replica, {
@@ -104,7 +104,7 @@ function planRuling(
   if (rulings.length === 0) {
     return refuse(
       'nobody-has',
-      'Only the member that granted the disputed addresses still holds them. Forget that member first, so that another member owns them. Nothing was changed.',
+      'Only the host that granted the disputed addresses still holds them. Forget that host first, so that another host owns them. Nothing was changed.',
     );
   }
   const waitsFor = namesOf(

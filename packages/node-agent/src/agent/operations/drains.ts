@@ -37,7 +37,7 @@ function orderDrains(
   if (!admissions.mayOrder(shell.state.member))
     return refuse(
       'not-authority',
-      'Only an operator may order drains. Nothing was changed. Send the order to an operator node.',
+      'Only an operator may order drains. Nothing was changed. Send the order to an operator host.',
     );
   const isMember = (member: MemberId): boolean =>
     admissions.isAdmitted(member) && !registers.isGone(member);

@@ -80,11 +80,11 @@ export const selectorKinds: OptionKinds<DurableSelector> = {
 };
 
 const notReady =
-  'This node has not confirmed its register, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';
+  'This host has not confirmed its register, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';
 const leaving =
-  'This node is leaving the cluster. Use another node; the list of addresses on all nodes shows which one has inherited a name.';
+  'This host is leaving the cluster. Use another host; the list of addresses on all hosts shows which one has inherited a name.';
 const unconfirmed =
-  'The change is not stored yet, and may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.';
+  'The change is not stored yet, and may still take effect. Repeat the request; "hedgerow status" shows what this host waits for.';
 
 /** Creates the agent's methods for durable allocations. */
 export function durableMethods({ parts, ending }: Binding, tasks: Callees): DurableMethods {
@@ -170,7 +170,7 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
       return ok(bindings.flatMap((each) => reportOf(parts, each)));
     return refuse(
       'taken',
-      `An address of ${JSON.stringify(request.name)} cannot be claimed: a container got it while this node was offline, or the run directory is not writable. See "hedgerow addr ls", or release the name and allocate it again.`,
+      `An address of ${JSON.stringify(request.name)} cannot be claimed: a container got it while this host was offline, or the run directory is not writable. See "hedgerow addr ls", or release the name and allocate it again.`,
     );
   });
 }
@@ -307,12 +307,12 @@ async function claimMissing(
 function checkRoom(parts: Needs, more: number): Result<void> {
   const { durable, shell, departures } = parts;
   if (departures.own !== 'no')
-    return refuse('leaving', 'This node is leaving the cluster. Allocate on another node.');
+    return refuse('leaving', 'This host is leaving the cluster. Allocate on another host.');
   const count = durable.bound.size + durable.pending.size;
   if (count + more > maxDurable || weightOf(shell.state.register.value.estate) >= mostHoldings)
     return refuse(
       'limit',
-      `This node's register is full, with ${count} durable addresses. Release some, or allocate on another node.`,
+      `This host's register is full, with ${count} durable addresses. Release some, or allocate on another host.`,
     );
   return checkLevel(parts, durableLevel, 'A durable allocation');
 }

@@ -56,7 +56,7 @@ export function withSharedNames(
       if (stale && !allocations.some((each) => each.stale))
         return refuse(
           'not-ready',
-          'This node reaches no quorum, and knows no names of `durable=only` pools. "hedgerow status" shows why.',
+          'This host reaches no quorum, and knows no names of `durable=only` pools. "hedgerow status" shows why.',
         );
       return ok(allocations);
     },
@@ -77,7 +77,7 @@ async function allocate(parts: Needs, local: DurableMethods, request: DurableReq
   if (ordinary !== undefined)
     return refuse(
       'bad-option',
-      `Pool ${ordinary.name} keeps its names per node, so it cannot share a request with a durable=only pool. Make one request for each kind.`,
+      `Pool ${ordinary.name} keeps its names per host, so it cannot share a request with a durable=only pool. Make one request for each kind.`,
     );
   if (pools.value.length < chains.flat().length) return eachOnce;
   const { name, waitMs = 0, adopt, requested = [] } = request;
@@ -112,7 +112,7 @@ async function release(parts: Needs, local: DurableMethods, request: DurableRele
   if (first.value.length === 0) return second;
   return refuse(
     'unconfirmed',
-    'Only the release in the durable=only pools is confirmed. Repeat the request; "hedgerow status" shows what this node waits for.',
+    'Only the release in the durable=only pools is confirmed. Repeat the request; "hedgerow status" shows what this host waits for.',
   );
 }
 

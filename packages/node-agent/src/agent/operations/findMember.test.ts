@@ -53,10 +53,10 @@ describe('findMember', () => {
     expect(found('')).toBe('unknown-member');
     expect(found('elder')).toBe('unknown-member');
     expect(findMember(known(three), 'elder')).toMatchObject({
-      error: { message: expect.stringContaining('Known members: birch (Kab1), cedar (Kab2).') },
+      error: { message: expect.stringContaining('Known hosts: birch (Kab1), cedar (Kab2).') },
     });
     expect(findMember(known({ Kself: 'alder' }), 'elder')).toMatchObject({
-      error: { message: expect.stringContaining('Known members: none besides this one.') },
+      error: { message: expect.stringContaining('Known hosts: none besides this one.') },
     });
   });
 

@@ -53,7 +53,7 @@ export function findMember({ env, state }: Known, text: string): Result<MemberId
     const others = ids.filter((member) => member !== state.key.member);
     return refuse(
       'unknown-member',
-      `No member has the name or id prefix "${text}". Known members: ${described(others) || 'none besides this one'}.`,
+      `No host has the name or id prefix "${text}". Known hosts: ${described(others) || 'none besides this one'}.`,
     );
   }
   if (more.length > 0) {
@@ -65,6 +65,6 @@ export function findMember({ env, state }: Known, text: string): Result<MemberId
   if (first !== state.key.member) return ok(first);
   return refuse(
     'self',
-    'That is this node itself. To remove it from the cluster, run "hedgerow leave" here; nothing was changed.',
+    'That is this host itself. To remove it from the cluster, run "hedgerow leave" here; nothing was changed.',
   );
 }

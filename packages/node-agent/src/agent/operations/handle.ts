@@ -91,7 +91,7 @@ function untilReady(
       end(
         ending.aborted
           ? stopped()
-          : refuse('aborted', 'The caller aborted the wait for this node to become ready.'),
+          : refuse('aborted', 'The caller aborted the wait for this host to become ready.'),
       );
     const timer = setInterval(() => servesUnconfirmed(parts) && onReady(), pollMs);
     if (ending.aborted || signal.aborted) return onAbort();

@@ -81,7 +81,7 @@ async function checkRoom(parts: Parts, additions: readonly Addition[]): Promise<
   if (own.length > 0 && (total > maxDurable || blocks.size >= mostHoldings))
     return refuse(
       'limit',
-      `This node would have ${total} durable addresses in ${blocks.size} blocks, and the limits are ${maxDurable} and ${mostHoldings}. Nothing was changed. Use a pool with durable=only, which holds more.`,
+      `This host would have ${total} durable addresses in ${blocks.size} blocks, and the limits are ${maxDurable} and ${mostHoldings}. Nothing was changed. Use a pool with durable=only, which holds more.`,
     );
   return ok(undefined);
 }
@@ -92,7 +92,7 @@ function localObstacle(
   unavailable: readonly Unavailable[],
 ): string | undefined {
   if (!servesZone(pool, parts.options.zone))
-    return `pool ${pool.name} does not serve this node's zone`;
+    return `pool ${pool.name} does not serve this host's zone`;
   // The leader of the name log may be a member of an older release, which adopts nothing in a disabled pool.
   if (pool.durable && pool.disabled && !checkValuesWork(parts).ok)
     return `pool ${pool.name} is disabled; enable it for the import`;
@@ -154,7 +154,7 @@ async function whyBlockStays(
   address: string,
   user: ClusterAddress | undefined,
 ): Promise<string | undefined> {
-  if (user) return `which node ${nameOrId(user.node)} uses; import the row there`;
+  if (user) return `which host ${nameOrId(user.node)} uses; import the row there`;
   const detail = await agent.showClusterAddress(address);
   if (!detail.ok) return `which cannot be checked: ${detail.error.message}`;
   const { missing, holdDownLeftMs, holdDownExtended } = detail.value;

@@ -107,14 +107,14 @@ export function hearRevocation(parts: Parts, told: Uint8Array): boolean {
   // Warn only of a refused revocation. A refused vote for authorities is harmless: if its signer is no longer an
   // authority, this node already has the vote.
   if (!heard.ok && isAboutUs)
-    parts.log.warn({ by: entry.writer }, `this node keeps running: ${heard.error.message}`);
+    parts.log.warn({ by: entry.writer }, `this host keeps running: ${heard.error.message}`);
   return true;
 }
 
 /** The refusal message if this node is revoked, so that members would ignore what it publishes. */
 export function whyUnheard({ env, state }: Parts): string | undefined {
   if (!env.replica.admissions.isRevoked(state.key.member)) return undefined;
-  return 'This node was revoked, and members ignore it: run this command on a member. Nothing was changed.';
+  return 'This host was revoked, and the other hosts ignore it: run this command on another host. Nothing was changed.';
 }
 
 /** See `Agent.publishMembership`. */
@@ -126,7 +126,7 @@ function publishMembership(parts: Parts, encoded: readonly Uint8Array[]): Result
   if (!published.ok || full === undefined) return published;
   return refuse(
     'storage',
-    `The change was neither stored nor sent to other members: ${full.message}. The agent retries automatically; if it stops first, repeat the command.`,
+    `The change was neither stored nor sent to other hosts: ${full.message}. The agent retries automatically; if it stops first, repeat the command.`,
   );
 }
 
@@ -138,7 +138,7 @@ function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
     if (entry === undefined || entry.body.network !== network) {
       return refuse(
         'entry',
-        'This is not a valid signed entry about members, pools or disputes of this cluster. Nothing was changed.',
+        'This is not a valid signed entry about hosts, pools or disputes of this cluster. Nothing was changed.',
       );
     }
     const allowed = checkAuthority(parts.env, entry.writer);
@@ -237,7 +237,7 @@ export function changeKey(parts: Parts, isEnd = false, isForced = false): Result
   if (isEnd && lacking.length > 0 && !isForced && canEnd) {
     return refuse(
       'lacking',
-      `${lackingText(lacking)}${callLacking(parts, lacking)} With \`force\` the old key is retired anyway; those nodes then need a new token and ` +
+      `${lackingText(lacking)}${callLacking(parts, lacking)} With \`force\` the old key is retired anyway; those hosts then need a new token and ` +
         '"hedgerow key renew". Nothing was changed.',
     );
   }
@@ -254,7 +254,7 @@ function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacki
   if (!isLargeCluster(shell.state)) return '';
   detach(rollCall(lacking.map(({ member }) => member)));
   const seconds = Math.ceil(lacking.length / calledEachSecond) + 5;
-  return ` This node is contacting them in turn, so first try again in ${seconds} s.`;
+  return ` This host is contacting them in turn, so first try again in ${seconds} s.`;
 }
 
 /** Names the members that retiring the old key would lock out, and says what to do. */
@@ -263,7 +263,7 @@ function lackingText(lacking: KeyChangeReport['lacking']): string {
   const never = lacking.filter(({ name }) => name === '').map(({ member }) => member);
   const sentences = [
     started.length > 0 &&
-      `No confirmation of the new key from ${started.join(', ')}, which would be locked out: start the nodes that are off, or forget them.`,
+      `No confirmation of the new key from ${started.join(', ')}, which would be locked out: start the hosts that are off, or forget them.`,
     never.length > 0 &&
       `${never.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
   ];
@@ -297,7 +297,7 @@ export function renewMember(stateDir: string, token: string): Result<boolean> {
   if (!state.ok && state.error.code === 'storage-busy') {
     return refuse(
       'storage-busy',
-      'The agent of this node is running. Stop it, then repeat this command. Nothing was changed.',
+      'The agent of this host is running. Stop it, then repeat this command. Nothing was changed.',
     );
   }
   if (!state.ok) return state;

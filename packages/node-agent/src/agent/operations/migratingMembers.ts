@@ -52,7 +52,7 @@ export async function checkMembers(
   if (busy.length > 0) {
     return refuse(
       'not-operator',
-      `Only an operator may fence pool ${pool}, because it is already in use on ${busy.join(', ')}. Run "hedgerow migration begin ${pool}" on an operator node, then repeat this command. Nothing was changed.`,
+      `Only an operator may fence pool ${pool}, because it is already in use on ${busy.join(', ')}. Run "hedgerow migration begin ${pool}" on an operator host, then repeat this command. Nothing was changed.`,
     );
   }
   return ok(undefined);
@@ -88,7 +88,7 @@ export function unconfirmed(
 ): Result<never> {
   return refuse(
     'unconfirmed',
-    `No confirmation of the fence of pool ${pool} from ${members.join(', ')}: plugins there could allocate addresses that the old allocator uses. Start, reconnect or upgrade the agent there, or run "hedgerow forget" for a node that is permanently off. Then repeat this command. ${consequence}`,
+    `No confirmation of the fence of pool ${pool} from ${members.join(', ')}: plugins there could allocate addresses that the old allocator uses. Start, reconnect or upgrade the agent there, or run "hedgerow forget" for a host that is permanently off. Then repeat this command. ${consequence}`,
   );
 }
 
@@ -196,6 +196,6 @@ export async function checkEnd(
   if (blind.length === 0 || ignoreBlind) return ok(undefined);
   return refuse(
     'blind',
-    `Cannot check for containers of the old allocator of pool ${pool} on ${listed(blind, mostNamed)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those nodes yourself, add \`ignoreBlind\`. The migration stays open.`,
+    `Cannot check for containers of the old allocator of pool ${pool} on ${listed(blind, mostNamed)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those hosts yourself, add \`ignoreBlind\`. The migration stays open.`,
   );
 }

@@ -164,7 +164,7 @@ async function state(
 function notReady(): Result<never> {
   return refuse(
     'not-ready',
-    'This node cannot record the step: it is still starting, is in quarantine, or cannot write to its database or run directory. "hedgerow status" shows which. Then repeat this command.',
+    'This host cannot record the step: it is still starting, is in quarantine, or cannot write to its database or run directory. "hedgerow status" shows which. Then repeat this command.',
   );
 }
 
@@ -211,7 +211,7 @@ function lifted({ pool, fence }: Position): Result<never> {
   }
   return refuse(
     'not-operator',
-    `Only an operator may fence pool ${pool}, because it is already in use. Run "hedgerow migration begin ${pool}" on an operator node, then repeat this command.`,
+    `Only an operator may fence pool ${pool}, because it is already in use. Run "hedgerow migration begin ${pool}" on an operator host, then repeat this command.`,
   );
 }
 
@@ -254,7 +254,7 @@ function readStep(
     if (isOperator) return inPool(step, undefined);
     return refuse(
       'not-operator',
-      'Only an operator may fence a new pool. Run this command on an operator node.',
+      'Only an operator may fence a new pool. Run this command on an operator host.',
     );
   }
   const names = pools.map(({ name }) => name).join(', ');

@@ -66,7 +66,7 @@ it.each<[string, string, string, RegExp]>([
   ['lan', 'block=26', 'bad-pool', /block cannot change/],
   ['lan', 'rest=2d', 'bad-pool', /0s and 24h/],
   ['lan', 'exclude=192.0.2.0/28', 'same', /already has these/],
-  ['lan', 'exclude=default', 'ownerless', /192\.0\.2\.0\/28 was excluded when .* no node owns it/],
+  ['lan', 'exclude=default', 'ownerless', /192\.0\.2\.0\/28 was excluded when .* no host owns it/],
   ['lan', 'exclude=192.0.2.0/29', 'ownerless', /192\.0\.2\.8\/29 .* exclude\+=192\.0\.2\.8\/29/],
 ])('a change of %s to %s is refused as %s', (pool, text, code, message) => {
   const planned = plan(pool, text);
@@ -159,7 +159,7 @@ it('a pool that an authority adds can be allocated from and changed without a re
   const { addition, isAsked, waits } = must(ask(text));
   expect({ isAsked, waits }).toMatchObject({
     isAsked: false,
-    waits: expect.stringContaining('for this node'),
+    waits: expect.stringContaining('for this host'),
   });
   must(agent.publishMembership([encodeEntry(signAddition(authority, addition))]));
   await vi.waitFor(() => expect(ask(text)).toMatchObject({ error: { code: 'same' } }), 30_000);

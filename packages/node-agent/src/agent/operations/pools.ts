@@ -112,7 +112,7 @@ function planPool(
         : ' A pool that has grown always keeps its default gateway, and excludes the addresses that its earlier subnets reserved.';
     const zones =
       pool.zone !== undefined && properties.value.disabled === null
-        ? ` It serves only zone ${pool.zone.join(' and ')}. On other nodes, an older plugin calls it disabled: upgrade that plugin.`
+        ? ` It serves only zone ${pool.zone.join(' and ')}. On other hosts, an older plugin calls it disabled: upgrade that plugin.`
         : '';
     return unchanged('same', `Pool ${name} already has these properties.${kept}${zones}`);
   }
@@ -126,7 +126,7 @@ function planPool(
     const text = formatPrefix(lost);
     return unchanged(
       'ownerless',
-      `${text} was excluded when pool ${name} was created, so no node owns it or can allocate from it. Keep it excluded: add exclude+=${text}.`,
+      `${text} was excluded when pool ${name} was created, so no host owns it or can allocate from it. Keep it excluded: add exclude+=${text}.`,
     );
   }
   const readable = checkSettings(parts, properties.value);
@@ -380,7 +380,7 @@ function waitsFor({ genesis, env, shell, state, options }: Needs): string {
     return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see ${steps.status}`;
   }
   const name = memberWord(members.get(owner)?.name, owner);
-  if (owner === state.key.member) return `for this node: see ${steps.status}`;
+  if (owner === state.key.member) return `for this host: see ${steps.status}`;
   const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
   if (shell.state.peers.get(owner)?.connected === true) return whose;
   return `${whose}, but is not connected: start it, or ${steps.forget(name)} if it is permanently off`;

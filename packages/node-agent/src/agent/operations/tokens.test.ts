@@ -38,13 +38,13 @@ function refusal(
 it('a member that may not create a token names those that may, except departed ones', () => {
   expect(refusal({}, false)).toMatch(/Create the token on alder, or specify an authority key/);
   expect(refusal({}, false, [founder.member])).toMatch(
-    /No remaining member may do so: .* `member`/,
+    /No remaining host may do so: .* `member`/,
   );
 });
 
 it('createToken refuses a token that no sponsor could accept, although an authority signed it', () => {
   expect(refusal({ uses: 1 }, true)).toMatch(/count its uses, .* without a limit on uses/);
-  expect(refusal({}, true, [founder.member])).toMatch(/no remaining member .* with `member`/);
+  expect(refusal({}, true, [founder.member])).toMatch(/no remaining host .* with `member`/);
 });
 
 it('createToken refuses a signer that is not an authority, and a token for a revoked member', () => {

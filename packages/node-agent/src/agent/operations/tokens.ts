@@ -104,7 +104,7 @@ function demoted(
   if (member === undefined || has === undefined || ranks.indexOf(role) >= ranks.indexOf(has))
     return undefined;
   return (
-    `${members.get(member)?.name || member} is already a member, as ${has}. As ${role} it could not admit nodes, and those that it admitted ` +
+    `${members.get(member)?.name || member} is already a member, as ${has}. As ${role} it could not admit hosts, and those that it admitted ` +
     'would be locked out. Specify its current role, or remove it with "hedgerow member revoke". ' +
     'Nothing was changed.'
   );
@@ -118,13 +118,13 @@ function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
   const names = able.map((member) => members.get(member)?.name || member).join(' or ');
   const advice =
     names === ''
-      ? `No remaining member may do so: specify an authority key with \`authorityKey\`, and ${newcomer}`
+      ? `No remaining host may do so: specify an authority key with \`authorityKey\`, and ${newcomer}`
       : `Create the token on ${names}, or specify an authority key with \`authorityKey\`, and ${newcomer}`;
-  return `This node may not admit a node as ${role}. ${advice}.`;
+  return `This host may not admit a host as ${role}. ${advice}.`;
 }
 
 const newcomer =
-  'the new node with `member` and the id that "hedgerow key" prints there. To let this node admit others, give its own id ' +
+  'the new host with `member` and the id that "hedgerow key" prints there. To let this host admit others, give its own id ' +
   '(from the JSON output of "hedgerow status") and the role operator';
 
 /**
@@ -143,8 +143,8 @@ function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
   if (uses === undefined ? able.length > 0 : able.includes(uses.counter)) return undefined;
   const why =
     able.length === 0
-      ? `no remaining member may admit a node as ${role}`
-      : `this node would have to count its uses, but may not admit a node as ${role}. Create it without a limit on uses`;
+      ? `no remaining host may admit a host as ${role}`
+      : `this host would have to count its uses, but may not admit a host as ${role}. Create it without a limit on uses`;
   const or = able.length === 0 ? '. Name' : ', or specify';
   return `This token would not work: ${why}${or} ${newcomer}. Nothing was changed.`;
 }
@@ -197,7 +197,7 @@ function revokeToken(parts: Parts, text: string): Result<TokenReport> {
     const what = token === undefined ? 'No token' : 'More than one token';
     return refuse(
       'unknown-token',
-      `${what} of this node has an id that starts with "${text}": "hedgerow token ls" lists them. Nothing was changed.`,
+      `${what} of this host has an id that starts with "${text}": "hedgerow token ls" lists them. Nothing was changed.`,
     );
   }
   const revoked = parts.state.store.revokeToken(token.id);

@@ -36,8 +36,8 @@ export function readOwnToken({ identity }: Store, text: string): Result<ReadToke
   if (!token.ok || token.value.invitation.network === identity.network) return token;
   return refuse(
     'token-network',
-    `This token is for cluster ${token.value.invitation.network}, but this node belongs to ${identity.network}. Nothing was changed; use a token ` +
-      "from this node's cluster.",
+    `This token is for cluster ${token.value.invitation.network}, but this host belongs to ${identity.network}. Nothing was changed; use a token ` +
+      "from this host's cluster.",
   );
 }
 

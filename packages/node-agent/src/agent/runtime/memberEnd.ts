@@ -48,7 +48,7 @@ export function noteEnd({ state, log }: Pick<Parts, 'state' | 'log'>, { code }: 
   if (code !== 'forgotten' && code !== 'revoked') return;
   const noted = state.store.putNotes({ [endNote]: code });
   if (!noted.ok)
-    log.warn({ problem: noted.error.message }, `cannot record that this node is ${code}`);
+    log.warn({ problem: noted.error.message }, `cannot record that this host is ${code}`);
 }
 
 /**
@@ -72,7 +72,7 @@ export function onLeft({
   routes,
 }: Pick<Parts, 'departures' | 'events' | 'state' | 'log' | 'routes'>): void {
   const noted = state.store.putNotes({ [leftNote]: 'yes' });
-  if (!noted.ok) log.warn({ problem: noted.error.message }, 'cannot record that this node left');
+  if (!noted.ok) log.warn({ problem: noted.error.message }, 'cannot record that this host left');
   departures.own = 'left';
   detach(routes?.remove());
   events.emit('left');

@@ -75,7 +75,7 @@ const rowsPerTurn = 500;
 
 const refusals = {
   storage:
-    'This node cannot write its database, usually because its disk is full. A change may still take effect. Remove the cause that its status names, then repeat the request.',
+    'This host cannot write its database, usually because its disk is full. A change may still take effect. Remove the cause that its status names, then repeat the request.',
   aborted: 'The caller stopped waiting; nothing was changed.',
   stopped: 'This agent was stopped. A change that it had sent may still take effect.',
 } as const;

@@ -94,7 +94,7 @@ function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
     release: ({ buffer }) => void (buffer as ArrayBuffer).transfer(0),
   });
   for (const problem of problems) {
-    log.warn({ problem }, 'a stored update is unusable; other members will send it again');
+    log.warn({ problem }, 'a stored update is unusable; other hosts will send it again');
   }
   return read;
 }
@@ -144,7 +144,7 @@ export function createLateStore(
     if (waiting.length === 0) return isWhole;
     const stored = store.appendUpdates(waiting);
     if (!stored.ok)
-      log.warn({ problem: stored.error.message }, 'cannot store updates from other members');
+      log.warn({ problem: stored.error.message }, 'cannot store updates from other hosts');
     // After a failure, keep the updates for the next write. Drop a full queue, or it would keep growing; anti-entropy
     // restores those updates after a restart.
     if (!stored.ok && waiting.length < maxWaiting) return false;

@@ -56,7 +56,7 @@ export class TunnelTracker implements Tunnel {
   route(prefix: string, member: string, host: string, key?: string): Route {
     if ((key === undefined) !== (this.key === undefined))
       throw new Error(
-        `only one of this node and the former owner of ${prefix} has routes: wireguard`,
+        `only one of this host and the former owner of ${prefix} has routes: wireguard`,
       );
     this.#router ??= throughTunnel(this.#network, this.#state?.routes);
     const route = this.#router(prefix, member, host);
@@ -85,7 +85,7 @@ export class TunnelTracker implements Tunnel {
     const warning =
       !encrypted &&
       failure &&
-      `any machine that reaches UDP port ${port} can send packets to containers, because the agent cannot limit the port to members (${failure}). Install nftables, or add the rule that "hedgerow doctor" prints`;
+      `any machine that reaches UDP port ${port} can send packets to containers, because the agent cannot limit the port to hosts (${failure}). Install nftables, or add the rule that "hedgerow doctor" prints`;
     return {
       device: tunnelDevice(this.#network),
       port,

@@ -30,8 +30,8 @@ export function unanswered(
   if (ownCause !== undefined) return refuse(code, `${ownCause}. ${outcome}`);
   const { status } = stepsFor(node.options);
   const text = {
-    'not-ready': `This node reaches no quorum of the members that store the names of this pool. ${outcome} ${status} shows why.`,
-    unconfirmed: `${outcome} Repeat the request; ${status} shows what this node waits for.`,
+    'not-ready': `This host reaches no quorum of the hosts that store the names of this pool. ${outcome} ${status} shows why.`,
+    unconfirmed: `${outcome} Repeat the request; ${status} shows what this host waits for.`,
     aborted: outcome,
   }[code];
   const unreachable = namesOf(node, log?.missing ?? []);
@@ -45,14 +45,14 @@ function quarantineText({ shell: { state }, options }: Needs): string | undefine
     ({ code, cause }) => code === 'clone' && cause !== 'seen-by-guardian',
   );
   return clone === undefined
-    ? `This node is quarantined. The alarms in ${stepsFor(options).status} show why`
-    : `This node is quarantined: ${alarmFor(options, clone).message}`;
+    ? `This host is quarantined. The alarms in ${stepsFor(options).status} show why`
+    : `This host is quarantined: ${alarmFor(options, clone).message}`;
 }
 
 function copyText(node: Needs, log: NameLogStatus | undefined): string | undefined {
   const awaited = log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
   if (awaited.length === 0) return undefined;
-  return `The state directory was copied, moved or restored, so this node does not vote until its peers confirm it. Start ${namesOf(node, awaited)} or repair the network. ${aloneIfCurrent}`;
+  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaited)} or repair the network. ${aloneIfCurrent}`;
 }
 
 /** Lists each name once, because a replica that lost its volume has the name of its predecessor. */

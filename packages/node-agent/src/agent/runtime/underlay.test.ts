@@ -175,7 +175,7 @@ test('the tunnel follows the agents from one plain network to another', async ()
 });
 
 test.each([
-  ['this node', { advertise: dialOf('100.64.0.1') }, [near, inVpn]],
+  ['this host', { advertise: dialOf('100.64.0.1') }, [near, inVpn]],
   ['the member', {}, [inVpn]],
 ])('the tunnel stays in a VPN that %s advertises later', async (_name, options, announced) => {
   startVpn();

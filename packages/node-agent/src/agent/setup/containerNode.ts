@@ -26,6 +26,6 @@ export async function acceptRestart(places: Places, log: Log): Promise<Result<vo
   const accepted = await opened.value.loss.accept().finally(opened.value.close);
   if (!accepted.ok) log.warn({ code: accepted.error.code }, accepted.error.message);
   else if (accepted.value.lost.length > 0)
-    log.info({}, "this node's container has restarted, so its blocks are used again");
+    log.info({}, "this host's container has restarted, so its blocks are used again");
   return ok(undefined);
 }

@@ -128,8 +128,8 @@ function inUseText(end: End, living: readonly string[]): string {
   const what = end === 'left' ? 'has left its cluster' : 'was forgotten by its cluster';
   const why =
     end === 'damaged'
-      ? "This node's database is damaged, and its containers still use addresses that a new member would not own"
-      : `This node ${what}, and its containers still use addresses that other nodes now own`;
+      ? "This host's database is damaged, and its containers still use addresses that a new member would not own"
+      : `This host ${what}, and its containers still use addresses that other hosts now own`;
   return `${why}: ${listed(living, mostNamed)}. Stop them, then repeat this command. Nothing was changed.`;
 }
 

@@ -46,7 +46,7 @@ export function startOf(parts: Parts): Result<Start> {
   if (!noted.ok) return noted;
   const offline = offlineInput(parts);
   if (options.pinBlocks === 'on' && !offline.pinsBlocks)
-    parts.log.warn({}, 'this node pins no blocks, because it has `forgetAfterMs` or no hold-down');
+    parts.log.warn({}, 'this host pins no blocks, because it has `forgetAfterMs` or no hold-down');
   const needed = whyIdIsNeeded(state.store, machine, offline.offlineBlocks);
   if (needed !== undefined && parts.pools.length > 0) noteBlind(parts, 'machine', needed);
   const isUnconfirmed = parts.isCopied || clones.value.isUnconfirmed || clones.value.isClone;

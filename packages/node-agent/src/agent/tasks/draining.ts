@@ -13,7 +13,7 @@ export function followDrain(
   const timer = every(countEveryMs, () => parts.runDirectory.countUsage());
   return {
     changed(isDraining) {
-      parts.log.info({}, isDraining ? 'this node drains' : 'this node no longer drains');
+      parts.log.info({}, isDraining ? 'this host drains' : 'this host no longer drains');
       parts.sharedNames.refresh();
       if (isDraining) timer.start();
       else timer.stop();

@@ -27,7 +27,7 @@ const limitShape = z.record(z.string(), z.number());
 const mostIntervals = 3;
 
 const notOperator =
-  'this node is not an operator, so `forgetAfterMs` only stops it from allocating after that long without a quorum. To forget members, also set it on an operator node ("hedgerow member ls" lists them)';
+  'this host is not an operator, so `forgetAfterMs` only stops it from allocating after that long without a quorum. To forget hosts, also set it on an operator host ("hedgerow member ls" lists them)';
 
 interface Run {
   readonly parts: DepartureNeeds;

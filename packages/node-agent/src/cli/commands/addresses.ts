@@ -34,10 +34,10 @@ const group = 'addr';
 const addrLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'list the addresses allocated on this node, or on all nodes',
+  help: 'list the addresses allocated on this host, or on all hosts',
   setUp: (command) => {
     command
-      .option('--all', 'ask all members, and name those that do not reply')
+      .option('--all', 'ask all hosts, and name those that do not reply')
       .option(
         '--name <text>',
         'only those whose name, container, network or address contains this',
@@ -69,7 +69,7 @@ const addrLs: CommandSpec = {
     const rows = [...named, ...shared.value.allocations.map(sharedRow)].filter((row) =>
       matchesName(row, name ?? ''),
     );
-    const none = (): string => 'no address on this node matches; add --all to search all nodes';
+    const none = (): string => 'no address on this host matches; add --all to search all hosts';
     return say(context, rows, name && rows.length === 0 ? none : addressesText);
   },
 };
@@ -113,7 +113,7 @@ function clusterText({ addresses, missing }: AddressPage): string {
 const addrShow: CommandSpec = {
   group,
   usage: 'show <address>',
-  help: 'show an address: its container, its allocation time and the node that owns it',
+  help: 'show an address: its container, its allocation time and the host that owns it',
   async run(context) {
     const [{ run }, address] = [context.config, context.command.args[0] ?? ''];
     const detail = await callAgent(run, 'GET /v1/cluster/address', { address });
@@ -196,8 +196,8 @@ export function containerText(
 export function addressesText(
   addresses: readonly (AddressReport & Partial<ClusterAddress>)[],
 ): string {
-  if (addresses.length === 0) return 'no addresses are allocated on this node';
-  const titles = ['ADDRESS', 'NODE', 'NAME', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
+  if (addresses.length === 0) return 'no addresses are allocated on this host';
+  const titles = ['ADDRESS', 'HOST', 'NAME', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
   const rows = addresses.map((row) => [
     row.address,
     nodeText(row),
@@ -230,8 +230,8 @@ export function addressText(detail: ClusterAddressDetail): string {
   const { address, pool, block, blockState } = detail;
   if (pool === undefined) return `${address}\n${table([['pool', 'none: no pool contains it']])}`;
   if (detail.durableOnly) return `${address}\n${table(sharedRows(detail))}`;
-  const absent = detail.owner?.isSelf === true ? 'not open' : 'not on this node';
-  const here = { open: 'open here', draining: 'leaving this node', absent };
+  const absent = detail.owner?.isSelf === true ? 'not open' : 'not on this host';
+  const here = { open: 'open here', draining: 'leaving this host', absent };
   const rows: (readonly [string, string])[] = [
     ['pool', pool],
     ['block', `${block}  ${blockState === undefined ? '' : here[blockState]}`],
@@ -254,9 +254,9 @@ function sharedRows(detail: ClusterAddressDetail): readonly (readonly [string, s
 }
 
 function ownerText({ owner }: AddressDetail): string {
-  if (owner === undefined) return 'unknown to this node';
+  if (owner === undefined) return 'unknown to this host';
   const { member, name, isSelf, prefix, version, disputed } = owner;
-  const who = isSelf ? 'this node' : `${name || '?'} ${shortId(member)}`;
+  const who = isSelf ? 'this host' : `${name || '?'} ${shortId(member)}`;
   return `${who}, as part of ${prefix} version ${version}${disputed ? ', DISPUTED' : ''}`;
 }
 
@@ -275,7 +275,7 @@ function allocationText({
   if (holdDownLeftMs !== undefined || holdDownExtended) return 'no container of its present owner';
   return owner === undefined || owner.isSelf || reportedBy !== undefined
     ? 'no container'
-    : 'no container on this node; run this command on the owner';
+    : 'no container on this host; run this command on the owner';
 }
 
 /** Returns table rows with the reasons why a free address cannot be allocated. */

@@ -27,7 +27,7 @@ interface Words {
 /** `hedgerow agent` runs the agent in the foreground. It logs to stderr, one JSON object per line. */
 export const agent: CommandSpec = {
   usage: 'agent',
-  help: 'run the agent of this node in the foreground',
+  help: 'run the agent of this host in the foreground',
   options: [...nodeOptions, ...daemonOptions],
   setUp: (command) => {
     command
@@ -37,7 +37,7 @@ export const agent: CommandSpec = {
       )
       .option(
         '--alone',
-        'confirm that the state of this node is current, because the members that could verify it are gone',
+        'confirm that the state of this host is current, because the hosts that could verify it are gone',
       );
   },
   async run(context) {
@@ -124,7 +124,7 @@ async function runUntilEnd(
     confirmDisk(override: DiskOverride) {
       const allowed = checkOverride(running.status(), override);
       if (!allowed.ok) return allowed;
-      log.warn({ override }, 'an operator confirmed the disk, so the node restarts');
+      log.warn({ override }, 'an operator confirmed the disk, so the agent restarts');
       restartWith(override);
       return ok({});
     },

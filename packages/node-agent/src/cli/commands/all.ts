@@ -42,7 +42,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     names,
     map,
   ],
-  'Members and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],
+  'Hosts and keys': [...memberCommands, leave, rejoin, ...keyCommands, ...authorityCommands],
   'Migrate from another allocator': [...importCommands, import623671a, ...migrationCommands],
   'Investigate and recover': [
     events,

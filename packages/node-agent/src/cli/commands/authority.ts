@@ -47,7 +47,7 @@ const needsFile = refuse(
 const authorityLs: CommandSpec = {
   group: 'authority',
   usage: 'ls',
-  help: 'list the authority keys, and how many members depend on each for their admission',
+  help: 'list the authority keys, and how many hosts depend on each for their admission',
   async run(context) {
     const shown = await show(
       context,

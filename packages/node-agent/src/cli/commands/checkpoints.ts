@@ -9,7 +9,7 @@ import type { CommandSpec } from './types.ts';
 const checkpointTake: CommandSpec = {
   group: 'checkpoint',
   usage: 'take <id>',
-  help: 'take a checkpoint that this node cannot confirm; read the id from "hedgerow status" on a member that you trust',
+  help: 'take a checkpoint that this host cannot confirm; read the id from "hedgerow status" on a host that you trust',
   run: async (context) => {
     const body = { id: context.command.args[0] ?? '' };
     const call = callAgent(context.config.run, 'POST /v1/checkpoint/take', body);
@@ -23,9 +23,9 @@ const checkpointTake: CommandSpec = {
 
 /** Text of `checkpoint take`. */
 export function takenText({ generation, id, offered }: CheckpointReport): string {
-  const own = `This node has the checkpoint ${id} (generation ${generation}).`;
+  const own = `This host has the checkpoint ${id} (generation ${generation}).`;
   if (offered === undefined) return own;
-  return `${own} Other members still offer generation ${offered.generation}. To take that, read its id from "hedgerow status" on a member that you trust.`;
+  return `${own} Other hosts still offer generation ${offered.generation}. To take that, read its id from "hedgerow status" on a host that you trust.`;
 }
 
 /** The commands of this file, in the order of the help. */

@@ -15,7 +15,7 @@ const questions: Readonly<Record<DiskOverride, string>> = {
     'If one does, both allocate the same addresses.',
   ].join('\n'),
   alone: [
-    'Other members must confirm that this state directory is current, so start them if you can.',
+    'Other hosts must confirm that this state directory is current, so start them if you can.',
     'You confirm that they cannot, and that this is the latest and only copy. An older copy allocates addresses that are in use.',
   ].join('\n'),
 };
@@ -23,7 +23,7 @@ const questions: Readonly<Record<DiskOverride, string>> = {
 /** `hedgerow confirm-disk` asks for confirmation, and has the running agent restart its node with the override. */
 export const confirmDisk: CommandSpec = {
   usage: 'confirm-disk',
-  help: "confirm that this is the only copy of the node's state, after a move or a new machine id",
+  help: "confirm that this is the only copy of the host's state, after a move or a new machine id",
   setUp: (command) => {
     command.option('--yes', 'do not ask for confirmation');
   },
@@ -52,7 +52,7 @@ export const confirmDisk: CommandSpec = {
     return say(
       context,
       { confirmed: true },
-      () => 'The disk is confirmed, and the node has restarted. Check it with "hedgerow status".',
+      () => 'The disk is confirmed, and the agent has restarted. Check it with "hedgerow status".',
     );
   },
 };

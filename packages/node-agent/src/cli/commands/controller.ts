@@ -18,12 +18,12 @@ interface Flags {
 /** `hedgerow controller` runs the Kubernetes controller. It logs to stderr, one JSON object per line. */
 export const controller: CommandSpec = {
   usage: 'controller',
-  help: 'forget members whose Kubernetes Nodes were deleted, and report alarms as Events; runs in a pod',
+  help: 'forget hosts whose Kubernetes Nodes were deleted, and report alarms as Events; runs in a pod',
   setUp: (command) => {
     command
       .option(
         '--after <time>',
-        'how long a Node must be absent before its member is forgotten, such as 12h or 2d',
+        'how long a Node must be absent before its host is forgotten, such as 12h or 2d',
         '1d',
       )
       .option(
@@ -34,7 +34,7 @@ export const controller: CommandSpec = {
       .option('--look-every <time>', 'interval between checks of the Nodes', '15s')
       .option(
         '--authority-secret <name>',
-        'the Secret whose "authority.key" signs the orders; if it is empty, this node must be an operator',
+        'the Secret whose "authority.key" signs the orders; if it is empty, this host must be an operator',
         'hedgerow-authority',
       )
       .option(

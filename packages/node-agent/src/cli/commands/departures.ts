@@ -59,7 +59,7 @@ interface Flags {
 /** The flag with which commands that remove a member confirm the release of its durable allocations. */
 export const durableFlag = [
   '--release-durable <count>',
-  'release this many durable addresses instead of passing them to another node',
+  'release this many durable addresses instead of passing them to another host',
 ] as const;
 
 /** Parses `--release-durable`, the number of durable allocations that the operator agrees to release. Code: `usage`. */
@@ -77,8 +77,8 @@ type Reports = readonly [ForgetReport, ...(readonly ForgetReport[])];
 
 /** `hedgerow forget`: prints the plan, asks for confirmation, and waits for the result. */
 export const forget: CommandSpec = {
-  usage: 'forget <member...>',
-  help: 'remove permanently stopped members (name, id or id prefix) and reclaim their address space',
+  usage: 'forget <host...>',
+  help: 'remove permanently stopped hosts (name, id or id prefix) and reclaim their address space',
   setUp: (command) => {
     command
       .option(
@@ -92,11 +92,11 @@ export const forget: CommandSpec = {
       )
       .option(
         '--wait',
-        'first wait until a member that has just lost power can be forgotten; the default when asking on a terminal',
+        'first wait until a host that has just lost power can be forgotten; the default when asking on a terminal',
       )
       .option(...durableFlag)
       .option('--timeout <time>', 'how long to wait for the result, such as 30s or 5m', '1m');
-    withAuthorityKey(command, 'authority key; on an operator node, only --unsafe needs it');
+    withAuthorityKey(command, 'authority key; on an operator host, only --unsafe needs it');
   },
   async run(context) {
     const { config, command } = context;
@@ -109,7 +109,7 @@ export const forget: CommandSpec = {
     if (isSeveral && !unsafe && 'releaseDurable' in durable.value) {
       return refuse(
         'usage',
-        '--release-durable counts the addresses of one member. Run "hedgerow forget" once for each member.',
+        '--release-durable counts the addresses of one host. Run "hedgerow forget" once for each host.',
       );
     }
     const plans = await plansOf(context, command.args);
@@ -266,7 +266,7 @@ async function plansOf(
   }
   const [first, ...others] = plans;
   return first === undefined
-    ? refuse('usage', 'Name a member: "hedgerow member ls" lists them.')
+    ? refuse('usage', 'Name a host: "hedgerow member ls" lists them.')
     : ok([first, ...others]);
 }
 
@@ -303,30 +303,30 @@ async function untilDone(
 const endingMs = 15_000;
 
 const leftText =
-  'This node has left: other members own its address space, and its agent has stopped. You can remove its state directory';
+  'This host has left: other hosts own its address space, and its agent has stopped. You can remove its state directory';
 
 const withoutKey =
-  'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
+  'No host keeps another copy, and you may need it to admit hosts, add pools or resolve disputes';
 
 /** `hedgerow leave`: starts the leave, prints what it waits for, and returns once the agent has exited. */
 export const leave: CommandSpec = {
-  usage: 'leave [member]',
-  help: 'hand over all address space of this node and stop its agent, or order another member to do so',
+  usage: 'leave [host]',
+  help: 'hand over all address space of this host and stop its agent, or order another host to do so',
   setUp: (command) => {
     command.option(
       '--timeout <time>',
-      'how long to wait until this node has left, such as 30s or 5m',
+      'how long to wait until this host has left, such as 30s or 5m',
       '10m',
     );
     command.option(...durableFlag);
     command.option(
       '--force',
-      'begin even if the node cannot finish now; it allocates nothing while it waits',
+      'begin even if the host cannot finish now; it allocates nothing while it waits',
     );
     command.option('--yes', 'do not ask for confirmation on a terminal while containers run');
     withAuthorityKey(
       command,
-      'authority key that signs the order for another member; an operator node needs none',
+      'authority key that signs the order for another host; an operator host needs none',
     );
   },
   async run(context) {
@@ -340,7 +340,7 @@ export const leave: CommandSpec = {
     if (other !== undefined && 'releaseDurable' in durable.value)
       return refuse(
         'usage',
-        `--release-durable works only on the node that leaves: run it on ${other}.`,
+        `--release-durable works only on the host that leaves: run it on ${other}.`,
       );
     if (other !== undefined) return leaveThere(context, other);
     const able = force ? ok(undefined) : await waitUntilAbleToLeave(context, 'leave', timeoutMs);
@@ -387,7 +387,7 @@ export async function leaveCluster(
   }
   if (!(await untilEnded(config, endingMs))) {
     io.err(
-      'warning: the agent of this node is still running. Stop it before you start another one.',
+      'warning: the agent of this host is still running. Stop it before you start another one.',
     );
   }
   return last;

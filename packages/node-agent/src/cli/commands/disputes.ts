@@ -31,12 +31,12 @@ export function disputesText({ disputes, total, waitsFor }: DisputesReport): str
 
 /** The message that `dispute end` prints on success. */
 export function ruledText({ disputes, waitsFor }: RulingPlan): string {
-  const what = `${plural(disputes, 'dispute')} resolved: the members that accepted the addresses keep them, and the donor cannot grant them again.`;
+  const what = `${plural(disputes, 'dispute')} resolved: the hosts that accepted the addresses keep them, and the donor cannot grant them again.`;
   return waitsFor.length === 0 ? what : `${what}\n${waitsText(waitsFor)}`;
 }
 
 function waitsText(members: readonly NamedMember[]): string {
-  return `Some addresses stay closed until these members confirm that they use none of them: ${namesOf(members)}. A member confirms once its containers with those addresses have ended, and its durable ones are released with "hedgerow addr rm". If one is permanently off or compromised, revoke or forget it, then run "hedgerow dispute end" again.`;
+  return `Some addresses stay closed until these hosts confirm that they use none of them: ${namesOf(members)}. A host confirms once its containers with those addresses have ended, and its durable ones are released with "hedgerow addr rm". If one is permanently off or compromised, revoke or forget it, then run "hedgerow dispute end" again.`;
 }
 
 function namesOf(members: readonly NamedMember[]): string {
@@ -51,7 +51,7 @@ const group = 'dispute';
 const disputeLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'list addresses that a member granted more than once, with the donor and the recipients',
+  help: 'list addresses that a host granted more than once, with the donor and the recipients',
   run: (context) => show(context, callAgent(context.config.run, 'GET /v1/disputes'), disputesText),
 };
 
@@ -59,11 +59,11 @@ const disputeLs: CommandSpec = {
 const disputeEnd: CommandSpec = {
   group,
   usage: 'end',
-  help: 'resolve all disputes permanently: the members that accepted the addresses keep them',
+  help: 'resolve all disputes permanently: the hosts that accepted the addresses keep them',
   setUp: (command) => {
     command.option(
-      '--against <member...>',
-      'members that yield where two members accepted the same addresses (name, id or id prefix)',
+      '--against <host...>',
+      'hosts that yield where two hosts accepted the same addresses (name, id or id prefix)',
     );
     withAuthorityKey(command);
   },

@@ -74,7 +74,7 @@ const addrAdd: CommandSpec = {
 const addrRm: CommandSpec = {
   group: 'addr',
   usage: 'rm [name]',
-  help: "release a name's durable addresses on this node and in durable=only pools",
+  help: "release a name's durable addresses on this host and in durable=only pools",
   setUp: (command) => {
     command
       .option('--pool <name>', 'release only the address of this pool; repeatable', collect)
@@ -90,7 +90,7 @@ const addrRm: CommandSpec = {
 };
 
 function releasedText(all: readonly DurableAllocation[]): string {
-  if (all.length === 0) return 'nothing was released: this node has no such durable address';
+  if (all.length === 0) return 'nothing was released: this host has no such durable address';
   return all.map(({ address, pool }) => `released ${address} of pool ${pool}`).join('\n');
 }
 

@@ -21,18 +21,18 @@ interface ExportFlags {
 const addrExport: CommandSpec = {
   group: 'addr',
   usage: 'export',
-  help: 'print the durable addresses of this node and of all durable=only pools, for a backup or a spreadsheet',
+  help: 'print the durable addresses of this host and of all durable=only pools, for a backup or a spreadsheet',
   setUp: (command) => {
     command
       .option('--format <format>', 'json or csv', 'json')
       .option('--pool <name>', 'export only this pool; repeatable', collect)
       .option(
         '--discarded',
-        'print the names that this node discarded when its history lost a fork',
+        'print the names that this host discarded when its history lost a fork',
       )
       .option(
         '--allow-stale',
-        "without a quorum, print this node's copy, which may lack recent changes",
+        "without a quorum, print this host's copy, which may lack recent changes",
       );
   },
   run: async ({ command, config, io }) => {

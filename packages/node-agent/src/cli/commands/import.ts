@@ -44,11 +44,11 @@ interface Flags {
 const importHostLocal: CommandSpec = {
   group,
   usage: 'host-local',
-  help: 'take over a CNI network from host-local on this node; running containers keep their addresses',
+  help: 'take over a CNI network from host-local on this host; running containers keep their addresses',
   setUp: (command) => {
     cniOptions(command).option(
       '--subnet <cidr>',
-      "this node's subnet, where the file has none (flannel, Calico's usePodCidr); repeat it for a second family",
+      "this host's subnet, where the file has none (flannel, Calico's usePodCidr); repeat it for a second family",
       collect,
     );
   },
@@ -59,7 +59,7 @@ const importHostLocal: CommandSpec = {
 const importWhereabouts: CommandSpec = {
   group,
   usage: 'whereabouts',
-  help: 'take over a CNI network from whereabouts on this node; running pods keep their addresses',
+  help: 'take over a CNI network from whereabouts on this host; running pods keep their addresses',
   setUp: (command) => {
     const what = 'the output of `kubectl get ippools.whereabouts.cni.cncf.io -A -o json`';
     cniOptions(command).option('--ippools <file>', what);
@@ -110,10 +110,10 @@ function commonOptions(command: Command): Command {
       'confirm that this other network, which import names, does not allocate in the fenced range; repeatable',
       collect,
     )
-    .option('--undo', 'return the network to the old allocator on this node')
+    .option('--undo', 'return the network to the old allocator on this host')
     .option(
       '--force',
-      "with --undo: confirm that the old allocator knows the other nodes' addresses in its range",
+      "with --undo: confirm that the old allocator knows the other hosts' addresses in its range",
     );
 }
 
@@ -205,7 +205,7 @@ async function exclude(context: CommandContext, { exclusions }: Plan): Promise<R
     if (changed.error.code !== 'key-missing') return changed;
     return refuse(
       'refused',
-      `Pool ${pool} must exclude the network's gateway and auxiliary addresses, and this node has no authority key. Run ` +
+      `Pool ${pool} must exclude the network's gateway and auxiliary addresses, and this host has no authority key. Run ` +
         `"hedgerow pool set ${pool} ${changes.join(' ')}" where the key is, then run this command again.`,
     );
   }
@@ -230,17 +230,17 @@ function nextText(source: Source, outcome: Outcome): string {
   }
   const until =
     source.ranges === 'per-node'
-      ? 'Each imported node allocates only in its own former range'
-      : 'No node allocates in the old range';
+      ? 'Each imported host allocates only in its own former range'
+      : 'No host allocates in the old range';
   return [
     'Done: no container was restarted.',
     ...fenced.map(
       (pool) =>
-        `${until} until the migration ends. When every node has imported, run "hedgerow migration end ${pool}".`,
+        `${until} until the migration ends. When every host has imported, run "hedgerow migration end ${pool}".`,
     ),
     ...ended.map(
       (pool) =>
-        `The migration of pool ${pool} has ended, because this is the only member and no other machine is known to have an address. ` +
+        `The migration of pool ${pool} has ended, because this is the only host and no other machine is known to have an address. ` +
         `If other machines still use whereabouts in this range, run "hedgerow migration begin ${pool}" now.`,
     ),
   ].join('\n');

@@ -27,9 +27,9 @@ interface Flags {
   readonly yes?: boolean;
 }
 
-const steps = `1. On every node, with its agent stopped:   hedgerow import 623671a --export NODE.json --yes
-2. On one node, with all those files:       hedgerow import 623671a --found *.json --yes
-3. Start its agent. On every other node:    hedgerow import 623671a TOKEN --yes`;
+const steps = `1. On every host, with its agent stopped:   hedgerow import 623671a --export HOST.json --yes
+2. On one host, with all those files:       hedgerow import 623671a --found *.json --yes
+3. Start its agent. On every other host:    hedgerow import 623671a TOKEN --yes`;
 
 const notYet = 'Nothing was changed: add --yes to run this step.';
 
@@ -37,21 +37,21 @@ const notYet = 'Nothing was changed: add --yes to run this step.';
 export const import623671a: CommandSpec = {
   group: 'import',
   usage: '623671a [token]',
-  help: 'upgrade a cluster of the release 623671a: --export on every node, --found on one, then the token on the others',
+  help: 'upgrade a cluster of the release 623671a: --export on every host, --found on one, then the token on the others',
   options: nodeOptions,
   setUp: (command) => {
     command
       .option(
         '--export <file>',
-        'step 1: retire the old agent of this node, and write what it owns to this file',
+        'step 1: retire the old agent of this host, and write what it owns to this file',
       )
       .option(
         '--found <file...>',
-        'step 2: found the new cluster from the exports of all nodes, and print a token',
+        'step 2: found the new cluster from the exports of all hosts, and print a token',
       )
       .option(
-        '--gone <member...>',
-        'with --found: these members have no export because they are permanently off',
+        '--gone <host...>',
+        'with --found: these hosts have no export because they are permanently off',
       )
       .option('--yes', 'run the step; without this option it is only checked');
     tokenOptions(command);
@@ -82,8 +82,8 @@ function isDry({ command }: CommandContext): boolean {
 
 function sayDone(context: CommandContext): Result<unknown> {
   const message =
-    'This node is imported already. Start its agent with the options that it had, unless it runs; ' +
-    '"hedgerow token create" then makes a token for the other nodes. Nothing was changed.';
+    'This host is imported already. Start its agent with the options that it had, unless it runs; ' +
+    '"hedgerow token create" then makes a token for the other hosts. Nothing was changed.';
   return say(context, { changed: false, message }, (told) => told.message);
 }
 
@@ -103,9 +103,9 @@ async function exportStep(context: CommandContext, file: string): Promise<Result
   if (!placed.ok)
     return refuse(
       'export',
-      `${placed.error.message} The node is retired; run the command again with another file.`,
+      `${placed.error.message} The host is retired; run the command again with another file.`,
     );
-  const next = `Wrote ${file}. When every node has its export, run on one of them: hedgerow import 623671a --found FILE... --yes`;
+  const next = `Wrote ${file}. When every host has its export, run on one of them: hedgerow import 623671a --found FILE... --yes`;
   return say(context, answer, (each) => `${exportText(each)}\n${next}`);
 }
 
@@ -113,8 +113,8 @@ function exportText({ exported, addresses }: ExportPlan): string {
   const { name, member, cluster, blocks, members } = exported;
   const others = members.filter((each) => !each.isGone && each.member !== member);
   return `${name || member} of the cluster ${cluster}: ${usageText(addresses, blocks.length)}.
-Other members: ${others.map((each) => each.name || each.member).join(', ') || 'none'}.
-After the export, no agent of 623671a starts on this node again, and only the plugin of this version works here.`;
+Other hosts: ${others.map((each) => each.name || each.member).join(', ') || 'none'}.
+After the export, no agent of 623671a starts on this host again, and only the plugin of this version works here.`;
 }
 
 async function foundStep(
@@ -150,8 +150,8 @@ async function foundStep(
     { ...answer, authorityKey, token: token.value },
     (each) => `${divisionText(each)}
 ${importedText(each)}
-Keep ${authorityKey} in a safe place, off this machine: it admits and revokes members.
-Then, on every other node within 24 h: hedgerow import 623671a TOKEN --yes, with the token on the next line (keep it secret)
+Keep ${authorityKey} in a safe place, off this machine: it admits and revokes hosts.
+Then, on every other host within 24 h: hedgerow import 623671a TOKEN --yes, with the token on the next line (keep it secret)
 ${each.token}`,
   );
 }

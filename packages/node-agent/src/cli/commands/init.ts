@@ -22,7 +22,7 @@ import type { Caller, CommandContext, CommandSpec } from './types.ts';
 /** `hedgerow init` creates a cluster and describes it, with a join token as the last line. */
 export const init: CommandSpec = {
   usage: 'init',
-  help: 'create a cluster with this node as its first member',
+  help: 'create a cluster on this host',
   options: [...initOptions, ...nodeOptions],
   setUp: (command) => {
     withAuthorityKey(
@@ -136,17 +136,17 @@ function madeText(
   { member, network, authorityKey, token }: Founded & { readonly token: string },
 ): string {
   const { start, routes } = startAdvice(command, surroundingsOf(io.env));
-  return `Created a new cluster. This node is its first member.
+  return `Created a new cluster. This is its first host.
   member   ${member}
   cluster  ${network}
   state    ${config.state}
 
 Keep ${authorityKey === '-' ? 'the key' : authorityKey} in a safe place, off this machine: this authority key controls membership. You need it to
-revoke members, to add and change pools, and to admit or forget nodes when no operator is left.
+revoke hosts, to add and change pools, and to admit or forget hosts when no operator is left.
 
-Start this node:           ${start}
+Start this host:           ${start}
                            ${routes}
-Add two more operators:    hedgerow token create --role operator --uses 2, so that the cluster outlives this node
+Add two more operators:    hedgerow token create --role operator --uses 2, so that the cluster outlives this host
 Add others within 24 h:    hedgerow join TOKEN, with the token on the next line (keep it secret)
 ${token}`;
 }

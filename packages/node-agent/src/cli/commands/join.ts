@@ -32,7 +32,7 @@ export const join: CommandSpec = {
     tokenOptions(command);
     command.option(
       '--if-needed',
-      "if this node is already a member, only have it dial the token's addresses",
+      "if this host is already a member, only have it dial the token's addresses",
     );
     waitOption(command);
     ignoreLiveOption(command);
@@ -133,7 +133,7 @@ function sayJoined(context: CommandContext, born: Born): Result<unknown> {
   return say(
     context,
     born,
-    ({ member, network }) => `This node is now a member.
+    ({ member, network }) => `This host is now a member.
   member   ${member}
   cluster  ${network}
   state    ${context.config.state}
@@ -160,7 +160,7 @@ export async function memberHere({ config }: Caller): Promise<Result<Born | unde
 
 /** The refusal message for a revoked node that tries to join again. */
 const revokedText: string =
-  'An authority revoked this node, so it cannot rejoin with its old key. To admit it again, move its state directory away ' +
+  'An authority revoked this host, so it cannot rejoin with its old key. To admit it again, move its state directory away ' +
   'and run "hedgerow join" with a new token. Nothing was changed.';
 
 /** Reports that this node is already a member. Refuses if the token is readable and belongs to another cluster. */
@@ -171,7 +171,7 @@ async function sayKnown(context: CommandContext, known: Born): Promise<Result<un
   if (!token.ok && token.error.code === 'usage') return token;
   const other = await useAsMember(context, network, token);
   if (other !== undefined) return other;
-  return say(context, { member, network }, () => `This node is already a member: ${member}`);
+  return say(context, { member, network }, () => `This host is already a member: ${member}`);
 }
 
 /** Has this member dial the addresses in a readable token. Returns a refusal if the token is of another cluster. */
@@ -190,7 +190,7 @@ async function useAsMember(
   }
   return refuse(
     'other-network',
-    `This node is a member of another cluster (${network}), so it cannot use this token. Nothing was changed. To change clusters, ` +
+    `This host is a member of another cluster (${network}), so it cannot use this token. Nothing was changed. To change clusters, ` +
       `run "hedgerow leave", move ${config.state} away, and join again.`,
   );
 }
@@ -253,7 +253,7 @@ export const rejoin: CommandSpec = {
 };
 
 function damagedText({ member, folder }: DamagedState): string {
-  return `the damaged state is kept in ${folder}. The old member owns its address space until you run "hedgerow forget ${member}" on an operator node.`;
+  return `the damaged state is kept in ${folder}. The old member owns its address space until you run "hedgerow forget ${member}" on an operator host.`;
 }
 
 /** Refuses a malformed token before any state is moved. With `mayCome`, a missing token file is accepted for now. */
@@ -277,6 +277,6 @@ function sayWell(context: CommandContext, { member, network }: Born): Result<unk
   return say(
     context,
     { member, network },
-    () => `This node is still a member and has no record of being forgotten: ${member}`,
+    () => `This host is still a member and has no record of being forgotten: ${member}`,
   );
 }

@@ -17,7 +17,7 @@ import type { CommandSpec } from './types.ts';
 const memberLs: CommandSpec = {
   group: 'member',
   usage: 'ls',
-  help: 'list all members with their roles and sponsors',
+  help: 'list all hosts with their roles and sponsors',
   async run(context) {
     const shown = await show(
       context,
@@ -32,8 +32,8 @@ const memberLs: CommandSpec = {
 /** `hedgerow member revoke` */
 const memberRevoke: CommandSpec = {
   group: 'member',
-  usage: 'revoke <member>',
-  help: 'permanently bar a member (name, id or id prefix) from the cluster',
+  usage: 'revoke <host>',
+  help: 'permanently bar a host (name, id or id prefix) from the cluster',
   setUp: (command) => {
     command.option('--yes', 'do not ask for confirmation');
     withAuthorityKey(command);
@@ -65,7 +65,7 @@ export const memberCommands: readonly CommandSpec[] = [memberLs, memberRevoke];
 /** Prints the member id that this node has, or will have. */
 const key: CommandSpec = {
   usage: 'key',
-  help: 'print the member id of this node, and create its key if it has not joined yet; the subcommands manage the pre-shared key',
+  help: 'print the member id of this host, and create its key if it has not joined yet; the subcommands manage the pre-shared key',
   async run(context) {
     const { config, io } = context;
     const { keyPath, prepareKey } = await import('../../store/index.ts');
@@ -75,7 +75,7 @@ const key: CommandSpec = {
     if (!found.ok) return found;
     if (hasJoined)
       io.err(
-        'This node has already joined with this id. "hedgerow rejoin" would create a new one.',
+        'This host has already joined with this id. "hedgerow rejoin" would create a new one.',
       );
     return say(context, { member: found.value.member }, ({ member }) => member);
   },
@@ -90,14 +90,14 @@ interface RotateFlags {
 const keyRotate: CommandSpec = {
   group: 'key',
   usage: 'rotate',
-  help: 'distribute a new pre-shared key; members accept the previous key until --end',
+  help: 'distribute a new pre-shared key; hosts accept the previous key until --end',
   setUp: (command) => {
     command
       .option(
         '--end',
         'retire the previous key; this invalidates older tokens and stolen copies of the key',
       )
-      .option('--force', 'with --end: proceed even if some members lack the new key');
+      .option('--force', 'with --end: proceed even if some hosts lack the new key');
   },
   run: (context) => {
     const { end = false, force = false } = context.command.opts<RotateFlags>();
@@ -113,7 +113,7 @@ const keyRotate: CommandSpec = {
 const keyRenew: CommandSpec = {
   group: 'key',
   usage: 'renew [token]',
-  help: 'install the current pre-shared key from a new token, on a member that missed a rotation',
+  help: 'install the current pre-shared key from a new token, on a host that missed a rotation',
   setUp: tokenOptions,
   async run(context) {
     const { config, command, io } = context;
@@ -123,8 +123,8 @@ const keyRenew: CommandSpec = {
     const renewed = renewMember(config.state, token.value);
     if (!renewed.ok) return renewed;
     const text = renewed.value
-      ? 'Added the pre-shared key of the token to this node. Start the agent: it learns from other members which key is current.'
-      : 'This node already has the pre-shared key of the token. Start the agent: it dials the addresses in the token.';
+      ? 'Added the pre-shared key of the token to this host. Start the agent: it learns from other hosts which key is current.'
+      : 'This host already has the pre-shared key of the token. Start the agent: it dials the addresses in the token.';
     return say(context, { state: config.state, changed: renewed.value }, () => text);
   },
 };
@@ -152,7 +152,7 @@ export function membersText(members: readonly MemberReport[]): string {
 export function revocationPlanText({ member, name, admitted }: RevocationPlan): string {
   const others = admitted.map(nameOrId).join(', ');
   return [
-    `Revoke ${name || '?'} (${shortId(member)}): all members will refuse its connections, and its key can never join again.`,
+    `Revoke ${name || '?'} (${shortId(member)}): all hosts will refuse its connections, and its key can never join again.`,
     'Its containers keep their addresses, and it keeps its address space. To reclaim the space, power it off, then run "hedgerow forget".',
     ...(others === ''
       ? []
@@ -173,9 +173,9 @@ export function keyChangeText({ keys, lacking }: KeyChangeReport): string {
     const out =
       names === ''
         ? ''
-        : ` These members cannot connect until you run "hedgerow key renew" on them with a new token: ${names}.`;
+        : ` These hosts cannot connect until you run "hedgerow key renew" on them with a new token: ${names}.`;
     return `Only the current pre-shared key is accepted now. Tokens with an earlier key are invalid.${out}`;
   }
-  const first = names === '' ? '' : `\nFirst wait until these members have the new key: ${names}`;
+  const first = names === '' ? '' : `\nFirst wait until these hosts have the new key: ${names}`;
   return `A new pre-shared key is being distributed, and new tokens contain it. Retire the previous key with: hedgerow key rotate --end${first}`;
 }

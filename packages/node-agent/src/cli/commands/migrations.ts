@@ -23,7 +23,7 @@ const migrationStatus: CommandSpec = {
 const migrationBegin: CommandSpec = {
   group,
   usage: 'begin <pool>',
-  help: 'fence a pool on all nodes before the first import; a pool that is in use needs an operator',
+  help: 'fence a pool on all hosts before the first import; a pool that is in use needs an operator',
   setUp: (command) => {
     command.option(
       '--range <cidr...>',
@@ -41,12 +41,12 @@ const migrationBegin: CommandSpec = {
 const migrationEnd: CommandSpec = {
   group,
   usage: 'end [pool]',
-  help: 'lift the fence on all nodes, once no machine uses the old allocator; run it on an operator',
+  help: 'lift the fence on all hosts, once no machine uses the old allocator; run it on an operator',
   setUp: (command) => {
     command
       .option(
         '--force',
-        'proceed even if some members have not imported, because they never used the old allocator',
+        'proceed even if some hosts have not imported, because they never used the old allocator',
       )
       .option(
         '--abandon',
@@ -54,7 +54,7 @@ const migrationEnd: CommandSpec = {
       )
       .option(
         '--ignore-blind',
-        'proceed even if some members cannot inspect all their containers, or do not answer',
+        'proceed even if some hosts cannot inspect all their containers, or do not answer',
       );
   },
   async run(context) {
@@ -78,7 +78,7 @@ const migrationEnd: CommandSpec = {
 const migrationRelease: CommandSpec = {
   group,
   usage: 'release <address...>',
-  help: 'stop fencing held addresses of this node; their old containers must have ended',
+  help: 'stop fencing held addresses of this host; their old containers must have ended',
   async run(context) {
     const all = await callAgent(context.config.run, 'GET /v1/migrations');
     if (!all.ok) return all;
@@ -105,7 +105,7 @@ const migrationRelease: CommandSpec = {
 function notHeld(address: string): Result<never> {
   return refuse(
     'address',
-    `This node does not hold ${address}. "hedgerow migration status" shows which node does. Nothing was changed.`,
+    `This host does not hold ${address}. "hedgerow migration status" shows which host does. Nothing was changed.`,
   );
 }
 

@@ -26,7 +26,7 @@ const exec: Exec = async (program, ...args) => {
  */
 export const podmanRestart: CommandSpec = {
   usage: 'podman-restart',
-  help: 'after a boot, start the Podman containers that have a restart policy, once this node can allocate',
+  help: 'after a boot, start the Podman containers that have a restart policy, once this host can allocate',
   setUp: (command) => {
     command.option(
       '--record',

@@ -33,7 +33,7 @@ interface Flags {
 export const poolAdd: CommandSpec = {
   group: 'pool',
   usage: 'add <pool>',
-  help: 'permanently add a pool on all nodes: NAME=CIDR[,KEY=VALUE...]',
+  help: 'permanently add a pool on all hosts: NAME=CIDR[,KEY=VALUE...]',
   setUp: (command) => {
     command
       .summary(command.description())
@@ -109,7 +109,7 @@ function fence(run: string, { name, prefix }: Pool): Promise<Result<unknown>> {
 export const poolGrow: CommandSpec = {
   group: 'pool',
   usage: 'grow <pool> <cidr>',
-  help: 'permanently widen a pool on all nodes to a prefix that contains it',
+  help: 'permanently widen a pool on all hosts to a prefix that contains it',
   setUp: (command) => {
     command
       .option('--yes', 'do not ask for confirmation if the new addresses seem to be in use')
@@ -194,6 +194,6 @@ async function showPool(
   const pools = await callAgent(context.config.run, 'GET /v1/pools');
   if (!pools.ok) return pools;
   const named = pools.value.filter((pool) => pool.name === name);
-  const text = `${news} Other nodes learn of it by gossip:\n${poolsText(named)}`;
+  const text = `${news} Other hosts learn of it by gossip:\n${poolsText(named)}`;
   return say(context, named[0], () => text);
 }

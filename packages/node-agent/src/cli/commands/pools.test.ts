@@ -41,7 +41,7 @@ test("the pool list uses the command line's syntax, and shows excluded addresses
     '  lan      192.0.2.0/24  block=28  subnet=pool   gateway=192.0.2.254  routes=none     rest=30s  quota=90%',
     '    exclude=192.0.2.0/28',
     '    exclude=192.0.2.77/32',
-    '    The pool no longer allows these addresses. Containers and durable names on this node keep them until they are released:',
+    '    The pool no longer allows these addresses. Containers and durable names on this host keep them until they are released:',
     '      192.0.2.77  lab/web-1 (pods/c1:eth0)',
   ]);
 });
@@ -59,7 +59,7 @@ test('the output of a pool change shows old and new values, excluded addresses s
     'Changed pool lan:',
     '  exclude=192.0.2.0/28 192.0.2.77/32, was nothing',
     '  routes=none, was default',
-    'The pool no longer allows these addresses. Containers and durable names on this node keep them until they are released:',
+    'The pool no longer allows these addresses. Containers and durable names on this host keep them until they are released:',
     '  192.0.2.77  lab/web-1 (pods/c1:eth0)',
     'Look out.',
   ]);

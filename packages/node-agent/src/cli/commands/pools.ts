@@ -54,7 +54,7 @@ const poolLs: CommandSpec = {
 const poolSet: CommandSpec = {
   group,
   usage: 'set <pool> <key=value...>',
-  help: 'change the properties of a pool on all nodes',
+  help: 'change the properties of a pool on all hosts',
   setUp(command) {
     withAuthorityKey(command);
     command
@@ -71,7 +71,7 @@ const poolSet: CommandSpec = {
 const poolDisable: CommandSpec = {
   group,
   usage: 'disable <pool>',
-  help: 'stop allocating from a pool on all nodes; running containers keep their addresses',
+  help: 'stop allocating from a pool on all hosts; running containers keep their addresses',
   setUp: withAuthorityKey,
   run: (context) => setAndSay(context, ['disabled=true']),
 };
@@ -161,7 +161,7 @@ function totalsLines(pools: readonly ListedPool[]): readonly string[] {
   const titles = ['POOL', ...columns.map(([, label]) => label.toUpperCase())];
   const missing = new Set(all.flatMap((each) => each.missing.map(missingText)));
   return [
-    '\nAddresses on all nodes:',
+    '\nAddresses on all hosts:',
     table([titles, ...all.map((each) => row(each.pool, [each])), ...sums]),
     ...[...missing].map((text) => `Counted as unknown: ${text}.`),
   ];
@@ -223,7 +223,7 @@ function seldomLine(pool: PoolReport): readonly string[] {
 function emptyZoneLines({ emptyZones = [] }: PoolReport): readonly string[] {
   return emptyZones.map(
     (zone) =>
-      `warning: zone ${zone} has no member; start an agent with --zone ${zone}, or correct the name`,
+      `warning: zone ${zone} has no host; start an agent with --zone ${zone}, or correct the name`,
   );
 }
 
@@ -235,14 +235,14 @@ function remainderLines({ remaining }: ListedPool): readonly string[] {
   if (uncounted.length === 0) return [left];
   return [
     left,
-    `not counted, because this node has no reply from them: ${uncounted.map(nameOrId).join(', ')}`,
+    `not counted, because this host has no reply from them: ${uncounted.map(nameOrId).join(', ')}`,
   ];
 }
 
 function keptLines({ kept }: PoolReport): readonly string[] {
   if (kept.length === 0) return [];
   return [
-    'The pool no longer allows these addresses. Containers and durable names on this node keep them until they are released:',
+    'The pool no longer allows these addresses. Containers and durable names on this host keep them until they are released:',
     ...kept.map((each) => `  ${each.address}  ${containerText(each)}`),
   ];
 }

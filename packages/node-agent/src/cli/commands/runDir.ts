@@ -88,8 +88,8 @@ function lossPlanText({ lost }: LossReport): string {
     'The run directory has lost the allocation records of these blocks:',
     ...rows,
     ...(more > 0 ? [`  and ${plural(more, 'more block')}`] : []),
-    'To use them again, you confirm that no container on this node still has an address from before the loss. This is true',
-    'after you stop all containers, or after a restart of a node that is itself a container. Stop any such container',
+    'To use them again, you confirm that no container on this host still has an address from before the loss. This is true',
+    'after you stop all containers, or after a restart of a host that is itself a container. Stop any such container',
     'first, or its address can be allocated twice.',
   ].join('\n');
 }

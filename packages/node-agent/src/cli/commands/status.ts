@@ -29,7 +29,7 @@ interface Flags {
 /** `hedgerow status` describes this node. It exits with 0 in any state of the node, unless `--wait` is given. */
 export const status: CommandSpec = {
   usage: 'status',
-  help: 'show the state of this node, its alarms and pools, and all known members',
+  help: 'show the state of this host, its alarms and pools, and all known hosts',
   setUp: (command) => {
     command
       .option(
@@ -39,7 +39,7 @@ export const status: CommandSpec = {
       .option('-w, --watch', 'refresh every 2 s')
       .option(
         '--wait <state>',
-        'wait until the node is "ready", which means that it can allocate addresses',
+        'wait until the host is "ready", which means that it can allocate addresses',
       )
       .option('--timeout <time>', 'with --wait: how long to wait, such as 30s or 5m', '1m');
   },
@@ -93,7 +93,7 @@ async function watchStatus(context: CommandContext): Promise<Result<unknown>> {
 /** `hedgerow map` draws which member owns each part of the pools, as wide as the terminal. */
 export const map: CommandSpec = {
   usage: 'map',
-  help: 'draw the address space: which member owns each part, and how full it is',
+  help: 'draw the address space: which host owns each part, and how full it is',
   setUp: (command) => {
     command.option('--pool <name>', 'show only this pool');
   },
@@ -110,7 +110,7 @@ const before = 10;
 
 export const events: CommandSpec = {
   usage: 'events',
-  help: 'list the events on this node since its agent started, oldest first',
+  help: 'list the events on this host since its agent started, oldest first',
   setUp: (command) => {
     command.option('-f, --follow', `print the last ${before} events, then follow new ones`);
   },

@@ -84,19 +84,19 @@ const tokenCreate: CommandSpec = {
   setUp: (command) => {
     command
       .option('--ttl <time>', 'how long the token is valid, such as 30m or 7d', '24h')
-      .option('--uses <n>', 'how many nodes may join with the token (default: 1,024)')
+      .option('--uses <n>', 'how many hosts may join with the token (default: 1,024)')
       .option(
-        '--for <member>',
-        'admit only the node with this member id, which "hedgerow key" prints on that node; for a member, also its name or id in "member ls"',
+        '--for <host>',
+        'admit only the host with this member id, which "hedgerow key" prints on that host; for a host that has joined, also its name or id in "member ls"',
       )
       .option(
         '--role <role>',
-        'role of the joining nodes: member, sponsor (may admit nodes) or operator (may also forget members)',
+        'role of the joining hosts: member, sponsor (may admit hosts) or operator (may also forget hosts)',
         'member',
       );
     withAuthorityKey(
       command,
-      'sign the token with this authority key; required if this node is not a sponsor',
+      'sign the token with this authority key; required if this host is not a sponsor',
     );
   },
   async run(context) {
@@ -127,7 +127,7 @@ const tokenCreate: CommandSpec = {
 const tokenLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'list the tokens created or used on this node, and how many nodes joined with each',
+  help: 'list the tokens created or used on this host, and how many hosts joined with each',
   run: (context) => show(context, callAgent(context.config.run, 'GET /v1/tokens'), tokensText),
 };
 
@@ -171,7 +171,7 @@ async function othersOf(
 
 function hereOnly(sponsors: readonly string[]): string {
   return (
-    ' on this node only. Other sponsors still accept it: pass --authority-key, or repeat the command on ' +
+    ' on this host only. Other sponsors still accept it: pass --authority-key, or repeat the command on ' +
     `each of ${sponsors.join(', ')}`
   );
 }
@@ -193,7 +193,7 @@ async function revokeEverywhere(
   if (members.value.some(({ member }) => member === id)) {
     return refuse(
       'unknown-token',
-      `${id} is a member, not a token. To revoke a member, run "hedgerow member revoke". Nothing was changed.`,
+      `${id} is a member, not a token. To revoke a host, run "hedgerow member revoke". Nothing was changed.`,
     );
   }
   const token = revoked.ok ? revoked.value : { id, state: 'revoked' };
@@ -275,7 +275,7 @@ export const tokenCommands: readonly CommandSpec[] = [tokenCreate, tokenLs, toke
 
 /** Text of `token ls`. */
 export function tokensText(tokens: readonly TokenReport[]): string {
-  if (tokens.length === 0) return 'no join tokens were created or used on this node';
+  if (tokens.length === 0) return 'no join tokens were created or used on this host';
   return table(
     tokens.map(({ id, role, state, expiresAt, uses, member, joined }) => [
       shortId(id),

@@ -71,7 +71,7 @@ function clashesOf(options: Related): readonly Clash[] {
       key: options['reclaim-delay'] === undefined ? 'heartbeat' : 'reclaim-delay',
       message:
         `a reclaim delay of ${delay / 1000}s is less than ${silentHeartbeats} heartbeats of ` +
-        `${heartbeat / 1000}s: a few lost messages would make a live node look dead. Raise reclaim-delay or lower heartbeat`,
+        `${heartbeat / 1000}s: a few lost messages would make a live host look dead. Raise reclaim-delay or lower heartbeat`,
     });
   }
   const tooShort = forgetAfterProblem(options['forget-after'], heartbeat);
@@ -80,7 +80,7 @@ function clashesOf(options: Related): readonly Clash[] {
     clashes.push({
       key: options['low-free'] === undefined ? 'high-free' : 'low-free',
       message:
-        `low-free must not exceed high-free: the node would endlessly open blocks below ${low} free addresses ` +
+        `low-free must not exceed high-free: the host would endlessly open blocks below ${low} free addresses ` +
         `and close them above ${high}`,
     });
   }

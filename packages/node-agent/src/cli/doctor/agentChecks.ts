@@ -116,7 +116,7 @@ export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
 export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
   if (agent.status === undefined && tries.length === 0) {
-    return [skipped('the addresses of other nodes are known only while the agent runs')];
+    return [skipped('the addresses of other hosts are known only while the agent runs')];
   }
   if (tries.length === 0) {
     const silent = others.filter(({ state }) => state === 'silent');
@@ -125,7 +125,7 @@ export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
       return silent.map(({ name, member }) =>
         fault('peer', 'unreachable', { target: name || member, detail }),
       );
-    return [fine(others.length === 0 ? 'no other node is known' : 'all other nodes are connected')];
+    return [fine(others.length === 0 ? 'no other host is known' : 'all other hosts are connected')];
   }
   return tries.map(({ name, address, problem: why }) => {
     const target = name === '' ? address : `${name} at ${address}`;
@@ -147,10 +147,10 @@ function refusalOf({ status, nodes = [] }: Facts['agent'], name: string): string
 /** Compares the members' clocks, which decide when tokens expire. */
 export function checkClocks({ agent }: Facts): readonly Finding[] {
   const heard = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
-  if (heard.length === 0) return [skipped('no other node has reported its time')];
+  if (heard.length === 0) return [skipped('no other host has reported its time')];
   const wrong = heard.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > mostSkewMs);
   if (wrong.length === 0)
-    return [fine(`the clock agrees with that of ${plural(heard.length, 'other node')}`)];
+    return [fine(`the clock agrees with that of ${plural(heard.length, 'other host')}`)];
   const offsets = wrong.map(({ name, told }) => {
     const ahead = told?.clockAheadMs ?? 0;
     return `${name} is ${timeText(Math.abs(ahead))} ${ahead > 0 ? 'ahead' : 'behind'}`;
@@ -199,7 +199,7 @@ export function checkOperators({ agent: { status } }: Facts): readonly Finding[]
   if (membership.length > 0)
     return membership.map((each) => reported(each.severity === 'info' ? 'ok' : 'warning', each));
   if (status.peers.length === 0) return [];
-  return [fine('membership depends on no single node or key')];
+  return [fine('membership depends on no single host or key')];
 }
 
 /** Reports the warnings about pools, such as an overlap with another network of this host. */

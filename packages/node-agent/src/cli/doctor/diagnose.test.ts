@@ -138,7 +138,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'agent',
     { agent: { status: { ...status, state: 'isolated' } } },
-    /^warning this node is isolated/,
+    /^warning this host is isolated/,
   ],
   [
     'nodes',
@@ -192,7 +192,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'agent',
     { agent: { status: { ...waiting('quorum').status, hasOpenBlock: false } } },
-    /^problem no container can start on this node: it has no usable address/,
+    /^problem no container can start on this host: it has no usable address/,
   ],
   ['agent', { agent: { status, unconfirmed: true } }, /^problem no container can start/],
   [
@@ -507,7 +507,7 @@ test('a diagnosis counts the space of dead members, and ends with each command a
   const dead = ['cedar', 'elm', 'oak'].map((name) => node(name, 'silent', 0));
   const agent = { status: { ...status, recovery }, nodes: [...nodes, ...dead] };
   const text = doctorText(diagnose({ ...well, agent }), { colour: false });
-  expect(text).toMatch(/warning +agent .* 3 unreachable members: 192 of pool default\n/);
+  expect(text).toMatch(/warning +agent .* 3 unreachable hosts: 192 of pool default\n/);
   expect(
     text
       .split('recovery steps\n')[1]

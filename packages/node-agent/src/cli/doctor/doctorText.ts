@@ -31,7 +31,9 @@ export function doctorText(
   const warningsLeft = warnings - (folded.length - shown.length);
   const lines = shown.flatMap(({ level, check, code, message, todo, risk }) => {
     const [sign, tone] = signs[level === 'ok' && code !== undefined ? 'advice' : level];
-    const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${check.padEnd(width)}  ${message}`;
+    // `nodes` is a released value of the JSON.
+    const label = check === 'nodes' ? 'hosts' : check;
+    const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${label.padEnd(width)}  ${message}`;
     const notes = [todo && `do: ${todo}`, risk && `risk: ${risk}`].filter(Boolean);
     return [line, ...notes.map((note) => `${' '.repeat(width + 13)}${note}`)];
   });

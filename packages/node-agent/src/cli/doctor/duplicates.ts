@@ -17,7 +17,7 @@ export function checkDuplicates({ agent: { status }, comparison }: Facts): reado
     .filter(({ args }) => !raised.has(JSON.stringify(args)))
     .map((alarm) => reported('problem', { ...alarm, ...adviceFor('alarm', 'duplicate') }));
   if (duplicates.length === 0)
-    findings.push(fine(`no address is allocated twice on ${plural(compared, 'node')}`));
+    findings.push(fine(`no address is allocated twice on ${plural(compared, 'host')}`));
   if (missing.length > 0)
     findings.push(skipped(`cannot compare the addresses of ${listed(missing.map(nameOrId))}`));
   return findings;

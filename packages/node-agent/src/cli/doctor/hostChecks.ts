@@ -60,11 +60,11 @@ export function checkRoutes({
   if (found.length > 0) return found;
   if (others?.length !== 0 && (routeModeOf(status ?? config).writesRoutes || routes.count > 0)) {
     const why = 'a probe needs this agent, and a host that answers and has a tunnel or a container';
-    return [skipped(`${plural(routes.count, 'route')} to other nodes, not probed: ${why}`)];
+    return [skipped(`${plural(routes.count, 'route')} to other hosts, not probed: ${why}`)];
   }
   if (others === undefined)
-    return [skipped('the space of other nodes is known only while the agent runs')];
-  if (others.length === 0) return [fine('no other node has containers')];
+    return [skipped('the space of other hosts is known only while the agent runs')];
+  if (others.length === 0) return [fine('no other host has containers')];
   if (!routeModeOf(config).writesRoutes) return [fault('routing', 'off', {})];
   return [fault('routing', 'not-restarted', { mode: config.routes })];
 }
@@ -149,7 +149,7 @@ export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[
       const command = `sysctl -w ${shellWord(delay)}=0`;
       return [...findings, fault('bridge', 'slow-proxy', { bridge, command })];
     }
-    return [...findings, fine(`${bridge} answers ARP for containers of other nodes`)];
+    return [...findings, fine(`${bridge} answers ARP for containers of other hosts`)];
   });
 }
 

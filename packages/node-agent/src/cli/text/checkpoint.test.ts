@@ -13,14 +13,14 @@ it('names the members that the first checkpoint waits for, only once it is due',
   for (const silent of [undefined, first, { ...due, waitsFor: [] }])
     expect(checkpointText(silent)).toEqual([]);
   expect(checkpointText(due)).toEqual([
-    'checkpoint  the first one waits for 2 members to be upgraded: birch, cedar',
+    'checkpoint  the first one waits for 2 hosts to be upgraded: birch, cedar',
   ]);
 });
 
 it("status says that the node's checkpoint is out of date, instead of waiting for members' upgrades", () => {
   const offered = { generation: 27, id: 'cd'.repeat(32), members: [] };
   const [text] = checkpointText({ ...first, entries: 2000, offered });
-  expect(text).toMatch(/^checkpoint {2}none\n {2}Other members offer generation 27.*out of date/);
+  expect(text).toMatch(/^checkpoint {2}none\n {2}Other hosts offer generation 27.*out of date/);
   expect(takenText({ ...first, generation: 14, id: 'ab'.repeat(32), offered })).toContain(
     'still offer generation 27',
   );

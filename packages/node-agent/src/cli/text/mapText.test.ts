@@ -67,7 +67,7 @@ describe('the map', () => {
     expect(mapText(half, { colour: false }).split('\n')).toEqual([
       'default  10.0.0.0/24  6 prefixes, one cell is a /28',
       `  10.0.0.0  ${a?.repeat(8)}${b?.repeat(6)}!.`,
-      '  !  disputed: granted to two members',
+      '  !  disputed: granted to two hosts',
       ...rows.sort(),
     ]);
   });
@@ -82,8 +82,8 @@ describe('the map', () => {
       `            xxxxxxxx2# ~  x`,
       '  1-9  tenths of its open blocks are in use',
       '  #    full',
-      '  ~    in hold-down: a forgotten node owned it',
-      '  x    its node is unreachable',
+      '  ~    in hold-down: a forgotten host owned it',
+      '  x    its host is unreachable',
     ]);
     expect(lines.join('\n')).toMatch(/alder .* unreachable .*ma/);
     expect(lines.join('\n')).toMatch(/birch .* 17 in use .*mb/);

@@ -32,9 +32,9 @@ const signs: Readonly<Record<string, string>> = {
   '1-9': 'tenths of its open blocks are in use',
   '#': 'full',
   '-': 'in use, but static, excluded, fenced, outside the ranges or disabled',
-  '~': 'in hold-down: a forgotten node owned it',
-  x: 'its node is unreachable',
-  '!': 'disputed: granted to two members',
+  '~': 'in hold-down: a forgotten host owned it',
+  x: 'its host is unreachable',
+  '!': 'disputed: granted to two hosts',
 };
 
 /** Draws the output of `hedgerow map`, without a final newline. */
@@ -143,7 +143,7 @@ function shareRow(
   const states = { here: '', connected: '', silent: 'unreachable', gone: 'gone', apart: '' };
   return [
     paint(badge?.letter ?? '.', badge?.colour, colour),
-    `${name || '?'}${member === self ? ' (this node)' : ''}`,
+    `${name || '?'}${member === self ? ' (this host)' : ''}`,
     `${(share * 100).toFixed(1)} %`,
     amount(addresses),
     used === undefined ? tint(states[node?.state ?? 'here'], 'doubtful', colour) : `${used} in use`,

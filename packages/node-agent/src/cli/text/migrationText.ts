@@ -25,7 +25,7 @@ export function migrationText(report: MigrationReport): string {
     .filter(({ held }) => isOpen || held.length > 0)
     .map((each) => rowOf(each, isOpen));
   return [
-    `migration of pool ${pool}  ${state}: ${fenced} fenced on this node`,
+    `migration of pool ${pool}  ${state}: ${fenced} fenced on this host`,
     ...(isOpen ? [`  The old allocator may still use ${listed(range)}.`] : []),
     ...(rows.length === 0 ? [] : [table(rows)]),
     ...adviceFor(report).map((line) => `  ${line}`),
@@ -50,7 +50,7 @@ function heldByContainers({ held, heldByHost }: MigratingMember): readonly strin
 }
 
 function adviceFor({ pool, state, members }: MigrationReport): readonly string[] {
-  const end = `"hedgerow migration end ${pool}" on an operator node`;
+  const end = `"hedgerow migration end ${pool}" on an operator host`;
   const names = (matches: (member: MigratingMember) => boolean): string =>
     listed(members.filter(matches).map(nameOrId));
   const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
@@ -73,11 +73,11 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
     [state === 'open', `${next} the old allocator, run ${end}.`],
     [
       isHeld,
-      'Held addresses are released when their containers end, or by "hedgerow migration release ADDRESS" on their node.',
+      'Held addresses are released when their containers end, or by "hedgerow migration release ADDRESS" on their host.',
     ],
     [
       state === 'ended' && isOnHost,
-      `A host's address, such as the gateway on a bridge, stays fenced while the host has it. If it is permanent, run "hedgerow pool set ${pool} exclude+=ADDRESS", then "hedgerow migration release ADDRESS" on its node.`,
+      `A host's address, such as the gateway on a bridge, stays fenced while the host has it. If it is permanent, run "hedgerow pool set ${pool} exclude+=ADDRESS", then "hedgerow migration release ADDRESS" on its host.`,
     ],
     [state === 'ended' && gone !== '', `If the containers of ${gone} have ended, run ${end}.`],
   ];

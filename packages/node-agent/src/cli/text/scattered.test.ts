@@ -28,9 +28,9 @@ test('status counts the free addresses scattered over open blocks once no node h
   const text =
     '  no node has a block in reserve; 7 free addresses are scattered over open blocks of 2 nodes';
   expect(scatteredText('p', nodes)).toBe(text);
-  expect(scatteredText('p', [node('a', 0), node('b', 0)])).toMatch(/no node has a free address/);
+  expect(scatteredText('p', [node('a', 0), node('b', 0)])).toMatch(/no host has a free address/);
   expect(scatteredText('p', [node('a', 1), node('b', 0)])).toMatch(
-    /1 free address is scattered over open blocks of 1 node$/,
+    /1 free address is scattered over open blocks of 1 host$/,
   );
 });
 
@@ -50,7 +50,7 @@ test('status omits scattered addresses while a node is starting, and makes no cl
   expect(scatteredText('p', [node('a', 0, starting), node('b', 0, starting)])).toBeUndefined();
   expect(scatteredText('p', [node('a', 0, starting), node('b', 0)])).toBeUndefined();
   const away = node('c', 0, { state: 'silent', owned });
-  expect(scatteredText('p', [node('a', 0), node('b', 0), away])).toMatch(/^ {2}no connected node/);
+  expect(scatteredText('p', [node('a', 0), node('b', 0), away])).toMatch(/^ {2}no connected host/);
 });
 
 test('status counts the free addresses that are stranded on other nodes', () => {

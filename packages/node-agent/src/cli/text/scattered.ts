@@ -21,11 +21,11 @@ export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): 
   // Print no note while an owner reports no blocks, as a starting node does until its register is confirmed.
   if (living.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
   const isPartial = nodes.some((node) => !living.includes(node) && owns(node, pool));
-  const none = isPartial ? 'no connected node' : 'no node';
+  const none = isPartial ? 'no connected host' : 'no host';
   const free = uses.filter((each) => each.free > 0);
   const count = free.reduce((sum, each) => sum + each.free, 0);
   if (count === 0) return `  ${none} has a free address or a block in reserve`;
-  const where = `scattered over open blocks of ${plural(free.length, 'node')}`;
+  const where = `scattered over open blocks of ${plural(free.length, 'host')}`;
   return `  ${none} has a block in reserve; ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} ${where}`;
 }
 

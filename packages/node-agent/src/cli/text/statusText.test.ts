@@ -250,7 +250,7 @@ test('an address in hold-down says so, and for how long', () => {
   const owner = { member: 'a', name: '', prefix: block, version: 1, disputed: false, isSelf: true };
   const detail = { address: '10.0.0.9', pool: 'default', block, owner, holdDownLeftMs: 600_000 };
   expect(addressText({ ...detail, blockState: 'absent' })).toMatch(
-    /not open\n.*this node.*\n.*no container.*\n.*in hold-down for another 10 min/,
+    /not open\n.*this host.*\n.*no container.*\n.*in hold-down for another 10 min/,
   );
   expect(addressText({ ...detail, blockState: 'absent', holdDownLeftMs: 0 })).toContain(
     'in hold-down until its owner has probed it',

@@ -178,7 +178,7 @@ function notesOf(
       ? undefined
       : `  addresses of a forgotten host are not usable yet; ${holdDownEnd(holdDownLeftMs, pool, pins)}`;
   if (outsideZone !== undefined) {
-    const moves = '  this space moves to a member there once it is unused and one is reachable';
+    const moves = '  this space moves to a host there once it is unused and one is reachable';
     return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moves, holdDown];
   }
   return [holdDown, isVerbose ? scatteredText(name, nodes) : undefined, strandedText(name, nodes)];
@@ -231,7 +231,7 @@ function rowOf(holding: HoldingStatus): readonly string[] {
 }
 
 function guardianText({ guardians }: Status, colour: boolean): string {
-  if (guardians.members.length === 0) return 'guardians  this node itself';
+  if (guardians.members.length === 0) return 'guardians  this host itself';
   const { epoch, members, quorum, reachable, connections } = guardians;
   const names = connections.map(({ member, name, connected }) => {
     const who = name || shortId(member);
@@ -334,12 +334,12 @@ export function checkpointText(report: CheckpointReport | undefined): readonly s
   const own = id === undefined ? 'none' : `generation ${generation}, id ${id}`;
   if (offered !== undefined)
     return [
-      `checkpoint  ${own}\n  Other members offer generation ${offered.generation}. Until this node takes it, its members, guardians and address counts may be out of date.`,
+      `checkpoint  ${own}\n  Other hosts offer generation ${offered.generation}. Until this host takes it, its hosts, guardians and address counts may be out of date.`,
     ];
   if (id !== undefined) return [`checkpoint  ${own}`];
   if (entries < dueAt || waitsFor.length === 0) return [];
   const names = waitsFor.map(nameOrId).sort();
   return [
-    `checkpoint  the first one waits for ${plural(names.length, 'member')} to be upgraded: ${listed(names, maxNamed)}`,
+    `checkpoint  the first one waits for ${plural(names.length, 'host')} to be upgraded: ${listed(names, maxNamed)}`,
   ];
 }

@@ -30,17 +30,17 @@ interface Use {
 const ofNode: Use = {
   missing: '',
   malformed:
-    'Without its key this node cannot act as the same member: restore the file, or move the state directory away and join again.',
-  seen: 'other users may have read it, and could impersonate this node. If none did, repair it with:',
+    'Without its key this host cannot act as the same member: restore the file, or move the state directory away and join again.',
+  seen: 'other users may have read it, and could impersonate this host. If none did, repair it with:',
 };
 
 const ofAuthority: Use = {
   missing:
     ' "hedgerow up" or "hedgerow init" wrote the authority key to authority.key in the state directory of the first ' +
-    'node: specify its current path with `authorityKey`.',
+    'host: specify its current path with `authorityKey`.',
   malformed:
     'Specify the file that "hedgerow up" or "hedgerow init" wrote, or a copy of it, with `authorityKey`.',
-  seen: 'other users may have read it, and could admit or revoke members of this cluster. If none did, repair it with:',
+  seen: 'other users may have read it, and could admit or revoke hosts of this cluster. If none did, repair it with:',
 };
 
 /** The size limit of a key file. An Ed25519 key takes 68 bytes, so a file above the limit cannot be a key. */

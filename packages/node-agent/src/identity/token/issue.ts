@@ -47,7 +47,7 @@ export function tokenText(contents: JoinToken): Result<string> {
   if (dial.length === 0) {
     return refuse(
       'no-address',
-      'Cannot create a token: this host has no address that other nodes can connect to. Start the ' +
+      'Cannot create a token: this host has no address that other hosts can connect to. Start the ' +
         'agent with `advertise`, as in /ip4/ADDRESS/tcp/PORT.',
     );
   }

@@ -48,7 +48,7 @@ export function judgeInvitation(
   if (!admissions.mayAdmit(issuer, invitation.role)) {
     return refuse(
       'token-issuer',
-      `The token was signed by ${issuer}, which is not or no longer allowed to admit a node as ${invitation.role}. ${newTokenAdvice}`,
+      `The token was signed by ${issuer}, which is not or no longer allowed to admit a host as ${invitation.role}. ${newTokenAdvice}`,
     );
   }
   if (admissions.isRevoked(invitation.id)) return revoked(invitation.id);
@@ -71,8 +71,8 @@ export function foreignText({ member }: Invitation, other: MemberId): string {
     return 'The token is incomplete. Copy the whole line again.';
   }
   return (
-    `This token is for member ${member}, and this node is ${other}. Use it where "hedgerow key" prints that id, ` +
-    `or create one for this node with \`member\` ${other}`
+    `This token is for member ${member}, and this host is ${other}. Use it where "hedgerow key" prints that id, ` +
+    `or create one for this host with \`member\` ${other}`
   );
 }
 
@@ -81,14 +81,14 @@ function checkTimes(invitation: Invitation, nowMs: number): Result<Invitation> {
   if (nowMs > expiresAtMs) {
     return refuse(
       'token-expired',
-      `The token expired at ${timeText(expiresAtMs)}; the node that checked it has the time ${timeText(nowMs)}. If that is unexpected, ` +
-        `correct the clock there or on the node that created it. ${newTokenAdvice}`,
+      `The token expired at ${timeText(expiresAtMs)}; the host that checked it has the time ${timeText(nowMs)}. If that is unexpected, ` +
+        `correct the clock there or on the host that created it. ${newTokenAdvice}`,
     );
   }
   if (nowMs < madeAtMs - maxClockSkewMs) {
     return refuse(
       'clock',
-      `The token was created at ${timeText(madeAtMs)}, but the node that checked it has the time ${timeText(nowMs)}: one of the two ` +
+      `The token was created at ${timeText(madeAtMs)}, but the host that checked it has the time ${timeText(nowMs)}: one of the two ` +
         'clocks is wrong. Correct it, then create a new token.',
     );
   }

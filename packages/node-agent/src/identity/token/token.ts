@@ -103,7 +103,7 @@ export function decodeToken(text: string): Result<ReadToken> {
   if (read === undefined) {
     return refuse(
       'token-malformed',
-      'This token contains no valid invitation. Run "hedgerow token create" on a member to get a new one.',
+      'This token contains no valid invitation. Run "hedgerow token create" on a host of the cluster to get a new one.',
     );
   }
   const { invitation } = read;
@@ -131,12 +131,12 @@ function refuseForeign(text: string): Result<never> {
   if (other !== undefined) {
     return refuse(
       'token-version',
-      `This token has format ${other}, and this program reads format ${version}. Use the same release of Hedgerow on all nodes.`,
+      `This token has format ${other}, and this program reads format ${version}. Use the same release of Hedgerow on all hosts.`,
     );
   }
   return refuse(
     'token-malformed',
-    `This is not a join token: a token begins with "${mark}". Copy it from the output of "hedgerow up", "hedgerow init" or "hedgerow token create" on a member.`,
+    `This is not a join token: a token begins with "${mark}". Copy it from the output of "hedgerow up", "hedgerow init" or "hedgerow token create" on a host of the cluster.`,
   );
 }
 

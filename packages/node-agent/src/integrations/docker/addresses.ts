@@ -69,7 +69,7 @@ const strangeNetwork =
   'This network was not created by this version of the driver: remove the network and create it again';
 const noMac =
   'Docker requested an address without stating its purpose. For a Swarm network, create a network ' +
-  'with --config-only on each node, then the Swarm network with --config-from';
+  'with --config-only on each host, then the Swarm network with --config-from';
 
 /** Returns the pool's own gateway. It needs no reservation, because no container is ever allocated it. */
 function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer {

@@ -58,7 +58,7 @@ export async function withDuplicatesElsewhere(site: Site, plan: Plan): Promise<P
   );
   if (live.length === 0) return plan;
   const [cluster, nodes] = [await readCluster(site), await callAgent(site.runDir, 'GET /v1/nodes')];
-  const unchecked = (why: string): string => `duplicates on other nodes were not ruled out: ${why}`;
+  const unchecked = (why: string): string => `duplicates on other hosts were not ruled out: ${why}`;
   if (!cluster.ok) return { ...plan, notes: [...plan.notes, unchecked(cluster.error.message)] };
   if (!nodes.ok) return { ...plan, notes: [...plan.notes, unchecked(nodes.error.message)] };
   const others = nodes.value.filter(({ state }) => state !== 'here' && state !== 'gone');
@@ -101,12 +101,12 @@ export function rivalry(
     .find((each) => each.pool === pool)
     ?.blocks.find(({ prefix, used }) => used > 0 && isIn([prefixOf(prefix)], address));
   if (block !== undefined && block.used >= sizeNumber(prefixOf(block.prefix)))
-    return `${address} is a duplicate: a container on node ${name} has it too`;
+    return `${address} is a duplicate: a container on host ${name} has it too`;
   if (migrating?.held.includes(address))
-    return `${address} may be a duplicate: node ${name} also holds it for an old container`;
+    return `${address} may be a duplicate: host ${name} also holds it for an old container`;
   if (block === undefined) return undefined;
   const seemsFull = migrating === undefined && block.usable > 0 && block.used >= block.usable;
   if (seemsFull || isIn(migrating?.own.map(prefixOf) ?? [], address))
-    return `${address} may be a duplicate: node ${name} has containers in the same range. Run "hedgerow addr show ${address}" there`;
+    return `${address} may be a duplicate: host ${name} has containers in the same range. Run "hedgerow addr show ${address}" there`;
   return undefined;
 }

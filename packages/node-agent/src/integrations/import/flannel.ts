@@ -73,7 +73,7 @@ export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<D
       path,
       hasFile
         ? `flannel's ${subnetFile} has no FLANNEL_SUBNET`
-        : `flannel takes the subnet from ${subnetFile}, which does not exist: pass this node's subnet with --subnet`,
+        : `flannel takes the subnet from ${subnetFile}, which does not exist: pass this host's subnet with --subnet`,
     );
   const small = hasFile ? subnets.find((each) => sizeOf(each) < 4n) : undefined;
   if (small !== undefined)

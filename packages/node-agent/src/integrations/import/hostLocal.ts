@@ -128,7 +128,7 @@ export function hostLocalSettings(file: Source, given: readonly Prefix[]): Resul
   if (written.length === 0)
     return badFile(
       path,
-      'ipam has no "subnet" or "ranges": if the runtime supplies them (capability ipRanges), pass this node\'s subnet with --subnet',
+      'ipam has no "subnet" or "ranges": if the runtime supplies them (capability ipRanges), pass this host\'s subnet with --subnet',
     );
   const sets = setsOf(path, written, given);
   if (!sets.ok) return sets;
@@ -227,7 +227,7 @@ function subnetOf(text: string, given: readonly Prefix[]): Result<Prefix> {
       ? ok(own)
       : refuse(
           'input',
-          `the subnet is ${text}: pass this node's IPv${family} subnet with --subnet (${how})`,
+          `the subnet is ${text}: pass this host's IPv${family} subnet with --subnet (${how})`,
         );
   }
   const read = cidrIn(text);

@@ -169,7 +169,7 @@ function configIn(path: string, name: string | undefined): Result<Config> {
   if (text.trim() === '')
     return badFile(
       path,
-      'spec.config is not a string of JSON: if Multus reads this network from a file on each node, import that file',
+      'spec.config is not a string of JSON: if Multus reads this network from a file on each host, import that file',
     );
   const value = parseJson(`spec.config of ${path}`, text);
   return value.ok ? ok({ value: value.value, name: namesOf(object)[0], object }) : value;

@@ -212,7 +212,7 @@ function isWidened(
 }
 
 function widenedNote({ subnet, pool }: Placed): string {
-  return `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between nodes must follow Hedgerow's blocks`;
+  return `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between hosts must follow Hedgerow's blocks`;
 }
 
 /**
@@ -321,7 +321,7 @@ function adviceFor(
     (each) => each.length < subnet.length && covers(each, subnet),
   );
   if (ofAll !== undefined)
-    return `${poolAdvice(cluster, { subnet: ofAll, gateway: undefined, isRouted: false })} adds one for all nodes`;
+    return `${poolAdvice(cluster, { subnet: ofAll, gateway: undefined, isRouted: false })} adds one for all hosts`;
   const ranges = old.sets.flat().filter((range) => covers(subnet, range.subnet));
   const command = poolAdvice(cluster, {
     subnet,
@@ -330,7 +330,7 @@ function adviceFor(
     isRouted: ['ptp', 'bridge'].includes(String(old.file.main['type'])),
   });
   if (old.source === 'whereabouts') return `${command} adds one`;
-  return `${command} adds one. If other nodes have other subnets or ranges, widen it to cover those too`;
+  return `${command} adds one. If other hosts have other subnets or ranges, widen it to cover those too`;
 }
 
 function poolObjections(

@@ -94,7 +94,7 @@ export function otherNetworks(
     if (isDone) for (const each of names) done.add(each);
     if (isDone || name === plan.names?.[0]) return [];
     const space = ranges.flatMap(({ range }) => range.map(prefixOf));
-    return [{ name, space, evidence: 'its import on this node is not finished' }];
+    return [{ name, space, evidence: 'its import on this host is not finished' }];
   });
   const found = [...recorded, ...signs].filter(
     ({ name, space, isPast }) =>
@@ -201,7 +201,7 @@ export function signsInUse(
     return signOf(
       entry.network,
       lease.address,
-      `a container of this node has ${lease.address} on it`,
+      `a container of this host has ${lease.address} on it`,
     );
   });
   const dataDir = dirname(hostLocalFolder(old.file));

@@ -150,8 +150,8 @@ function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: Poo
   const { from } = probed.value;
   if (from === undefined) return { state: 'adopt' };
   const isSticky = pool.stickyMs > 0 && each.stickyName !== undefined;
-  if (facts.isInterleaved && !isSticky) return hold(facts, address, `node ${from} owns its block`);
-  return { state: 'adopt', from, reason: `its block is being requested from node ${from}` };
+  if (facts.isInterleaved && !isSticky) return hold(facts, address, `host ${from} owns its block`);
+  return { state: 'adopt', from, reason: `its block is being requested from host ${from}` };
 }
 
 /** Decides about an address of the old allocator for which Hedgerow already has an allocation on this node. */

@@ -114,7 +114,7 @@ function blockNote(pool: PoolReport, spans: readonly Span[], nodes: number): rea
   );
   if (bits === 0n || blocks === 0n || blocks >= nodes) return [];
   return [
-    `only ${blocks} of ${nodes} nodes can run containers of this network at a time: the old range lies in so few blocks of pool ${pool.name} (block=${pool.blockLength}), and a block belongs to one node. Widen the network's range`,
+    `only ${blocks} of ${nodes} hosts can run containers of this network at a time: the old range lies in so few blocks of pool ${pool.name} (block=${pool.blockLength}), and a block belongs to one host. Widen the network's range`,
   ];
 }
 

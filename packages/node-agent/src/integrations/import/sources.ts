@@ -179,7 +179,7 @@ function doubtsAbout(
     if (entry !== undefined || !isCached || !here.has(address)) continue;
     doubts.set(address, 'its container is unknown');
     suspects.push(
-      `${address} may be a duplicate: it is in use here, but the IPPools list it for ${name || container}, which this node's runtime does not know`,
+      `${address} may be a duplicate: it is in use here, but the IPPools list it for ${name || container}, which this host's runtime does not know`,
     );
   }
   return { doubts, suspects };
@@ -208,7 +208,7 @@ function tooManyHeld(steps: readonly Step[]): readonly string[] {
   const paths = held.find(({ isUncertain }) => isUncertain)?.sandboxes?.map(({ path }) => path);
   if (held.length <= maxHeld || paths === undefined) return [];
   return [
-    `${held.length} addresses may be in use here, and a node can fence ${maxHeld}: stop the containers of ${paths.join(', ')}, or remove these namespaces if they are unused`,
+    `${held.length} addresses may be in use here, and a host can fence ${maxHeld}: stop the containers of ${paths.join(', ')}, or remove these namespaces if they are unused`,
   ];
 }
 

@@ -151,7 +151,7 @@ function finalStep(step: Step, isNew: boolean): Step {
   if (state === 'adopted' && isNew) return { ...step, state: 'adopt' };
   if (state === 'refused' && pool !== undefined) return { ...step, state: 'hold' };
   if (state !== 'adopt') return step;
-  const reason = from ? `node ${from} did not grant its block` : 'it could not be allocated here';
+  const reason = from ? `host ${from} did not grant its block` : 'it could not be allocated here';
   return { ...step, state: 'hold', reason };
 }
 

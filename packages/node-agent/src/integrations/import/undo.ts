@@ -110,7 +110,7 @@ export async function undoDocker(
   const ranges = rememberedRanges(site, name);
   if (!ranges.ok) return ranges;
   if (ranges.value === undefined)
-    return refuse('unknown', `Docker network ${name} was not imported on this node.`);
+    return refuse('unknown', `Docker network ${name} was not imported on this host.`);
   const cluster = await readCluster(site);
   if (!cluster.ok) return cluster;
   const steps = undoSteps(cluster.value, ranges.value, { isShared: true, isForced });
@@ -229,7 +229,7 @@ function checkListed(
   if (missing.length === 0) return ok(undefined);
   return refuse(
     'unlisted',
-    `Pods of this node have ${missing.join(', ')}, which the IPPools do not list for them, so whereabouts would allocate these addresses ` +
+    `Pods of this host have ${missing.join(', ')}, which the IPPools do not list for them, so whereabouts would allocate these addresses ` +
       "again. Delete those pods, and run this command again with a current --ippools file. The network's file was not changed.",
   );
 }

@@ -131,7 +131,7 @@ function unusedIn(all: Section, written: readonly Written[]): readonly string[] 
     );
   if (all.node_slice_size)
     notes.push(
-      'node_slice_size is not carried over, because nodes own blocks of the pool. Neither are range_start, range_end and exclude, which whereabouts ignores beside it',
+      'node_slice_size is not carried over, because hosts own blocks of the pool. Neither are range_start, range_end and exclude, which whereabouts ignores beside it',
     );
   if (written.some(({ range }) => all.gateway && all.gateway.family !== range.subnet.family))
     notes.push('ipam.gateway is carried over for addresses of its own family only');

@@ -37,7 +37,7 @@ type Member = Pick<NodeExport, 'member' | 'name'>;
 export function divide(given: readonly NodeExport[], gone: readonly string[]): Result<Division> {
   const exports = given.toSorted((a, b) => (a.member < b.member ? -1 : 1));
   const [first] = exports;
-  if (first === undefined) return refuse('input', 'Specify the export of each node.');
+  if (first === undefined) return refuse('input', 'Specify the export of each host.');
   const refused = checkSet(first, exports) ?? checkComplete(exports, gone) ?? checkBlocks(exports);
   if (refused !== undefined) return refused;
   const founders = exports.map(({ member, name }) => ({ member, name, prefixes: [] as Part[] }));
@@ -95,7 +95,7 @@ function checkSet(first: NodeExport, exports: readonly NodeExport[]): Result<nev
     if (each.member === exports[at - 1]?.member)
       return unchanged(
         'input',
-        `Two exports are of ${called(each)}. Specify one file for each node.`,
+        `Two exports are of ${called(each)}. Specify one file for each host.`,
       );
   }
   return undefined;
@@ -113,7 +113,7 @@ function checkComplete(
   const ended = new Set(heard.filter(({ isGone }) => isGone).map(({ member }) => member));
   const forgotten = exports.find(({ member }) => ended.has(member));
   if (forgotten !== undefined) {
-    const why = `${called(forgotten)} was forgotten, and other members own its space.`;
+    const why = `${called(forgotten)} was forgotten, and other hosts own its space.`;
     return unchanged('exports-conflict', `${why} Stop its containers, and leave out its export.`);
   }
   const missing = new Map<string, Member>();
@@ -128,8 +128,8 @@ function checkComplete(
     if (meant === undefined || other !== undefined) {
       const why =
         meant === undefined
-          ? 'no member that lacks an export'
-          : 'several members: use the member id';
+          ? 'no host that lacks an export'
+          : 'several hosts: use the member id';
       return unchanged('unknown-member', `--gone ${word} names ${why}.`);
     }
     missing.delete(meant.member);
@@ -137,7 +137,7 @@ function checkComplete(
   if (missing.size === 0) return undefined;
   return unchanged(
     'exports-missing',
-    `There is no export of ${[...missing.values()].map(called).join(', ')}. A node without one may still allocate addresses. ` +
+    `There is no export of ${[...missing.values()].map(called).join(', ')}. A host without one may still allocate addresses. ` +
       'Run "hedgerow import 623671a --export FILE --yes" there and add the file. If the machine is permanently off, name it with --gone.',
   );
 }

@@ -52,7 +52,7 @@ export function foundFromExports(
     if (exported.network !== network || !founders.some(({ member }) => member === exported.member))
       return refuse(
         'input',
-        'None of the exports is of this node. Run the command on one of their nodes. Nothing was changed.',
+        'None of the exports is of this host. Run the command on one of their hosts. Nothing was changed.',
       );
     const named = founders.map(({ member, prefixes }) => ({ member, prefixes }));
     const fits = checkFounding({ cluster, pools }, named);
@@ -107,7 +107,7 @@ async function importNode(
   if (!node.isExported) {
     return refuse(
       'not-exported',
-      'This node was not exported. Run "hedgerow import 623671a --export FILE --yes" on every node first. Nothing was changed.',
+      'This host was not exported. Run "hedgerow import 623671a --export FILE --yes" on every host first. Nothing was changed.',
     );
   }
   const { member, network, name } = exported;
@@ -188,8 +188,8 @@ function isMadeFrom(exported: NodeExport, store: Store, holdings: readonly Holdi
 function otherCluster({ member }: NodeExport): Result<never> {
   return refuse(
     'other-network',
-    'That cluster was not founded from the export of this node, and does not leave it its blocks. This node is unchanged. ' +
-      `Use a token of the cluster that was, and run "hedgerow member revoke ${member}" in the other one. If this node was named with --gone, ` +
+    'That cluster was not founded from the export of this host, and does not leave it its blocks. This host is unchanged. ' +
+      `Use a token of the cluster that was, and run "hedgerow member revoke ${member}" in the other one. If this host was named with --gone, ` +
       'stop its containers, reboot it, move its state directory away, and run "hedgerow join TOKEN".',
   );
 }

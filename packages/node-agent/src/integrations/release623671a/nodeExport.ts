@@ -88,7 +88,7 @@ export function readExport(path: string): Result<NodeExport> {
   }
   return refuse(
     'input',
-    `Cannot read the export ${path}: ${why}. Write it again on its node with "hedgerow import 623671a --export FILE --yes". Nothing was changed.`,
+    `Cannot read the export ${path}: ${why}. Write it again on its host with "hedgerow import 623671a --export FILE --yes". Nothing was changed.`,
   );
 }
 

@@ -49,7 +49,7 @@ export function readOldState(
     return refuse(
       'storage-corrupt',
       `The database ${path} is damaged, or 623671a did not write it: ${why}. Nothing was changed. ` +
-        'Stop the containers of this node, and name it with --gone when you found the new cluster.',
+        'Stop the containers of this host, and name it with --gone when you found the new cluster.',
     );
   }
 }

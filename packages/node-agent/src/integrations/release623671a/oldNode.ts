@@ -95,7 +95,7 @@ function memberKey(stateDir: string, { member, members }: NodeExport): Result<Ag
   if (members.some((each) => each.member === member && each.isGone)) {
     return refuse(
       'gone',
-      `This node left its cluster or was forgotten, so it has nothing to import. Stop its containers, reboot it, move ${stateDir} away, ` +
+      `This host left its cluster or was forgotten, so it has nothing to import. Stop its containers, reboot it, move ${stateDir} away, ` +
         'and run "hedgerow join TOKEN". Nothing was changed.',
     );
   }
@@ -110,13 +110,13 @@ function memberKey(stateDir: string, { member, members }: NodeExport): Result<Ag
 function notOld(why: string): Result<never> {
   return refuse(
     'not-623671a',
-    `${why}: there is nothing to import. Name the state directory of a node of 623671a with --state. Nothing was changed.`,
+    `${why}: there is nothing to import. Name the state directory of a host of 623671a with --state. Nothing was changed.`,
   );
 }
 
 function running(path: string): Result<never> {
   return refuse(
     'agent-running',
-    `An agent or another import has ${path} open. Stop the agent of this node and run the command again; containers keep running. Nothing was changed.`,
+    `An agent or another import has ${path} open. Stop the agent of this host and run the command again; containers keep running. Nothing was changed.`,
   );
 }

@@ -47,7 +47,7 @@ export function readOldClaims(place: RunPlace, { stored, published }: OldState):
   });
   if (lost !== undefined) {
     const why = `lacks the block ${lost.prefix}, which the agent opened on this boot, so its live addresses are unknown`;
-    return unusable(place, why, 'If it was removed, stop all containers and reboot the node.');
+    return unusable(place, why, 'If it was removed, stop all containers and reboot the host.');
   }
   if (!isThere(place)) return ok({ blocks: [], addresses: 0 });
   const problem = rootProblem(nodeFiles, place.root);
@@ -91,7 +91,7 @@ export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Res
     // Count from the old agent's last heartbeat, so that allocation stops when the old plugin would have stopped.
     confirmedSeconds: agent.uptimeSeconds,
     ready: false,
-    reasons: ['this node is being imported from 623671a: finish with `hedgerow import 623671a`'],
+    reasons: ['this host is being imported from 623671a: finish with `hedgerow import 623671a`'],
     pools: {},
   });
   if (error === undefined) return ok(undefined);
@@ -116,7 +116,7 @@ function readJson<T>(path: string, shape: z.ZodType<T>): T | undefined {
 }
 
 function unusable({ root }: RunPlace, why: string, otherwise: string): Result<never> {
-  const advice = `Specify the run directory of this node with --run. ${otherwise}`.trim();
+  const advice = `Specify the run directory of this host with --run. ${otherwise}`.trim();
   return refuse(
     'run-directory',
     `The run directory ${root} ${why}. Nothing was changed. ${advice}`,

@@ -33,7 +33,7 @@ export function firstStep(poll: Poll, start: string): FirstStep {
   const answers = unanimous(poll);
   if (!answers.ok) return wait(answers.error.message);
   if (!answers.value.every(({ isEmpty }) => isEmpty))
-    return wait('A listed replica has belonged to a cluster, but no member of it runs yet.');
+    return wait('A listed replica has belonged to a cluster, but no replica of it runs yet.');
   // Choose by key, not by entry: with stale DNS records, two replicas can both find themselves at the first entry.
   const founder = answers.value.reduce((a, b) => (a.volume < b.volume ? a : b));
   if (founder.start !== start) return wait('Another replica is founding the cluster.');

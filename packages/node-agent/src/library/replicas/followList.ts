@@ -52,8 +52,8 @@ async function follow(self: Self, running: Running, signal: AbortSignal): Promis
     if (members.length === 0) return;
     const outcome = await remove(members);
     const report = outcome.ok
-      ? 'removing members that hold no entry of `replicas`'
-      : `cannot yet remove members that hold no entry of \`replicas\`: ${outcome.error.message}`;
+      ? 'removing replicas that hold no entry of `replicas`'
+      : `cannot yet remove replicas that hold no entry of \`replicas\`: ${outcome.error.message}`;
     if (report + members !== lastReport)
       self.log[outcome.ok ? 'info' : 'warn']({ members }, report);
     lastReport = report + members;

@@ -15,7 +15,7 @@ export function agentStep(isService: boolean, runtimes: readonly Runtime[], hasD
   if (isService)
     return {
       title: 'Start the service hedgerow',
-      explanation: ', and wait until the node is ready',
+      explanation: ', and wait until the host is ready',
       run: startService,
     };
   const needsDriver = runtimes.some(({ id }) => id === 'docker');

@@ -26,7 +26,7 @@ it('down plans without changing the host', async () => {
   expect(linesOf(await downPlan(host))).toEqual([
     'Remove the Podman network hedgerow',
     'Remove the Docker network hedgerow',
-    'Leave the cluster permanently, after the address cooldown (30 s by default). The cluster continues with 2 nodes',
+    'Leave the cluster permanently, after the address cooldown (30 s by default). The cluster continues with 2 hosts',
     'Stop the agent and hedgerow-dns if it runs, remove the routes and firewall rules, and move the state and keys to /var/lib/hedgerow/down-12345678',
     expect.stringContaining('unless you edited them:\n       /etc/hedgerow/up.yaml\n'),
   ]);
@@ -80,7 +80,7 @@ it('on a forgotten node, down neither leaves nor asks about durable addresses', 
 it('down starts a stopped agent in order to leave', async () => {
   host.state.agent = undefined;
   must(await down(host));
-  expect(host.out.join()).toContain('If the stopped agent knows no other node');
+  expect(host.out.join()).toContain('If the stopped agent knows no other host');
   expect(host.state.history).toContain('leave');
 });
 

@@ -121,16 +121,16 @@ function leaveStep(
 ): Step {
   const { releaseDurable: count = 0 } = request;
   const kept = keepsDurable
-    ? `, and pass ${plural(durableCount, 'durable address')} to another node`
+    ? `, and pass ${plural(durableCount, 'durable address')} to another host`
     : '';
   const release = count > 0 ? `, and release ${plural(count, 'durable address')}` : kept;
   const run: Step['run'] = (host) => leave(host, member, request);
   if (peerCount !== undefined && peerCount < 1)
-    return { title: 'End the cluster', detail: `, because this is its last node${release}`, run };
+    return { title: 'End the cluster', detail: `, because this is its last host${release}`, run };
   const outcome =
     peerCount === undefined
-      ? 'If the stopped agent knows no other node, the cluster ends'
-      : `The cluster continues with ${plural(peerCount, 'node')}`;
+      ? 'If the stopped agent knows no other host, the cluster ends'
+      : `The cluster continues with ${plural(peerCount, 'host')}`;
   return {
     title: 'Leave the cluster permanently',
     detail: `${release}, after the address cooldown (30 s by default). ${outcome}`,

@@ -22,7 +22,7 @@ it('up plans a new host without changing it', async () => {
     expect.stringMatching(
       /^Write .*up.yaml \(routes: vxlan, forwarding: on, offline-blocks: auto, pin-blocks: on\).* even if it boots alone, except .*fixed addresses/,
     ),
-    'Start the service hedgerow, and wait until the node is ready',
+    'Start the service hedgerow, and wait until the host is ready',
     ...['Docker', 'Podman', 'containerd', 'Nomad'].map(
       (name) => `Create the ${name} network hedgerow, unless it exists`,
     ),

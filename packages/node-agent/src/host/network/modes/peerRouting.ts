@@ -43,7 +43,7 @@ function modeConflict({ members, sessions }: KernelInputs, member: string): stri
   if (body === undefined || encrypts === (body.tunnelKey !== undefined)) return undefined;
   return encrypts
     ? `${member} has announced no WireGuard key`
-    : `${member} accepts only encrypted traffic, and this node does not encrypt`;
+    : `${member} accepts only encrypted traffic, and this host does not encrypt`;
 }
 
 function ownBlackholes({ holdings, pools, fenced }: KernelInputs): readonly string[] | undefined {

@@ -127,7 +127,7 @@ function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string 
     );
   }
   return (
-    `${owner} announced only addresses that this host or another member also has (${told.join(', ')}): start its agent ` +
+    `${owner} announced only addresses that this host or another host also has (${told.join(', ')}): start its agent ` +
     'with a unique address in `nodeAddresses`'
   );
 }

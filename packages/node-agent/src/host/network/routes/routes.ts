@@ -86,7 +86,7 @@ function explain({ change, reason }: FailedChange): RouteProblem {
   ) {
     return {
       prefix,
-      reason: `next hop ${via} is not on a network of this host (${reason}); host-gw needs all nodes on one link, and vxlan does not`,
+      reason: `next hop ${via} is not on a network of this host (${reason}); host-gw needs all hosts on one link, and vxlan does not`,
     };
   }
   return { prefix, reason: `route via ${via} refused: ${reason}`, isRefused: true };
