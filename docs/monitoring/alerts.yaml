@@ -155,7 +155,7 @@ groups:
           severity: critical
           code: forgotten
         annotations:
-          summary: "{{ $labels.instance }}: This host was removed from the cluster."
+          summary: "{{ $labels.instance }}: This host was forgotten."
           description: |-
             Other nodes own its address space and may allocate addresses that its containers still use. It allocates no new addresses.
             1. Stop the containers of this node, then its agent. `hedgerow addr ls` lists them.
@@ -280,7 +280,7 @@ groups:
           summary: "{{ $labels.instance }}: Too few guardians are reachable."
           description: |-
             The node allocates from its open blocks, but cannot open blocks, transfer space or leave.
-            1. Run `hedgerow status --verbose` to see which guardians are not connected.
+            1. Run `hedgerow status --verbose` to see which guardians are unreachable.
             2. Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.
             3. If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a member that still runs duplicates addresses.
             4. If the machine id of a guardian changed, and it is not a copy, run `hedgerow confirm-disk` there.

@@ -48,7 +48,7 @@ it('raises the alarm when the removed host reconnects, until one holder ends', {
   );
 
   const returned = await start(cleanup, optionsOf('cedar'));
-  const message = `${address} is in use twice: by new on alder, and by old on the removed host cedar. Packets may reach either. Stop old on the removed host cedar`;
+  const message = `${address} is in use twice: by new on alder, and by old on the forgotten host cedar. Packets may reach either. Stop old on the forgotten host cedar`;
   const alarms = () => [alder, birch, returned].map(duplicatesOn);
   await expect.poll(alarms, { timeout: 60_000 }).toEqual([[message], [], [message]]);
   await until('birch sees cedar', async () => birch.status().peers.some(({ gone }) => gone));

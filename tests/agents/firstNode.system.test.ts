@@ -73,9 +73,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const { alder, birch } = await twoNodes();
     const left = await alder.cli('leave');
     expect(left.code).toBe(0);
-    expect(left.stderr).toContain(
-      'alder is the only host that may admit hosts and forget hosts',
-    );
+    expect(left.stderr).toContain('alder is the only host that may admit hosts and forget hosts');
     await until('birch warns', async () =>
       (await noticesOf(birch)).startsWith('no operator is left'),
     );

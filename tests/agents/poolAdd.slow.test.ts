@@ -77,7 +77,7 @@ it('containers get addresses of an added pool on every node, also after the foun
     await cedar.cli('pool', 'add', 'next=10.80.0.0/22', '--yes', '--timeout', '1s', ...key),
   ).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/waits for alder, .* not connected: .* "hedgerow forget alder"/),
+    stderr: expect.stringMatching(/waits for alder, .* unreachable: .* "hedgerow forget alder"/),
   });
   await until('it is forgotten', async () => {
     const done = await birch.cli('forget', 'alder', '--yes', '--now', '--timeout', '5s', ...key);

@@ -45,7 +45,7 @@ it('a new node replaces the dead founder of a cluster of two', { timeout: 300_00
   await birch.json('forget', 'alder', '--unsafe', '--yes', '--authority-key', key);
   await second.untilReady();
   expect((await birch.cli('member', 'ls')).stdout).toMatch(
-    /alder +member +connected.*alder +operator +gone/s,
+    /alder +member +connected.*alder +operator +left or forgotten/s,
   );
 
   // The successor is no operator, so its command for the pinned addresses needs the key.

@@ -85,7 +85,9 @@ describe.skipIf(blocked)('foreign machines on the LAN', () => {
     expect((await node.cli('addr', 'show', '203.0.113.2')).stdout).toMatch(
       /it is held|another machine/,
     );
-    expect((await node.cli('addr', 'show', host.address)).stdout).toContain("a host of the cluster");
+    expect((await node.cli('addr', 'show', host.address)).stdout).toContain(
+      'a host of the cluster',
+    );
     expect((await node.cli('doctor')).stdout).toMatch(
       /other machines use: 203\.0\.113\.2 .*addr release ADDRESS --force/s,
     );

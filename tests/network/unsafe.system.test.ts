@@ -102,7 +102,10 @@ describe.skipIf(blocked)('after three of five machines are permanently lost', ()
     const own = await node.cli(...all, '--authority-key', ownKey);
     expect(own).toMatchObject({ code: 1, stderr: expect.stringContaining('is not an authority') });
     const two = await forget('n1', 'n4', '--yes');
-    expect(two).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot be reached') });
+    expect(two).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('unreachable, and every remaining host'),
+    });
     const alive = await forget('n3', 'n1', 'n4', 'n5', '--yes');
     expect(alive).toMatchObject({
       code: 1,

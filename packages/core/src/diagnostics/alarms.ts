@@ -202,11 +202,11 @@ export const alarms: Catalogue<AlarmArguments> = {
     runbook: 'docs/runbooks/name-log.md#alarm-names-forked',
     messages: {
       unsettled: ({ members }) =>
-        `this host's history of durable names contradicts that of ${names(members)}, because a state directory was restored or copied. Only a majority of the hosts serves calls. Start all hosts that \`hedgerow status\` lists as not connected`,
+        `this host's history of durable names contradicts that of ${names(members)}, because a state directory was restored or copied. Only a majority of the hosts serves calls. Start all hosts that \`hedgerow status\` lists as unreachable`,
       discarded: ({ count }) =>
         `this host replaced its history of durable names with that of the other hosts, and discarded ${counted(count, 'name')} that devices may still use. Run \`hedgerow addr export --discarded\` on this host to read them`,
       archived: ({ count }) =>
-        `this host was removed and has joined anew, and its old state has ${counted(count, 'name')} that the cluster lacks. Devices may still use those addresses. Run \`hedgerow addr export --discarded\` on this host to read them. Then run \`hedgerow addr import FILE --complete\` here with all names that are in use`,
+        `this host was forgotten and has joined anew, and its old state has ${counted(count, 'name')} that the cluster lacks. Devices may still use those addresses. Run \`hedgerow addr export --discarded\` on this host to read them. Then run \`hedgerow addr import FILE --complete\` here with all names that are in use`,
     },
   },
   'names-invalid': {
@@ -306,7 +306,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     },
   },
   forgotten: {
-    title: 'This host was removed from the cluster',
+    title: 'This host was forgotten',
     severity: 'critical',
     impact:
       'Other hosts own its address space and may allocate addresses that its containers still use. It allocates no new addresses.',
@@ -318,7 +318,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     risk: risks.rejoin,
     runbook: 'docs/runbooks/returning-node.md',
     messages: {
-      forgotten: () => `this host was forgotten (removed from the cluster): ${rejoin}`,
+      forgotten: () => `this host was forgotten: ${rejoin}`,
       'force-forgotten': () => `this host was force-forgotten by an operator: ${rejoin}`,
     },
   },
@@ -329,7 +329,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'It allocates no new addresses. If it was forgotten, other hosts may allocate the addresses of its containers after the hold-down.',
     steps: [
       'Repair the network, or start the guardians that `hedgerow status --verbose` lists. The host resumes when they confirm it.',
-      'If that takes long, run `hedgerow member ls` on another host. If it lists this host as gone, stop the containers here.',
+      'If that takes long, run `hedgerow member ls` on another host. If it lists this host as forgotten, stop the containers here.',
       'If the guardians are permanently off, follow the recovery steps of `hedgerow status --verbose`.',
     ],
     runbook: 'docs/runbooks/lost-quorum.md',

@@ -320,7 +320,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     },
   },
   peer: {
-    title: 'A host is not connected',
+    title: 'A host is unreachable',
     severity: 'warning',
     impact: 'It cannot vote for this host or grant it space.',
     steps,
@@ -332,7 +332,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
         remedy: `start the other hosts, or repair the network to them. ${replaceHost}`,
       }),
       unreachable: ({ target, detail }) => ({
-        message: `${target} cannot be reached: ${detail}`,
+        message: `${target} is unreachable: ${detail}`,
         remedy:
           'check that the host is on and runs Hedgerow. If so, open its TCP port in the firewalls between the two hosts',
       }),

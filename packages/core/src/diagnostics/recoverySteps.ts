@@ -83,12 +83,12 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
     summary: [
       `These hosts answer, so do not forget them while they run: ${names(members)}.`,
       ...reasons.map((reason) => `Cause: ${reason.replace(/\.?$/, '.')}`),
-      'If another agent has taken over the address of a host that is gone, stop that agent until the host is forgotten.',
+      'If another agent has taken over the address of a host that is permanently off, stop that agent until the host is forgotten.',
     ].join(' '),
     commands: [],
   }),
   'check-others': (members, { hasUp }) => ({
-    summary: `Check from another machine whether these hosts still run: ${names(members)}. This host cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this host as gone, stop the containers here, and join again once the network is repaired. If this host was off for long, the cluster may have replaced them all: ${hasUp ? upWithToken : 'restart its agent with `--peer` and the address of a current host'}.`,
+    summary: `Check from another machine whether these hosts still run: ${names(members)}. This host cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this host as forgotten, stop the containers here, and join again once the network is repaired. If this host was off for long, the cluster may have replaced them all: ${hasUp ? upWithToken : 'restart its agent with `--peer` and the address of a current host'}.`,
     commands: [],
     risk: 'If they run, they may have forgotten this host. They then allocate the addresses of its containers again after the hold-down.',
   }),

@@ -94,8 +94,7 @@ export const refusals: Catalogue<RefusalArguments> = {
     runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
     messages: {
       self: () => 'a host cannot forget itself: run `hedgerow leave` instead',
-      unknown: ({ member }) =>
-        `no host ${member} is known here: \`hedgerow member ls\` lists them`,
+      unknown: ({ member }) => `no host ${member} is known here: \`hedgerow member ls\` lists them`,
       ended: () =>
         'this host has left its cluster or was forgotten, so it cannot take over space: run the command on another host',
       starting: () =>
@@ -132,7 +131,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       'quorum-reachable': ({ member }) =>
         `enough hosts answer to remove ${member} normally: forget it without \`unsafe\` first`,
       'census-incomplete': ({ members }) =>
-        `${names(members)} cannot be reached, and every remaining host must answer. Start them. If they are permanently off, run \`hedgerow doctor\``,
+        `${names(members)} ${members.length > 1 ? 'are' : 'is'} unreachable, and every remaining host must answer. Start them. If they are permanently off, run \`hedgerow doctor\``,
     },
   },
   connected: {

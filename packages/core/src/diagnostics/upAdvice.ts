@@ -26,7 +26,7 @@ const rolledBack = (evidence: string): string =>
   `this host's state was rolled back: ${evidence}. It allocates no new addresses. ${replaceWithUp}`;
 
 const removed = (how: string): string =>
-  `this host was ${how} (removed from the cluster), and allocates no new addresses. ${joinAgain}`;
+  `this host was ${how}, and allocates no new addresses. ${joinAgain}`;
 
 /** The steps and messages that differ from those of a catalogue. */
 type Replacements<Codes> = {

@@ -252,7 +252,7 @@ function holdDownText(args: WaitingArguments['space']['hold-down']): string {
 function unacknowledged(member: string, isConnected: boolean): string {
   return isConnected
     ? `If this lasts, run \`hedgerow doctor\` on ${member}`
-    : `${member} is not connected: start it. ${ifOff}`;
+    : `${member} is unreachable: start it. ${ifOff}`;
 }
 
 const routeMessages: Omit<Catalogue<WaitingArguments>['route']['messages'], 'encryption'> = {
@@ -332,7 +332,7 @@ export const waits: Catalogue<WaitingArguments> = {
     impact:
       'The host allocates from its open blocks, but cannot open blocks, transfer space or leave.',
     steps: [
-      'Run `hedgerow status --verbose` to see which guardians are not connected.',
+      'Run `hedgerow status --verbose` to see which guardians are unreachable.',
       'Check on those machines whether they still run: this host may be the one that is cut off. Start their agents or repair the network.',
       'If they are permanently off, follow the recovery steps of `hedgerow status --verbose`. Removing a host that still runs duplicates addresses.',
       'If the machine id of a guardian changed, and it is not a copy, run `hedgerow confirm-disk` there.',
@@ -343,7 +343,7 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
-        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as not connected`,
+        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as unreachable`,
       unconfirmed: ({ members }) =>
         `no quorum: the machine id of ${names(members)} changed, and a guardian does not vote until an operator confirms its disk. ${confirmDiskOn(members)}`,
     },
@@ -364,7 +364,7 @@ export const waits: Catalogue<WaitingArguments> = {
       census: ({ members }) =>
         `the table of the durable=only pools is being created or recovered, which needs every host${toStart(members)}`,
       lost: () =>
-        'most hosts that stored the names of the durable=only pools are gone: run `hedgerow addr import FILE` with the latest export to recover them',
+        'most hosts that stored the names of the durable=only pools are lost: run `hedgerow addr import FILE` with the latest export to recover them',
       unverified: () =>
         'recent names of the durable=only pools may be lost, so only requested addresses are allocated: run `hedgerow addr import FILE --complete` with every address that devices use',
       storage: ({ detail }) => `this host cannot store durable names: ${detail}`,
@@ -578,7 +578,7 @@ export const waits: Catalogue<WaitingArguments> = {
       unreachable: ({ member }) =>
         `this host cannot finish leaving without ${member}. Start it. If it is permanently off, \`hedgerow doctor\` on a host that stays says how to forget it`,
       stranded: ({ member }) =>
-        `this host cannot finish leaving until another host has the addresses of ${member}, which was removed. Run \`hedgerow doctor\` on a host that stays`,
+        `this host cannot finish leaving until another host has the addresses of ${member}, which left or was forgotten. Run \`hedgerow doctor\` on a host that stays`,
     },
   },
   'run-directory': {

@@ -96,7 +96,7 @@ function Card({
 
 function stateText(host: Host): string {
   if (host.health === 'here') return 'this host';
-  if (host.health === 'gone') return 'removed, still running';
+  if (host.health === 'gone') return 'forgotten, but still running';
   return isDown(host) ? 'unreachable' : '';
 }
 

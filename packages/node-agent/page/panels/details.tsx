@@ -20,7 +20,7 @@ function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast:
   if (owners.every((owner) => members[owner]?.health === 'here')) return 'No open blocks.';
   if (isPast) return 'Unknown: the timeline does not record the usage of other hosts.';
   const isHeard = owners.some((owner) => members[owner]?.health === 'heard');
-  if (!isHeard) return 'Unknown: the owner is not connected to this host.';
+  if (!isHeard) return 'Unknown: this host has no connection to the owner.';
   return 'No open blocks reported. A host reports at most 1,024 blocks.';
 }
 
@@ -118,7 +118,7 @@ function MemberDetails({
         <dt>Guardians</dt>
         <dd>
           {guardians === undefined
-            ? 'none: the host stores its own register'
+            ? 'none: only the host itself records what it owns'
             : `${guardians.members.map((each) => nameOf(snapshot, each)).join(', ')}; quorum ${guardians.quorum}`}
         </dd>
       </dl>

@@ -18,8 +18,8 @@ const healths: Readonly<Record<MemberRow['health'], readonly [string, string]>> 
   here: ['◆', 'this host'],
   heard: ['●', 'reachable'],
   silent: ['○', 'unreachable'],
-  gone: ['✕', 'removed'],
-  apart: ['·', 'not a direct peer'],
+  gone: ['✕', 'left or forgotten'],
+  apart: ['·', 'no direct connection needed'],
 };
 
 export function Members({ scene, snapshot, chosen, onChoose }: Props) {
@@ -35,7 +35,7 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
           <tr>
             <th scope="col">Name</th>
             <th scope="col">Status</th>
-            <th scope="col" title="How many guardians of that host's register this host can reach">
+            <th scope="col" title="How many guardians of that host this host can reach">
               Guardians
             </th>
             <th scope="col" class="number" title="The host's share of the pool">

@@ -65,9 +65,7 @@ export function leaveWarning(
   const admits = own.role !== 'member' && others.every(({ role }) => role === 'member');
   const forgets = own.role === 'operator' && others.every(({ role }) => role !== 'operator');
   if (!admits && !forgets) return undefined;
-  const rights = [admits && 'admit hosts', forgets && 'forget hosts']
-    .filter(Boolean)
-    .join(' and ');
+  const rights = [admits && 'admit hosts', forgets && 'forget hosts'].filter(Boolean).join(' and ');
   const tokens = admits ? ' Once it has left, no token works.' : '';
   return `${nameOrId(own)} is the only host that may ${rights}.${tokens} To make ${nameOrId(heir)} an operator, run "${promotionCommand(heir.member)}" there.`;
 }

@@ -24,7 +24,7 @@ export async function handleAbout(
         if (!gate.admits(asker)) throw new Error('the peer is not a member');
         answers.consume(asker);
         const told = await answer();
-        if (told === undefined) throw new Error('nobody is told');
+        if (told === undefined) throw new Error('there is no report to send');
         const signal = AbortSignal.timeout(timeoutMs);
         await lpStream(stream).write(told, { signal });
         await stream.close({ signal });

@@ -113,7 +113,8 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
     const code = told.at(-1)?.code ?? 'bad-address';
     const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
     if (words.length > 0 || told.length === 0) return { code, message };
-    const advice = 'If the hosts in the token are gone, create a new token on a running operator.';
+    const advice =
+      'If the hosts in the token are permanently off, create a new token on a running operator.';
     return { code, message: `${message.replace(/\.?$/, '.')} ${advice}` };
   }
   return {

@@ -57,7 +57,7 @@ const dialFaults: readonly Known<DialFault>[] = [
     fault: 'unreachable',
     shows: /EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN|EADDRNOTAVAIL|NoValidAddressesError/,
     message: (where) =>
-      `${where} cannot be reached: no route, or the name does not resolve. Check the address and the network.`,
+      `${where} is unreachable: no route, or the name does not resolve. Check the address and the network.`,
   },
   {
     fault: 'no-answer',

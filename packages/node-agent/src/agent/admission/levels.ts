@@ -68,7 +68,7 @@ export function checkLevel(known: Known, level: number, change: string): Result<
     old.length > 0 &&
       `Too old: ${namesOf(old)}. Upgrade the agent there, and wait until it is ready.`,
     unknown.length > 0 &&
-      `Not connected, and not known to be upgraded: ${namesOf(unknown)}. Start or reconnect an upgraded agent there, ` +
+      `Unreachable, and not known to be upgraded: ${namesOf(unknown)}. Start or reconnect an upgraded agent there, ` +
         'or run "hedgerow forget" for a host that is permanently off, or "hedgerow member revoke" for one that never started.',
     'Then try again. Nothing was changed.',
   ];

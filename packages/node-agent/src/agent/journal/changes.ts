@@ -73,7 +73,7 @@ function memberNews(before: Status, after: Status): readonly News[] {
     ),
     ...joined.map(([member, name]) => memberEntry(member, `${name || shortId(member)} joined`)),
     ...gone.map(([member, name]) =>
-      memberEntry(member, `${name || shortId(member)} is no longer a member`),
+      memberEntry(member, `${name || shortId(member)} left or was forgotten`),
     ),
   ];
 }

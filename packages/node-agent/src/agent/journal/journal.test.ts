@@ -124,7 +124,7 @@ describe('the journal, for a change,', () => {
       'info block: opened 10.0.0.64/26 of default',
       'info block: closed 10.0.0.0/26 of default',
       'info member: cedar joined',
-      'info member: birch is no longer a member',
+      'info member: birch left or was forgotten',
       'info guardians: guardians of this host: birch',
     ]);
   });
@@ -195,5 +195,5 @@ test('a journal update for some peers does not affect the other peers', () => {
   expect(lines).toEqual(['info member: cedar joined']);
   journal.look({ ...calm, peers: [] }, 3000, new Set([cedar.member]));
   journal.look(calm, 4000);
-  expect(lines.slice(1)).toEqual(['info member: cedar is no longer a member']);
+  expect(lines.slice(1)).toEqual(['info member: cedar left or was forgotten']);
 });

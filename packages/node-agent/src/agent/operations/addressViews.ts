@@ -102,7 +102,7 @@ function explain(pool: Pool, unavailable: Unavailable): string | undefined {
       return `another machine uses it (${unavailable.mac} on ${unavailable.device})`;
     case 'host-or-router':
     case 'member-host':
-      return "a host of the cluster or a router uses it";
+      return 'a host of the cluster or a router uses it';
     case 'closed':
       return 'its block is closed; `hedgerow status` on its owner says why';
     case 'outside-zone':

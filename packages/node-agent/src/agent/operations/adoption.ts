@@ -8,7 +8,7 @@ const adoptable: Partial<Record<Cause, string>> = {
   held: 'is live on this host without an allocation',
   foreign: 'is used by another machine',
   'host-or-router': 'belongs to this host or its router',
-  'member-host': "belongs to a host of the cluster",
+  'member-host': 'belongs to a host of the cluster',
   fenced: 'is behind the fence of a migration',
   'outside-range': "is outside the pool's ranges",
   disabled: 'is in a disabled pool',

@@ -128,7 +128,7 @@ async function claimsOn(
     } = holder;
     const isGone = parts.env.replica.registers.isGone(member);
     // The machine that replaced a removed host often has the same name.
-    const node = `${isGone ? 'the removed host ' : ''}${nameOrId(namedIn(parts.env, member))}`;
+    const node = `${isGone ? 'the forgotten host ' : ''}${nameOrId(namedIn(parts.env, member))}`;
     const isOwner = ownerOf(parts, pool, address) === member;
     return [{ member, claim, node, name, since, isDurable, isOwner }];
   });

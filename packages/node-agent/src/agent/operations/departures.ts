@@ -449,7 +449,7 @@ async function orderLeave(
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });
   return refuse(
     'not-connected',
-    `Cannot send the leave order: ${name || member} is not connected to this host, or its version does not support remote leave. Nothing was changed. Retry in a few seconds, or run "hedgerow leave" on that host. If it is permanently off, use "hedgerow forget".`,
+    `Cannot send the leave order: ${name || member} is unreachable, or its version does not support remote leave. Nothing was changed. Retry in a few seconds, or run "hedgerow leave" on that host. If it is permanently off, use "hedgerow forget".`,
   );
 }
 

@@ -383,7 +383,7 @@ function waitsFor({ genesis, env, shell, state, options }: Needs): string {
   if (owner === state.key.member) return `for this host: see ${steps.status}`;
   const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
   if (shell.state.peers.get(owner)?.connected === true) return whose;
-  return `${whose}, but is not connected: start it, or ${steps.forget(name)} if it is permanently off`;
+  return `${whose}, but is unreachable: start it, or ${steps.forget(name)} if it is permanently off`;
 }
 
 /** See `Agent.planGrowth`. */

@@ -37,9 +37,7 @@ function refusal(
 
 it('a member that may not create a token names those that may, except departed ones', () => {
   expect(refusal({}, false)).toMatch(/Create the token on alder, or specify an authority key/);
-  expect(refusal({}, false, [founder.member])).toMatch(
-    /No remaining host may do so: .* `member`/,
-  );
+  expect(refusal({}, false, [founder.member])).toMatch(/No remaining host may do so: .* `member`/);
 });
 
 it('createToken refuses a token that no sponsor could accept, although an authority signed it', () => {

@@ -51,7 +51,8 @@ class Copies {
       reports.copyWarnings = [alone];
       log.warn({}, warningText(alone));
       this.#isConfirmed = true;
-    } else if (isCopied) log.info({}, 'the state directory is a copy, which other hosts must confirm');
+    } else if (isCopied)
+      log.info({}, 'the state directory is a copy, which other hosts must confirm');
     this.#isRunning = true;
     this.#work();
   }

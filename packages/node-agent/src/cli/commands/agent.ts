@@ -37,7 +37,7 @@ export const agent: CommandSpec = {
       )
       .option(
         '--alone',
-        'confirm that the state of this host is current, because the hosts that could verify it are gone',
+        'confirm that the state of this host is current, because the hosts that could verify it are permanently off',
       );
   },
   async run(context) {

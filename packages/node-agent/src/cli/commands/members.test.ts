@@ -33,10 +33,10 @@ test('the member list shows who admitted each member, including those that never
       { ...cedar, isGone: true, by: 'Kx', byName: '' },
     ]),
   ).toBe(
-    '  NAME               ROLE      STATE          ADMITTED BY  ID\n' +
-      '  alder              operator  connected      founder      Ka\n' +
-      '  (not started yet)  member    not connected  alder        Kc\n' +
-      '  (not started yet)  member    gone           Kx           Kc',
+    '  NAME               ROLE      STATE              ADMITTED BY  ID\n' +
+      '  alder              operator  connected          founder      Ka\n' +
+      '  (not started yet)  member    unreachable        alder        Kc\n' +
+      '  (not started yet)  member    left or forgotten  Kx           Kc',
   );
 });
 
@@ -69,4 +69,17 @@ test('the authority commands show how many members each key admitted, and the re
   const plan = { vote, voted: ['Kx'], needed: 2, ...said };
   expect(votedText(plan, 'Kx')).toMatch(/1 more.*\n.*authority set Ky/);
   expect(votedText(plan, 'Ky')).toMatch(/now: Ky$/);
+});
+
+test('the member list does not call a host unreachable if it needs no direct connection', () => {
+  const cedar = {
+    member: 'Kc',
+    name: 'cedar',
+    role: 'member',
+    connected: false,
+    isGone: false,
+  } as const;
+  expect(membersText([cedar], [{ member: 'Kc', apart: true }])).toContain(
+    'no direct connection needed',
+  );
 });

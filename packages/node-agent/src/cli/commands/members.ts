@@ -4,6 +4,7 @@ import { ok } from '@hedgerow/core';
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import type { KeyChangeReport, MemberReport, RevocationPlan } from '../../contract/members.ts';
+import type { PeerStatus } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
 import { confirm, say } from '../answer.ts';
 import { show } from '../ask.ts';
@@ -19,10 +20,9 @@ const memberLs: CommandSpec = {
   usage: 'ls',
   help: 'list all hosts with their roles and sponsors',
   async run(context) {
-    const shown = await show(
-      context,
-      callAgent(context.config.run, 'GET /v1/members'),
-      membersText,
+    const status = await callAgent(context.config.run, 'GET /v1/status');
+    const shown = await show(context, callAgent(context.config.run, 'GET /v1/members'), (members) =>
+      membersText(members, status.ok ? status.value.peers : []),
     );
     if (shown.ok) await advise(context, 'one-operator');
     return shown;
@@ -133,7 +133,13 @@ const keyRenew: CommandSpec = {
 export const keyCommands: readonly CommandSpec[] = [key, keyRotate, keyRenew];
 
 /** Text of `member ls`. */
-export function membersText(members: readonly MemberReport[]): string {
+export function membersText(
+  members: readonly MemberReport[],
+  peers: readonly Pick<PeerStatus, 'member' | 'apart'>[] = [],
+): string {
+  const apart = new Set(peers.filter((peer) => peer.apart).map(({ member }) => member));
+  const unconnected = (member: string): string =>
+    apart.has(member) ? 'no direct connection needed' : 'unreachable';
   const living = (member: MemberReport): string => `${member.isGone ? 1 : 0} ${member.name || '~'}`;
   const sorted = [...members].sort((a, b) => (living(a) < living(b) ? -1 : 1));
   return titled(
@@ -141,7 +147,7 @@ export function membersText(members: readonly MemberReport[]): string {
     sorted.map(({ member, name, role, connected, isGone, by, byName }) => [
       name || '(not started yet)',
       role,
-      isGone ? 'gone' : connected ? 'connected' : 'not connected',
+      isGone ? 'left or forgotten' : connected ? 'connected' : unconnected(member),
       by === undefined ? 'founder' : byName || shortId(by),
       shortId(member),
     ]),

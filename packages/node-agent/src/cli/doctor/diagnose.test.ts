@@ -143,7 +143,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'nodes',
     { agent: { status, nodes: [node('birch', 'silent', 0)] } },
-    /^warning birch cannot be reached/,
+    /^warning birch is unreachable/,
   ],
   ['names', { lookup: { failure: 'ETIMEOUT' } }, /^problem .*ETIMEOUT.*restart hedgerow-dns/],
   [
@@ -257,7 +257,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'nodes',
     { tries: [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'nothing listens there' }] },
-    /^warning cedar at 192\.0\.2\.3:4710 cannot be reached: nothing listens there .*firewalls/,
+    /^warning cedar at 192\.0\.2\.3:4710 is unreachable: nothing listens there .*firewalls/,
   ],
   [
     'nodes',

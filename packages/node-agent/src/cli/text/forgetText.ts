@@ -44,7 +44,7 @@ export function unsafePlanText(
 export function lateNowText(report: ForgetReport): string {
   const warning = warningOf(report);
   return [
-    `${whoText(report)} was already removed: ${confirmationText('it', true)}`,
+    `${whoText(report)} has already left or been forgotten: ${confirmationText('it', true)}`,
     ...(warning === undefined ? [] : [warning]),
     immediateReuseText('Its addresses'),
     riskText([report], true),

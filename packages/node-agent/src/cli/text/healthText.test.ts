@@ -136,7 +136,7 @@ test('a leaving node mentions grants only if their recipient is not connected, o
   });
   expect(textOf(leaving(true))).toBe('');
   expect(textOf(leaving(true), true)).toContain('not acknowledged');
-  expect(textOf(leaving(false))).toContain('birch is not connected');
+  expect(textOf(leaving(false))).toContain('birch is unreachable');
 });
 
 test('if the quorum waits for confirm-disk, status gives that command, its hosts and its risk', () => {

@@ -140,7 +140,13 @@ function shareRow(
   const badge = badges.get(member);
   const node = nodes.find((each) => each.member === member);
   const used = node?.told?.pools.find((each) => each.pool === pool.name)?.used;
-  const states = { here: '', connected: '', silent: 'unreachable', gone: 'gone', apart: '' };
+  const states = {
+    here: '',
+    connected: '',
+    silent: 'unreachable',
+    gone: 'left or forgotten',
+    apart: '',
+  };
   return [
     paint(badge?.letter ?? '.', badge?.colour, colour),
     `${name || '?'}${member === self ? ' (this host)' : ''}`,

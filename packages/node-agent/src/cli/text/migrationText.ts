@@ -36,7 +36,7 @@ function rowOf(member: MigratingMember, isOpen: boolean): readonly string[] {
   const { stage, isConfirmed, isGone, own, heldByHost } = member;
   const held = heldByContainers(member);
   const facts = [
-    ...(isGone ? ['no longer a member'] : isOpen ? [stages[stage]] : []),
+    ...(isGone ? ['left or forgotten'] : isOpen ? [stages[stage]] : []),
     ...(isConfirmed || isGone ? [] : ['has not confirmed the fence']),
     ...(own.length === 0 ? [] : [`allocates in ${listed(own)}`]),
     ...(held.length === 0 ? [] : [`old containers hold ${listed(held)}`]),

@@ -73,7 +73,11 @@ function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: 
     case 'apart':
       return tint('no direct connection needed', 'quiet', colour);
     case 'gone':
-      return tint(peer === undefined ? 'gone' : 'gone, but still running', 'bad', colour);
+      return tint(
+        peer === undefined ? 'left or forgotten' : 'forgotten, but still running',
+        'bad',
+        colour,
+      );
     default:
       return tint(`unreachable, ${ago}${countdownText(peer)}`, 'doubtful', colour);
   }

@@ -81,11 +81,11 @@ test('status prints problems first, then the node and its pools, and then the ho
       '  10.0.0.0/28  13 of 13 in use; 3 of 16 cannot be allocated',
       '',
       '4 hosts',
-      '           STATE                        ID',
-      '  dogwood  gone, but still running      12D3d',
-      '  ?        unreachable, no contact yet  12D3c',
-      '  alder    this host                    12D3KooWalderald',
-      '  birch    connected                    12D3b',
+      '           STATE                         ID',
+      '  dogwood  forgotten, but still running  12D3d',
+      '  ?        unreachable, no contact yet   12D3c',
+      '  alder    this host                     12D3KooWalderald',
+      '  birch    connected                     12D3b',
     ].join('\n'),
   );
 });
@@ -147,7 +147,7 @@ test('verbose status names the guardians, and says if too few are reachable', ()
   const guardians = { epoch: 4, members, quorum: 2, reachable: 2, connections };
   expect(statusText({ ...status, guardians }, plain)).not.toContain('guardians');
   expect(statusText({ ...status, guardians }, plain, true)).toContain(
-    'guardians  2 of 3 reachable, 2 needed (epoch 4)\n  alder, 12D3c (not connected), dogwood (not connected)\n',
+    'guardians  2 of 3 reachable, 2 needed (epoch 4)\n  alder, 12D3c (unreachable), dogwood (unreachable)\n',
   );
   expect(
     statusText({ ...status, guardians: { ...guardians, reachable: 1 } }, plain, true),

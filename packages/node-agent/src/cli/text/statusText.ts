@@ -235,7 +235,7 @@ function guardianText({ guardians }: Status, colour: boolean): string {
   const { epoch, members, quorum, reachable, connections } = guardians;
   const names = connections.map(({ member, name, connected }) => {
     const who = name || shortId(member);
-    return connected ? who : tint(`${who} (not connected)`, 'doubtful', colour);
+    return connected ? who : tint(`${who} (unreachable)`, 'doubtful', colour);
   });
   const needed =
     reachable < quorum ? tint(`TOO FEW: ${quorum} needed`, 'bad', colour) : `${quorum} needed`;

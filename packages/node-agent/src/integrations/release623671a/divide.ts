@@ -127,9 +127,7 @@ function checkComplete(
     );
     if (meant === undefined || other !== undefined) {
       const why =
-        meant === undefined
-          ? 'no host that lacks an export'
-          : 'several hosts: use the member id';
+        meant === undefined ? 'no host that lacks an export' : 'several hosts: use the member id';
       return unchanged('unknown-member', `--gone ${word} names ${why}.`);
     }
     missing.delete(meant.member);

@@ -20,7 +20,7 @@ export const memberOutcome =
 /** The refusal on a host that was forgotten or revoked. */
 export const removed: Result<never> = refuse(
   'forgotten',
-  'This host was removed from its cluster. Remove its containers, run "hedgerow down", and then the line that "hedgerow up" prints on an operator.',
+  'This host has left its cluster or was forgotten. Remove its containers, run "hedgerow down", and then the line that "hedgerow up" prints on an operator.',
 );
 
 /** Returns enough of a cluster id for people to compare. */
