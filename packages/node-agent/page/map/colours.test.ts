@@ -48,3 +48,12 @@ test('a large cluster uses all colours evenly', () => {
   expect(counts).toHaveLength(24);
   expect(Math.max(...counts)).toBeLessThan(80);
 });
+
+test('no host is red, which is the colour of an alarm', () => {
+  const colours = assignColours(idsOf(0, 24));
+  for (const member of colours.keys()) {
+    const hue = Number(/([\d.]+)\)/.exec(colourOf(colours, member, 'light'))?.[1]);
+    expect(hue).toBeGreaterThan(60);
+    expect(hue).toBeLessThan(335);
+  }
+});

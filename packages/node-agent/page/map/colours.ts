@@ -7,6 +7,9 @@ import type { MemberId } from '@hedgerow/core/crypto';
 /** The palette has two rounds of this many hues. Neighbouring hues differ in lightness, which helps with colour blindness. */
 const hues = 12;
 
+/** The hues run from orange to magenta, in degrees. They leave out red, which means an alarm. */
+const [firstHue, hueStep] = [65, 24];
+
 /** Palette positions, most distinct first. A tier is used only when those before it are taken. */
 const tiers: readonly (readonly number[])[] = [
   [0, 3, 6, 9],
@@ -49,7 +52,7 @@ export function colourOf(colours: Colours, member: MemberId, theme: Theme): stri
   const [darker, lighter] = lightness[theme];
   if (colour === undefined) return `oklch(${darker} 0 0)`;
   const isLighter = (colour + Math.floor(colour / hues)) % 2 === 1;
-  return `oklch(${isLighter ? lighter : darker} 0.11 ${25 + ((colour % hues) * 360) / hues})`;
+  return `oklch(${isLighter ? lighter : darker} 0.13 ${firstHue + (colour % hues) * hueStep})`;
 }
 
 /** FNV-1a with the finalizer of MurmurHash3, so that similar ids get unrelated hashes. */

@@ -8,8 +8,8 @@ export interface Screen {
   readonly width?: number;
 }
 
-/** Backgrounds from the 256-colour palette that dark text can be read on. */
-const palette = [114, 117, 180, 216, 183, 223, 152, 210, 150, 147, 222, 174];
+/** Backgrounds from the 256-colour palette that dark text can be read on. None is red, which means a fault. */
+const palette = [114, 117, 180, 216, 183, 223, 152, 80, 150, 147, 222, 141];
 
 /** Puts text on the palette's background colour at `index`. Unchanged without `colour` or an index. */
 export function paint(text: string, index: number | undefined, colour: boolean): string {
