@@ -123,6 +123,13 @@ describe.skipIf(requires({ binaries: ['chromium'] }))("the live map's host view"
     expect(await page.locator('body').textContent()).not.toContain('/ip4/');
   });
 
+  it('shows the last known containers of an unreachable host on a page that opens later', async () => {
+    await page.reload();
+    await untilShown('.hosts h2', '3 hosts (1 unreachable), 8 containers');
+    expect(await card('cedar').locator('li b').allTextContents()).toEqual(containers.cedar);
+    expect(await card('cedar').textContent()).toContain('last seen with 4 containers');
+  });
+
   it('puts the hosts with a fault first among 150', async () => {
     await serveLargeCluster(page);
     await page.reload();

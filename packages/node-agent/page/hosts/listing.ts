@@ -1,6 +1,7 @@
 /** What each host last reported: its containers, and the hosts that it fails to reach. Pure. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { AddressPage, ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
+import type { MapAddressPage } from '../../src/api/map/snapshot.ts';
+import type { ClusterAddress, MissingMember } from '../../src/contract/clusterView.ts';
 
 /** The report of one host. */
 interface HostReport {
@@ -23,8 +24,8 @@ export interface Listing {
 /** The listing before the first reply. */
 export const noListing: Listing = { hosts: new Map(), isComplete: false, areNamesStale: false };
 
-/** Combines the pages of one round. A host that did not reply keeps its addresses from `before`. */
-export function listingOf(pages: readonly AddressPage[], before: Listing): Listing {
+/** Combines the pages of one round. A host that did not reply keeps the addresses that the agent remembers, or else those from `before`. */
+export function listingOf(pages: readonly MapAddressPage[], before: Listing): Listing {
   const hosts = new Map<MemberId, HostReport & { addresses: ClusterAddress[] }>();
   for (const { member, unreachable } of pages.flatMap((page) => page.reachability ?? []))
     hosts.set(member, { addresses: [], unreachable });
@@ -34,8 +35,11 @@ export function listingOf(pages: readonly AddressPage[], before: Listing): Listi
     else report.addresses.push(row);
   }
   const allMissing = pages.flatMap((page) => page.missing);
+  const lastKnown = pages.flatMap((page) => page.lastKnown ?? []);
   for (const missing of allMissing.filter(({ stale }) => !stale)) {
-    const addresses = before.hosts.get(missing.member)?.addresses ?? [];
+    const remembered = lastKnown.filter(({ node }) => node.member === missing.member);
+    const addresses =
+      remembered.length > 0 ? remembered : (before.hosts.get(missing.member)?.addresses ?? []);
     hosts.set(missing.member, { addresses: [...addresses], missing });
   }
   return {

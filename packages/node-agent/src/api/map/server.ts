@@ -5,13 +5,15 @@ import { gunzipSync } from 'node:zlib';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JournalEntry } from '../../contract/journal.ts';
 import type { AgentHandle } from '../handle.ts';
-import { type Endpoint, endpointOf, listenOn } from '../listen.ts';
+import { endpointOf, listenOn } from '../listen.ts';
 import { operations } from '../operations.ts';
 import { addStream, Router, send as sendBody } from '../router.ts';
 import { type ApiServer, addOperations } from '../server.ts';
 import { admit, headers } from './guard.ts';
 import { Inquiry } from './inquiry.ts';
+import { LastKnown } from './lastKnown.ts';
 import { Recorder } from './recorder.ts';
+import { mapUrl } from './url.ts';
 
 /** The ids of the operations that the page calls. All are read-only. */
 const shown: ReadonlySet<string> = new Set([
@@ -52,9 +54,10 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
   const names = [place.host.toLowerCase(), hostname().toLowerCase()];
   const app = new Router();
   for (const file of page) addFile(app, file);
+  const lastKnown = new LastKnown(agent);
   addOperations(
     app,
-    agent,
+    { ...agent, listClusterAddresses: (query) => lastKnown.list(query) },
     operations.filter(({ id }) => shown.has(id)),
   );
   const recorder = new Recorder(agent, options.isKeyStored);
@@ -64,12 +67,13 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
   const port = await listenOn(server, place, 'the live map');
   async function close(): Promise<void> {
     recorder.stop();
+    lastKnown.stop();
     app.close();
     server.close();
     server.closeAllConnections();
   }
   if (port.ok) {
-    const url = `http://${visitedAt(place)}:${port.value}/${token}/`;
+    const url = mapUrl({ ...place, port: port.value }, token);
     return ok({ url, isPrivate: isLoopback(place.host), close });
   }
   await close();
@@ -130,12 +134,6 @@ function addHistory(
 
 function isLoopback(host: string): boolean {
   return host === 'localhost' || host === '::1' || host.startsWith('127.');
-}
-
-/** The host for the map's URL. A listener on all addresses uses the machine's host name. */
-function visitedAt({ host }: Endpoint): string {
-  if (host === '0.0.0.0' || host === '::') return hostname();
-  return host.includes(':') ? `[${host}]` : host;
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
+import type { AddressPage, ClusterAddress } from '../../contract/clusterView.ts';
 import type {
   HoldingStatus,
   MapPiece,
@@ -95,4 +96,10 @@ export function keyOf(pool: string, prefix: string): string {
 export function placeOf(key: string): { readonly pool: string; readonly prefix: string } {
   const [pool = '', prefix = ''] = key.split(' ');
   return { pool, prefix };
+}
+
+/** A page of allocations, as the map's server returns it. */
+export interface MapAddressPage extends AddressPage {
+  /** What the hosts in `missing` last reported. */
+  readonly lastKnown?: readonly ClusterAddress[];
 }
