@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must, ok, refuse } from '@hedgerow/core';
-import { recoveryStep, waiting } from '@hedgerow/core/internal/diagnostics';
+import { recoveryStep, waiting, warning } from '@hedgerow/core/internal/diagnostics';
 import { expect, it, onTestFinished } from 'vitest';
 import type { AgentHandle } from '../../../api/index.ts';
 import { startApi } from '../../../api/server.ts';
@@ -194,4 +194,37 @@ it.each([
   const caller = await serve({ dead: 'alder', status });
   const failure = await explainFailure(caller, { code: 'timeout', message: 'every reason' });
   expect(refusalOf(failure)).toContain(text);
+});
+
+async function withMap(ui: string, status = {}): Promise<Caller> {
+  const { config, io } = await serve({ status });
+  writeFileSync(join(config.state, 'ui.token'), `${mapToken}\n`);
+  return { config: { ...config, ui }, io };
+}
+
+const mapToken = 'm'.repeat(32);
+
+it('up --ui prints the URL of the live map', async () => {
+  expect(await printed(await withMap('127.0.0.1:4711'), 'member')).toContain(
+    `The live map is at http://127.0.0.1:4711/${mapToken}/`,
+  );
+  expect(await printed(await serve(), 'member')).not.toContain('live map');
+});
+
+it('up --ui refers to the log if its output may be logged, or if the system chose the port', async () => {
+  for (const [ui, hidesToken] of [
+    ['127.0.0.1:4711', true],
+    ['127.0.0.1:0', false],
+  ] as const) {
+    const text = await printed(await withMap(ui), 'member', { hidesToken });
+    expect(text).toContain('The agent logs the URL of the live map');
+    expect(text).not.toContain(mapToken);
+  }
+});
+
+it('up --ui prints no URL if another program has the port', async () => {
+  const notices = [warning('server-down', 'start', { option: 'ui', detail: 'EADDRINUSE' })];
+  const text = await printed(await withMap('127.0.0.1:4711', { notices }), 'member');
+  expect(text).toContain('EADDRINUSE');
+  expect(text).not.toContain(mapToken);
 });

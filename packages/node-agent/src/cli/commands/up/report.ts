@@ -20,6 +20,7 @@ import { binDirs, confDirs } from '../doctor.ts';
 import type { Caller, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';
 import { keptOrNewToken } from './keptTokens.ts';
+import { liveMapLines } from './liveMap.ts';
 import { lostHosts, withoutLostHosts } from './lostHosts.ts';
 import { shortCluster } from './membership.ts';
 import { type NextHost, nextHostLines, nextToken, runningOperators, safeSize } from './nextHost.ts';
@@ -83,6 +84,7 @@ export async function printClosingLines(
       ? await upText(config.run, roster.status)
       : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
     ...emptyPoolLines(roster.status),
+    ...liveMapLines(config, roster.status, request.hidesToken),
     ...(routeModeOf({ routes }).hasTunnel ? [tunnelText(roster.status)] : []),
     ...(hasService || scriptState(config.state) !== 'edited'
       ? []
