@@ -1,26 +1,55 @@
 /** `hedgerow names`: the DNS names of the cluster's containers. */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import { callAgent } from '../../api/index.ts';
-import type { DnsName } from '../../contract/status.ts';
+import type { DnsName, PeerStatus } from '../../contract/status.ts';
+import { dnsLimits } from '../../host/dns/names.ts';
+import { familyOf } from '../../support/addresses.ts';
 import { show } from '../ask.ts';
 import { titled } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
 
-const stateText: Readonly<Record<DnsName['state'], string>> = {
-  served: 'yes',
-  conflict: 'no: two projects claim it',
-  omitted: 'no: host unreachable, second copy, or over a limit',
-};
+const stateText = { served: 'yes', conflict: 'no: two projects claim it' } as const;
 
-function namesText(all: readonly DnsName[]): string {
+/** The part of the status that tells why a name is omitted. */
+interface Circumstances {
+  readonly peers: readonly Pick<PeerStatus, 'member' | 'connected' | 'apart'>[];
+  readonly notices?: readonly { readonly code: string }[];
+}
+
+/** Returns a function that gives the cause of the state `omitted`, which the agent's list does not include. */
+function omissionCauses(
+  all: readonly DnsName[],
+  { peers, notices = [] }: Circumstances,
+): (row: DnsName) => string {
+  const keyOf = ({ name, address }: DnsName): string => `${name} ${familyOf(address)}`;
+  const served = all.filter(({ state }) => state === 'served');
+  const byName = Map.groupBy(served, keyOf);
+  const hasCopies = notices.some(({ code }) => code === 'dns-copies');
+  return (row) => {
+    if (byName.get(keyOf(row))?.length === dnsLimits.addresses)
+      return `the name already has ${dnsLimits.addresses} addresses`;
+    if (served.length >= dnsLimits.records)
+      return `this host already serves ${dnsLimits.records} records`;
+    const isUnreachable = peers.some(
+      ({ member, connected, apart }) => member === row.member && !connected && !apart,
+    );
+    return hasCopies && !isUnreachable
+      ? 'it is a second copy; see "hedgerow status"'
+      : 'its host is unreachable';
+  };
+}
+
+/** Text of `names`. */
+export function namesText(all: readonly DnsName[], status: Circumstances): string {
   if (all.length === 0)
     return 'No container has a name. If names are off on this host, run "hedgerow up --dns on".';
-  const rows = all.map(({ name, address, host, project = '-', state }) => [
-    `${name}.${dnsDomain}`,
-    address,
-    host,
-    project,
-    stateText[state],
+  const causeOf = omissionCauses(all, status);
+  const rows = all.map((row) => [
+    `${row.name}.${dnsDomain}`,
+    row.address,
+    row.host,
+    row.project ?? '-',
+    row.state === 'omitted' ? `no: ${causeOf(row)}` : stateText[row.state],
   ]);
   return titled(['NAME', 'ADDRESS', 'HOST', 'PROJECT', 'RESOLVES'], rows);
 }
@@ -29,5 +58,10 @@ function namesText(all: readonly DnsName[]): string {
 export const names: CommandSpec = {
   usage: 'names',
   help: 'list the DNS names of containers, with their addresses, hosts and Compose projects',
-  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/names'), namesText),
+  async run(context) {
+    const { run } = context.config;
+    const status = await callAgent(run, 'GET /v1/status');
+    if (!status.ok) return status;
+    return show(context, callAgent(run, 'GET /v1/names'), (all) => namesText(all, status.value));
+  },
 };
