@@ -72,7 +72,7 @@ function waitingFinding({ risk: _, ...entry }: Status['waiting'][number]): Findi
 
 /** Checks the owner, mode and free space of the state and run directories. */
 export function checkDirectories({ config, state, run, isHalfUp }: Facts): readonly Finding[] {
-  const makers = { state: 'hedgerow up, init or join', run: 'the agent' };
+  const makers = { state: '"hedgerow up"', run: 'the agent' };
   return [
     ...(isHalfUp ? [fault('up-unfinished', 'interrupted', {})] : []),
     ...aboutDirectory('state directory', config.state, state, makers.state),

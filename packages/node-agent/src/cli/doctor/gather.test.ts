@@ -87,3 +87,17 @@ test('doctor runs on a host without an agent or a plugin, reports both, and exit
   expect(bad).toEqual(expect.arrayContaining(['agent', 'port', 'plugin']));
   expect({ code, problems }).toEqual({ code: 1, problems: bad.length });
 });
+
+test.each(['missing', 'empty'])(
+  'doctor advises only "up" if the state directory is %s',
+  async (kind) => {
+    const state = join(base, kind);
+    if (kind === 'empty') mkdirSync(state, { mode: 0o700 });
+    const { out } = await runCommand(['doctor', '--state', state], {
+      ...envIn(base),
+      HEDGEROW_LISTEN: '127.0.0.1:0',
+    });
+    expect(out).toContain('run "hedgerow up"');
+    expect(out).not.toMatch(/\binit\b/);
+  },
+);

@@ -79,7 +79,8 @@ async function gatherNode(config: Config, places: CniPlaces, host: Host): Promis
       opened.value.store.close();
     }
     const checked = opened ?? checkStateDirectory(config.state);
-    return checked.ok ? undefined : checked.error.message;
+    // `down` leaves the directory without a member. The check of the agent says what to run then.
+    return checked.ok || checked.error.code === 'state-missing' ? undefined : checked.error.message;
   });
   const [cni, firewall, routes, overlaps, ports, tries, probes, kernel] = await Promise.all([
     gatherCni(places, pools),
