@@ -202,16 +202,20 @@ export function addressesText(
     row.address,
     nodeText(row),
     row.pod ?? '',
-    // Shorten the id of a container that also has a name. Docker's MAC addresses stay whole.
-    row.durable
-      ? '(durable)'
-      : row.container.slice(0, row.pod && !isMac(row.container) ? 12 : undefined),
+    idText(row),
     row.interface,
     row.network,
     row.pool,
     isShared(row) ? '' : row.block,
   ]);
   return titled(titles, rows);
+}
+
+/** The id of a row's container. Beside a name, an id is shortened, and the MAC address that stands for Docker's id is left out. */
+function idText({ durable, pod, container }: AddressReport): string {
+  if (durable) return '(durable)';
+  if (!pod) return container;
+  return isMac(container) ? '' : container.slice(0, 12);
 }
 
 /** True for a name of a `durable=only` pool, which has no node and no block. Every other durable name has an attachment. */

@@ -78,7 +78,7 @@ test('status prints problems first, then the node and its pools, and then the ho
       '  agent    version 0.1.0, up 2 h',
       '',
       'pool default  10.0.0.0/24  on this host: 13 in use, 0 free, 128 spare',
-      '  10.0.0.0/28  13 of 13 in use; 3 of 16 cannot be allocated',
+      '  10.0.0.0/28  13 of 13 in use',
       '',
       '4 hosts',
       '           STATE                         ID',
@@ -193,8 +193,6 @@ test('the address list shows each container, with its name if that is known', ()
   expect(addressesText([row]).split('\n')[1]).toBe(
     '  10.0.0.3  0123456789abcdef  eth0       pods     default  10.0.0.0/28',
   );
-  const container = '02-42-0a-f4-00-07';
-  expect(addressesText([{ ...row, container, pod: 'web' }])).toContain(container);
   expect(addressesText([{ ...row, pod: 'default/web-1' }]).split('\n')[1]).toBe(
     '  10.0.0.3  default/web-1  0123456789ab  eth0       pods     default  10.0.0.0/28',
   );

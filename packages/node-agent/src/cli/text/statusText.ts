@@ -226,8 +226,7 @@ function rowOf(holding: HoldingStatus): readonly string[] {
     return [prefix, use === 'resting' ? 'hold-down' : use, addressCount(size)];
   if (closed) return [prefix, use, `${used} in use; closed to new allocations`];
   if (usable === 0) return [prefix, use, `${used} in use; no automatic allocation`];
-  const kept = usable < size ? `; ${size - usable} of ${size} cannot be allocated` : '';
-  return [prefix, use, `${used}${used > usable ? '' : ` of ${usable}`} in use${kept}`];
+  return [prefix, use, `${used}${used > usable ? '' : ` of ${usable}`} in use`];
 }
 
 function guardianText({ guardians }: Status, colour: boolean): string {
