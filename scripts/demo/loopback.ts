@@ -30,7 +30,7 @@ export async function loopbackDemo(base: string, cleanup: Cleanup): Promise<void
 }
 
 async function formCluster(demo: Demo): Promise<readonly [Node, Node, Node]> {
-  heading(`Each node gets its range of ${prefix}, with no central store`);
+  heading(`Each host gets its range of ${prefix}, with no central store`);
   line('Each letter is a /24 block, and names its owner.');
   const add = async (name: string, action: string): Promise<Node> => {
     const node = await addNode(demo, name);
@@ -106,7 +106,7 @@ async function killAgent(demo: Demo, node: Node): Promise<void> {
 function countDuplicates({ cluster, allocated }: Demo): void {
   const duplicate = allocated.find((address, at) => allocated.indexOf(address) !== at);
   if (duplicate !== undefined) throw new Error(`${duplicate} was allocated twice`);
-  heading(`${allocated.length} addresses on ${cluster.nodes.length} nodes, and no duplicate`);
+  heading(`${allocated.length} addresses on ${cluster.nodes.length} hosts, and no duplicate`);
 }
 
 async function addNode({ cluster, network }: Demo, name: string): Promise<Node> {

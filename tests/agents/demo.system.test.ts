@@ -36,7 +36,7 @@ describe('npm run demo', { timeout: timeoutMs + 10_000 }, () => {
     expect(withoutRanges(told)).toContain(withoutRanges(excerpt ?? 'The README has no excerpt.'));
     expect(told).toMatch(/input .*"hedgerow-ipam".*result .*"address":"10\.244\./s);
     expect(told).toMatch(
-      /is killed.*13 addresses on 4 nodes, and no duplicate\n\nCleaned up\.\n$/s,
+      /is killed.*13 addresses on 4 hosts, and no duplicate\n\nCleaned up\.\n$/s,
     );
     expect(told.split('\n').length).toBeLessThanOrEqual(48);
   });

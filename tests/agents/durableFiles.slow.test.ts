@@ -161,7 +161,7 @@ describe('durable names in pools that also serve containers', () => {
     must(
       await birch.allocate({ pool: 'lan', attachment: 'db', requested: ['10.76.0.200'], waitMs }),
     );
-    const conflicts = ['node alder uses', 'in use by db'].map((text) => ({
+    const conflicts = ['host alder uses', 'in use by db'].map((text) => ({
       message: expect.stringContaining(text),
     }));
     expect(await birch.importDurable(csv('a,10.76.0.6', 'b,10.76.0.200'))).toMatchObject({

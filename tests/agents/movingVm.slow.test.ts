@@ -80,7 +80,7 @@ it("a VM's sticky address follows it between nodes, or its ADD is refused with t
   await agent.stop();
   allocatorOf(alder).release({ attachment: 'one' });
   expect(await allocatorOf(alder).allocate({ ...wish, attachment: 'two' })).toEqual(given);
-  await refusal(alder, second, 'node birch');
+  await refusal(alder, second, 'host birch');
 
   agent = alder.start();
   await agent.untilReady();

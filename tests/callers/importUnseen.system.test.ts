@@ -166,7 +166,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     await must(a, `${command} --partly`);
     expect(await heldOn(a)).toContain(local);
     await until('the second node names the first', async () =>
-      new RegExp(`${remote} (is|may be) a duplicate: .*node m1`).test(
+      new RegExp(`${remote} (is|may be) a duplicate: .*host m1`).test(
         await must(b, command.replace('--yes', '')),
       ),
     );

@@ -58,7 +58,7 @@ const rules: readonly Rule[] = [
     expr: '1 - sum by (pool) (hedgerow_pool_addresses{use=~"free|reserve"}) / sum by (pool) (hedgerow_pool_capacity_addresses) > 0.9',
     for: '15m',
     advice: waits.space,
-    summary: 'Pool {{ $labels.pool }} is over 90% full, not counting nodes that are down.',
+    summary: 'Pool {{ $labels.pool }} is over 90% full, not counting hosts that are down.',
   },
   {
     alert: 'HedgerowGuardiansOutOfReach',

@@ -275,7 +275,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
   'agent-down': {
     'not-running': [{ socket }],
     failed: [{ socket, detail }],
-    left: [{ detail: 'This node has left its cluster.' }],
+    left: [{ detail: 'This host has left its cluster.' }],
     'no-permission': [{ socket }],
     ended: [{}],
   },

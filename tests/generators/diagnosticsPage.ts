@@ -68,7 +68,7 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
   {
     heading: 'Waiting codes',
     intro:
-      'A waiting code says what a node cannot do yet. Short waits are normal; the agent logs those that last 30 s.',
+      'A waiting code says what a host cannot do yet. Short waits are normal; the agent logs those that last 30 s.',
     entries: rendered(waits, waitingExamples),
   },
   {

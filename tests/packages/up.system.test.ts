@@ -350,7 +350,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     for (const step of ['1', '2']) await killAt(cedar, 'hedgerow down --yes', step);
     await cedar.sh('hedgerow down --yes');
     for (const [host, outcome] of [
-      [birch, 'continues with 1 node'],
+      [birch, 'continues with 1 host'],
       [alder, 'because this is its last host'],
     ] as const) {
       await until('a durable address is stored', () => host.sh('hedgerow addr add peer'));

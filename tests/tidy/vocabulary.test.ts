@@ -1,6 +1,8 @@
 // What a user of two or three hosts reads in ordinary trouble needs none of the protocol's terms.
+// All help and all diagnostics use the glossary's word for a host and for its states.
 import { effectText } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
+import { createProgram } from '../../packages/node-agent/src/cli/program.ts';
 import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import type { OfflineStatus, Status } from '../../packages/node-agent/src/contract/status.ts';
 import { waitingExamples } from '../generators/diagnosticExamples.ts';
@@ -87,3 +89,47 @@ it.each<OfflineStatus['state']>(['standby', 'in-use', 'expired', 'clock-behind',
     }
   },
 );
+
+/** Words that the glossary replaces. Kubernetes' `Node` is not among them. */
+const replacedWord =
+  /\b(nodes?|[mM]embers?|[pP]eers?|not connected|cannot be reached|as gone|host (is gone|was removed)|removed host|heard|in vain|for good|ballot|register)\b/;
+
+/** Released names, and "member" for a host's identity in its cluster. */
+const allowed = [
+  /`[^`]*`|\{[^}]*\}|--[\w-]+|\S+\.md\S*/g,
+  /hedgerow member|member (ls|id)|^ +member\b|member, sponsor|default: "member"/gm,
+  /(new|old|former|current|no longer|is a|already a|remains a)\s+members?/g,
+  /answers, but is not connected/g,
+];
+
+function withReplacedWords(texts: readonly string[]): readonly string[] {
+  const lines = texts.flatMap((text) => text.split('\n'));
+  return lines.filter((line) =>
+    replacedWord.test(allowed.reduce((rest, each) => rest.replace(each, ''), line)),
+  );
+}
+
+function helpPages(command: ReturnType<typeof createProgram>): readonly string[] {
+  if (command.name() === 'kubernetes') return [];
+  return [command.helpInformation(), ...command.commands.flatMap(helpPages)];
+}
+
+function stringsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
+}
+
+it("every help page uses the glossary's words", () => {
+  const pages = helpPages(createProgram({ colour: false, width: 1000 }, async () => undefined));
+  expect(pages.length).toBeGreaterThan(50);
+  expect(withReplacedWords(pages)).toEqual([]);
+});
+
+it("every diagnostic uses the glossary's words", () => {
+  // A single word is a code or the name of an argument.
+  const texts = stringsIn(sections.map(({ entries }) => entries)).filter((text) =>
+    text.includes(' '),
+  );
+  expect(texts.length).toBeGreaterThan(500);
+  expect(withReplacedWords(texts)).toEqual([]);
+});

@@ -42,7 +42,7 @@ function programPage(
     ...common.flatMap(optionItem),
     '.SH FILES',
     ...item('/etc/hedgerow/config.yaml', 'options, see hedgerow-config(5)'),
-    ...item('/var/lib/hedgerow', 'key and database of this node: never copy or restore them'),
+    ...item('/var/lib/hedgerow', 'key and database of this host: never copy or restore them'),
     ...item('/run/hedgerow', 'files shared by the agent and the CNI plugin'),
     '.SH EXIT STATUS',
     ...Object.values(exitCodes).flatMap(({ code, means }) => item(`${code}`, means)),

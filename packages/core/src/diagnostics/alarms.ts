@@ -154,7 +154,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'invalid-grant': ({ member, pool, prefix }) =>
         `${member} granted ${prefix} of pool ${pool}, which it does not own or has already granted. This host rejected the grant. ${checkPeer(member)}`,
       'invalid-recovered-grant': ({ member, pool, prefix }) =>
-        `the register of ${member} contains a grant of ${prefix} of pool ${pool}, which ${member} did not own. This host rejected the grant. ${checkPeer(member)}`,
+        `${member} recorded a grant of ${prefix} of pool ${pool}, which ${member} did not own. This host rejected the grant. ${checkPeer(member)}`,
     },
   },
   'rolled-back': {
@@ -280,7 +280,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'seen-by-guardian': ({ member, start }) =>
         `${member} was in contact with another agent that uses this host's key (start ${start}). That agent may have allocated the same addresses. Stop the copy, ${joinAnew}`,
       'register-written': ({ start, ownStart }) =>
-        `another agent with this host's key wrote to its register (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. Stop the copy, ${joinAnew}`,
+        `another agent with this host's key changed the record of what it owns (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. Stop the copy, ${joinAnew}`,
       disowned: () =>
         `another agent was running with this host's key, so this state directory counts as a clone. It allocates nothing, does not vote, and stays disconnected. If the other machine is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
       'no-hello': () =>
@@ -290,9 +290,9 @@ export const alarms: Catalogue<AlarmArguments> = {
     },
   },
   frozen: {
-    title: "This host's register is frozen",
+    title: 'The record of what this host owns is frozen',
     severity: 'critical',
-    impact: 'The register accepts no more writes, and the host allocates no new addresses.',
+    impact: 'The record accepts no more writes, and the host allocates no new addresses.',
     steps: [
       "Find both agents that use the proposer's key. Stop them, and the containers and agent of this host.",
       `On another host, remove this host: \`hedgerow forget NAME\`, and when that is refused, ${forceForget}.`,
@@ -302,7 +302,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     runbook: 'docs/runbooks/clone.md#alarm-frozen',
     messages: {
       'conflicting-writes': ({ proposer }) =>
-        `${proposer} signed two values for this host's register under one ballot, so two agents probably share its key. The register is frozen and this host allocates no new addresses. Stop the copy; then stop this host, ${joinAnew}`,
+        `${proposer} signed two conflicting changes of what this host owns, so two agents probably share its key. This host allocates no new addresses. Stop the copy; then stop this host, ${joinAnew}`,
     },
   },
   forgotten: {
@@ -342,7 +342,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     title: 'This host has stopped voting as a guardian',
     severity: 'warning',
     impact:
-      'The host allocates normally. The registers that it guarded have one vote fewer until their owners move them to a new epoch.',
+      'The host allocates normally. The hosts that it guarded have one vote fewer until they have chosen their guardians again.',
     steps: [
       'Make sure that no copy of this host is running.',
       'Restart the agent to clear the alarm.',
@@ -350,8 +350,8 @@ export const alarms: Catalogue<AlarmArguments> = {
     ],
     runbook: 'docs/runbooks/restored-disk.md#alarm-abstains',
     messages: {
-      'unknown-start': ({ start }) =>
-        `this host's disk was rolled back, or a copy of it ran elsewhere: an unknown start (${start}) wrote its register. It reloaded its state from its guardians and stopped voting for other hosts. Make sure that no copy is running, then restart the agent`,
+      'unknown-start': () =>
+        "this host's disk is older than what the other hosts know of it, as after a restore or a copy. It has caught up and allocates normally, but has stopped voting as a guardian. Make sure that no copy of it is running, then restart the agent",
     },
   },
   strays: {
@@ -368,7 +368,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     runbook: 'docs/runbooks/orphaned-allocations.md',
     messages: {
       'block-unlisted': ({ pool, prefix }) =>
-        `block ${prefix} of pool ${pool} was open in the run directory, but this host's register does not list it, so another host may allocate its addresses. The agent has closed it. Find its containers with \`hedgerow addr ls\` and restart them`,
+        `block ${prefix} of pool ${pool} was open in the run directory, but this host does not own it, so another host may allocate its addresses. The agent has closed it. Find its containers with \`hedgerow addr ls\` and restart them`,
       'blocks-not-owned': () =>
         'containers use addresses in blocks that this host does not own, after a rejoin, a disk rollback or a dispute resolution. The owner may allocate them again. Find the containers with `hedgerow addr ls` and restart them',
     },

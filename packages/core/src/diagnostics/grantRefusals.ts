@@ -97,10 +97,10 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
     messages: {
       donor: () => 'the donor is not ready to write',
       'requester-removed': () => 'the requester was forgotten or has left',
-      // "This node" means the requester: an agent that is too old for migrations shows this text in its own status.
+      // "This host" means the requester: an agent that is too old for migrations shows this text in its own status.
       'fence-unconfirmed': () =>
         'the pool is being migrated, and this host has not confirmed the fence; if that lasts, upgrade its agent',
-      rereading: () => 'the donor is reading its register again',
+      rereading: () => 'the donor is reading its state again',
       unaccepted: () =>
         'the requester has not accepted an earlier grant; if that lasts, run `hedgerow doctor` on it',
       'owner-reachable': () => "the owner's guardians can reach it, so they do not take its block",

@@ -93,7 +93,7 @@ const replacements: Replacements<AlarmArguments & Pick<WaitingArguments, 'connec
       'seen-by-guardian': ({ member }) =>
         `${member} was in contact with another machine that uses this host's key, and may have allocated the same addresses. ${replaceCopy}`,
       'register-written': () =>
-        `another machine with this host's key wrote to its register. This host allocates no new addresses. ${replaceCopy}`,
+        `another machine with this host's key changed the record of what it owns. This host allocates no new addresses. ${replaceCopy}`,
       'no-hello': () =>
         `a connected host ignores this host, probably because another machine uses its key. ${replaceCopy}. Do not confirm the copy's disk: that would duplicate addresses`,
       disowned: () =>
@@ -109,7 +109,7 @@ const replacements: Replacements<AlarmArguments & Pick<WaitingArguments, 'connec
     ],
     messages: {
       'conflicting-writes': ({ proposer }) =>
-        `${proposer} signed two values for this host's register under one ballot, so two machines probably share its key. This host allocates no new addresses. Stop the copy. ${replaceWithUp}`,
+        `${proposer} signed two conflicting changes of what this host owns, so two machines probably share its key. This host allocates no new addresses. Stop the copy. ${replaceWithUp}`,
     },
   },
   checkpoint: {

@@ -285,7 +285,7 @@ export const waits: Catalogue<WaitingArguments> = {
     next: 'hedgerow status --wait ready',
     runbook: 'docs/runbooks/node-not-ready.md',
     messages: {
-      'first-write': () => 'the agent is starting and has not written its register yet',
+      'first-write': () => 'the agent is starting and has not stored its state yet',
       listening: () => 'the agent is starting and listens briefly for other hosts',
       'no-quorum': () =>
         'the agent cannot finish starting until it reaches a quorum of its guardians. Start their agents or repair the network',
@@ -294,7 +294,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'write-refused': () =>
         "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this host's key, stop the copy",
       'guardians-lost': ({ members, quorum, guardians }) =>
-        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and its register is no longer kept by ${names(members)} (disk rollback or census). Run \`hedgerow doctor\` for the recovery steps`,
+        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and ${names(members)} can no longer vote for it. Run \`hedgerow doctor\` for the recovery steps`,
       doubted: ({ members }) =>
         `the agent cannot finish starting: more grants are known to ${names(members)} than to this host, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
       confirmation: ({ members, removal = aloneIfLast }) =>
@@ -373,7 +373,7 @@ export const waits: Catalogue<WaitingArguments> = {
     },
   },
   guardians: {
-    title: 'The register cannot be replicated',
+    title: 'No other host has a copy of what this host owns',
     severity: 'warning',
     impact:
       'The host allocates addresses, but only its own disk records which space it owns. If that disk is lost, the space needs a force-forget. Restoring it from a backup can duplicate addresses.',

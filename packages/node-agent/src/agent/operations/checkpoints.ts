@@ -47,7 +47,7 @@ async function takeCheckpoint(
   if (end.aborted) return stopped();
   return refuse(
     'not-taken',
-    'This host has not taken the checkpoint yet: its database cannot be written, or a write of its register waits for its guardians. ' +
+    'This host has not taken the checkpoint yet: its database cannot be written, or a change of what it owns waits for its guardians. ' +
       'Check "hedgerow status" and the log, then repeat this command.',
   );
 }

@@ -80,7 +80,7 @@ export const selectorKinds: OptionKinds<DurableSelector> = {
 };
 
 const notReady =
-  'This host has not confirmed its register, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';
+  'This host has not confirmed what it owns, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';
 const leaving =
   'This host is leaving the cluster. Use another host; the list of addresses on all hosts shows which one has inherited a name.';
 const unconfirmed =
@@ -312,7 +312,7 @@ function checkRoom(parts: Needs, more: number): Result<void> {
   if (count + more > maxDurable || weightOf(shell.state.register.value.estate) >= mostHoldings)
     return refuse(
       'limit',
-      `This host's register is full, with ${count} durable addresses. Release some, or allocate on another host.`,
+      `This host has reached its limit, with ${count} durable addresses. Release some, or allocate on another host.`,
     );
   return checkLevel(parts, durableLevel, 'A durable allocation');
 }

@@ -34,10 +34,10 @@ test('the forget prompt names the host, what happens to its addresses, and the r
   ]);
 });
 
-test('the forget prompt qualifies the risk of a later boot only for a single host with pinned blocks', () => {
+test('the forget prompt warns of a later boot also for a host with pinned blocks', () => {
   for (const text of [forgetPlanText(pinned, false), unsafePlanText([pinned], false, 'alder')])
     expect(text).toMatch(
-      /oak would use after booting alone stay unused until you free them.*If oak still runs, two containers can get the same address\. A later boot has the same risk if oak never reached all other hosts/s,
+      /oak would use after booting alone stay unused until you free them.*If oak still runs or boots again, two containers can get the same address/s,
     );
   expect(unsafePlanText([pinned, report], false, 'alder')).toContain(
     'If oak or birch still runs or boots again',

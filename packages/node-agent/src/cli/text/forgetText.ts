@@ -15,7 +15,7 @@ export function forgetPlanText(
     `Forget ${whoText(report)}: ${confirmationText('it', now)} ${warningOf(report) ?? contactText(report)}`,
     `A remaining host takes over ${ownedText([report])}. ${reuseText('Those that it may have used', [report], now)}`,
     ...durableLines(report, keepsDurable),
-    `${riskText([report], now)} Power it off first.`,
+    `${riskText([report])} Power it off first.`,
   ].join('\n');
 }
 
@@ -31,7 +31,7 @@ export function unsafePlanText(
     ...reports.flatMap((each) => warningOf(each) ?? []),
     `This host takes over ${ownedText(reports)}. ${reuseText('ALL of them', reports, now)}`,
     ...reports.flatMap((each) => durableLines(each, false)),
-    `${riskText(reports, now)} Check on ${isOne ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
+    `${riskText(reports)} Check on ${isOne ? 'that machine' : 'those machines'}, because this host may be the one that is cut off.`,
     ...(isOne
       ? []
       : ['If two of them boot and reach each other, they can use ANY of their addresses.']),
@@ -47,7 +47,7 @@ export function lateNowText(report: ForgetReport): string {
     `${whoText(report)} has already left or been forgotten: ${confirmationText('it', true)}`,
     ...(warning === undefined ? [] : [warning]),
     immediateReuseText('Its addresses'),
-    riskText([report], true),
+    riskText([report]),
   ].join('\n');
 }
 
@@ -136,16 +136,12 @@ function durableLines(report: ForgetReport, areKept: boolean): readonly string[]
 }
 
 /**
- * Says what can duplicate an address. A member's pins cover a later boot only once all others have confirmed them,
- * which this node cannot know. They do not keep several force-forgotten members from forming a quorum.
+ * Says what can duplicate an address. It warns of a later boot despite pins: they cover one only once all others have
+ * confirmed them, which this node cannot know.
  */
-function riskText(reports: readonly ForgetReport[], now: boolean): string {
+function riskText(reports: readonly ForgetReport[]): string {
   const names = reports.map(nameOrId).join(' or ');
-  const opening = `Risk: This cannot be undone. If ${names} still runs`;
-  const duplicate = 'two containers can get the same address';
-  if (now || reports.length > 1 || !reports.every(hasPins))
-    return `${opening} or boots again, ${duplicate}.`;
-  return `${opening}, ${duplicate}. A later boot has the same risk if ${names} never reached all other hosts.`;
+  return `Risk: This cannot be undone. If ${names} still runs or boots again, two containers can get the same address.`;
 }
 
 function hasPins({ pinnedBlocks = 0 }: ForgetReport): boolean {
