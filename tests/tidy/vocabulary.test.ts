@@ -120,7 +120,8 @@ function stringsIn(value: unknown): readonly string[] {
 }
 
 it("every help page uses the glossary's words", () => {
-  const pages = helpPages(createProgram({ colour: false, width: 1000 }, async () => undefined));
+  const screen = { out: () => undefined, err: () => undefined, width: 1000 };
+  const pages = helpPages(createProgram(screen, async () => undefined));
   expect(pages.length).toBeGreaterThan(50);
   expect(withReplacedWords(pages)).toEqual([]);
 });

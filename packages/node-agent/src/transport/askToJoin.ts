@@ -120,7 +120,7 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
   return {
     code: 'no-sponsor',
     message:
-      'Cannot join: only hosts that may not admit hosts answered. Start the agent of a founder or a ' +
+      'Cannot join: only hosts that may not admit others answered. Start the agent of a founder or a ' +
       'sponsor ("hedgerow member ls" lists them). If none remains, create a token for this host on ' +
       'any host, with ' +
       `\`authorityKey\`, and with \`member\` set to the id that "hedgerow key" prints here. ${messages}`.trimEnd(),

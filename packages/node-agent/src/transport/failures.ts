@@ -31,8 +31,8 @@ const dialFaults: readonly Known<DialFault>[] = [
     fault: 'same-address',
     shows: /SameAddressError/,
     message: (where) =>
-      `the last known address of the host (${where}) belongs to this host, and no other is known. This ` +
-      'host waits for the host to connect. If both hosts have that address, start the agent there ' +
+      `the last known address of the other host (${where}) belongs to this host, and no other is known. This ` +
+      'host waits for it to connect. If both hosts have that address, start the agent there ' +
       'with a unique address in `advertise`.',
   },
   {

@@ -119,7 +119,7 @@ export async function joinForKey(
   if (!provesAdmission(genesis.value, member, proof)) {
     return refuse(
       'not-admitted',
-      'The host that answered may not admit hosts, so other hosts would reject this host. Nothing ' +
+      'The host that answered may not admit others, so the cluster would reject this host. Nothing ' +
         'was changed; create a new token on a founder or a sponsor.',
     );
   }

@@ -333,7 +333,7 @@ export function checkpointText(report: CheckpointReport | undefined): readonly s
   const own = id === undefined ? 'none' : `generation ${generation}, id ${id}`;
   if (offered !== undefined)
     return [
-      `checkpoint  ${own}\n  Other hosts offer generation ${offered.generation}. Until this host takes it, its hosts, guardians and address counts may be out of date.`,
+      `checkpoint  ${own}\n  Other hosts offer generation ${offered.generation}. Until this host takes it, its list of hosts, guardians and address counts may be out of date.`,
     ];
   if (id !== undefined) return [`checkpoint  ${own}`];
   if (entries < dueAt || waitsFor.length === 0) return [];
