@@ -11,10 +11,10 @@ function reporting(kind: string, ageMs = 0, wish = wishId([])): TestNode {
   return node;
 }
 
-const local = 'no free address in pool default on this node';
+const local = 'no free address in pool default on this host';
 
 test.each([
-  ['full', 'pool full: no free address in pool default on any node'],
+  ['full', 'pool full: no free address in pool default on any host'],
   ['stranded', local],
 ])('an ADD stops waiting when the pool is %s', (kind, msg) => {
   const node = reporting(kind);

@@ -35,7 +35,7 @@ test.each([
     'a container on host birch still uses it',
     'a live migration needs both agents',
   ],
-  ['unreachable', 'not-here', 'node birch, is unreachable', 'forget it as `hedgerow doctor` says'],
+  ['unreachable', 'not-here', 'host birch, is unreachable', 'forget it as `hedgerow doctor` says'],
   ['hold-down', 'not-here', 'the hold-down has not ended', 'hedgerow addr drop-name 10.244.0.9'],
   ['released', 'not-here', 'did not arrive from host birch', 'hedgerow status'],
 ] as const)(

@@ -32,7 +32,7 @@ it('DNS serves at most 64 members, and warns of more', () => {
   expect(servedMembers(numbered(64)).warnings).toEqual([]);
   expect(servedMembers(numbered(65))).toEqual({
     members: numbered(64),
-    warnings: warned('65 members'),
+    warnings: warned('65 hosts'),
   });
 });
 

@@ -62,7 +62,7 @@ describe('the map', () => {
   test('has the letter of a member in each cell, and a legend in the order of letters', () => {
     const rows = [
       `  ${a}  alder              59.4 %  152    ma`,
-      `  ${b}  birch (this node)  34.4 %  88     mb`,
+      `  ${b}  birch (this host)  34.4 %  88     mb`,
     ];
     expect(mapText(half, { colour: false }).split('\n')).toEqual([
       'default  10.0.0.0/24  6 prefixes, one cell is a /28',

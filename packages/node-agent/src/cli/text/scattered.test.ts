@@ -26,7 +26,7 @@ test('status counts the free addresses scattered over open blocks once no node h
     node('d', 9, { state: 'silent' }),
   ];
   const text =
-    '  no node has a block in reserve; 7 free addresses are scattered over open blocks of 2 nodes';
+    '  no host has a block in reserve; 7 free addresses are scattered over open blocks of 2 hosts';
   expect(scatteredText('p', nodes)).toBe(text);
   expect(scatteredText('p', [node('a', 0), node('b', 0)])).toMatch(/no host has a free address/);
   expect(scatteredText('p', [node('a', 1), node('b', 0)])).toMatch(

@@ -400,7 +400,7 @@ describe("the driver, with Docker's API and without an agent,", () => {
 });
 
 describe('a pool of another zone', () => {
-  const why = 'this node has no zone, but pool far serves only zone rack2';
+  const why = 'this host has no zone, but pool far serves only zone rack2';
 
   it('is refused as a subnet, and not suggested', async () => {
     expect(JSON.stringify(await call('RequestPool', bodies.pool('10.201.0.0/24')))).toContain(why);

@@ -211,7 +211,7 @@ describe('the target pool of an import', () => {
     [{ range: ['192.0.2.120-192.0.2.250'] }, 'has no range for 192.0.2.100-192.0.2.119'],
     [{ static: ['192.0.2.150'] }, 'allocates only on request 192.0.2.150'],
     [{ exclude: ['192.0.2.128/30'] }, 'excludes 192.0.2.128-192.0.2.131'],
-    [{ blockLength: 26 }, 'only 2 of 3 nodes'],
+    [{ blockLength: 26 }, 'only 2 of 3 hosts'],
   ])('with %j serves only some of the addresses or nodes, and the plan says so', (pool, note) => {
     expect(into(pool)).toMatchObject({
       objections: [],
