@@ -19,7 +19,7 @@ const healths: Readonly<Record<MemberRow['health'], readonly [string, string]>> 
   heard: ['●', 'reachable'],
   silent: ['○', 'unreachable'],
   gone: ['✕', 'left or forgotten'],
-  apart: ['·', 'no direct connection needed'],
+  apart: ['·', 'no direct link'],
 };
 
 export function Members({ scene, snapshot, chosen, onChoose }: Props) {
