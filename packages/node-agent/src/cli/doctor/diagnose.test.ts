@@ -138,12 +138,12 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'agent',
     { agent: { status: { ...status, state: 'isolated' } } },
-    /^warning this node is isolated/,
+    /^warning this host is isolated/,
   ],
   [
     'nodes',
     { agent: { status, nodes: [node('birch', 'silent', 0)] } },
-    /^warning birch cannot be reached/,
+    /^warning birch is unreachable/,
   ],
   ['names', { lookup: { failure: 'ETIMEOUT' } }, /^problem .*ETIMEOUT.*restart hedgerow-dns/],
   [
@@ -192,7 +192,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'agent',
     { agent: { status: { ...waiting('quorum').status, hasOpenBlock: false } } },
-    /^problem no container can start on this node: it has no usable address/,
+    /^problem no container can start on this host: it has no usable address/,
   ],
   ['agent', { agent: { status, unconfirmed: true } }, /^problem no container can start/],
   [
@@ -257,7 +257,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'nodes',
     { tries: [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'nothing listens there' }] },
-    /^warning cedar at 192\.0\.2\.3:4710 cannot be reached: nothing listens there .*firewalls/,
+    /^warning cedar at 192\.0\.2\.3:4710 is unreachable: nothing listens there .*firewalls/,
   ],
   [
     'nodes',
@@ -507,7 +507,7 @@ test('a diagnosis counts the space of dead members, and ends with each command a
   const dead = ['cedar', 'elm', 'oak'].map((name) => node(name, 'silent', 0));
   const agent = { status: { ...status, recovery }, nodes: [...nodes, ...dead] };
   const text = doctorText(diagnose({ ...well, agent }), { colour: false });
-  expect(text).toMatch(/warning +agent .* 3 unreachable members: 192 of pool default\n/);
+  expect(text).toMatch(/warning +agent .* 3 unreachable hosts: 192 of pool default\n/);
   expect(
     text
       .split('recovery steps\n')[1]

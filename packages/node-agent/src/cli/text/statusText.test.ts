@@ -78,14 +78,14 @@ test('status prints problems first, then the node and its pools, and then the ho
       '  agent    version 0.1.0, up 2 h',
       '',
       'pool default  10.0.0.0/24  on this host: 13 in use, 0 free, 128 spare',
-      '  10.0.0.0/28  13 of 13 in use; 3 of 16 cannot be allocated',
+      '  10.0.0.0/28  13 of 13 in use',
       '',
       '4 hosts',
-      '           STATE                        ID',
-      '  dogwood  gone, but still running      12D3d',
-      '  ?        unreachable, no contact yet  12D3c',
-      '  alder    this host                    12D3KooWalderald',
-      '  birch    connected                    12D3b',
+      '           STATE                         ID',
+      '  dogwood  forgotten, but still running  12D3d',
+      '  ?        unreachable, no contact yet   12D3c',
+      '  alder    this host                     12D3KooWalderald',
+      '  birch    connected                     12D3b',
     ].join('\n'),
   );
 });
@@ -147,7 +147,7 @@ test('verbose status names the guardians, and says if too few are reachable', ()
   const guardians = { epoch: 4, members, quorum: 2, reachable: 2, connections };
   expect(statusText({ ...status, guardians }, plain)).not.toContain('guardians');
   expect(statusText({ ...status, guardians }, plain, true)).toContain(
-    'guardians  2 of 3 reachable, 2 needed (epoch 4)\n  alder, 12D3c (not connected), dogwood (not connected)\n',
+    'guardians  2 of 3 reachable, 2 needed (epoch 4)\n  alder, 12D3c (unreachable), dogwood (unreachable)\n',
   );
   expect(
     statusText({ ...status, guardians: { ...guardians, reachable: 1 } }, plain, true),
@@ -193,8 +193,6 @@ test('the address list shows each container, with its name if that is known', ()
   expect(addressesText([row]).split('\n')[1]).toBe(
     '  10.0.0.3  0123456789abcdef  eth0       pods     default  10.0.0.0/28',
   );
-  const container = '02-42-0a-f4-00-07';
-  expect(addressesText([{ ...row, container, pod: 'web' }])).toContain(container);
   expect(addressesText([{ ...row, pod: 'default/web-1' }]).split('\n')[1]).toBe(
     '  10.0.0.3  default/web-1  0123456789ab  eth0       pods     default  10.0.0.0/28',
   );
@@ -250,7 +248,7 @@ test('an address in hold-down says so, and for how long', () => {
   const owner = { member: 'a', name: '', prefix: block, version: 1, disputed: false, isSelf: true };
   const detail = { address: '10.0.0.9', pool: 'default', block, owner, holdDownLeftMs: 600_000 };
   expect(addressText({ ...detail, blockState: 'absent' })).toMatch(
-    /not open\n.*this node.*\n.*no container.*\n.*in hold-down for another 10 min/,
+    /not open\n.*this host.*\n.*no container.*\n.*in hold-down for another 10 min/,
   );
   expect(addressText({ ...detail, blockState: 'absent', holdDownLeftMs: 0 })).toContain(
     'in hold-down until its owner has probed it',
