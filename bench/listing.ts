@@ -39,12 +39,12 @@ async function fill({ place }: AgentProcess, count: number): Promise<void> {
   await until('each allocation is logged once', async () => logged() === count, 120_000);
 }
 
-async function measure(asker: TestNode, allocated: number): Promise<readonly number[]> {
+async function measure(requester: TestNode, allocated: number): Promise<readonly number[]> {
   const [times, cpu, turns]: [number[], number[], number[]] = [[], [], []];
   await readAll();
   for (let round = 0; round < rounds; round += 1) {
     const beganMs = performance.now();
-    const { stdout, stderr } = await asker.cli('addr', 'ls', '--all');
+    const { stdout, stderr } = await requester.cli('addr', 'ls', '--all');
     times.push(performance.now() - beganMs);
     if (stdout.split(' default/').length - 1 !== allocated)
       throw new Error(`the list is incomplete: ${stdout.slice(-500)}${stderr}`);

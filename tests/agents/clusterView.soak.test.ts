@@ -21,7 +21,7 @@ const flags = ['--leak-collection', 'off'];
 let alder: TestNode;
 let birch: TestNode;
 let cedar: TestNode;
-let asker: AgentProcess;
+let requester: AgentProcess;
 let owner: AgentProcess;
 let third: AgentProcess;
 let orders: string;
@@ -52,7 +52,7 @@ const logged = (field: string, value: string) => logLines(birch, field, value);
 
 /** Also checks that the counts of every pool add up. */
 async function totals(name = 'default'): Promise<PoolTotals | undefined> {
-  const all = await asker.ask<readonly PoolTotals[]>('/v1/cluster/totals');
+  const all = await requester.ask<readonly PoolTotals[]>('/v1/cluster/totals');
   for (const { pool: _, missing: __, size, ...counts } of all) {
     expect(Object.values(counts).join()).not.toContain('-');
     expect(Object.values(counts).reduce((sum, each) => sum + BigInt(each), 0n)).toBe(BigInt(size));
@@ -66,7 +66,7 @@ beforeAll(async () => {
   const pools = ['default=10.79.0.0/20,rest=1h,sticky=2h', 'six=fd79::/64,block=120'];
   const start = (node: TestNode) => startReady(node, ...flags);
   const { started } = await formCluster([alder, birch, cedar], pools, start, 'at once');
-  [asker, owner, third] = started;
+  [requester, owner, third] = started;
 });
 afterAll(() => cleanup.run());
 
@@ -86,7 +86,7 @@ it('addr show names the pod or Nomad task group that has an address on another n
 it("addr show says which member did not reply when the owner's agent has stopped", async () => {
   const address = addressOf(await cedar.cni('ADD', 'web'));
   await expect.poll(() => shown(`addr show ${address}`), patience).toContain('pods/web');
-  await untilGuarded([asker, owner, third]);
+  await untilGuarded([requester, owner, third]);
   await third.stop();
   expect(await shown(`addr show ${address}`)).toContain('unknown: cedar did not reply');
 });

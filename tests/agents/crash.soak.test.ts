@@ -104,7 +104,7 @@ function held(agent: Agent): readonly string[] {
 async function expectSound(
   donor: CrashNode,
   first: Agent,
-  asker: CrashNode,
+  requester: CrashNode,
   second: Agent,
 ): Promise<void> {
   // This exceeds the first two grants, so it needs a third.
@@ -118,14 +118,14 @@ async function expectSound(
   expect(committed(second).length).toBeGreaterThan(4);
   // A committed block opens only after a scan of the host.
   await until('the committed blocks are open', () => {
-    const open = [donor, asker].map(openBlocks);
+    const open = [donor, requester].map(openBlocks);
     expect(open).toEqual(
       [first, second].map((agent) => committed(agent).map(directoryName).sort()),
     );
     return true;
   });
   await Promise.all([first.stop(), second.stop()]);
-  const estates = [donor, asker].map(({ options }) => readEstate(options.stateDir));
+  const estates = [donor, requester].map(({ options }) => readEstate(options.stateDir));
   const owners = countOwners(estates, '10.81.0.0/26');
   expect([...owners].filter(([, count]) => count !== 1)).toEqual([]);
   expect(owners.size).toBe(64);

@@ -91,8 +91,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
       const donor = a.start(...onDemand);
       await donor.untilReady();
       await b.join(token);
-      const asker = b.start(...onDemand);
-      await asker.untilReady();
+      const requester = b.start(...onDemand);
+      await requester.untilReady();
       const before = await until('both know what each has', async () => {
         const [of, other] = await Promise.all([a, b].map((each) => each.json<Map>('map')));
         const isNamed = of?.pools.every(({ shares }) => shares.every(({ name }) => name !== ''));

@@ -2,7 +2,7 @@
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const holdings = 'estate/holdings.ts';
-const asker = 'cluster/exchange/asker.ts';
+const requesterFile = 'cluster/exchange/asker.ts';
 
 export const estates: readonly Mutant[] = [
   mutant(
@@ -46,7 +46,7 @@ export const estates: readonly Mutant[] = [
   mutant(
     'neverPause',
     'failed request rounds do not back off',
-    asker,
+    requesterFile,
     'demand.pauseMs = Math.min(Math.max(roundPauseMs, demand.pauseMs * 2), roundPauseMaxMs);',
     'demand.pauseMs = Math.min(1, roundPauseMs, roundPauseMaxMs);',
   ),

@@ -70,10 +70,10 @@ function give({ cluster, random }: Watch): void {
   const pairs = cluster.nodes.flatMap((one) =>
     cluster.nodes.filter((other) => cluster.links.areLinked(one, other)).map((to) => [one, to]),
   );
-  const [asker, donor] = pairs[random.below(pairs.length)] as [SimNode, SimNode];
-  const inCounter = asker.disk.register.estate.in[donor.member] ?? 0;
+  const [requester, donor] = pairs[random.below(pairs.length)] as [SimNode, SimNode];
+  const inCounter = requester.disk.register.estate.in[donor.member] ?? 0;
   const want = { pool: pool.name, length: pool.blockLength, needed: true, inCounter };
-  cluster.links.send(asker, donor.member, { type: 'request', ...want });
+  cluster.links.send(requester, donor.member, { type: 'request', ...want });
 }
 
 /** Publishes some records, one after the other, and measures each. */

@@ -44,10 +44,10 @@ export async function createPair(
   const state = must(openState(stateDir));
   const token = must(makeToken(state, [address], invitation(state, {}, Date.now())));
   state.store.close();
-  const asker = { ...quickOptions(place, 'asker'), tuning: crashTuning };
+  const requester = { ...quickOptions(place, 'asker'), tuning: crashTuning };
   return {
     donor: { role: 'donor', options: donor, token },
-    asker: { role: 'asker', options: asker, token },
+    asker: { role: 'asker', options: requester, token },
   };
 }
 

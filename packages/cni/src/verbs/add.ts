@@ -119,7 +119,7 @@ export const add: Verb = (request) => {
   };
   const guest = findGuest(port, context, agent, [...now.values()], skipped);
   const held = attach({ ...context, guest }, chains.map(withFallbacks));
-  waiting.patience?.asker.end();
+  waiting.patience?.requester.end();
   noteAdd(request, place, held.ok);
   if (!held.ok) return refused(waiting, held.error, chains);
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));

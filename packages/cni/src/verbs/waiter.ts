@@ -10,7 +10,12 @@ import {
   readAgent,
   type Shortage,
 } from '@hedgerow/core/claims';
-import { Asker, agentSocketPath, Patience, ticketsPath } from '@hedgerow/core/internal/noSpace';
+import {
+  agentSocketPath,
+  BlockRequester,
+  Patience,
+  ticketsPath,
+} from '@hedgerow/core/internal/noSpace';
 import type { Port, PortTicket } from '../port.ts';
 
 const firstPauseMs = 2;
@@ -46,7 +51,7 @@ export function waiter(
   let mayExtend = waiting.mayExtend;
   let isServed: boolean | undefined;
   return (wish, shortage) => {
-    waiting.patience ??= new Patience(port, () => port.nowMs(), new Asker(port), waitMs);
+    waiting.patience ??= new Patience(port, () => port.nowMs(), new BlockRequester(port), waitMs);
     const { patience } = waiting;
     const pause = patience.pause(place, agent, wish, shortage);
     if (!pause) return false;

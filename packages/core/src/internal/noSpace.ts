@@ -7,7 +7,7 @@ export { agentSocketPath, noSpaceMessage, noSpaceNotes } from '../claims/allocat
 export { shorten } from '../claims/messages/agentFile.ts';
 export { startWaitMs, wasJustStarted } from '../claims/messages/starting.ts';
 export {
-  Asker,
+  BlockRequester,
   parseTicketName,
   type Ticket,
   type TicketName,

@@ -54,8 +54,8 @@ describe('among the cells that promises report, a proposer', () => {
     Reading,
   ];
   const lone = reading('d', 'new', 3, 'd');
-  const from = (asker: string, all: readonly Reading[], set = four): string | undefined =>
-    chosen({ owner, set, asker }, all)[0]?.accepted.digest;
+  const from = (requester: string, all: readonly Reading[], set = four): string | undefined =>
+    chosen({ owner, set, proposer: requester }, all)[0]?.accepted.digest;
 
   it('picks the highest, even if only the guardian that proposed it reports it', () => {
     expect(from('a', [lone, a, b])).toBe('new');
@@ -95,7 +95,7 @@ describe('among the cells that promises report, a proposer', () => {
 
   it('discards no report if the owner signed two cells under one ballot', () => {
     const all = [reading(owner, 'v', 3), reading('a', 'w', 3), reading('b', 'new', 4), c];
-    const asked = { owner, set: setOf(1, owner, 'a', 'b', 'c'), asker: 'a' };
+    const asked = { owner, set: setOf(1, owner, 'a', 'b', 'c'), proposer: 'a' };
     expect(chosen(asked, all)).toHaveLength(4);
   });
 });
@@ -151,9 +151,9 @@ describe("a guardian's justification for its choice of cell", () => {
 describe('a cell that a guardian has forged', () => {
   it('is adopted by no proposer, even while another guardian is silent', () => {
     const guardians = new Guardians(four);
-    for (const asker of [owner, 'a']) {
-      const highest = asker === owner ? 20 : 30;
-      const step = start({ ...opened(asker, 'n', four), highest }, read);
+    for (const requester of [owner, 'a']) {
+      const highest = requester === owner ? 20 : 30;
+      const step = start({ ...opened(requester, 'n', four), highest }, read);
       const [a, b, c, d] = guardians.replies(step, 'a', 'b', 'c', 'd') as readonly Reply[];
       const waiting = giveAll(step, [forged(d as Reply), a as Reply, b as Reply]);
       expect([waiting.outcome, sent(waiting)]).toEqual([undefined, []]);

@@ -26,7 +26,7 @@ import type { Ballot, Proof } from './types.ts';
 export interface Asked {
   readonly owner: MemberId;
   readonly set: GuardianSet;
-  readonly asker: MemberId;
+  readonly proposer: MemberId;
 }
 
 /**
@@ -65,18 +65,18 @@ function isSameCell(one: Proposal, other: Proposal): boolean {
 }
 
 /**
- * True if the promise reports a cell that `asker`, the current proposer, itself proposed in another member's register,
+ * True if the promise reports a cell that `proposer`, the current proposer, itself proposed in another member's register,
  * and no other guardian reports that ballot or a later one. Always false if two quorums may share only one guardian.
  */
 export function isOwn(
-  { owner, set, asker }: Asked,
+  { owner, set, proposer }: Asked,
   { accepted: { ballot } }: Reading,
   all: readonly Reading[],
 ): boolean {
   const areShared = 2 * quorumOf(set) - set.members.length > 1;
-  if (!areShared || asker === owner || ballot.proposer !== asker) return false;
+  if (!areShared || proposer === owner || ballot.proposer !== proposer) return false;
   return !all.some(
-    (each) => each.guardian.member !== asker && compareBallots(lastOf(each), ballot) >= 0,
+    (each) => each.guardian.member !== proposer && compareBallots(lastOf(each), ballot) >= 0,
   );
 }
 
@@ -117,7 +117,7 @@ export function foundedOn<V, C>(
     const claim = { owner, set, ballot: before, digest };
     return isDecided(rules.verify, claim, basis.votes) ? before : undefined;
   }
-  const asked = { owner, set, asker: ballot.proposer };
+  const asked = { owner, set, proposer: ballot.proposer };
   const top = topOf(rules, asked, ballot, basis.readings);
   if (top === undefined) return undefined;
   const { proven, shown } = basis;
@@ -138,7 +138,7 @@ function topOf<V, C>(
   ballot: Ballot,
   promises: readonly Reading[],
 ): Reading | undefined {
-  const { owner, set, asker } = asked;
+  const { owner, set, proposer } = asked;
   const { epoch } = set;
   const readings = distinct(promises);
   const areSigned = readings.every((each) => {
@@ -152,7 +152,7 @@ function topOf<V, C>(
       (sameBallot(at, seedBallot) || rules.verify(at.proposer, proposal, accepted.signature))
     );
   });
-  return areSigned && ballot.proposer === asker ? chosen(asked, readings)[0] : undefined;
+  return areSigned && ballot.proposer === proposer ? chosen(asked, readings)[0] : undefined;
 }
 
 function distinct(readings: readonly Reading[]): readonly Reading[] {

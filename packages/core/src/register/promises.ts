@@ -63,14 +63,14 @@ export function fromPromises<V, C>(
     all.map(({ accepted }) => accepted),
   );
   if (proof !== undefined) return onFrozen(rules, state, proof);
-  const counted = chosen({ owner, set, asker: member }, all);
+  const counted = chosen({ owner, set, proposer: member }, all);
   const [top] = counted;
   if (top === undefined) return still(state);
   const { proven } = state.seen ?? {};
   const isProven = ({ ballot }: Proposal): boolean =>
     proven !== undefined && sameBallot(proven.ballot, ballot);
   const isDoubtful = all.some(
-    (each) => isOwn({ owner, set, asker: member }, each, all) && !isProven(each.accepted),
+    (each) => isOwn({ owner, set, proposer: member }, each, all) && !isProven(each.accepted),
   );
   if (isDoubtful && !isLate && all.length < set.members.length) return still(state);
   const reports = counted.map(({ accepted }) => accepted);

@@ -51,7 +51,7 @@ import {
   type Refused,
   told,
 } from './ground.ts';
-import { createAsker, sleepOn, type WatchedTicket } from './ticket.ts';
+import { createRequester, sleepOn, type WatchedTicket } from './ticket.ts';
 
 /**
  * The result of one attempt to allocate. If waiting may help, `pause` says how to sleep before the next attempt, and
@@ -128,12 +128,12 @@ export async function allocate(
     netns,
     named,
   };
-  const asker = createAsker(ground.host.files);
+  const requester = createRequester(ground.host.files);
   try {
-    const patience = new Patience(ground.host, () => performance.now(), asker, waitMs);
+    const patience = new Patience(ground.host, () => performance.now(), requester, waitMs);
     return await keepTrying(ground, asked, patience, signal);
   } finally {
-    asker.end();
+    requester.end();
   }
 }
 
@@ -148,7 +148,7 @@ async function keepTrying(
     if (signal?.aborted) return aborted();
     const tried = attempt(ground, asked, patience, earlier);
     if (tried.ok) {
-      patience.asker.end();
+      patience.requester.end();
       return untilListed(tried.isListed).then(() => ok(tried.value));
     }
     const { pause } = tried;

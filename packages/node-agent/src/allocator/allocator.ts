@@ -17,7 +17,7 @@ import { warnOfUnknown } from '../support/unknownOptions.ts';
 import { allocate, allocateOptions } from './allocate.ts';
 import { type Ground, nodeHost } from './ground.ts';
 import { holderOf, list, locate, poolInfos, probe, release } from './held.ts';
-import { createAsker, sleepOn } from './ticket.ts';
+import { createRequester, sleepOn } from './ticket.ts';
 
 /**
  * Creates an allocator. It holds no resources and reads the run directory on each call, so the directory need not exist yet. Codes:
@@ -85,7 +85,7 @@ async function prepare(ground: Ground, addresses: readonly string[]): Promise<vo
       ask: () => askForBlock(files, place, pool.name, { requested: address }),
     });
   }
-  const asker = createAsker(files);
+  const requester = createRequester(files);
   const sinceMs = ground.host.wallMs();
   let cameAtMs = performance.now();
   let askAtMs = cameAtMs;
@@ -102,8 +102,8 @@ async function prepare(ground: Ground, addresses: readonly string[]): Promise<vo
     }
     const [next] = missing.values();
     if (next === undefined) break;
-    const { ticket, dueInMs } = asker.ask(next.place, next.wish, sinceMs);
+    const { ticket, dueInMs } = requester.ask(next.place, next.wish, sinceMs);
     await sleepOn(ticket, Math.min(dueInMs, askAtMs - nowMs));
   }
-  asker.end();
+  requester.end();
 }

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { type FSWatcher, statSync, watch, writeFileSync } from 'node:fs';
 import type { Files } from '@hedgerow/core/claims';
-import { Asker, type Ticket } from '@hedgerow/core/internal/noSpace';
+import { BlockRequester, type Ticket } from '@hedgerow/core/internal/noSpace';
 
 /** A ticket on which a program sleeps without blocking its event loop. */
 export interface WatchedTicket extends Ticket {
@@ -14,8 +14,8 @@ export interface WatchedTicket extends Ticket {
 }
 
 /** Creates the object through which one library call requests blocks from the agent. The caller must call its `end`. */
-export function createAsker(files: Files): Asker<WatchedTicket> {
-  return new Asker({
+export function createRequester(files: Files): BlockRequester<WatchedTicket> {
+  return new BlockRequester({
     files,
     nowMs: () => performance.now(),
     randomId: () => randomBytes(6).toString('hex'),

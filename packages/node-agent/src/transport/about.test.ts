@@ -40,21 +40,21 @@ async function telling(n: number, told: string | undefined, admits = true): Prom
 }
 
 it("a usage query returns a connected member's reply, and nothing for a silent or unknown member", async () => {
-  const asker = await started(1);
+  const requester = await started(1);
   const well = await telling(2, 'I am well');
   const silent = await telling(3, undefined);
-  await connect(asker, well);
-  await connect(asker, silent);
-  expect(await asker.transport.ask(well.member)).toEqual(bytes('I am well'));
-  expect(await asker.transport.ask(silent.member)).toBeUndefined();
-  expect(await asker.transport.ask(keyOf(9).member)).toBeUndefined();
+  await connect(requester, well);
+  await connect(requester, silent);
+  expect(await requester.transport.ask(well.member)).toEqual(bytes('I am well'));
+  expect(await requester.transport.ask(silent.member)).toBeUndefined();
+  expect(await requester.transport.ask(keyOf(9).member)).toBeUndefined();
 });
 
 it('a node of a large cluster connects to a member on demand to query its alarms', async () => {
   const well = await telling(2, 'I am well');
-  const asker = await started(1, { placesOf: () => well.transport.addresses() });
+  const requester = await started(1, { placesOf: () => well.transport.addresses() });
   await expect
-    .poll(() => asker.transport.askAlarms(well.member), { timeout: 30_000 })
+    .poll(() => requester.transport.askAlarms(well.member), { timeout: 30_000 })
     .toEqual(bytes('no alarms'));
 });
 
@@ -84,13 +84,13 @@ async function bareNode(n: number): ReturnType<typeof createNode> {
 }
 
 it('queries that timed out close their streams, and do not block later ones', async () => {
-  const [asker, slow] = [await bareNode(5), await bareNode(6)];
+  const [requester, slow] = [await bareNode(5), await bareNode(6)];
   let isSlow = true;
   await slow.handle(about, async (stream) => {
     if (!isSlow) await lpStream(stream).write(bytes('I am well'));
   });
-  const connection = await asker.dial(slow.getMultiaddrs());
-  const exchanges = new Exchanges(asker, network, () => 0);
+  const connection = await requester.dial(slow.getMultiaddrs());
+  const exchanges = new Exchanges(requester, network, () => 0);
   const ask = () => exchanges.send('about', slow.peerId.toString());
   expect(await Promise.all([1, 2, 3, 4].map(ask))).toEqual(Array(4).fill('late'));
   expect(connection.streams.filter(({ protocol }) => protocol === about)).toHaveLength(0);

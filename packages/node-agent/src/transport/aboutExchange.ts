@@ -20,9 +20,9 @@ export async function handleAbout(
     protocol,
     async (stream, { remotePeer }) => {
       try {
-        const asker = remotePeer.toString();
-        if (!gate.admits(asker)) throw new Error('the peer is not a member');
-        answers.consume(asker);
+        const requester = remotePeer.toString();
+        if (!gate.admits(requester)) throw new Error('the peer is not a member');
+        answers.consume(requester);
         const told = await answer();
         if (told === undefined) throw new Error('there is no report to send');
         const signal = AbortSignal.timeout(timeoutMs);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { bookPool } from '../../book/index.ts';
 import type { Host } from '../messages/host.ts';
-import { Asker } from '../messages/tickets.ts';
+import { BlockRequester } from '../messages/tickets.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import { createTestbed, smallPool } from '../testbed.ts';
 import { Patience } from './patience.ts';
@@ -9,7 +9,7 @@ import { Patience } from './patience.ts';
 test('fallback pools share waitMs, and leave time for a last attempt that may use a sticky address', () => {
   const bed = createTestbed({ pools: [smallPool()] });
   const host = { files: bed.files, nowMs: bed.nowMs, wallMs: bed.nowMs, randomId: () => 'id' };
-  const patience = new Patience(host as unknown as Host, bed.nowMs, new Asker(host), 400);
+  const patience = new Patience(host as unknown as Host, bed.nowMs, new BlockRequester(host), 400);
   const wait = (name: string, isFreeOnly: boolean): number => {
     const pool = { ...bookPool(smallPool().pool), name, restMs: 0 };
     const wish: PoolWish = { pool, excluded: [], isFreeOnly };

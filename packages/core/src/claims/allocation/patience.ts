@@ -10,7 +10,7 @@ import type { RunPlace } from '../layout/paths.ts';
 import type { AgentFile } from '../messages/agentFile.ts';
 import { isRunning } from '../messages/heard.ts';
 import type { Host } from '../messages/host.ts';
-import type { Asker, Ticket } from '../messages/tickets.ts';
+import type { BlockRequester, Ticket } from '../messages/tickets.ts';
 import { newBlockMs, type PoolWish } from '../messages/wanted.ts';
 import { readAgent } from './enter.ts';
 import { expectsBlock } from './previous.ts';
@@ -57,7 +57,7 @@ export interface Pause<T> {
 /** Decides how long one ADD waits for addresses. The time limit starts when this object is created. */
 export class Patience<T extends Ticket> {
   /** Requests blocks from the agent. The caller must call its `end()` after the ADD. */
-  readonly asker: Asker<T>;
+  readonly requester: BlockRequester<T>;
   /** How long the ADD may wait in all pools together, in milliseconds. */
   waitMs: number;
   readonly #host: Host;
@@ -68,8 +68,8 @@ export class Patience<T extends Ticket> {
   #wakes = 0;
 
   /** Starts the ADD's time limit of `waitMs`. `nowMs` must read a monotonic clock. */
-  constructor(host: Host, nowMs: () => number, asker: Asker<T>, waitMs: number) {
-    this.asker = asker;
+  constructor(host: Host, nowMs: () => number, requester: BlockRequester<T>, waitMs: number) {
+    this.requester = requester;
     this.waitMs = waitMs;
     this.#host = host;
     this.#nowMs = nowMs;
@@ -110,7 +110,7 @@ export class Patience<T extends Ticket> {
       : this.#limitMs(agent, wish, lack);
     const limitMs = Math.min(shareMs, mostMs);
     const isOver = Math.max(0, this.#wokeMs - fromMs) >= limitMs;
-    const asked = this.asker.ask(place, wish, isOver ? undefined : step.wallMs);
+    const asked = this.requester.ask(place, wish, isOver ? undefined : step.wallMs);
     const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());
     return isOver ? undefined : { ...asked, leftMs };
   }

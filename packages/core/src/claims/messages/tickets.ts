@@ -57,7 +57,7 @@ interface Asked<T> {
 }
 
 /** Manages the block requests and the ticket of one waiting ADD. */
-export class Asker<T extends Ticket> {
+export class BlockRequester<T extends Ticket> {
   readonly #host: TicketHost<T>;
   readonly #dueAtMs = new Map<string, number>();
   #id: string | undefined;

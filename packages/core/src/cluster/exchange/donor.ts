@@ -329,7 +329,7 @@ function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
 const maxHinted = 3;
 
 /** Builds the hint for a refusal: this node's remaining reserve, and up to three members that own more in the view. */
-function hintFor(turn: Turn, pool: string, asker: MemberId): FreeHint {
+function hintFor(turn: Turn, pool: string, requester: MemberId): FreeHint {
   const { state, env } = turn;
   const shape = state.pools.get(pool);
   if (shape === undefined) return { left: 0, better: [] };
@@ -339,7 +339,7 @@ function hintFor(turn: Turn, pool: string, asker: MemberId): FreeHint {
   const better: MemberId[] = [];
   for (const [member, share] of byShare(shares)) {
     if (share <= ours || better.length === maxHinted) break;
-    if (member !== asker && member !== state.member) better.push(member);
+    if (member !== requester && member !== state.member) better.push(member);
   }
   return { left, better };
 }

@@ -10,7 +10,7 @@ import { ended, founder, granted, network, pool } from '../reducer/testEntries.t
 import { running, type TestNode } from '../reducer/testNode.ts';
 import type { RecoveryCase, Turn } from '../state/index.ts';
 import { startRecovery } from './cases.ts';
-import { onErrand, serve, tellAskers, tellOperators } from './serving.ts';
+import { failReadRequests, onErrand, serve, tellOperators } from './serving.ts';
 import { owner, told } from './testCase.ts';
 
 const read: Errand = { want: 'read', accepted: 0 };
@@ -152,13 +152,13 @@ describe('a guardian that has read a register for a forwarded request', () => {
 describe('when a recovery case ends', () => {
   /** A case with this member as requester and operator. */
   function caseOf(who: MemberId): RecoveryCase {
-    const askers = new Map([[who, 0]]);
-    return { owner, askers, operators: new Set([who]) } as unknown as RecoveryCase;
+    const requesters = new Map([[who, 0]]);
+    return { owner, askers: requesters, operators: new Set([who]) } as unknown as RecoveryCase;
   }
 
   it('a requester that still awaits an answer gets the reason for the failure', () => {
     const turn = running().turn();
-    tellAskers(turn, caseOf('d'), 'nobody answers');
+    failReadRequests(turn, caseOf('d'), 'nobody answers');
     expect(answersIn(turn.effects)).toEqual(['d: failed: nobody answers']);
   });
 

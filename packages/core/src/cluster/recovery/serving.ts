@@ -109,7 +109,11 @@ export function serve(turn: Turn, recovery: RecoveryCase, read: Read): NextStep 
 }
 
 /** Reports a failure to the members that still wait for a read when this node stops working on the register. */
-export function tellAskers(turn: Turn, { owner, askers }: RecoveryCase, message: string): void {
+export function failReadRequests(
+  turn: Turn,
+  { owner, askers }: RecoveryCase,
+  message: string,
+): void {
   for (const to of askers.keys()) {
     send(turn, to, { type: 'errandDone', owner, result: { outcome: 'failed', message } });
   }

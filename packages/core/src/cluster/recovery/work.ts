@@ -29,7 +29,7 @@ import { beginAnew, isKeptHere, longestPauseMs, startRecovery } from './cases.ts
 import { type ForgetRefusal, forgetRefusal, heardReason, hearers } from './forgetProblems.ts';
 import { heirOf, nextStep } from './nextStep.ts';
 import { noteEnd } from './ours.ts';
-import { serve, tellAskers, tellOperators } from './serving.ts';
+import { failReadRequests, serve, tellOperators } from './serving.ts';
 
 /** How many rounds may fail before a recovery case is closed. The guardian's next periodic check opens a new case. */
 const maxFailures = 5;
@@ -101,7 +101,7 @@ function handOn(turn: Turn, recovery: RecoveryCase): void {
   const { member } = turn.state;
   const message = `${member} is no longer a guardian of its register`;
   sliceOf(turn.state, 'recovery').recoveries.delete(owner);
-  tellAskers(turn, recovery, message);
+  failReadRequests(turn, recovery, message);
   for (const to of operators) {
     if (to === member) startRecovery(turn, owner, kind, { now, order, releaseDurable });
     else send(turn, to, { type: 'errandDone', owner, result: { outcome: 'failed', message } });
@@ -223,6 +223,6 @@ function closeCase(
 ): void {
   const { owner, kind } = recovery;
   sliceOf(turn.state, 'recovery').recoveries.delete(owner);
-  tellAskers(turn, recovery, problem?.message ?? 'its register was not read');
+  failReadRequests(turn, recovery, problem?.message ?? 'its register was not read');
   if (kind === 'forget') tellOperators(turn, recovery, problem, heir);
 }

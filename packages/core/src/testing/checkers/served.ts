@@ -74,7 +74,7 @@ function unopened(cluster: World): string | undefined {
   return undefined;
 }
 
-function reserveSomewhere(cluster: World, pool: string, asker: NodeState): string | undefined {
+function reserveSomewhere(cluster: World, pool: string, requester: NodeState): string | undefined {
   for (const { name, member, state } of cluster.nodes) {
     if (state === undefined || state.quarantined || cluster.liars.has(member)) continue;
     if (state.isLeaving) continue;
@@ -83,10 +83,10 @@ function reserveSomewhere(cluster: World, pool: string, asker: NodeState): strin
     const reserve = cluster.registers
       .of(member)
       .flatMap((estate) => ofUse(allowedFor('automatic', state, estate).holdings, pool, 'reserve'))
-      .filter(({ prefix }) => !isAllKept(state, pool, prefix) && !isFenced(asker, pool, prefix))
+      .filter(({ prefix }) => !isAllKept(state, pool, prefix) && !isFenced(requester, pool, prefix))
       .find(({ prefix }) => !cluster.isTainted(pool, prefix) && !hasStrays(state, prefix));
     if (reserve === undefined || hasNoQuorum(cluster, member)) continue;
-    if (!givesWhatIsThere(cluster, member, asker.member))
+    if (!givesWhatIsThere(cluster, member, requester.member))
       return `${name} has ${reserve.prefix} in reserve`;
   }
   return undefined;

@@ -171,17 +171,17 @@ export const replayRecord: FaultEvent = fault(
 
 /** A member sends a hundred requests for space in a row, and accepts the resulting grants normally. */
 export const greedy: FaultEvent = fault('greedy', (cluster, [pick, which]) => {
-  const asker = nodeAt(cluster, pick);
+  const requester = nodeAt(cluster, pick);
   const donor = nodeAt(cluster, which);
-  if (asker.member === donor.member) return undefined;
+  if (requester.member === donor.member) return undefined;
   for (const pool of cluster.poolNames) {
     for (let each = 0; each < 100; each += 1) {
-      const inCounter = asker.disk.register.estate.in[donor.member] ?? 0;
+      const inCounter = requester.disk.register.estate.in[donor.member] ?? 0;
       const message = { type: 'request' as const, pool, length: 0, needed: true, inCounter };
-      cluster.after(each, () => donor.take({ type: 'message', from: asker.member, message }));
+      cluster.after(each, () => donor.take({ type: 'message', from: requester.member, message }));
     }
   }
-  return `${asker.name} asks ${donor.name} a hundred times`;
+  return `${requester.name} asks ${donor.name} a hundred times`;
 });
 
 /** One member grants the same addresses to two others. */
