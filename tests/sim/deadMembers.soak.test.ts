@@ -24,20 +24,20 @@ function cutOff(cluster: Cluster, node: SimNode): void {
 }
 
 /** Starts containers on a node until a grant to it is in flight. Returns the donor. */
-function untilGiven(cluster: Cluster, taker: SimNode): SimNode {
-  const giver = (): SimNode | undefined =>
+function untilGiven(cluster: Cluster, recipient: SimNode): SimNode {
+  const donor = (): SimNode | undefined =>
     cluster.nodes.find(({ member }) =>
       cluster.registers
         .of(member)
-        .some(({ outbox }) => outbox.some(({ to }) => to === taker.member)),
+        .some(({ outbox }) => outbox.some(({ to }) => to === recipient.member)),
     );
-  for (let second = 0; second < 200 && giver() === undefined; second += 1) {
-    for (let pod = 0; pod < 10; pod += 1) taker.containers.add();
+  for (let second = 0; second < 200 && donor() === undefined; second += 1) {
+    for (let pod = 0; pod < 10; pod += 1) recipient.containers.add();
     const untilMs = cluster.nowMs + 1_000;
-    while (giver() === undefined && cluster.nowMs < untilMs)
+    while (donor() === undefined && cluster.nowMs < untilMs)
       cluster.runUntil(untilMs, cluster.steps + 1);
   }
-  return giver() as SimNode;
+  return donor() as SimNode;
 }
 
 /** Members whose ballots a guardian of this owner has promised, the owner aside. */
@@ -104,9 +104,9 @@ describe('a dead member', () => {
     let played = 0;
     for (let seed = 1; seed <= 12; seed += 1) {
       const cluster = clusterOf(seed, 8);
-      const taker = at(cluster, 2);
-      const donor = untilGiven(cluster, taker);
-      cutOff(cluster, taker);
+      const recipient = at(cluster, 2);
+      const donor = untilGiven(cluster, recipient);
+      cutOff(cluster, recipient);
       die(donor);
       cluster.links.mendAll();
       const isAsked = (): boolean => asksOthers(cluster, donor).length > 0;
@@ -114,7 +114,7 @@ describe('a dead member', () => {
       const [asking] = asksOthers(cluster, donor);
       // If both the donor and this node are the recipient's guardians, the recipient would lose its quorum.
       const mayGo = (node: SimNode): boolean =>
-        node !== taker && !(keeps(donor, taker) && keeps(node, taker));
+        node !== recipient && !(keeps(donor, recipient) && keeps(node, recipient));
       const guardian = cluster.nodes.find(
         (node) => node !== donor && node.member !== asking && keeps(node, donor) && mayGo(node),
       );
@@ -134,20 +134,20 @@ describe('a dead member', () => {
       // Two guardians may be among the dead, which only a register with six survives.
       const cluster = clusterOf(seed, 9);
       spread(cluster);
-      const taker = at(cluster, 2);
-      const donor = untilGiven(cluster, taker);
+      const recipient = at(cluster, 2);
+      const donor = untilGiven(cluster, recipient);
       cluster.runUntil(cluster.nowMs + 1_000, cluster.steps + 3 * seed);
-      die(taker);
+      die(recipient);
       die(donor);
       cluster.runUntil(cluster.nowMs + 10_000);
       const operator = cluster.nodes.find(({ isUp }) => isUp) as SimNode;
-      for (const dead of [donor, taker]) {
+      for (const dead of [donor, recipient]) {
         tellForget(operator, dead.member, true);
       }
       cluster.tried.add('forget');
       endWell(cluster);
       expectGone(donor);
-      expectGone(taker);
+      expectGone(recipient);
     }
   });
 

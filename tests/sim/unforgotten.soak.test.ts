@@ -49,30 +49,30 @@ interface Played {
 function play(seed: number): Played {
   const cluster = new Cluster(seed, 16, { checkers: allCheckers, tuning });
   cluster.runUntil(2 * minute);
-  const taker = cluster.nodes[15] as SimNode;
+  const recipient = cluster.nodes[15] as SimNode;
   for (const node of cluster.nodes.slice(1, 6)) {
     die(node);
     cluster.runUntil(cluster.nowMs + 2 * reclaimMs);
   }
   // Use up the recipient's reserve, which is large if it has reclaimed space from dead members.
-  for (let pod = 0; pod < 2_000 && giverTo(taker) === undefined; pod += 1) {
-    taker.containers.add();
+  for (let pod = 0; pod < 2_000 && giverTo(recipient) === undefined; pod += 1) {
+    recipient.containers.add();
     const untilMs = cluster.nowMs + 200;
-    while (giverTo(taker) === undefined && cluster.nowMs < untilMs)
+    while (giverTo(recipient) === undefined && cluster.nowMs < untilMs)
       cluster.runUntil(untilMs, cluster.steps + 1);
   }
-  const giver = giverTo(taker) as SimNode;
-  die(giver);
-  leave(taker);
-  const isSealed = (): boolean => cluster.registers.of(taker.member)[0]?.sealed === true;
+  const donor = giverTo(recipient) as SimNode;
+  die(donor);
+  leave(recipient);
+  const isSealed = (): boolean => cluster.registers.of(recipient.member)[0]?.sealed === true;
   runUntil(cluster, isSealed, 4 * minute);
-  expect(cluster.registers.of(giver.member)[0]?.outbox).toMatchObject([{ to: taker.member }]);
-  const [set] = cluster.registers.setsOf(giver.member);
+  expect(cluster.registers.of(donor.member)[0]?.outbox).toMatchObject([{ to: recipient.member }]);
+  const [set] = cluster.registers.setsOf(donor.member);
   const keepers = (set?.members ?? []).flatMap(({ member }) => cluster.nodesOf(member));
-  const leavers = [...new Set([taker, ...keepers])];
+  const leavers = [...new Set([recipient, ...keepers])];
   cluster.runUntil(cluster.nowMs + minute);
-  for (const node of keepers) if (node !== taker) leave(node);
-  return { cluster, giver, leavers };
+  for (const node of keepers) if (node !== recipient) leave(node);
+  return { cluster, giver: donor, leavers };
 }
 
 describe('a pending grant of a dead donor that was not forgotten', () => {

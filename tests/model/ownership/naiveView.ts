@@ -128,19 +128,19 @@ export class NaiveView {
     if (standings.includes(undefined)) return 'pending';
     if (this.breaksRule(record)) return 'void';
     if (standings.includes('pending')) return 'pending';
-    const giver = this.known.get(predecessors[0] as RecordId)?.body.owner as MemberId;
-    return record.writers.has(giver) ? 'active' : 'pending';
+    const donor = this.known.get(predecessors[0] as RecordId)?.body.owner as MemberId;
+    return record.writers.has(donor) ? 'active' : 'pending';
   }
 
   private breaksRule(record: Known): boolean {
     const { kind, pool, owner, version } = record.body;
     const bodies = record.body.predecessors.map((id) => (this.known.get(id) as Known).body);
-    const givers = new Set(bodies.map((body) => body.owner));
+    const donors = new Set(bodies.map((body) => body.owner));
     return (
-      givers.size !== 1 ||
+      donors.size !== 1 ||
       bodies.some((body) => body.pool !== pool) ||
       version !== Math.max(...bodies.map((body) => body.version)) + 1 ||
-      (kind === 'coalesce' && !givers.has(owner)) ||
+      (kind === 'coalesce' && !donors.has(owner)) ||
       [...addressesOf(record.prefix)].some((address) => !this.parent(record, address))
     );
   }

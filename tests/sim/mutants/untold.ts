@@ -10,32 +10,32 @@ interface Untold {
 
 /** Lets a node accept a grant, and drops its messages to the donor. Undefined if no member grants. */
 function acceptUntold(cluster: Cluster): Untold | undefined {
-  const taker = at(cluster, 2);
+  const recipient = at(cluster, 2);
   const given = () =>
     cluster.nodes
-      .filter((node) => node !== taker && node.index > 0)
+      .filter((node) => node !== recipient && node.index > 0)
       .find(({ member }) =>
         cluster.registers
           .of(member)
-          .some(({ outbox }) => outbox.some(({ to }) => to === taker.member)),
+          .some(({ outbox }) => outbox.some(({ to }) => to === recipient.member)),
       );
   let donor: SimNode | undefined;
   for (let pod = 0; pod < 600 && donor === undefined; pod += 1) {
-    taker.containers.add();
+    recipient.containers.add();
     for (let ms = 0; ms < 300 && donor === undefined; ms += 1) {
       wait(cluster, 1);
       donor = given();
     }
   }
   if (donor === undefined) return undefined;
-  cluster.links.cut(taker, donor);
+  cluster.links.cut(recipient, donor);
   const { member } = donor;
-  const before = cluster.registers.of(taker.member)[0]?.in[member] ?? 0;
+  const before = cluster.registers.of(recipient.member)[0]?.in[member] ?? 0;
   for (let ms = 0; ms < 5_000; ms += 1) {
     wait(cluster, 1);
-    if ((cluster.registers.of(taker.member)[0]?.in[member] ?? 0) > before) break;
+    if ((cluster.registers.of(recipient.member)[0]?.in[member] ?? 0) > before) break;
   }
-  return { taker, donor };
+  return { taker: recipient, donor };
 }
 
 /** A recipient accepts a grant, and dies together with the donor. Only one of their heirs gets the space. */

@@ -96,12 +96,12 @@ export function compareText(a: string, b: string): number {
 }
 
 /**
- * Returns the records whose addresses came, directly or indirectly, from a member in `givers`. Omits records that have
+ * Returns the records whose addresses came, directly or indirectly, from a member in `donors`. Omits records that have
  * passed on all their addresses. `records` must be the active records, predecessors first.
  */
 export function contendersOf(
   records: readonly RecordState[],
-  givers: ReadonlySet<MemberId>,
+  donors: ReadonlySet<MemberId>,
   distrusted: ReadonlySet<MemberId>,
 ): readonly Contender[] {
   const given = new Map<RecordState, number>();
@@ -109,7 +109,7 @@ export function contendersOf(
   for (const record of records) {
     if (record.fallen) continue;
     const parents = claimsOf(record).map(({ parent }) => parent);
-    if (!parents.some((each) => given.has(each) || givers.has(each.owner.member))) continue;
+    if (!parents.some((each) => given.has(each) || donors.has(each.owner.member))) continue;
     const before = parents.map((each) => {
       return (given.get(each) ?? 0) + (distrusted.has(each.owner.member) ? 1 : 0);
     });

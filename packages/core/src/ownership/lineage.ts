@@ -38,14 +38,14 @@ function collectClaims(
 /** True if the record's owner, pool, version and prefix are consistent with its predecessors. Ignores signatures. */
 function keepsRules(record: RecordState): boolean {
   const { predecessors, owner, partition, kind } = record;
-  const giver = giverOf(record);
+  const donor = donorOf(record);
   let highest = 0;
   for (const each of predecessors) {
-    if (each.owner !== giver || each.partition !== partition) return false;
+    if (each.owner !== donor || each.partition !== partition) return false;
     highest = Math.max(highest, each.version);
   }
   if (record.version !== highest + 1) return false;
-  if ((kind === 'coalesce' || kind === 'pool') && owner !== giver) return false;
+  if ((kind === 'coalesce' || kind === 'pool') && owner !== donor) return false;
   const claims = claimsOf(record);
   return claims.length > 0 && claims.every(wasOwned);
 }
@@ -56,7 +56,7 @@ function wasOwned({ parent, region }: Claim): boolean {
 }
 
 /** Returns the previous owner of the record's addresses. It is never called for a root record, which has none. */
-function giverOf({ predecessors }: RecordState): Owner {
+function donorOf({ predecessors }: RecordState): Owner {
   return (predecessors[0] as RecordState).owner;
 }
 
@@ -70,7 +70,7 @@ export function needsCertificate(kind: RecordState['kind']): boolean {
  * register do not count.
  */
 function isAuthorised(record: RecordState): boolean {
-  return record.writers.includes(giverOf(record).member);
+  return record.writers.includes(donorOf(record).member);
 }
 
 /** A record's validity, given what is known about its predecessors. */

@@ -131,8 +131,8 @@ class View implements OwnershipView {
   }
 
   contenders(distrusted: ReadonlySet<MemberId>): readonly Contender[] {
-    const givers = new Set(this.disputes().map(({ signer }) => signer));
-    return contendersOf(inLineage(this.records.active()), givers, distrusted);
+    const donors = new Set(this.disputes().map(({ signer }) => signer));
+    return contendersOf(inLineage(this.records.active()), donors, distrusted);
   }
 
   compatible(records: readonly RecordId[]): readonly RecordId[] {

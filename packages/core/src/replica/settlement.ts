@@ -77,19 +77,19 @@ interface Ranked extends Contender {
 
 function ranked(replica: Replica, against: ReadonlySet<MemberId>): readonly Ranked[] {
   const { view, admissions } = replica;
-  const givers = new Set(view.disputes().map(({ signer }) => signer));
+  const donors = new Set(view.disputes().map(({ signer }) => signer));
   const revoked = [...view.pools].flatMap((pool) =>
     [...view.shares(pool).keys()].filter((member) => admissions.isRevoked(member)),
   );
   const taken = replica.taken();
   const rankOf = ({ record, owner, kind }: Contender): Ranked['rank'] => {
-    if (!isLiving(replica, owner) || givers.has(owner)) return 'nobody';
+    if (!isLiving(replica, owner) || donors.has(owner)) return 'nobody';
     if (against.has(owner)) return 'against';
     if (taken.has(record)) return 'taken';
     return needsCertificate(kind) ? 'certified' : 'nobody';
   };
   return view
-    .contenders(new Set([...givers, ...revoked]))
+    .contenders(new Set([...donors, ...revoked]))
     .map((each) => ({ ...each, rank: rankOf(each) }))
     .sort(
       (a, b) => ranks.indexOf(a.rank) - ranks.indexOf(b.rank) || a.byDistrusted - b.byDistrusted,

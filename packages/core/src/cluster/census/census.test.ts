@@ -230,26 +230,26 @@ describe('a force-forgotten member', () => {
   test('leaves no grant stuck in the outbox of a donor that was forgotten earlier', () => {
     const cluster = grown(6, 3);
     const [first] = cluster.nodes as [SimNode];
-    const [giver, taker] = cluster.nodes.slice(4) as [SimNode, SimNode];
-    cluster.links.cut(giver, taker);
-    const inCounter = taker.disk.register.estate.in[giver.member] ?? 0;
+    const [donor, recipient] = cluster.nodes.slice(4) as [SimNode, SimNode];
+    cluster.links.cut(donor, recipient);
+    const inCounter = recipient.disk.register.estate.in[donor.member] ?? 0;
     const message = { type: 'request', pool: 'default', length: 26, needed: true } as const;
-    giver.take({ type: 'message', from: taker.member, message: { ...message, inCounter } });
+    donor.take({ type: 'message', from: recipient.member, message: { ...message, inCounter } });
     cluster.runUntil(cluster.nowMs + 1_000);
-    expect(giver.disk.register.estate.outbox).toHaveLength(1);
-    lose(cluster, [giver]);
-    first.take({ type: 'forget', member: giver.member, now: true });
+    expect(donor.disk.register.estate.outbox).toHaveLength(1);
+    lose(cluster, [donor]);
+    first.take({ type: 'forget', member: donor.member, now: true });
     cluster.runUntil(cluster.nowMs + 30_000);
-    expect(first.replica?.registers.isGone(giver.member)).toBe(true);
-    const kept = taker.state?.register.proposing?.proposer.set.members ?? [];
+    expect(first.replica?.registers.isGone(donor.member)).toBe(true);
+    const kept = recipient.state?.register.proposing?.proposer.set.members ?? [];
     const guardians = cluster.nodes.filter(({ member }) => {
       return member !== first.member && kept.some((each) => each.member === member);
     });
-    const lost = [taker, ...guardians.slice(0, 2)];
+    const lost = [recipient, ...guardians.slice(0, 2)];
     lose(cluster, lost);
     expect(giveUp(first, lost)).toEqual(lost.map(() => done));
     cluster.runUntil(cluster.nowMs + 5 * minute);
-    const living = cluster.nodes.filter((node) => node !== giver && !lost.includes(node));
+    const living = cluster.nodes.filter((node) => node !== donor && !lost.includes(node));
     expect(problemsOf(cluster, living)).toEqual([]);
   });
 });

@@ -15,7 +15,7 @@ function grant(counter: number, record = granted(blocks[counter - 1] as Cidr, 'b
 }
 
 /** A member that has accepted the founder's first block. */
-function taker(): TestNode {
+function recipient(): TestNode {
   const node = running({ member: 'b' });
   node.hears('a', grant(1));
   expect(node.estate.in).toEqual({ a: 1 });
@@ -37,7 +37,7 @@ describe('case 1: a recipient ignores a grant if', () => {
     ['its record is of another kind', signed({ kind: 'reclaim' })],
     ['its signature is wrong', { ...signed({}), signature: new Uint8Array(64) }],
   ])('%s', (_why, record) => {
-    const node = taker();
+    const node = recipient();
     expect(node.hears('a', grant(2, record))).toEqual([]);
     expect(node.estate.in).toEqual({ a: 1 });
   });
@@ -45,7 +45,7 @@ describe('case 1: a recipient ignores a grant if', () => {
 
 describe('case 2: a grant whose counter was already accepted (k <= in)', () => {
   it('is acknowledged again, and nothing is written', () => {
-    expect(taker().hears('a', grant(1))).toEqual(['a: ack 1']);
+    expect(recipient().hears('a', grant(1))).toEqual(['a: ack 1']);
   });
 
   it('is published if the replicated set lacks its record', () => {
@@ -55,7 +55,7 @@ describe('case 2: a grant whose counter was already accepted (k <= in)', () => {
   });
 
   it('proves a rollback of the donor if its record is new and contradicts the set', () => {
-    const node = taker();
+    const node = recipient();
     node.learns(granted(blocks[1], 'c'));
     expect(node.hears('a', grant(1, granted(blocks[1], 'b')))).toEqual(['alarm rolled-back']);
   });
@@ -63,13 +63,13 @@ describe('case 2: a grant whose counter was already accepted (k <= in)', () => {
 
 describe('case 3: a grant that skips a counter (k > in + 1)', () => {
   it('is not accepted, and the recipient requests the missing grants', () => {
-    const node = taker();
+    const node = recipient();
     expect(node.hears('a', grant(3))).toEqual(['a: resend after 1']);
     expect(node.estate.in).toEqual({ a: 1 });
   });
 
   it('triggers at most one resend request per second', () => {
-    const node = taker();
+    const node = recipient();
     node.hears('a', grant(3));
     expect(node.hears('a', grant(3))).toEqual([]);
     node.clock.nowMs += 1_000;
@@ -79,7 +79,7 @@ describe('case 3: a grant that skips a counter (k > in + 1)', () => {
 
 describe('case 4: the next grant (k = in + 1)', () => {
   it('is stored, then acknowledged and published', () => {
-    const node = taker();
+    const node = recipient();
     node.meets('a');
     node.isDiskSlow = true;
     expect(node.hears('a', grant(2))).toEqual(['persist']);
@@ -89,7 +89,7 @@ describe('case 4: the next grant (k = in + 1)', () => {
   });
 
   it('is written once, even if it arrives again during the write', () => {
-    const node = taker();
+    const node = recipient();
     node.isDiskSlow = true;
     node.hears('a', grant(2));
     expect(node.hears('a', grant(2))).toEqual([]);
@@ -107,7 +107,7 @@ describe('case 4: the next grant (k = in + 1)', () => {
   });
 
   it('is not acknowledged when it could not be stored', () => {
-    const node = taker();
+    const node = recipient();
     node.isDiskSlow = true;
     node.hears('a', grant(2));
     expect(node.fail()).toEqual(['alarm storage']);
@@ -115,7 +115,7 @@ describe('case 4: the next grant (k = in + 1)', () => {
   });
 
   it('is accepted even if its donor has departed since sending it', () => {
-    const node = taker();
+    const node = recipient();
     node.learns(ended('a'));
     expect(node.hears('a', grant(2))).toContain('a: ack 2');
   });
@@ -139,7 +139,7 @@ describe('case 5: a recipient defers a grant', () => {
   });
 
   it('while it knows three members but has no guardians yet', () => {
-    const node = taker();
+    const node = recipient();
     node.learns(...announced('a', 'b', 'c'));
     expect(node.hears('a', grant(2))).toEqual([]);
     expect(node.learns(ended('c'))).toContain('a: ack 2');
@@ -148,7 +148,7 @@ describe('case 5: a recipient defers a grant', () => {
 
 describe('case 6: a recipient refuses a grant permanently, with an alarm, if', () => {
   it('the donor did not own the space', () => {
-    const node = taker();
+    const node = recipient();
     node.learns(granted('10.0.1.0/24', 'c'));
     const stolen = signRecord(fakeSigner('a'), granted('10.0.1.0/26', 'b').body);
     expect(node.hears('a', grant(2, stolen))).toEqual(['alarm dispute']);
@@ -156,7 +156,7 @@ describe('case 6: a recipient refuses a grant permanently, with an alarm, if', (
   });
 
   it('the record was accepted before', () => {
-    expect(taker().hears('a', grant(2, granted(blocks[0], 'b')))).toEqual(['alarm dispute']);
+    expect(recipient().hears('a', grant(2, granted(blocks[0], 'b')))).toEqual(['alarm dispute']);
   });
 });
 
@@ -178,7 +178,7 @@ it('a donor treats its grant as acknowledged when the recipient grants the same 
 });
 
 it('a recipient accepts a grant although another member has published a forgery with the same body', () => {
-  const node = taker();
+  const node = recipient();
   const { body } = granted(blocks[1], 'b');
   node.learns(signRecord(fakeSigner('c'), body));
   expect(node.replica.view.status(recordId(body))).toBe('pending');
@@ -194,20 +194,20 @@ it('a recipient refuses a replayed grant whose space was reclaimed, before the v
 });
 
 it('a recipient drops an invalid grant of a departed donor without an alarm', () => {
-  const node = taker();
+  const node = recipient();
   node.learns(ended('a'), granted(blocks[1], 'c'));
   expect(node.hears('a', grant(2))).toEqual([]);
   expect(node.estate.in).toEqual({ a: 1 });
 });
 
 it('a recipient accepts a grant while it is leaving', () => {
-  const node = taker();
+  const node = recipient();
   node.take({ type: 'leave' });
   expect(node.hears('a', grant(2))).toContain('a: ack 2');
 });
 
 it('a recipient with a wiped run directory accepts a grant, unless it ends a handover', () => {
-  const node = taker();
+  const node = recipient();
   node.take({ type: 'wiped', pool: 'default', prefix: '10.0.0.0/26', lost: 'notes' });
   const handover = { ...grant(2), promisedTo: { member: node.estate.member, id: 'vm' } };
   expect(node.hears('a', handover)).not.toContain('a: ack 2');

@@ -11,9 +11,9 @@ import type { Turn } from '../state/index.ts';
 import { createNode, sliceOf, stateOf } from '../state/index.ts';
 import { canEndGrant, endGrantToGone } from './endGrants.ts';
 
-const giver = 'giver';
+const donor = 'giver';
 const gone = 'gone';
-const authorities = [giver];
+const authorities = [donor];
 const genesis = { cluster: 't', nonce: '0'.repeat(32), pools: [], founders: [], authorities };
 const network = networkIdOf(genesis);
 
@@ -27,28 +27,28 @@ function entry(counter: number): OutboxEntry {
     predecessors: ['0'.repeat(64)],
     kind: 'grant',
   };
-  return { to: gone, counter, record: signRecord(fakeSigner(giver), body) };
+  return { to: gone, counter, record: signRecord(fakeSigner(donor), body) };
 }
 
 const entries = [entry(1), entry(2), entry(3)] as const;
-const estate: Estate = { ...firstEstate(giver, []), out: { [gone]: 3 }, outbox: [...entries] };
+const estate: Estate = { ...firstEstate(donor, []), out: { [gone]: 3 }, outbox: [...entries] };
 
 /** A donor whose set has these records, and that knows how many grants the departed member had accepted. */
 function turnWith(told: readonly OutboxEntry[], accepted: number): Turn {
   const verify = fakeVerify;
   const ledger = createLedger({ network, roots: [], verify, trust: genesis });
-  const replica = createPlainReplica({ network, member: giver, storeId: 's', verify, ledger });
+  const replica = createPlainReplica({ network, member: donor, storeId: 's', verify, ledger });
   const ids = told.map(({ record }) => recordId(record.body));
   vi.spyOn(replica.view, 'status').mockImplementation((id) =>
     ids.includes(id) ? 'active' : undefined,
   );
   const register = { ballot: seedBallot, estate };
-  const state = stateOf(createNode({ member: giver, genesis, register, store: 's' }));
+  const state = stateOf(createNode({ member: donor, genesis, register, store: 's' }));
   sliceOf(state, 'recovery').endedRegisters.set(gone, {
-    in: { [giver]: accepted },
+    in: { [donor]: accepted },
     certificate: Uint8Array.of(1),
   });
-  const env = { nowMs: 0, random: () => 0.5, signer: fakeSigner(giver), verify, replica };
+  const env = { nowMs: 0, random: () => 0.5, signer: fakeSigner(donor), verify, replica };
   return { state, env, effects: [], local: [], happens: hear };
 }
 
@@ -68,7 +68,7 @@ it('a donor takes back a grant that a departed member had not accepted', () => {
   const [intent] = turn.state.queue;
   expect(intent).toMatchObject({
     kind: 'publish',
-    entries: [{ body: { kind: 'take-back', owner: giver, prefix: '10.0.3.0/26', version: 3 } }],
+    entries: [{ body: { kind: 'take-back', owner: donor, prefix: '10.0.3.0/26', version: 3 } }],
   });
 });
 
@@ -124,7 +124,7 @@ describe('a guardian that has itself left', () => {
     const turn = turnWith([...entries], 2);
     sliceOf(turn.state, 'register').register.value = {
       ballot: seedBallot,
-      estate: { ...firstEstate(giver, []), sealed: true },
+      estate: { ...firstEstate(donor, []), sealed: true },
     };
     vi.spyOn(turn.env.replica.registers, 'isGone').mockReturnValue(true);
     return turn;
@@ -143,7 +143,7 @@ describe('a guardian that has itself left', () => {
     expect(endGrantToGone(own, sealed, entries[2], as)).toBe(undefined);
     expect(own.state.queue).toEqual([]);
     const turn = left();
-    sliceOf(turn.state, 'recovery').accepted.set(gone, { [giver]: 2 });
+    sliceOf(turn.state, 'recovery').accepted.set(gone, { [donor]: 2 });
     expect(canEndGrant(turn, sealed, entries[1])).toBe(true);
   });
 });

@@ -128,17 +128,17 @@ describe('a node that is not a guardian of a register', () => {
 
   it('collects its grant from a dead donor, whose outbox is then cleared', () => {
     const cluster = new TestCluster(eight, tuning);
-    const [[guardian = ''] = [], [taker = ''] = []] = around(cluster, 'a');
-    const inCounter = cluster.of(taker).estate.in.a ?? 0;
+    const [[guardian = ''] = [], [recipient = ''] = []] = around(cluster, 'a');
+    const inCounter = cluster.of(recipient).estate.in.a ?? 0;
     const request = { type: 'request', pool: pool.name, length: 26, needed: true } as const;
     const message: Message = { ...request, inCounter };
-    cluster.down(taker);
-    cluster.does('a', { type: 'message', from: taker, message });
+    cluster.down(recipient);
+    cluster.does('a', { type: 'message', from: recipient, message });
     expect(cluster.of('a').estate.outbox).toHaveLength(1);
     cluster.down('a');
-    cluster.up(taker);
+    cluster.up(recipient);
     cluster.pass(3 * minute);
-    expect(cluster.of(taker).estate.in.a).toBe(inCounter + 1);
+    expect(cluster.of(recipient).estate.in.a).toBe(inCounter + 1);
     expect(cluster.of(guardian).kept('a')?.outbox).toEqual([]);
   });
 });

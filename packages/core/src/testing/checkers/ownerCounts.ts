@@ -94,8 +94,8 @@ class OwnerCounts {
       const counter = after.in[from] ?? 0;
       const last = known.get(from) ?? 0;
       if (counter === last) continue;
-      for (const giver of node.cluster.registers.of(from)) {
-        for (const entry of giver.outbox) {
+      for (const donorEstate of node.cluster.registers.of(from)) {
+        for (const entry of donorEstate.outbox) {
           const [least, most] = counter > last ? [last, counter] : [counter, last];
           if (entry.to !== node.member || entry.counter <= least || entry.counter > most) continue;
           // Exempt the blocks of a Byzantine donor. A forged grant may have used this counter, and then the real one is

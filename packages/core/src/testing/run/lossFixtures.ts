@@ -61,8 +61,8 @@ export function problemsOf(
     const { holdings, outbox } = disk.register.estate;
     for (const holding of holdings) take(name, holding);
     for (const { to, counter, record } of outbox) {
-      const taker = living.find((node) => node.member === to)?.disk.register.estate;
-      if ((taker?.in[member] ?? 0) < counter) take(`${name} gives it`, record.body);
+      const recipientEstate = living.find((node) => node.member === to)?.disk.register.estate;
+      if ((recipientEstate?.in[member] ?? 0) < counter) take(`${name} gives it`, record.body);
     }
     for (const { prefix } of replica?.view.disputes() ?? []) problems.push(`dispute of ${prefix}`);
     for (const { prefix, owner } of poolNames.flatMap((pool) => [
