@@ -43,9 +43,9 @@ export function crowdWarnings(
   if (members === undefined) return [];
   return pools.flatMap((pool) => {
     const { blocks, size } = measure(pool);
-    const isScarce =
+    const mayStrand =
       size > 1 && blocks * size < plenty * members && blocks < coarseBlocks * members;
-    if (blocks === 0 || (blocks >= members && !isScarce)) return [];
+    if (blocks === 0 || (blocks >= members && !mayStrand)) return [];
     const has = `pool ${pool.name}: ${pool.prefix} has ${blocks} blocks of /${pool.blockLength} for ${members} hosts, so`;
     const why =
       blocks < members

@@ -41,7 +41,7 @@ import { acceptedFrom } from '../writes/index.ts';
 import { deferIfUnable } from './ability.ts';
 import { floorField } from './generations.ts';
 import { partnerOf } from './partners.ts';
-import { foundNothing, isLeftOut, noteScarce, oneAddress } from './scarce.ts';
+import { foundNothing, isLeftOut, markOutOfReserve, oneAddress } from './scarce.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
 
@@ -99,10 +99,10 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
   // Count an ADD as waiting only if no address is free, because one may have been released since its plugin asked for a
   // block.
   const isWaiting = state.wanted.has(pool.name) && freeCommitted(state, pool) === 0;
-  const isHungry =
+  const isStarved =
     needed && (isWaiting || isLeftOut(turn, pool, demand.pauseMs)) && foundNothing(demand);
-  if (isHungry) noteScarce(turn, pool.name);
-  const length = isHungry ? oneAddress : wantedLength(turn, pool);
+  if (isStarved) markOutOfReserve(turn, pool.name);
+  const length = isStarved ? oneAddress : wantedLength(turn, pool);
   const round: Round = {
     length,
     needed,

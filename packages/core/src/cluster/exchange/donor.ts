@@ -50,7 +50,7 @@ import { isContended, isIdleKept, judgeRequested, whyNotThis } from './certain.t
 import { ownStamp } from './generations.ts';
 import { onAck, resendSoon, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
-import { isHungry, isScarce, makeRoom, noteScarce } from './scarce.ts';
+import { isOutOfReserve, isStarvedRequest, makeRoom, markOutOfReserve } from './scarce.ts';
 import { isStalled } from './stalled.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
@@ -189,12 +189,12 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   if (!takeToken(turn, from, isWaiting ? waitingCost : 1))
     return refuse(grantRefusal('too-fast', 'rate-limit', {}));
   if (closes) {
-    noteScarce(turn, pool.name);
+    markOutOfReserve(turn, pool.name);
     return promise(turn, from, pool, block);
   }
   const grant = { kind: 'grant' as const, to: from, pool: pool.name, length };
   if (block !== undefined) return intend(turn, { ...grant, minLeft: 0, prefix: block });
-  if (isHungry(pool, message.length) && hintFor(turn, pool.name, from).left === 0)
+  if (isStarvedRequest(pool, message.length) && hintFor(turn, pool.name, from).left === 0)
     makeRoom(turn, pool.name, from);
   intend(turn, { ...grant, minLeft: keptBack(turn, pool, message) });
 }
@@ -240,8 +240,8 @@ export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boo
  * requester is starved. While the pool is out of reserve, it grants no reserve to any other requester.
  */
 function keptBack({ state, env }: Turn, pool: Pool, { length, needed }: Request): number {
-  if (isHungry(pool, length)) return 0;
-  if (isScarce(state, pool.name, env.nowMs)) return Number.MAX_SAFE_INTEGER;
+  if (isStarvedRequest(pool, length)) return 0;
+  if (isOutOfReserve(state, pool.name, env.nowMs)) return Number.MAX_SAFE_INTEGER;
   return needed ? 0 : watermarksOf(state, pool).reserveBlocks;
 }
 

@@ -32,7 +32,7 @@ export { fitted, hasRoomFor, validBindings } from './durable.ts';
 export { isPremature, lowerTooOld, ownStamp, refuseTooOld } from './generations.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
 export { dropPastPartners } from './partners.ts';
-export { graceMs, isScarce } from './scarce.ts';
+export { graceMs, isOutOfReserve } from './scarce.ts';
 export { isStalled } from './stalled.ts';
 export { blocksFor, bounded, onSurvey, stockOf } from './stock.ts';
 export { acknowledge, dropPassedOn, isTakeable, onGrant, retryWaiting } from './taker.ts';

@@ -11,7 +11,7 @@ function request(more: Partial<Request> = {}): Request {
   return { type: 'request', pool: name, length: blockLength, needed: true, inCounter: 0, ...more };
 }
 
-const hungry = request({ length: oneAddress });
+const starved = request({ length: oneAddress });
 const blocks = ['10.0.0.0/26', '10.0.0.64/26', '10.0.0.128/26'] as const;
 
 /** A donor with three open blocks and nothing in reserve. The first is in use; the last was empty before the other. */
@@ -37,26 +37,26 @@ describe('a donor without reserve', () => {
   it('closes its longest-empty block for a node that found no reserve anywhere, and grants it once it is withdrawn', () => {
     const node = donor();
     const closed = ['withdrawBlock 10.0.0.128/26', 'b: refusal no-reserve'];
-    expect(node.hears('b', hungry)).toEqual(closed);
+    expect(node.hears('b', starved)).toEqual(closed);
     node.does({ type: 'withdrawn', pool: pool.name, prefix: '10.0.0.128/26' });
     // The donor is short of addresses itself, but keeps the block for the requester.
     expect(node.holds).toContain('10.0.0.128/26 reserve');
     expect(node.hears('b', request())).toEqual(['b: refusal no-reserve']);
-    expect(node.hears('b', hungry).join()).toContain('b: grant 1 of 10.0.0.128/26');
+    expect(node.hears('b', starved).join()).toContain('b: grant 1 of 10.0.0.128/26');
   });
 
   it('closes only empty blocks, and none for an ordinary request', () => {
     const node = donor();
     expect(node.hears('b', request())).toEqual(['b: refusal no-reserve']);
     for (const block of ['10.0.0.128/26', '10.0.0.64/26']) {
-      expect(node.hears('b', hungry)).toContain(`withdrawBlock ${block}`);
+      expect(node.hears('b', starved)).toContain(`withdrawBlock ${block}`);
     }
-    expect(node.hears('b', hungry)).toEqual(['b: refusal no-reserve']);
+    expect(node.hears('b', starved)).toEqual(['b: refusal no-reserve']);
   });
 
   it('opens spare blocks again once no node has asked for an open block for a while', () => {
     const node = donor();
-    node.hears('b', hungry);
+    node.hears('b', starved);
     node.does({ type: 'withdrawn', pool: pool.name, prefix: '10.0.0.128/26' });
     node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix: '10.0.0.0/26', used: 60 }] });
     node.does({ type: 'withdrawn', pool: pool.name, prefix: '10.0.0.64/26' });

@@ -28,7 +28,7 @@ export const oneAddress = 128;
 export const graceMs = 30_000;
 
 /** True if the requested length signals that the requester has found no free space elsewhere. See `oneAddress`. */
-export function isHungry(pool: Pool, length: number): boolean {
+export function isStarvedRequest(pool: Pool, length: number): boolean {
   return length > pool.blockLength;
 }
 
@@ -52,12 +52,12 @@ export function isLeftOut({ state }: Turn, pool: Pool, pauseMs: number): boolean
  * True while the pool is out of reserve, which means that this node or a requester has recently found no reserve at any
  * donor. The state lasts for twice the longest pause between rounds of requests.
  */
-export function isScarce(state: NodeState, pool: string, nowMs: number): boolean {
+export function isOutOfReserve(state: NodeState, pool: string, nowMs: number): boolean {
   return nowMs < (state.scarceUntilMs.get(pool) ?? Number.NEGATIVE_INFINITY);
 }
 
 /** Marks the pool as out of reserve, because this node or a requester has found no reserve at any donor. */
-export function noteScarce({ state, env }: Turn, pool: string): void {
+export function markOutOfReserve({ state, env }: Turn, pool: string): void {
   const untilMs = env.nowMs + 2 * state.tuning.roundPauseMaxMs;
   sliceOf(state, 'exchange').scarceUntilMs.set(pool, untilMs);
 }
@@ -69,7 +69,7 @@ export function noteScarce({ state, env }: Turn, pool: string): void {
 export function makeRoom(turn: Turn, pool: string, member: MemberId): void {
   const { state, env } = turn;
   const { surveyedAtMs = Number.NEGATIVE_INFINITY } = state.partners.get(member) ?? {};
-  noteScarce(turn, pool);
+  markOutOfReserve(turn, pool);
   if (env.nowMs - surveyedAtMs >= 2 * state.tuning.roundPauseMaxMs)
     shutEmptiest(turn, pool, graceMs);
 }

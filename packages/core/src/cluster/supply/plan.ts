@@ -19,7 +19,7 @@ import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
 import type { Fence } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { freeCommitted, hasOpen } from '../blocks/index.ts';
-import { blocksFor, isScarce } from '../exchange/index.ts';
+import { blocksFor, isOutOfReserve } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import { fencedIn, idlePace, type State, watermarksOf } from '../state/index.ts';
 import { lacksOffline } from './offlineMarks.ts';
@@ -95,7 +95,7 @@ export function planSupply(supply: Supply): Plan {
 function needOf({ state, pool, nowMs }: Supply): Need {
   const free = freeCommitted(state, pool);
   const marks = watermarksOf(state, pool);
-  const mayStockUp = !isScarce(state, pool.name, nowMs) && !isDraining(state);
+  const mayStockUp = !isOutOfReserve(state, pool.name, nowMs) && !isDraining(state);
   const hasFewFree = free < marks.lowFree;
   const isNeeded = state.wanted.has(pool.name) || !hasOpen(state, pool);
   const isShort = isNeeded || (mayStockUp && hasFewFree);
@@ -150,7 +150,7 @@ function batchFrom(
  */
 function needsRefill(supply: Supply, need: Need, reserve: number, opened: number): boolean {
   const { state, pool, nowMs } = supply;
-  if (isScarce(state, pool.name, nowMs) || isDraining(state)) return false;
+  if (isOutOfReserve(state, pool.name, nowMs) || isDraining(state)) return false;
   if (reserve - opened < watermarksOf(state, pool).reserveBlocks) return true;
   if (reserve > 0) return false;
   if (opened === 0 && !hasOpen(state, pool)) return true;

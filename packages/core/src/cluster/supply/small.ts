@@ -8,7 +8,7 @@
 import type { Pool } from '../../pool/types.ts';
 import { countInZones } from '../../pool/zones.ts';
 import { capacityOf } from '../blocks/index.ts';
-import { isScarce } from '../exchange/index.ts';
+import { isOutOfReserve } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import { isOutsideZone, sliceOf, type Turn } from '../state/index.ts';
 
@@ -41,7 +41,7 @@ export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   if (isOutsideZone(state, pool.name) || isDraining(state)) return void onDemand.add(pool.name);
   const { round, answers = [] } = state.demands.get(pool.name) ?? {};
   const wasRefused = round === undefined && [...answers.values()].some(({ isDry }) => isDry);
-  if (capacityOf(pool).blocks === 0 || isScarce(state, pool.name, env.nowMs))
+  if (capacityOf(pool).blocks === 0 || isOutOfReserve(state, pool.name, env.nowMs))
     onDemand.add(pool.name);
   else if (!state.small.has(pool.name)) onDemand.delete(pool.name);
   else if (wasRefused || hasOpened(state, pool)) onDemand.add(pool.name);

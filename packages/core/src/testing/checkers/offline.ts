@@ -151,8 +151,8 @@ function lackOf(node: Machine): string | undefined {
     const wanted = isOutside(node, pool) || state.pools.get(pool)?.durable ? 0 : configured;
     const what = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;
     if (count > wanted) return what;
-    const isScarce = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));
-    if (count === wanted || isScarce || state.fences?.get(pool)?.fenced.length) continue;
+    const isOutOfReserve = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));
+    if (count === wanted || isOutOfReserve || state.fences?.get(pool)?.fenced.length) continue;
     const reserve = ofUse(holdings, pool, 'reserve');
     if (reserve.some(({ prefix }) => !cluster.isTainted(pool, prefix)))
       return hasNoQuorum(cluster, member) ? undefined : what;
