@@ -143,7 +143,7 @@ const answers: Record<Answer<Estate>['type'], fc.Arbitrary<Answer<Estate>>> = {
   seeded: fc.record({ type: fc.constant('seeded'), ...from }),
   frozen: fc.record({ type: fc.constant('frozen'), ...from, proof }),
 };
-const errands: Record<Errand['want'], fc.Arbitrary<Errand>> = {
+const forwardedRequests: Record<Errand['want'], fc.Arbitrary<Errand>> = {
   read: fc.record({ want: fc.constant('read'), accepted: counter }),
   forget: fc.record(
     {
@@ -174,8 +174,8 @@ const results: Record<ErrandResult['outcome'], fc.Arbitrary<ErrandResult>> = {
 export const messages: readonly (readonly [string, fc.Arbitrary<Message>])[] = [
   ...Object.entries(asks).map(([type, each]) => [`request ${type}`, asked(each)] as const),
   ...Object.entries(answers).map(([type, each]) => [`answer ${type}`, answered(each)] as const),
-  ...Object.entries(errands).map(
-    ([want, each]) => [`forwarded request ${want}`, errandOf(each)] as const,
+  ...Object.entries(forwardedRequests).map(
+    ([want, each]) => [`forwarded request ${want}`, forwardedMessage(each)] as const,
   ),
   ...Object.entries(results).map(
     ([name, each]) => [`result ${name} of a forwarded request`, doneOf(each)] as const,
@@ -191,7 +191,7 @@ function answered(each: fc.Arbitrary<Answer<Estate>>): fc.Arbitrary<Message> {
   return each.map((answer) => ({ type: 'registerAnswer', answer }));
 }
 
-function errandOf(each: fc.Arbitrary<Errand>): fc.Arbitrary<Message> {
+function forwardedMessage(each: fc.Arbitrary<Errand>): fc.Arbitrary<Message> {
   return fc.record({ type: fc.constant('errand'), owner: member, errand: each });
 }
 

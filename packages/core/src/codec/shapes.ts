@@ -95,7 +95,7 @@ const censusOf = {
 };
 const piece = { pool, prefix };
 
-const errand: z.ZodType<Errand> = z.discriminatedUnion('want', [
+const forwardedRequest: z.ZodType<Errand> = z.discriminatedUnion('want', [
   z.strictObject({ want: z.literal('read'), accepted: counter }),
   z.strictObject({
     want: z.literal('forget'),
@@ -284,7 +284,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('cooldowns'),
     blocks: z.array(z.strictObject({ pool, prefix, leftMs: counter })).max(maxCooldowns),
   }),
-  z.strictObject({ type: z.literal('errand'), owner: member, errand }),
+  z.strictObject({ type: z.literal('errand'), owner: member, errand: forwardedRequest }),
   z.strictObject({ type: z.literal('errandDone'), owner: member, result }),
   z.strictObject({
     type: z.literal('census'),

@@ -55,7 +55,7 @@ export function startRecovery(
   if (set === undefined || owner === state.member || isGivenUp(state, owner)) return false;
   const needsHeir =
     kind === 'forget' && options.anyway !== true && isOtherHeirWanted(turn, owner, set);
-  if (!isKeptHere(state, set) || needsHeir) return startErrand(turn, owner, kind, options);
+  if (!isKeptHere(state, set) || needsHeir) return forwardToGuardian(turn, owner, kind, options);
   own.recoveries.set(owner, {
     owner,
     kind,
@@ -110,7 +110,7 @@ export function isKeptHere({ member, store }: NodeState, set: GuardianSet): bool
  * Asks a guardian of the owner's register to run a recovery case for this node. Returns false for the kinds that
  * guardians only start themselves: reclaiming the reserve (`reclaim`), and finishing the owner's grants (`settle`).
  */
-function startErrand(
+function forwardToGuardian(
   turn: Turn,
   owner: MemberId,
   kind: RecoveryKind,

@@ -12,7 +12,7 @@ import { type DecidedCell, isDecided, silentHeartbeats } from '../../register/in
 import type { ErrandResult, Message } from '../contract/index.ts';
 import { rulesOf } from '../guarding/index.ts';
 import { isInReach } from '../members/index.ts';
-import { type ErrandCase, estateOf, send, sliceOf, type Turn } from '../state/index.ts';
+import { estateOf, type ForwardedRequest, send, sliceOf, type Turn } from '../state/index.ts';
 import { guardiansKnown, isKeptHere, longestPauseMs, startRecovery } from './cases.ts';
 import type { ForgetRefusal } from './forgetProblems.ts';
 import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
@@ -25,29 +25,29 @@ import { tellForgotten } from './serving.ts';
 const maxFailures = 5;
 
 /** Sends the forwarded requests that are due. */
-export function errandsDue(turn: Turn): void {
+export function sendForwardedRequests(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
-  for (const errand of [...sliceOf(state, 'recovery').errands.values()]) {
-    if (env.nowMs >= errand.nextAtMs) ask(turn, errand);
+  for (const request of [...sliceOf(state, 'recovery').errands.values()]) {
+    if (env.nowMs >= request.nextAtMs) ask(turn, request);
   }
 }
 
-function ask(turn: Turn, errand: ErrandCase): void {
+function ask(turn: Turn, request: ForwardedRequest): void {
   const { state, env } = turn;
-  const { owner, kind, now, order, releaseDurable, tried } = errand;
-  const to = guardianFor(turn, errand);
-  errand.nextAtMs = env.nowMs + state.tuning.registerMaxMs * (0.75 + env.random() / 2);
+  const { owner, kind, now, order, releaseDurable, tried } = request;
+  const to = guardianFor(turn, request);
+  request.nextAtMs = env.nowMs + state.tuning.registerMaxMs * (0.75 + env.random() / 2);
   if (to === undefined) {
     tried.clear();
-    errand.failures += 1;
-    if (kind === 'forget' && doesItself(turn, errand)) return;
-    if (errand.failures > maxFailures)
-      close(turn, errand, { message: errand.problem ?? nobody(turn, owner) });
+    request.failures += 1;
+    if (kind === 'forget' && doesItself(turn, request)) return;
+    if (request.failures > maxFailures)
+      close(turn, request, { message: request.problem ?? nobody(turn, owner) });
     return;
   }
-  if (errand.asked !== to) errand.askedAtMs = env.nowMs;
-  errand.asked = to;
+  if (request.asked !== to) request.askedAtMs = env.nowMs;
+  request.asked = to;
   const accepted = estateOf(state).in[owner] ?? 0;
   send(turn, to, {
     type: 'errand',
@@ -59,7 +59,7 @@ function ask(turn: Turn, errand: ErrandCase): void {
             now,
             ...(order === undefined ? {} : { order }),
             ...(releaseDurable ? { releaseDurable } : {}),
-            ...(errand.failures === 0 ? {} : { anyway: true }),
+            ...(request.failures === 0 ? {} : { anyway: true }),
           }
         : { want: 'read', accepted },
   });
@@ -69,7 +69,7 @@ function ask(turn: Turn, errand: ErrandCase): void {
  * Runs the `forget` locally if this node is a guardian and no other guardian could be the heir. This node accepts the
  * space later, once it is able to.
  */
-function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ErrandCase): boolean {
+function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ForwardedRequest): boolean {
   const set = guardiansKnown(turn, owner);
   if (set === undefined || !isKeptHere(turn.state, set)) return false;
   if (!startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway: true }))
@@ -80,9 +80,9 @@ function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ErrandCas
 }
 
 /** The guardian to ask: the current one until its time is up, then a random one that has not been tried. */
-function guardianFor(turn: Turn, errand: ErrandCase): MemberId | undefined {
+function guardianFor(turn: Turn, request: ForwardedRequest): MemberId | undefined {
   const { state, env } = turn;
-  const { asked, askedAtMs, kind, tried, owner } = errand;
+  const { asked, askedAtMs, kind, tried, owner } = request;
   const { heartbeatMs, registerMaxMs } = state.tuning;
   // Allow extra time for a `forget`, in which the asked guardian may wait three heartbeats for unresponsive ones.
   const needsMs = kind === 'forget' ? (silentHeartbeats + 1) * heartbeatMs : 0;
@@ -105,27 +105,27 @@ function nobody(turn: Turn, owner: MemberId): string {
 }
 
 /** Handles a guardian's answer to a forwarded request. */
-export function onErrandDone(
+export function onForwardedResult(
   turn: Turn,
   from: MemberId,
   { owner, result }: Extract<Message, { type: 'errandDone' }>,
 ): void {
-  const errand = sliceOf(turn.state, 'recovery').errands.get(owner);
-  if (errand === undefined || errand.asked !== from) return;
+  const request = sliceOf(turn.state, 'recovery').errands.get(owner);
+  if (request === undefined || request.asked !== from) return;
   switch (result.outcome) {
     case 'failed':
-      errand.problem = result.message;
-      errand.tried.add(from);
-      errand.nextAtMs = turn.env.nowMs + turn.state.tuning.registerMs;
+      request.problem = result.message;
+      request.tried.add(from);
+      request.nextAtMs = turn.env.nowMs + turn.state.tuning.registerMs;
       return;
     case 'refused':
-      return errand.kind === 'forget' ? close(turn, errand, result) : undefined;
+      return request.kind === 'forget' ? close(turn, request, result) : undefined;
     case 'forgotten':
-      if (errand.kind === 'forget') close(turn, errand, undefined, result.heir);
+      if (request.kind === 'forget') close(turn, request, undefined, result.heir);
       return;
     case 'read': {
       const read = believed(turn, owner, result);
-      if (read !== undefined && errand.kind !== 'forget') goOn(turn, errand, read);
+      if (read !== undefined && request.kind !== 'forget') goOn(turn, request, read);
     }
   }
 }
@@ -151,26 +151,26 @@ function believed(
  * Accepts the transfers to this node from the register's outbox, and asks the guardian again as long as any remain
  * there.
  */
-function goOn(turn: Turn, errand: ErrandCase, read: Read): void {
+function goOn(turn: Turn, request: ForwardedRequest, read: Read): void {
   const { env } = turn;
   if (read.decided.cell.value.sealed) noteEnd(turn, read);
   noteAccepted(turn, read);
-  const step = errand.kind === 'collect' ? fetchOurs(turn, read) : undefined;
-  if (step === undefined) return close(turn, errand, undefined);
-  errand.failures = 0;
-  errand.askedAtMs = env.nowMs;
-  errand.pauseMs = Math.min(errand.pauseMs * 2, longestPauseMs(turn));
+  const step = request.kind === 'collect' ? fetchOurs(turn, read) : undefined;
+  if (step === undefined) return close(turn, request, undefined);
+  request.failures = 0;
+  request.askedAtMs = env.nowMs;
+  request.pauseMs = Math.min(request.pauseMs * 2, longestPauseMs(turn));
   // The next request asks the guardian to remove the accepted grants from the outbox. Back off if the register is
   // unchanged, because the guardian may be unable to write, for example while the owner is in quarantine.
   const { digest } = read.decided;
-  const isNews = step.kind !== 'wait' && errand.seen !== digest;
-  errand.seen = digest;
-  errand.nextAtMs = env.nowMs + (isNews ? 0 : errand.pauseMs);
+  const isNews = step.kind !== 'wait' && request.seen !== digest;
+  request.seen = digest;
+  request.nextAtMs = env.nowMs + (isNews ? 0 : request.pauseMs);
 }
 
 function close(
   turn: Turn,
-  { owner, kind }: ErrandCase,
+  { owner, kind }: ForwardedRequest,
   problem: ForgetRefusal | undefined,
   heir?: MemberId,
 ): void {

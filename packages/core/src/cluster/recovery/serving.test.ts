@@ -10,7 +10,7 @@ import { ended, founder, granted, network, pool } from '../reducer/testEntries.t
 import { running, type TestNode } from '../reducer/testNode.ts';
 import type { RecoveryCase, Turn } from '../state/index.ts';
 import { startRecovery } from './cases.ts';
-import { failReadRequests, onErrand, serve, tellOperators } from './serving.ts';
+import { failReadRequests, onForwardedRequest, serve, tellOperators } from './serving.ts';
 import { owner, told } from './testCase.ts';
 
 const read: Errand = { want: 'read', accepted: 0 };
@@ -31,8 +31,8 @@ function answersIn(effects: readonly Effect[]): readonly string[] {
 }
 
 /** The immediate replies to this forwarded request of `d`. */
-function asked(turn: Turn, of: MemberId, errand: Errand): readonly string[] {
-  onErrand(turn, 'd', { type: 'errand', owner: of, errand });
+function asked(turn: Turn, of: MemberId, forwarded: Errand): readonly string[] {
+  onForwardedRequest(turn, 'd', { type: 'errand', owner: of, errand: forwarded });
   return answersIn(turn.effects);
 }
 

@@ -23,7 +23,7 @@ import {
 import { certified, type Read } from './ours.ts';
 
 /** Handles a forwarded request about a register that this node guards. */
-export function onErrand(
+export function onForwardedRequest(
   turn: Turn,
   from: MemberId,
   { owner, errand }: Extract<Message, { type: 'errand' }>,

@@ -48,9 +48,9 @@ import { heard, onAnnounce, onMembership } from '../members/index.ts';
 import { onFindVm, onKeptRefused, onNames, onVmFound } from '../names/index.ts';
 import {
   onCollect,
-  onErrand,
-  onErrandDone,
   onForget,
+  onForwardedRequest,
+  onForwardedResult,
   onHandOut,
   onRecoveryAnswer,
 } from '../recovery/index.ts';
@@ -260,9 +260,9 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'collect':
       return onCollect(turn, message.owner);
     case 'errand':
-      return onErrand(turn, from, message);
+      return onForwardedRequest(turn, from, message);
     case 'errandDone':
-      return onErrandDone(turn, from, message);
+      return onForwardedResult(turn, from, message);
     case 'holdDown':
       return onHoldDown(turn, from, message);
     case 'stillHeard':

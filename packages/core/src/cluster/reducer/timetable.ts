@@ -25,9 +25,9 @@ import { namesWakeMs } from '../names/index.ts';
 import { peersChanged } from '../peering/index.ts';
 import {
   dropRetired,
-  errandsDue,
   leavingGrantsDue,
   recoveriesDue,
+  sendForwardedRequests,
   watchKept,
 } from '../recovery/index.ts';
 import {
@@ -78,7 +78,7 @@ export function registersDue(turn: Turn): void {
   }
   leavingGrantsDue(turn);
   recoveriesDue(turn);
-  errandsDue(turn);
+  sendForwardedRequests(turn);
   restsDue(turn);
 }
 

@@ -64,7 +64,7 @@ export interface RecoveryCase {
 }
 
 /** A request about a register that this node has forwarded to one of its guardians. */
-export interface ErrandCase {
+export interface ForwardedRequest {
   readonly owner: MemberId;
   readonly kind: 'collect' | 'lookUp' | 'forget';
   now: boolean;

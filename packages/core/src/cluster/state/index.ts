@@ -9,7 +9,7 @@ export type {
   AddressRequest,
   Census,
   Counting,
-  ErrandCase,
+  ForwardedRequest,
   Proposing,
   RecoveryCase,
   RecoveryKind,

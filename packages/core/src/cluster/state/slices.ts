@@ -20,7 +20,7 @@ import type {
   AddressRequest,
   Censuses,
   EndedRegister,
-  ErrandCase,
+  ForwardedRequest,
   HandOut,
   RecoveryCase,
 } from './cases.ts';
@@ -329,7 +329,7 @@ export interface PublicSlices {
     /** The open recovery cases on other members' registers, by owner. */
     readonly recoveries: Map<MemberId, RecoveryCase>;
     /** The requests that this node has forwarded to other members' guardians, by owner. */
-    readonly errands: Map<MemberId, ErrandCase>;
+    readonly errands: Map<MemberId, ForwardedRequest>;
     nextRecovery: number;
     /** The final state of the departed members' registers that this node has had to read. */
     readonly endedRegisters: Map<MemberId, EndedRegister>;
