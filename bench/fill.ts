@@ -14,7 +14,7 @@ export function openRun(base: string, allocated: number, room: number): RunDirec
   const pool = { name: 'default', prefix: '10.244.0.0/16', blockLength: 26, blocks };
   // The bursts reuse addresses sooner than a cooldown would end.
   const run = makeRunDirectory([pool], { base, restMs: 0 });
-  const wish = {
+  const request = {
     pool: {
       ...bookPool({ name: 'default', prefix: pool.prefix, blockLength: 26, subnet: 'pool' }),
       restMs: 0,
@@ -32,7 +32,7 @@ export function openRun(base: string, allocated: number, room: number): RunDirec
         wallMs: () => Date.now(),
         waitForSpace: () => false,
       },
-      [wish],
+      [request],
     );
     if (!attached.ok) throw new Error(attached.error.message);
   }

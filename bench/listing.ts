@@ -32,8 +32,8 @@ async function start({ place, address }: TestNode): Promise<void> {
 async function fill({ place }: AgentProcess, count: number): Promise<void> {
   const allocator = must(openAllocator({ runDir: place.runDir, network: 'pods' }));
   for (let at = 0; at < count; at += 1) {
-    const wish = { attachment: `${at}`.padStart(64, 'c'), pod: `default/${place.name}-${at}` };
-    must(await allocator.allocate({ ...wish, pools: ['default'], waitMs: 120_000 }));
+    const request = { attachment: `${at}`.padStart(64, 'c'), pod: `default/${place.name}-${at}` };
+    must(await allocator.allocate({ ...request, pools: ['default'], waitMs: 120_000 }));
   }
   const logged = () => readFileSync(place.logFile, 'utf8').split('"code":"allocated"').length - 1;
   await until('each allocation is logged once', async () => logged() === count, 120_000);

@@ -47,7 +47,7 @@ for (const directory of [work, join(dist, 'bin'), join(dist, 'lib')])
   mkdirSync(directory, { recursive: true });
 
 const stamp = join(dist, '.stamps', 'plugin');
-let isWished = true;
+let builtAsRequested = true;
 const words = [process.execPath, String(onNode), describeTools(), buildMetadata()];
 await whenChanged(
   {
@@ -59,7 +59,7 @@ await whenChanged(
 );
 if (process.argv.includes('--arm64')) await step('building the plugin for arm64', makeArm64);
 // What was missing may be there the next time.
-if (!isWished) rmSync(stamp, { force: true });
+if (!builtAsRequested) rmSync(stamp, { force: true });
 
 function placeOf(name) {
   return join(dist, 'bin', name);
@@ -75,7 +75,7 @@ async function makeEither() {
     say(`  no static executable: ${error.message}`);
     say('  the plugin runs on Node instead: it works, but an ADD takes 40 ms instead of 2 ms');
     await makeScripts();
-    isWished = false;
+    builtAsRequested = false;
   }
 }
 

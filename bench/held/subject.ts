@@ -89,7 +89,7 @@ export async function prepare(
 async function fill(runDir: string, namespaces: readonly string[]): Promise<void> {
   const place = runPlace(runDir, readBootId());
   if (place === undefined) throw new Error('this machine has no boot id');
-  const wishes = [{ pool: { ...bookPool(pool), restMs: 0 }, excluded: [] }];
+  const requests = [{ pool: { ...bookPool(pool), restMs: 0 }, excluded: [] }];
   let adds = 0;
   const newAdd = (): string => (adds++).toString(16).padStart(32, '0');
   const context = { files: nodeFiles, place, newAdd, wallMs: Date.now, waitForSpace: () => false };
@@ -101,7 +101,7 @@ async function fill(runDir: string, namespaces: readonly string[]): Promise<void
       ifname: `e${at}`,
     };
     for (let tries = 1; ; tries += 1) {
-      const added = attach({ ...context, attachment, netns, pod: `default/web-${at}` }, wishes);
+      const added = attach({ ...context, attachment, netns, pod: `default/web-${at}` }, requests);
       if (added.ok) break;
       if (tries === 3_000) throw new Error(added.error.message);
       askForBlock(nodeFiles, place, pool.name);

@@ -31,7 +31,7 @@ export interface Node {
 }
 
 /** What a node is made of. */
-interface NodeWish {
+interface NodeOptions {
   readonly name: string;
   /** The multiaddr to listen on. */
   readonly listen: string;
@@ -46,7 +46,7 @@ interface NodeWish {
 export interface Cluster {
   readonly nodes: readonly Node[];
   /** The first node makes the cluster, each further one joins by a token of the first. */
-  addNode(wish: NodeWish): Promise<Node>;
+  addNode(options: NodeOptions): Promise<Node>;
   restart(node: Node): Promise<void>;
 }
 
@@ -57,12 +57,12 @@ export function createCluster(base: string, pools: readonly string[], cleanup: C
     startAgent(hedgerow, node.place, [...node.reach, ...node.options]);
   return {
     nodes,
-    async addNode(wish) {
-      const made = describeNode(base, wish);
+    async addNode(options) {
+      const made = describeNode(base, options);
       const first = nodes[0];
       if (first === undefined) {
-        const wishes = pools.flatMap((pool) => ['--pool', pool]);
-        await command(made, ['init', ...wishes, '--state', made.place.stateDir, ...made.reach]);
+        const poolArgs = pools.flatMap((pool) => ['--pool', pool]);
+        await command(made, ['init', ...poolArgs, '--state', made.place.stateDir, ...made.reach]);
       } else {
         const asked = ['token', 'create', '--run', first.place.runDir];
         const token = (await command(first, asked)).trim();
@@ -70,7 +70,7 @@ export function createCluster(base: string, pools: readonly string[], cleanup: C
       }
       const node: Node = { ...made, agent: start(made) };
       nodes.push(node);
-      cleanup.add(`agent ${wish.name}`, () => node.agent.kill());
+      cleanup.add(`agent ${options.name}`, () => node.agent.kill());
       await node.agent.untilReady();
       return node;
     },
@@ -82,18 +82,18 @@ export function createCluster(base: string, pools: readonly string[], cleanup: C
   };
 }
 
-function describeNode(base: string, wish: NodeWish): Omit<Node, 'agent'> {
-  const directory = join(base, wish.name);
+function describeNode(base: string, options: NodeOptions): Omit<Node, 'agent'> {
+  const directory = join(base, options.name);
   mkdirSync(directory);
   const place: AgentPlace = {
-    name: wish.name,
+    name: options.name,
     stateDir: join(directory, 'state'),
     runDir: join(directory, 'run'),
     logFile: join(directory, 'log'),
-    ...(wish.prefix === undefined ? {} : { prefix: wish.prefix }),
+    ...(options.prefix === undefined ? {} : { prefix: options.prefix }),
   };
-  const reach = ['--listen', wish.listen, '--advertise', wish.advertise ?? wish.listen];
-  return { place, reach, options: wish.options ?? [] };
+  const reach = ['--listen', options.listen, '--advertise', options.advertise ?? options.listen];
+  return { place, reach, options: options.options ?? [] };
 }
 
 /** Runs a `hedgerow` command where the node lives. */

@@ -20,13 +20,13 @@ async function main(args: readonly string[]): Promise<number> {
     process.stdout.write(`${usage}\n`);
     return 0;
   }
-  const wish = wishOf(args);
-  if (typeof wish === 'string') {
-    process.stderr.write(`${wish}\n${usage}\n`);
+  const options = parseOptions(args);
+  if (typeof options === 'string') {
+    process.stderr.write(`${options}\n${usage}\n`);
     return 2;
   }
   try {
-    await makePackages(wish);
+    await makePackages(options);
     return 0;
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
@@ -35,7 +35,7 @@ async function main(args: readonly string[]): Promise<number> {
   }
 }
 
-function wishOf(args: readonly string[]): Parameters<typeof makePackages>[0] | string {
+function parseOptions(args: readonly string[]): Parameters<typeof makePackages>[0] | string {
   const many = { type: 'string', multiple: true } as const;
   try {
     const { values } = parseArgs({

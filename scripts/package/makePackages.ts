@@ -30,7 +30,7 @@ export type Kind = (typeof kinds)[number];
 type NativeKind = Exclude<Kind, 'libraries'>;
 
 /** What to make. */
-export interface Wish {
+export interface PackageOptions {
   readonly only: readonly Kind[];
   readonly targets: readonly Target[];
   /** 0 (none, for tests) to 9. */
@@ -40,21 +40,21 @@ export interface Wish {
 }
 
 /** Builds on what `npm run build` left, and gives the paths of the packages. Throws a Failure that says why not. */
-export async function makePackages(wish: Wish): Promise<readonly string[]> {
-  const out = wish.out ?? join(dist, 'packages');
+export async function makePackages(options: PackageOptions): Promise<readonly string[]> {
+  const out = options.out ?? join(dist, 'packages');
   mkdirSync(out, { recursive: true });
   const made: string[] = [];
-  const only = wish.only.filter((kind) => kind !== 'libraries');
-  for (const target of only.length === 0 ? [] : wish.targets) {
+  const only = options.only.filter((kind) => kind !== 'libraries');
+  for (const target of only.length === 0 ? [] : options.targets) {
     if (target.arch !== process.arch) await buildForeignPlugin(target);
     const work = join(out, `.${target.arch}.${process.pid}`);
     try {
-      made.push(...(await makeFor(target, work, out, only, wish.compression)));
+      made.push(...(await makeFor(target, work, out, only, options.compression)));
     } finally {
       rmSync(work, { recursive: true, force: true });
     }
   }
-  if (wish.only.includes('libraries'))
+  if (options.only.includes('libraries'))
     made.push(...(await step('packing the libraries', () => packLibraries(out))));
   for (const path of made) say(`  ${path} (${Math.ceil(statSync(path).size / 1e6)} MB)`);
   writeSums(out);

@@ -36,11 +36,11 @@ export async function createCri(
   };
   return {
     async start(name, handler = '') {
-      const wish: readonly Field[] = [
+      const request: readonly Field[] = [
         [1, podConfig(name)],
         [2, handler],
       ];
-      const answer = await client.call('RuntimeService/RunPodSandbox', ...wish);
+      const answer = await client.call('RuntimeService/RunPodSandbox', ...request);
       ids.set(name, firstString(answer));
     },
     exec: (name, command) => exec(idOf(name), command),

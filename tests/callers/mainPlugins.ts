@@ -10,7 +10,7 @@ export interface MainPlugin extends Caller {
   call(
     name: string,
     verb: CniCall['verb'],
-    wish?: Readonly<Record<string, unknown>>,
+    overrides?: Readonly<Record<string, unknown>>,
   ): Promise<CniAnswer>;
 }
 
@@ -19,11 +19,11 @@ export function createMainPlugin(
   { host }: Pick<Setting, 'host'>,
   config: Readonly<Record<string, unknown>>,
 ): MainPlugin {
-  const call: MainPlugin['call'] = (name, verb, wish = {}) =>
+  const call: MainPlugin['call'] = (name, verb, overrides = {}) =>
     callCni({
       plugin: `${pluginDir}/${String(config['type'])}`,
       verb,
-      config: { ...config, ...wish },
+      config: { ...config, ...overrides },
       containerId: name,
       netns: `/run/netns/${name}`,
       path: pluginDir,

@@ -30,7 +30,7 @@ export const typed: Json = {
 /** Returns netavark's request for a container: its name, its user's options and its ports. */
 export function connect(
   name: string,
-  wish: Json = { interface_name: 'eth0' },
+  options: Json = { interface_name: 'eth0' },
   ports: readonly Json[] | null = null,
 ): Json {
   return {
@@ -38,7 +38,7 @@ export function connect(
     container_name: name,
     port_mappings: ports,
     network: { ...typed, dns_enabled: false, ipam_options: { driver: 'none' }, subnets: null },
-    network_options: wish,
+    network_options: options,
   };
 }
 

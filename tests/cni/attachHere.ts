@@ -13,7 +13,7 @@ export function attachHere(
   pools: readonly PublishedPool[],
   containerId: string,
 ): readonly Address[] {
-  const wishes = pools.map(({ name, prefix, blockLength }) => ({
+  const requests = pools.map(({ name, prefix, blockLength }) => ({
     pool: { ...bookPool({ name, prefix, blockLength, subnet: 'pool' }), restMs: 0 },
     excluded: [],
   }));
@@ -27,7 +27,7 @@ export function attachHere(
       wallMs: () => Date.now(),
       waitForSpace: () => false,
     },
-    wishes,
+    requests,
   );
   if (!attached.ok) throw new Error(attached.error.message);
   return attached.value.map(({ address }) => address);

@@ -108,14 +108,14 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
   }
   if (secret === undefined) return say(404, { message: `${url} not found` });
   if (verb === 'get') return say(200, secret);
-  const wish: Secret = JSON.parse(text);
+  const submitted: Secret = JSON.parse(text);
   const { resourceVersion } = secret.metadata;
-  if (wish.metadata.resourceVersion !== resourceVersion)
+  if (submitted.metadata.resourceVersion !== resourceVersion)
     return say(409, { message: `secret ${name} has been modified` });
   const isHeld = name === 'hedgerow-join' && existsSync(join(folder, 'hold'));
   const when = isHeld ? read('hold') : '';
-  const next = { ...wish.metadata, resourceVersion: `${Number(resourceVersion) + 1}` };
-  if (when !== 'before') secrets.set(name, { ...wish, metadata: next });
+  const next = { ...submitted.metadata, resourceVersion: `${Number(resourceVersion) + 1}` };
+  if (when !== 'before') secrets.set(name, { ...submitted, metadata: next });
   keep();
   if (isHeld) return renameSync(join(folder, 'hold'), join(folder, 'held'));
   return say(200, secrets.get(name));

@@ -66,11 +66,11 @@ export function createLease(manifest: Manifest | undefined, path: string) {
   return {
     get: seen,
     /** Undefined for a conflict. */
-    put(wish: Manifest & { readonly metadata: { readonly resourceVersion?: string } }) {
-      if (wish.metadata.resourceVersion !== `${version}`) return undefined;
+    put(submitted: Manifest & { readonly metadata: { readonly resourceVersion?: string } }) {
+      if (submitted.metadata.resourceVersion !== `${version}`) return undefined;
       version += 1;
-      lease = wish;
-      writeFileSync(path, JSON.stringify(wish));
+      lease = submitted;
+      writeFileSync(path, JSON.stringify(submitted));
       return seen();
     },
   };

@@ -37,8 +37,8 @@ async function fetchClient(version: string, folder: string): Promise<void> {
   mkdirSync(dirname(folder), { recursive: true });
   const aside = mkdtempSync(`${folder}.`);
   const options = { timeoutMs: 300_000 };
-  const wish = ['pack', '--silent', `@kubernetes/client-node@${version}`];
-  const { stdout } = await mustRun('npm', [...wish, '--pack-destination', aside], options);
+  const packArgs = ['pack', '--silent', `@kubernetes/client-node@${version}`];
+  const { stdout } = await mustRun('npm', [...packArgs, '--pack-destination', aside], options);
   await mustRun('tar', ['-xzf', join(aside, stdout.trim()), '-C', aside], options);
   moveIntoCache(aside, folder);
 }

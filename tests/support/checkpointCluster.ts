@@ -116,8 +116,8 @@ export class CheckpointCluster {
       .sort((a, b) => a.length - b.length);
     const address = largest && addressAt(largest, sizeNumber(largest) - 21);
     if (address === undefined) return;
-    const wish = { pool: 'default', attachment: `pod-${at}`, waitMs: 1000 };
-    await agent.allocate({ ...wish, requested: [formatAddress(address)] });
+    const request = { pool: 'default', attachment: `pod-${at}`, waitMs: 1000 };
+    await agent.allocate({ ...request, requested: [formatAddress(address)] });
   }
 
   /** Adds entries until the founder has this many more checkpoints, then waits until all agree. */

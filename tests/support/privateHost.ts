@@ -35,7 +35,7 @@ export interface PrivateHost {
 }
 
 /** What a host may have beside directories of its own. */
-export interface HostWish {
+export interface PrivateHostOptions {
   /** The network that it is on. Default: one of its own, with loopback only. */
   readonly on?: Namespace;
   /** Its host name. Default: that of this machine. */
@@ -149,7 +149,7 @@ const SBIN = '/usr/local/sbin:/usr/sbin:/sbin';
 export async function createPrivateHost(
   cleanup: Cleanup,
   runDir: string,
-  { on, name = '', root }: HostWish = {},
+  { on, name = '', root }: PrivateHostOptions = {},
 ): Promise<PrivateHost> {
   const scratch = mkdtempSync(join(tmpdir(), 'hedgerow-host-'));
   // Never recursive: were the host still there, this would fail and remove nothing.

@@ -43,7 +43,7 @@ export function createHome(cleanup: Cleanup): string {
 }
 
 /** What an ADD, DEL or CHECK may say beside its container. */
-export interface CniWish {
+export interface CniOptions {
   readonly pool?: string;
   readonly waitMs?: number;
   readonly prevResult?: unknown;
@@ -66,7 +66,7 @@ export interface TestNode {
   init(...words: readonly string[]): Promise<string>;
   join(token: string): Promise<void>;
   start(...args: readonly string[]): AgentProcess;
-  cni(verb: 'ADD' | 'DEL' | 'CHECK', container: string, wish?: CniWish): Promise<CniAnswer>;
+  cni(verb: 'ADD' | 'DEL' | 'CHECK', container: string, options?: CniOptions): Promise<CniAnswer>;
 }
 
 /**
@@ -122,8 +122,8 @@ export async function createNode(
       cleanup.add(`agent ${name}`, () => agent.kill());
       return agent;
     },
-    cni(verb, containerId, wish = {}) {
-      const config = networkOf(runDir, { waitMs: patienceMs, ...wish });
+    cni(verb, containerId, options = {}) {
+      const config = networkOf(runDir, { waitMs: patienceMs, ...options });
       return callCni({ plugin: hedgerowIpam, verb, containerId, config });
     },
   };
@@ -132,7 +132,7 @@ export async function createNode(
 /** A network configuration as runtimes hand it to an IPAM plugin. */
 export function networkOf(
   runDir: string,
-  { pool = 'default', waitMs, prevResult }: CniWish = {},
+  { pool = 'default', waitMs, prevResult }: CniOptions = {},
 ): Readonly<Record<string, unknown>> {
   const wait = waitMs === undefined ? {} : { waitMs };
   const ipam = { type: 'hedgerow-ipam', pools: [pool], runDir, ...wait };

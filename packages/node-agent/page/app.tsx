@@ -84,15 +84,15 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
 /** The shown view and pool, the selection, and the ways to change them. */
 function useNavigation({ pools, durablePools }: Snapshot) {
   const [view, setView] = useState<View>('hosts');
-  const [wish, setWish] = useState('');
+  const [requestedPool, setRequestedPool] = useState('');
   const [choice, onChoose] = useState<Choice>({});
   const [flight, setFlight] = useState<Prefix>();
   const names = Object.keys({ ...pools, ...durablePools });
-  const pool = names.includes(wish) ? wish : (names[0] ?? '');
+  const pool = names.includes(requestedPool) ? requestedPool : (names[0] ?? '');
 
   function show(nextView: View, nextPool: string, place?: Prefix): void {
     setView(nextView);
-    setWish(nextPool);
+    setRequestedPool(nextPool);
     onChoose(place === undefined ? {} : { place });
     setFlight(place && { ...place });
   }

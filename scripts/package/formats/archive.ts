@@ -9,7 +9,7 @@ import { createGzip } from 'node:zlib';
 import { Failure } from '../../setup/progress.mjs';
 
 /** What an archive is made of, and how. */
-export interface ArchiveWish {
+export interface ArchiveOptions {
   /** `name` in `folder` becomes the archive's top; `.`: all that is in it. */
   readonly folder: string;
   readonly name: string;
@@ -28,7 +28,7 @@ export interface Sums {
 /** Writes the archive. */
 export async function writeArchive(
   file: string,
-  { folder, name, date, compression }: ArchiveWish,
+  { folder, name, date, compression }: ArchiveOptions,
 ): Promise<Sums> {
   const owner = ['--owner=0', '--group=0', '--numeric-owner'];
   const order = ['--sort=name', `--mtime=@${date}`, '--format=gnu'];

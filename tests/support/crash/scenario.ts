@@ -41,8 +41,8 @@ export async function startNode({ role, options, token }: CrashNode): Promise<Ag
 export async function fill(agent: Agent, pods: number): Promise<readonly string[]> {
   const taken: string[] = [];
   for (let pod = 0; pod < pods; pod++) {
-    const wish = { pool: 'default', attachment: `pod-${pod}`, waitMs: 600_000 };
-    taken.push(must(await agent.allocate(wish)).address);
+    const request = { pool: 'default', attachment: `pod-${pod}`, waitMs: 600_000 };
+    taken.push(must(await agent.allocate(request)).address);
   }
   if (new Set(taken).size !== pods) throw new Error(`an address was given twice: ${taken}`);
   return taken;

@@ -87,11 +87,11 @@ function call(
 }
 
 const network = { name: 'pods', driver: 'hedgerow', internal: false };
-function connection(more: object = {}, wish: object = {}, ports: readonly object[] = []) {
+function connection(more: object = {}, request: object = {}, ports: readonly object[] = []) {
   return {
     ...{ container_id: 'c1', container_name: 'web', port_mappings: ports },
     network: { ...network, ...more },
-    network_options: { interface_name: 'eth1', ...wish },
+    network_options: { interface_name: 'eth1', ...request },
   };
 }
 

@@ -5,8 +5,8 @@ import { drive } from './driver.ts';
 import type { DriverPort } from './port.ts';
 
 const network = { name: 'n', driver: 'hedgerow', options: {}, internal: false };
-const wish = { interface_name: 'eth0', static_ips: ['192.0.2.2'] };
-const said = { container_id: 'c', container_name: 'c', network, network_options: wish };
+const networkOptions = { interface_name: 'eth0', static_ips: ['192.0.2.2'] };
+const said = { container_id: 'c', container_name: 'c', network, network_options: networkOptions };
 const given = {
   interfaces: [{ name: 'eth0', mac: '02:00:00:00:00:01', sandbox: '/n' }],
   ips: [{ address: '192.0.2.2/24', gateway: '192.0.2.1' }],

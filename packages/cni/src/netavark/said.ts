@@ -47,14 +47,14 @@ export function readNetwork(value: unknown): Result<Network> {
 /** Parses the input of `setup` or `teardown`. Refuses malformed input with the code `said`. */
 export function readConnection(value: unknown): Result<Connection> {
   const said = isObject(value) ? value : {};
-  const wish = isObject(said.network_options) ? said.network_options : {};
+  const options = isObject(said.network_options) ? said.network_options : {};
   const network = readNetwork(said.network);
   if (!network.ok) return network;
   const containerId = textIn(said, 'container_id');
-  const interfaceName = textIn(wish, 'interface_name');
+  const interfaceName = textIn(options, 'interface_name');
   if (containerId === '' || interfaceName === '')
     return strange('a container with the name of its interface');
-  const { static_ips: addresses, aliases } = wish;
+  const { static_ips: addresses, aliases } = options;
   return ok({
     network: network.value,
     containerId,
@@ -62,7 +62,7 @@ export function readConnection(value: unknown): Result<Connection> {
     aliases: Array.isArray(aliases) ? aliases.map(String) : [],
     interfaceName,
     addresses: Array.isArray(addresses) ? addresses.map(String) : [],
-    mac: textIn(wish, 'static_mac'),
+    mac: textIn(options, 'static_mac'),
     ports: objectsIn(said, 'port_mappings'),
   });
 }

@@ -68,7 +68,7 @@ function announce(
 type Chains = readonly (readonly PoolWish[])[];
 
 /** The pool requests of an ADD, and the network's pools that serve other zones. */
-interface Wishes {
+interface PoolRequests {
   readonly chains: Chains;
   readonly skipped: readonly OpenPool[];
 }
@@ -91,9 +91,11 @@ export const add: Verb = (request) => {
   const ipam = withRangePools(request, entered.value, written.value);
   if (!ipam.ok) return orHeld(port, place, attachment.value, ipam);
   const choice = choosePools(port, config, ipam.value.pools);
-  const wishes = choice.ok ? makeWishes(request, entered.value, choice.value, ipam.value) : choice;
-  if (!wishes.ok) return orHeld(port, place, attachment.value, wishes);
-  const { chains, skipped } = wishes.value;
+  const requests = choice.ok
+    ? buildPoolRequests(request, entered.value, choice.value, ipam.value)
+    : choice;
+  if (!requests.ok) return orHeld(port, place, attachment.value, requests);
+  const { chains, skipped } = requests.value;
   // Track the latest version of each pool, because an authority may change pools while the ADD waits for a block.
   const now = new Map(chains.flat().map(({ pool }) => [pool.name, pool]));
   const waiting: Waiting = { port, place, agent, mayExtend: ipam.value.isDefaultWait === true };
@@ -123,7 +125,7 @@ export const add: Verb = (request) => {
   noteAdd(request, place, held.ok);
   if (!held.ok) return refused(waiting, held.error, chains);
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
-  const given = withPools(held.value, now, wishes.value, ipam.value);
+  const given = withPools(held.value, now, requests.value, ipam.value);
   announce(port, context, agent, given);
   return ok(addAnswer(version, given, ipam.value));
 };
@@ -132,7 +134,7 @@ export const add: Verb = (request) => {
 function withPools(
   held: readonly HeldAddress[],
   pools: ReadonlyMap<string, OpenPool>,
-  { chains, skipped }: Wishes,
+  { chains, skipped }: PoolRequests,
   ipam: IpamConfig,
 ): readonly Given[] {
   return held.flatMap((one, at) => {
@@ -141,7 +143,9 @@ function withPools(
     // result then has the gateway of the address's own pool instead.
     const others = skipped.filter(({ prefix }) => prefix.family === one.address.family);
     const hasOthers = ipam.fallbackPools !== undefined || others.length > 0;
-    const chain = hasOthers ? chains[at]?.map((wish) => wish.pool).concat(others) : undefined;
+    const chain = hasOthers
+      ? chains[at]?.map((poolRequest) => poolRequest.pool).concat(others)
+      : undefined;
     return pool === undefined ? [] : [{ held: one, pool, chain }];
   });
 }
@@ -161,18 +165,20 @@ function refused(
   error: AttachRefusal,
   chains: Chains,
 ): CniResult<never> {
-  const wish = chains.flat().find(({ pool, requested }) => pool.name === error.pool && !requested);
-  const shortage = wish && patience?.shortageOf(place, wish);
+  const poolRequest = chains
+    .flat()
+    .find(({ pool, requested }) => pool.name === error.pool && !requested);
+  const shortage = poolRequest && patience?.shortageOf(place, poolRequest);
   return refusalOf(port, place, error, chains, shortage);
 }
 
 /** Validates the configuration against the pools, and builds a request for each chosen pool and its fallbacks. */
-function makeWishes(
+function buildPoolRequests(
   { port, config }: Request,
   { place, agent }: Entered,
   choice: PoolChoice,
   ipam: IpamConfig,
-): CniResult<Wishes> {
+): CniResult<PoolRequests> {
   const names = withFallbackNames(choice.pools, ipam);
   const way = names.flatMap((name) => wayToBlocks(place, name));
   const plain = inCni(checkPlain(port, way));
@@ -196,13 +202,14 @@ function makeWishes(
     return badField('ipam.subnets', 'inside the pools');
   const router = checkRouter(port, place, served, ipam);
   if (!router.ok) return router;
-  const wishes = wishesOf(served, { ...ipam, requested }, [
+  const requests = requestsForPools(served, { ...ipam, requested }, [
     ...bridgeAddresses(config, served, ipam),
     ...outsideBridgeBlock({ port, config }, served),
   ]);
-  if (!wishes.ok) return wishes;
-  const wishFor = (pool: OpenPool): PoolWish[] => wishes.value.filter((wish) => wish.pool === pool);
-  return ok({ chains: chains.map((chain) => chain.flatMap(wishFor)), skipped });
+  if (!requests.ok) return requests;
+  const requestsFor = (pool: OpenPool): PoolWish[] =>
+    requests.value.filter((poolRequest) => poolRequest.pool === pool);
+  return ok({ chains: chains.map((chain) => chain.flatMap(requestsFor)), skipped });
 }
 
 function withFallbacks(chain: readonly PoolWish[]): PoolWish {
@@ -210,7 +217,7 @@ function withFallbacks(chain: readonly PoolWish[]): PoolWish {
   return chain.length === 1 ? first : { ...first, fallbacks: chain.slice(1) };
 }
 
-function wishesOf(
+function requestsForPools(
   pools: readonly OpenPool[],
   ipam: IpamConfig,
   bridges: readonly Prefix[],

@@ -2,7 +2,7 @@
 import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
 import { publishBlock, publishPool } from '@hedgerow/core/claims';
-import { wishId } from '@hedgerow/core/internal/noSpace';
+import { exclusionsHash } from '@hedgerow/core/internal/noSpace';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, type TestNode } from '../testPort.ts';
@@ -96,7 +96,9 @@ test.each([
   const node = createTestNode();
   publishPool(node.files, node.place, must(parsePoolSpec(`first=10.9.0.0/24${sticky}`)), 0);
   node.onSleep = () => {
-    const full = { shortage: { kind: 'full', checkedMs: node.clock.passedMs, wish: wishId([]) } };
+    const full = {
+      shortage: { kind: 'full', checkedMs: node.clock.passedMs, wish: exclusionsHash([]) },
+    };
     node.writeAgent({ pools: { first: full, lan: full } });
   };
   const ipam = { pools: ['first'], fallbackPools: { first: ['lan'] }, waitMs: 5_000 };

@@ -1,12 +1,12 @@
-import { wishId } from '@hedgerow/core/internal/noSpace';
+import { exclusionsHash } from '@hedgerow/core/internal/noSpace';
 import { expect, test } from 'vitest';
 import { createTestNode, type TestNode } from '../testPort.ts';
 import { add, config } from './testVerbs.ts';
 
 /** A node without a block, whose agent reports this as soon as the plugin waits. */
-function reporting(kind: string, ageMs = 0, wish = wishId([])): TestNode {
+function reporting(kind: string, ageMs = 0, request = exclusionsHash([])): TestNode {
   const node = createTestNode();
-  const shortage = { kind, checkedMs: node.clock.passedMs - ageMs, wish };
+  const shortage = { kind, checkedMs: node.clock.passedMs - ageMs, wish: request };
   node.onSleep = () => node.writeAgent({ pools: { default: { reason: kind, shortage } } });
   return node;
 }

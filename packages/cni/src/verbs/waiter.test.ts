@@ -8,7 +8,7 @@ import { createTestNode } from '../testPort.ts';
 import { type Waiting, waiter } from './waiter.ts';
 
 const pool = { name: 'default', prefix: prefixOf('10.244.0.0/16'), blockLength: 30 };
-const wish = { pool, excluded: [] } as unknown as PoolWish;
+const request = { pool, excluded: [] } as unknown as PoolWish;
 const none = { resting: 0, leftMs: 0 };
 
 function stage(hasTickets: boolean) {
@@ -44,13 +44,13 @@ test.each([
   for (let at = 0; at < others; at++) files.writeText(`${ticketsPath(place)}/default@1-${at}`, '');
   const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
   const wait = waiter({ ...waiting, agent, mayExtend }, 5_000);
-  while (wait(wish, none));
+  while (wait(request, none));
   expect(sleeps).toEqual(all);
 });
 
 test.each([
-  ['any address extends its wait', wish, 30_000],
-  ['a fixed address does not extend its wait', { ...wish, requested: pool.prefix }, 5_000],
+  ['any address extends its wait', request, 30_000],
+  ['a fixed address does not extend its wait', { ...request, requested: pool.prefix }, 5_000],
 ])('while blocks open for others, the last ADD of a burst for %s', (_, wanted, totalMs) => {
   const { files, place, sleeps, waiting } = stage(true);
   const wait = waiter({ ...waiting, mayExtend: true }, 5_000);
@@ -63,7 +63,7 @@ test.each([
 test('without a running agent, a waiting ADD polls once a second, and finally leaves the wait queue', () => {
   const { sleeps, waiting, tickets } = stage(true);
   const wait = waiter(waiting, 2_500);
-  while (wait(wish, none)) expect(tickets()).toEqual(['default@1000000-ab']);
+  while (wait(request, none)) expect(tickets()).toEqual(['default@1000000-ab']);
   waiting.patience?.requester.end();
   expect([sleeps, tickets()]).toEqual([[1_000, 1_000, 500], []]);
 });
@@ -71,25 +71,25 @@ test('without a running agent, a waiting ADD polls once a second, and finally le
 test('a waiting ADD recreates its expired queue ticket, and keeps its place in the queue', () => {
   const { files, place, waiting, tickets } = stage(true);
   const wait = waiter(waiting, 5_000);
-  wait(wish, none);
+  wait(request, none);
   files.unlink(`${ticketsPath(place)}/default@1000000-ab`);
-  wait(wish, none);
+  wait(request, none);
   expect(tickets()).toEqual(['default@1000000-ab']);
 });
 
 test('an ADD polls at short intervals if the agent is too old to have a wait queue', () => {
   const { sleeps, waiting } = stage(false);
   const wait = waiter(waiting, 1_000);
-  while (wait(wish, none));
+  while (wait(request, none));
   expect([sleeps[0], Math.max(...sleeps)]).toEqual([2, 50]);
 });
 
 test('an ADD that was suspended past its deadline searches for an address once more', () => {
   const { clock, waiting } = stage(true);
   const wait = waiter(waiting, 5_000);
-  wait(wish, none);
+  wait(request, none);
   clock.passedMs += 10_000;
-  expect([wait(wish, none), wait(wish, none)]).toEqual([true, false]);
+  expect([wait(request, none), wait(request, none)]).toEqual([true, false]);
 });
 
 test.each([
@@ -101,7 +101,7 @@ test.each([
     const { files, place, sleeps, waiting } = stage(true);
     const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
     const wait = waiter({ ...waiting, agent, mayExtend }, 5_000);
-    while (wait({ ...wish, requested: pool.prefix, isMoving: true }, none));
+    while (wait({ ...request, requested: pool.prefix, isMoving: true }, none));
     expect(sleeps).toEqual(Array(seconds).fill(1_000));
   },
 );

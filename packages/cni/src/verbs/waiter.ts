@@ -45,24 +45,24 @@ export interface Waiting {
 export function waiter(
   waiting: Waiting,
   waitMs: number,
-): (wish: PoolWish, shortage: Shortage) => boolean {
+): (request: PoolWish, shortage: Shortage) => boolean {
   const { port, place, agent } = waiting;
   let pauseMs = firstPauseMs;
   let mayExtend = waiting.mayExtend;
   let isServed: boolean | undefined;
-  return (wish, shortage) => {
+  return (request, shortage) => {
     waiting.patience ??= new Patience(port, () => port.nowMs(), new BlockRequester(port), waitMs);
     const { patience } = waiting;
-    const pause = patience.pause(place, agent, wish, shortage);
+    const pause = patience.pause(place, agent, request, shortage);
     if (!pause) return false;
     const { ticket, dueInMs, leftMs } = pause;
     isServed ??= agent?.wakesWaiters === true && isRunning(port, agent);
-    const sleepMs = isServed && !wish.requested ? longestSleepMs : dueInMs;
+    const sleepMs = isServed && !request.requested ? longestSleepMs : dueInMs;
     if (leftMs > 0) (ticket ?? port).sleepMs(Math.min(ticket ? sleepMs : pauseMs, leftMs));
     pauseMs = Math.min(longestPauseMs, pauseMs * 1.25);
     if (patience.woke() >= waitMs && mayExtend) {
       mayExtend = false;
-      if (isBurst(waiting, wish, waitMs)) patience.waitMs = burstWaitMs;
+      if (isBurst(waiting, request, waitMs)) patience.waitMs = burstWaitMs;
     }
     return true;
   };

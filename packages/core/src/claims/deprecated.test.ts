@@ -29,8 +29,8 @@ function createNode() {
       return false;
     },
   });
-  const add = (id: string, wish: Partial<claims.PoolWish> = {}) =>
-    claims.attach(context(id), [{ pool, excluded: [], ...wish }]);
+  const add = (id: string, request: Partial<claims.PoolWish> = {}) =>
+    claims.attach(context(id), [{ pool, excluded: [], ...request }]);
   return { files, place, textAt, open, pool, waits, context, add };
 }
 

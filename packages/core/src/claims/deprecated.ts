@@ -102,16 +102,16 @@ export function attach(context: ClaimAttachContext, wishes: readonly PoolWish[])
 /** Implements both overloads. Only the current form of the context has `newAdd`. */
 export function attach(
   context: allocation.AttachContext | ClaimAttachContext,
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
 ): Attached {
-  if ('newAdd' in context) return attachPreferring(context, wishes);
+  if ('newAdd' in context) return attachPreferring(context, requests);
   const current: allocation.AttachContext = {
     takesResting: false,
     ...context,
     newAdd: () => context.newClaim().slice(-maxAddDigits),
     waitForSpace: ({ pool }, shortage) => context.waitForSpace(pool.name, shortage),
   };
-  const attached = attachPreferring(current, wishes);
+  const attached = attachPreferring(current, requests);
   if (attached.ok || attached.error.code !== 'held') return attached;
   return refuse('other-held', attached.error.message);
 }
@@ -119,13 +119,13 @@ export function attach(
 /** Requests each preferred address without waiting for it, and tries again without a preference that is refused. */
 function attachPreferring(
   context: allocation.AttachContext,
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
 ): Attached {
-  const wish = wishes.find(hasPreference);
-  if (wish?.preferred === undefined) return allocation.attach(context, wishes);
-  const { preferred, ...plain } = wish;
+  const request = requests.find(hasPreference);
+  if (request?.preferred === undefined) return allocation.attach(context, requests);
+  const { preferred, ...plain } = request;
   const replacedBy = (other: PoolWish): readonly PoolWish[] =>
-    wishes.map((each) => (each === wish ? other : each));
+    requests.map((each) => (each === request ? other : each));
   const waitForSpace = (waiting: PoolWish, shortage: Shortage): boolean =>
     waiting.requested !== preferred && context.waitForSpace(waiting, shortage);
   const attached = attachPreferring(
@@ -133,7 +133,7 @@ function attachPreferring(
     replacedBy({ ...plain, requested: preferred }),
   );
   if (attached.ok) return attached;
-  const isUnavailable = attached.error.pool === wish.pool.name || attached.error.code === 'held';
+  const isUnavailable = attached.error.pool === request.pool.name || attached.error.code === 'held';
   return isUnavailable ? attachPreferring(context, replacedBy(plain)) : attached;
 }
 

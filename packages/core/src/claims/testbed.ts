@@ -102,15 +102,15 @@ export function createTestbed(options: TestbedOptions): Testbed {
     publishPool(files, place, pool, restMs);
     for (const block of blocks) publishBlock(files, place, pool.name, prefixOf(block));
   }
-  const wishesOf = ({ requested = [], excluded = [], pools: names }: AddOptions) =>
+  const requestsOf = ({ requested = [], excluded = [], pools: names }: AddOptions) =>
     pools
       .filter(({ pool }) => names?.includes(pool.name) ?? true)
       .map(({ pool }, at) => {
         const { stickyMs } = pool;
         const sticky = stickyMs === undefined ? {} : { stickyMs };
-        const wish = { pool: { ...bookPool(pool), restMs, ...sticky }, excluded };
+        const request = { pool: { ...bookPool(pool), restMs, ...sticky }, excluded };
         const address = requested[at];
-        return address === undefined ? wish : { ...wish, requested: address };
+        return address === undefined ? request : { ...request, requested: address };
       });
   return {
     files,
@@ -127,7 +127,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
         netns: add.netns ?? '/run/netns/test',
         newAdd: () => (adds++).toString(16).padStart(16, '0'),
         wallMs: () => nowMs,
-        waitForSpace: (wish) => add.wait?.(wish.pool.name) ?? false,
+        waitForSpace: (request) => add.wait?.(request.pool.name) ?? false,
         repeat: add.repeat ?? 'refuse',
         ...{ guest: add.guest, previousName: add.previousName, onlyBlocks: add.onlyBlocks },
         isVm: add.isVm ?? false,
@@ -135,7 +135,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
         ...(add.pod === undefined ? {} : { pod: add.pod }),
         ...(add.stickyName === undefined ? {} : { stickyName: add.stickyName }),
       };
-      return attach(context, wishesOf(add));
+      return attach(context, requestsOf(add));
     },
     del: (attachment, by = files) => detach(by, place, attachment),
     sweep(by = files) {

@@ -27,7 +27,7 @@ const estate = firstEstate('a', [keystone, neighbour]);
 /** The change that adds `more`, by a record that follows the keystone's unless `change` says otherwise. */
 function adding(prefix = '10.9.0.0/20', change: Partial<RecordBody> = {}): Change {
   const pool = { name: 'more', prefix, blockLength: 26, subnet: 'pool' } as const;
-  const wish = signAddition(fakeSigner('authority'), { network, sequence: 1, pool });
+  const request = signAddition(fakeSigner('authority'), { network, sequence: 1, pool });
   const body: RecordBody = {
     network,
     pool: 'p',
@@ -36,10 +36,10 @@ function adding(prefix = '10.9.0.0/20', change: Partial<RecordBody> = {}): Chang
     owner: 'a',
     predecessors: [root],
     kind: 'pool',
-    adds: entryId(wish),
+    adds: entryId(request),
     ...change,
   };
-  const record = { ...signRecord(fakeSigner('a'), body), certificate: encodeEntry(wish) };
+  const record = { ...signRecord(fakeSigner('a'), body), certificate: encodeEntry(request) };
   return { kind: 'addPool', record };
 }
 

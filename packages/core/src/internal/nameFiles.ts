@@ -7,7 +7,7 @@ export {
   type HandoverRole,
   offeredTo,
   offerTo,
-  takeHandoverWish,
+  takeHandoverRequest,
   vmOf,
 } from '../claims/allocation/handover.ts';
 export { nameKey } from '../claims/allocation/kept.ts';

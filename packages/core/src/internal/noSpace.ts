@@ -2,7 +2,7 @@
 
 export { chainOf } from '../claims/allocation/choose.ts';
 export { Patience, type Pause } from '../claims/allocation/patience.ts';
-export { type BlockStock, blockStock, freeForWish } from '../claims/allocation/stock.ts';
+export { type BlockStock, blockStock, countFreeForRequest } from '../claims/allocation/stock.ts';
 export { agentSocketPath, noSpaceMessage, noSpaceNotes } from '../claims/allocation/whyNoSpace.ts';
 export { shorten } from '../claims/messages/agentFile.ts';
 export { startWaitMs, wasJustStarted } from '../claims/messages/starting.ts';
@@ -13,5 +13,5 @@ export {
   type TicketName,
   ticketsPath,
 } from '../claims/messages/tickets.ts';
-export { type FoundWish, wishId } from '../claims/messages/wanted.ts';
+export { exclusionsHash, type FoundWish } from '../claims/messages/wanted.ts';
 export { addAddresses } from '../diagnostics/fullPool.ts';

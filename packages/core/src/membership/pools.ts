@@ -51,7 +51,7 @@ export class Pools {
   readonly #words: ByMatter<SignedProperties> = new Map();
   readonly #heard: SignedProperties[] = [];
   /** Requests to add or grow a pool, by pool name. */
-  readonly #wishes: ByMatter<SignedAddition> = new Map();
+  readonly #poolRequests: ByMatter<SignedAddition> = new Map();
   /** The pools as created and grown, without later property changes. */
   #born: PoolsByName;
   #current: PoolsByName;
@@ -132,7 +132,8 @@ export class Pools {
   /** Adds a property change or a pool request whose signature was verified. */
   add(entry: SignedProperties | SignedAddition): void {
     this.#spoken = undefined;
-    if (entry.type === 'addition') return keepLatest(this.#wishes, entry.body.pool.name, entry);
+    if (entry.type === 'addition')
+      return keepLatest(this.#poolRequests, entry.body.pool.name, entry);
     this.#heard.push(entry);
     this.#keep(entry);
   }
@@ -140,8 +141,8 @@ export class Pools {
   /** The sequence number for this pool's next property change or request. */
   nextSequence(pool: Pick<Pool, 'name'>): number {
     const said = propertyNames.map((name) => this.#decisive(pool, name)?.body.sequence ?? 0);
-    const wish = this.#wish(pool.name)?.body.sequence ?? 0;
-    return 1 + Math.max(wish, ...said);
+    const request = this.#latestRequest(pool.name)?.body.sequence ?? 0;
+    return 1 + Math.max(request, ...said);
   }
 
   /**
@@ -173,9 +174,9 @@ export class Pools {
     );
     if (textOf(next) !== textOf(this.#current)) this.#current = next;
     const all = [...this.#born.values()];
-    this.#wanted = [...this.#wishes.keys()].sort().flatMap((name) => {
-      const wish = this.#wish(name);
-      return wish !== undefined && afterAddition(all, wish.body).ok ? [wish] : [];
+    this.#wanted = [...this.#poolRequests.keys()].sort().flatMap((name) => {
+      const request = this.#latestRequest(name);
+      return request !== undefined && afterAddition(all, request.body).ok ? [request] : [];
     });
   }
 
@@ -216,8 +217,8 @@ export class Pools {
     return latest(this.#words.get(keyOf(pool, name)), (writer) => this.#mayNow(writer));
   }
 
-  #wish(name: string): SignedAddition | undefined {
-    return latest(this.#wishes.get(name), (writer) => this.#mayNow(writer));
+  #latestRequest(name: string): SignedAddition | undefined {
+    return latest(this.#poolRequests.get(name), (writer) => this.#mayNow(writer));
   }
 
   #mayNow(writer: MemberId): boolean {

@@ -15,7 +15,7 @@ import type { RecordBody, SignedAddition, SignedRecord } from '../entries/types.
 import { createView } from './index.ts';
 import { all, by, follow, network, picture, upper } from './testRecords.ts';
 
-function wish(name: string, prefix: string, writer: string = 'authority'): SignedAddition {
+function request(name: string, prefix: string, writer: string = 'authority'): SignedAddition {
   const blockLength = prefix.includes(':') ? 122 : 26;
   const pool = { name, prefix, blockLength, subnet: 'pool' } as const;
   return signAddition(fakeSigner(writer), { network, sequence: 1, pool });
@@ -36,9 +36,9 @@ function adding(
   };
 }
 
-const more = adding(wish('more', '10.9.0.0/20'));
+const more = adding(request('more', '10.9.0.0/20'));
 const [root] = addedRoots(more) as [RecordBody];
-const third = adding(wish('third', 'fd09::/112'), more.body);
+const third = adding(request('third', 'fd09::/112'), more.body);
 const history: readonly SignedRecord[] = [
   more,
   by('ann', follow([root], '10.9.0.0/21', 'bob', { pool: 'more' })),
@@ -61,7 +61,7 @@ test('the owner of the keystone owns all of a pool that it adds, and can grant f
 });
 
 test('the view does not depend on the order of arrival, even if the owner adds two pools with one name', () => {
-  const entries = [...history, adding(wish('more', '10.9.0.0/19'))];
+  const entries = [...history, adding(request('more', '10.9.0.0/19'))];
   const whole = { minLength: entries.length, maxLength: entries.length };
   const views = fc.sample(fc.shuffledSubarray(entries, whole), 60).map((order) => {
     const view = createView({ network, roots: [all] });
@@ -73,9 +73,9 @@ test('the view does not depend on the order of arrival, even if the owner adds t
 
 test('a pool request that is carried out twice adds one pool, and pools are listed by name', () => {
   const view = createView({ network, roots: [all] });
-  const annex = adding(wish('annex', '10.9.0.0/20'));
+  const annex = adding(request('annex', '10.9.0.0/20'));
   const grant = follow(addedRoots(annex), '10.9.0.0/21', 'bob', { pool: 'annex' });
-  const again = adding(wish('annex', '10.9.0.0/20'), annex.body);
+  const again = adding(request('annex', '10.9.0.0/20'), annex.body);
   for (const record of [annex, by('ann', grant), again]) view.add(record);
   expect(view.pools).toEqual(['annex', 'default']);
   expect(picture(view.pieces('annex'))).toEqual(['10.9.0.0/21 @2 bob', '10.9.8.0/21 @1 ann']);
@@ -83,13 +83,13 @@ test('a pool request that is carried out twice adds one pool, and pools are list
 
 test('a pool of the genesis stays as it is, also when a record adds one of its name', () => {
   const view = createView({ network, roots: [all] });
-  view.add(adding(wish('default', '10.9.0.0/20')));
+  view.add(adding(request('default', '10.9.0.0/20')));
   expect(picture(view.pieces('default'))).toEqual(['10.0.0.0/16 @2 ann']);
 });
 
 test('if two pools were added under one name, upholding one takes the space from holders of the other', () => {
   const view = createView({ network, roots: [all] });
-  const other = adding(wish('more', '10.9.0.0/19'));
+  const other = adding(request('more', '10.9.0.0/19'));
   for (const record of [more, other]) view.add(record);
   const held = { prefix: root.prefix, record: recordId(root) };
   const [wider] = addedRoots(other).map(recordId) as [string];
@@ -98,7 +98,7 @@ test('if two pools were added under one name, upholding one takes the space from
 });
 
 describe('a record that adds a pool is void', () => {
-  const addition = wish('more', '10.9.0.0/20');
+  const addition = request('more', '10.9.0.0/20');
   const { certificate: _, ...bare } = more;
   const twin = { ...all, pool: 'twin' };
   test.each<[string, SignedRecord]>([
@@ -112,9 +112,9 @@ describe('a record that adds a pool is void', () => {
     ["lacks the authority's request", bare],
     [
       'carries another request than the one that it names',
-      { ...more, certificate: encodeEntry(wish('x', '10.9.0.0/20')) },
+      { ...more, certificate: encodeEntry(request('x', '10.9.0.0/20')) },
     ],
-    ['adds an invalid pool', adding(wish('more', '127.0.0.0/20'))],
+    ['adds an invalid pool', adding(request('more', '127.0.0.0/20'))],
   ])('if it %s', (_what, record) => {
     const view = createView({ network, roots: [all, twin] });
     view.add(by('ann', upper));
@@ -127,7 +127,7 @@ describe('a record that adds a pool is void', () => {
 test('a record that adds a pool verifies only with a validly signed request', () => {
   expect(verifyEntry(more, fakeVerify)).toBe(true);
   const forged = {
-    ...wish('more', '10.9.0.0/20'),
+    ...request('more', '10.9.0.0/20'),
     signature: fakeSigner('eve').sign(Uint8Array.of(1)),
   };
   expect(verifyEntry(adding(forged), fakeVerify)).toBe(false);

@@ -78,14 +78,14 @@ interface Asked {
 }
 
 /** The types of the fields of `AddressWish`, for validation at run time. */
-export const wishKinds: OptionKinds<AddressWish> = {
+export const addressOptionKinds: OptionKinds<AddressWish> = {
   requested: 'a list of texts?',
   exclude: 'a list of texts?',
   waitMs: 'a number?',
   signal: 'an AbortSignal?',
 };
 const optionKinds: OptionKinds<Wish> = {
-  ...wishKinds,
+  ...addressOptionKinds,
   attachment: 'a text or an object',
   pools: 'a list of texts',
   fallbackPools: 'an object?',
@@ -101,20 +101,20 @@ export const allocateOptions: readonly string[] = Object.keys(optionKinds);
 /** See `Allocator.allocate`. */
 export async function allocate(
   ground: Ground,
-  wish: Wish,
+  options: Wish,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
-  const given = checkOptions(wish, optionKinds);
+  const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
-  const { requested = [], exclude = [], waitMs = defaultWaitMs, signal, netns = '' } = wish;
-  const attachment = attachmentOf(ground, wish.attachment);
+  const { requested = [], exclude = [], waitMs = defaultWaitMs, signal, netns = '' } = options;
+  const attachment = attachmentOf(ground, options.attachment);
   if (!attachment.ok) return attachment;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
-  const chains = chainsOf(wish);
+  const chains = chainsOf(options);
   if (!chains.ok) return chains;
-  const { attachment: name } = wish;
+  const { attachment: name } = options;
   const isHashed = typeof name === 'string' && name !== attachment.value.containerId;
-  const { stickyName, previousName, pod = isHashed ? labelOf(name) : undefined } = wish;
+  const { stickyName, previousName, pod = isHashed ? labelOf(name) : undefined } = options;
   const named = {
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(previousName && { previousName }),
@@ -182,8 +182,8 @@ function attempt(
     return { ok: false, pause, refusal: () => told(found.error) };
   }
   const { place, pools, agent, onlyBlocks } = found.value;
-  const wishes = wishesOf(ground, pools, asked);
-  if (!wishes.ok) return { ok: false, pause: undefined, refusal: () => wishes };
+  const requests = buildPoolRequests(ground, pools, asked);
+  if (!requests.ok) return { ok: false, pause: undefined, refusal: () => requests };
   let pause: Pause<WatchedTicket> | undefined;
   let lacking: PoolWish | undefined;
   const held = attach(
@@ -201,22 +201,22 @@ function attempt(
       wallMs: host.wallMs,
       isAgentRunning: () => isRunning(host, agent),
       isPausing: () => pause !== undefined,
-      waitForSpace: (wish, lack) => {
-        if (earlier.has(wish.pool.name)) return false;
+      waitForSpace: (poolRequest, lack) => {
+        if (earlier.has(poolRequest.pool.name)) return false;
         for (const { held } of listAttachment(host.files, place, asked.attachment)?.claims ?? [])
           if (held !== undefined) earlier.set(held.pool, held.address);
-        lacking = wish.requested === undefined ? wish : undefined;
-        pause = patience.pause(place, agent, wish, lack);
+        lacking = poolRequest.requested === undefined ? poolRequest : undefined;
+        pause = patience.pause(place, agent, poolRequest, lack);
         return false;
       },
     },
-    wishes.value.map((wish) => withEarlierChoice(wish, earlier)),
+    requests.value.map((poolRequest) => withEarlierChoice(poolRequest, earlier)),
   );
   if (!held.ok) {
     // If another caller or node took the address that an earlier attempt chose, try again without requesting it.
     if (earlier.delete(held.error.pool ?? '')) return attempt(ground, asked, patience, earlier);
     const shortage = () => lacking && patience.shortageOf(place, lacking);
-    const refusal = () => whyNot(ground, place, held.error, wishes.value, shortage());
+    const refusal = () => whyNot(ground, place, held.error, requests.value, shortage());
     return { ok: false, pause, refusal };
   }
   const given = held.value.flatMap(({ address, pool: name }) => {
@@ -259,7 +259,7 @@ function lookUp(ground: Ground, { attachment, chains }: Asked) {
 /**
  * Builds one request per pool, with its fallback pools and the specific address that the caller wants from it, if any.
  */
-function wishesOf(
+function buildPoolRequests(
   ground: Ground,
   named: readonly OpenPool[],
   { excluded, ...asked }: Asked,
@@ -285,29 +285,29 @@ function wishesOf(
     if (place === undefined) return { pool, excluded, isFreeOnly: ground.isFreeOnly === true };
     return { pool: forRequests(ground, pool), excluded, requested: place.address };
   });
-  const wishes: PoolWish[] = [];
+  const requests: PoolWish[] = [];
   for (const { length } of chains) {
     const [first, ...fallbacks] = all.splice(0, length) as [PoolWish, ...PoolWish[]];
-    wishes.push({ ...first, fallbacks });
+    requests.push({ ...first, fallbacks });
   }
-  return ok(wishes);
+  return ok(requests);
 }
 
 async function whyNot(
   { host }: Ground,
   place: RunPlace,
   refused: AttachRefusal,
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
   shortage: string | undefined,
 ): Promise<Refused> {
   const { code, message, pool = '' } = refused;
   switch (code) {
     case 'no-space': {
       if (refused.advice !== undefined) return refuse(code, `${message}: ${refused.advice}`);
-      const chains = wishes.map(chainOf);
+      const chains = requests.map(chainOf);
       const what =
         noSpaceMessage(host, place, pool, message, shortage) + noSpaceNotes(chains, pool, shortage);
-      const excluded = wishes[0]?.excluded ?? [];
+      const excluded = requests[0]?.excluded ?? [];
       // Call the pool full only if the request excluded nothing, because excluded addresses may be free.
       if (shortage === 'full' && excluded.length === 0) {
         const hasRanges = chains
@@ -337,16 +337,16 @@ async function whyNot(
 type EarlierChoices = Map<string, Address>;
 
 /** Makes a pool request ask for the address that an earlier attempt chose, unless the caller requested an address. */
-function withEarlierChoice(wish: PoolWish, earlier: EarlierChoices): PoolWish {
-  const { fallbacks = [] } = wish;
-  const chain = [wish, ...fallbacks];
+function withEarlierChoice(poolRequest: PoolWish, earlier: EarlierChoices): PoolWish {
+  const { fallbacks = [] } = poolRequest;
+  const chain = [poolRequest, ...fallbacks];
   if (chain.some(({ requested }) => requested !== undefined)) {
     for (const { pool } of chain) earlier.delete(pool.name);
-    return wish;
+    return poolRequest;
   }
   const request = (each: PoolWish): PoolWish => {
     const requested = earlier.get(each.pool.name);
     return requested === undefined ? each : { ...each, requested };
   };
-  return { ...request(wish), fallbacks: fallbacks.map(request) };
+  return { ...request(poolRequest), fallbacks: fallbacks.map(request) };
 }

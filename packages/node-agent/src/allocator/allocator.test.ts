@@ -40,13 +40,13 @@ describe('an allocator beside a running agent', () => {
   });
 
   it('allocates one address from each pool, and returns the same ones for a repeated request', async () => {
-    const wish = { attachment: 'a', pools: ['six', 'default'] };
-    const given = must(await docker.allocate(wish));
+    const request = { attachment: 'a', pools: ['six', 'default'] };
+    const given = must(await docker.allocate(request));
     expect(given).toMatchObject([
       { pool: 'six', cidr: expect.stringMatching(/^fd00::.*\/112$/), gateway: 'fd00::1' },
       { pool: 'default', cidr: expect.stringMatching(/^10\.244\..*\/22$/), gateway: '10.244.0.1' },
     ]);
-    expect(await docker.allocate(wish)).toEqual(ok(given));
+    expect(await docker.allocate(request)).toEqual(ok(given));
   });
 
   it.each([
@@ -55,8 +55,8 @@ describe('an allocator beside a running agent', () => {
     [{ default: ['default'] }, 'only once'],
     [{ default: ['six'] }, 'must be IPv4 pools'],
   ])('refuses the fallbacks %j', async (fallbackPools, why) => {
-    const wish = { attachment: 'f', pools: ['default'], fallbackPools: fallbackPools as never };
-    expect(await docker.allocate(wish)).toMatchObject({
+    const request = { attachment: 'f', pools: ['default'], fallbackPools: fallbackPools as never };
+    expect(await docker.allocate(request)).toMatchObject({
       error: { code: 'bad-option', message: expect.stringContaining(why) },
     });
   });
@@ -114,8 +114,8 @@ describe('an allocator beside a running agent', () => {
       /^`pools` must be a list of strings, not "lan"$/,
     ],
     ['bad-exclude', { pools: ['lan'], exclude: ['x'] }, /x/],
-  ])('refuses with the code %s', async (code, wish, message) => {
-    const refused = await docker.allocate({ attachment: 'd', ...wish });
+  ])('refuses with the code %s', async (code, request, message) => {
+    const refused = await docker.allocate({ attachment: 'd', ...request });
     expect(refused).toMatchObject({ error: { code, message: expect.stringMatching(message) } });
   });
 
@@ -123,9 +123,9 @@ describe('an allocator beside a running agent', () => {
     const exclude = ['10.9.0.0/24'];
     const caller = new AbortController();
     const { signal } = caller;
-    const wish = { attachment: 'e', pools: ['lan'], exclude, signal, waitMs: 600_000 };
+    const request = { attachment: 'e', pools: ['lan'], exclude, signal, waitMs: 600_000 };
     // The first attempt is synchronous, so the call waits before the agent can report a full pool.
-    const waiting = docker.allocate(wish);
+    const waiting = docker.allocate(request);
     caller.abort();
     expect(await waiting).toMatchObject({ error: { code: 'aborted' } });
   });
@@ -171,8 +171,8 @@ describe('an allocator on a host where no agent has run', () => {
     expect(nowhere.list()).toEqual(ok([]));
     expect(nowhere.release({ attachment: 'a' })).toEqual(ok([]));
     expect(nowhere.pools()).toMatchObject({ error: { code: 'not-started' } });
-    const wish = { attachment: 'a', pools: ['default'], waitMs: 0 };
-    expect(await nowhere.allocate(wish)).toMatchObject({ error: { code: 'not-started' } });
+    const request = { attachment: 'a', pools: ['default'], waitMs: 0 };
+    expect(await nowhere.allocate(request)).toMatchObject({ error: { code: 'not-started' } });
   });
 
   it('refuses a relative run directory, and a network name with a slash', () => {

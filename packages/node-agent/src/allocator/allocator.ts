@@ -41,9 +41,9 @@ export function openAllocator(
   const ground = { host: nodeHost, root: root.value, network, isAdopting };
   return ok({
     runDir: root.value,
-    allocate(wish) {
-      warnOfUnknown('allocate', wish, allocateOptions);
-      return allocate(ground, wish);
+    allocate(request) {
+      warnOfUnknown('allocate', request, allocateOptions);
+      return allocate(ground, request);
     },
     release(held) {
       // Do not warn about the extra fields of an entry from `list`, which is a valid argument.
@@ -61,7 +61,7 @@ export function openAllocator(
 /** A block that is not open here yet. */
 interface Missing {
   readonly place: RunPlace;
-  readonly wish: PoolWish;
+  readonly request: PoolWish;
   readonly isOpen: () => boolean;
   readonly ask: () => unknown;
 }
@@ -80,7 +80,7 @@ async function prepare(ground: Ground, addresses: readonly string[]): Promise<vo
     const block = blockOf(pool, address);
     missing.set(`${pool.name} ${formatPrefix(block)}`, {
       place,
-      wish: { pool, excluded: [], requested: address },
+      request: { pool, excluded: [], requested: address },
       isOpen: () => blockState(files, place, pool.name, block) === 'open',
       ask: () => askForBlock(files, place, pool.name, { requested: address }),
     });
@@ -102,7 +102,7 @@ async function prepare(ground: Ground, addresses: readonly string[]): Promise<vo
     }
     const [next] = missing.values();
     if (next === undefined) break;
-    const { ticket, dueInMs } = requester.ask(next.place, next.wish, sinceMs);
+    const { ticket, dueInMs } = requester.ask(next.place, next.request, sinceMs);
     await sleepOn(ticket, Math.min(dueInMs, askAtMs - nowMs));
   }
   requester.end();

@@ -37,7 +37,7 @@ export const members: Handlers<MemberRoutes> = {
     id: 'getRevocation',
     summary: 'What an authority signs to revoke a member',
     input: z.strictObject({ member }),
-    run: (agent, wish) => agent.planRevocation(wish.member),
+    run: (agent, input) => agent.planRevocation(input.member),
   },
   'GET /v1/authorities': {
     id: 'listAuthorities',

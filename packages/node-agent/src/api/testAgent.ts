@@ -187,10 +187,10 @@ export const testAgent: AgentHandle = {
   orderLeave: async (member) =>
     member === 'self' ? refuse('self', 'that is us') : ok({ ...birch, member }),
   createToken: (given: TokenWish | number = {}, prepared?: Prepared) => {
-    const { ttlMs = 86_400_000, ...wish } = typeof given === 'number' ? { ttlMs: given } : given;
+    const { ttlMs = 86_400_000, ...options } = typeof given === 'number' ? { ttlMs: given } : given;
     if (ttlMs < 60_000) return refuse('storage-full', 'no room');
     const signed = prepared === undefined ? '' : `, signed ${prepared.signed}`;
-    return ok(`token for ${ttlMs} ms ${JSON.stringify(wish)}${signed}`);
+    return ok(`token for ${ttlMs} ms ${JSON.stringify(options)}${signed}`);
   },
   tokens: () => ok([token]),
   reconnect: async () => ok({ failures: [] }),

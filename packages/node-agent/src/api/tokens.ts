@@ -6,7 +6,7 @@ import { maxTokenTtlMs, type TokenWish } from '../identity/token/index.ts';
 import { base64, bytesOf, type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
 const member = z.string().min(1).max(253);
-const tokenWish = z.strictObject({
+const tokenInput = z.strictObject({
   ttlSeconds: z
     .int()
     .min(1)
@@ -39,11 +39,11 @@ export const tokens: Handlers<TokenRoutes> = {
   'POST /v1/tokens': {
     id: 'createToken',
     summary: 'Create a join token',
-    input: tokenWish,
-    run(agent, { ttlSeconds, prepared, ...wish }) {
+    input: tokenInput,
+    run(agent, { ttlSeconds, prepared, ...options }) {
       const ttl = ttlSeconds === undefined ? {} : { ttlMs: ttlSeconds * 1000 };
       const token = agent.createToken(
-        { ...wish, ...ttl },
+        { ...options, ...ttl },
         prepared === undefined
           ? undefined
           : {

@@ -17,7 +17,7 @@ export function firstToken(
   { state: stateDir, advertise, listen, nodeAddress }: Config,
   pools: readonly Pool[],
   nowMs: number,
-  { isDiscarded, ...wish }: FirstTokenOptions = {},
+  { isDiscarded, ...options }: FirstTokenOptions = {},
 ): Result<string> {
   const state = openState(stateDir);
   if (!state.ok) return state;
@@ -25,7 +25,7 @@ export function firstToken(
   try {
     const hosts = nodeAddress.length > 0 ? nodeAddress : undefined;
     const dial = tokenDialOf({ advertise, listen }, pools, hosts);
-    const prepared = invitation(state.value, wish, nowMs);
+    const prepared = invitation(state.value, options, nowMs);
     if (isDiscarded) return tokenText({ psk: store.identity.psk, dial, ...prepared });
     return makeToken(state.value, dial, prepared);
   } finally {

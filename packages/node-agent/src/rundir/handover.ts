@@ -1,7 +1,7 @@
 /** The run directory's part in the handover of a VM's address. See core's `claims/allocation/handover.ts`. */
 import { prefixOf } from '@hedgerow/core/address';
 import { holderAt, podOf } from '@hedgerow/core/claims';
-import { offeredTo, offerTo, takeHandoverWish, vmOf } from '@hedgerow/core/internal/nameFiles';
+import { offeredTo, offerTo, takeHandoverRequest, vmOf } from '@hedgerow/core/internal/nameFiles';
 import { lastingName } from '@hedgerow/core/internal/podNames';
 import {
   type BlockContext,
@@ -91,6 +91,6 @@ export function vmWaiting(
   context: Place,
   { pool, requested }: { readonly pool: string; readonly requested?: string },
 ): { readonly vm?: string } {
-  const vm = requested && takeHandoverWish(addressOf(context, { pool, prefix: requested }));
+  const vm = requested && takeHandoverRequest(addressOf(context, { pool, prefix: requested }));
   return vm ? { vm } : {};
 }

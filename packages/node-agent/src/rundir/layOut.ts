@@ -104,7 +104,7 @@ interface LaidOut extends WantedWatch {
 export function keepLaidOut(
   first: Layout,
   { poolRests }: BlockContext,
-  waiters: { look(wishes: readonly FoundWish[]): void; wakeAll(): void },
+  waiters: { look(requests: readonly FoundWish[]): void; wakeAll(): void },
   onNames?: () => void,
 ): LaidOut {
   let layout = first;
@@ -113,7 +113,7 @@ export function keepLaidOut(
     for (const { name, restMs = layout.restMs } of layout.pools) poolRests.set(name, restMs);
   };
   const start = (): WantedWatch =>
-    watchWanted(layout.files, layout.place, (wishes) => waiters.look(wishes), onNames);
+    watchWanted(layout.files, layout.place, (requests) => waiters.look(requests), onNames);
   noteRests();
   let watch = start();
   return {

@@ -171,7 +171,7 @@ function start(
   const heartbeat = heartbeatOf(options, bootId);
   const previous = new Map<string, ReadonlyMap<Cidr, number>>();
   const keeper = createBlockKeeper({ ...context, previous }, emit);
-  const tell: WaitersContext['tell'] = (wish) => emit({ type: 'wanted', ...wish });
+  const tell: WaitersContext['tell'] = (request) => emit({ type: 'wanted', ...request });
   const waiters = new Waiters({ files, place, nowMs, tellUsage: keeper.poll, tell });
   let onNames: (() => void) | undefined;
   const tellNames = oncePerTurn(() => onNames?.());

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { prefixOf } from '@hedgerow/core/address';
 import { openPlace, publishBlock, publishPool, type RunPlace } from '@hedgerow/core/claims';
-import { ticketsPath, wishId } from '@hedgerow/core/internal/noSpace';
+import { exclusionsHash, ticketsPath } from '@hedgerow/core/internal/noSpace';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeFiles as files } from './nodeFiles.ts';
 import { Waiters } from './waiters.ts';
@@ -23,7 +23,7 @@ beforeEach(() => {
   publishPool(files, place, pool, 0);
   files.mkdir(ticketsPath(place));
   [told, nowMs] = [[], 0];
-  const tell = (wish: unknown): void => void told.push(wish);
+  const tell = (request: unknown): void => void told.push(request);
   waiters = new Waiters({ files, place, nowMs: () => nowMs, tellUsage: () => undefined, tell });
 });
 afterEach(() => {
@@ -31,13 +31,13 @@ afterEach(() => {
   rmSync(place.root, { recursive: true });
 });
 
-const pathOf = (sinceMs: number, wish = 'p'): string =>
-  `${ticketsPath(place)}/${wish}@${sinceMs}-ab`;
+const pathOf = (sinceMs: number, request = 'p'): string =>
+  `${ticketsPath(place)}/${request}@${sinceMs}-ab`;
 
 /** Creates tickets. Returns a function that lists how often each was woken. */
-function wait(times: readonly number[], wish = 'p'): () => readonly number[] {
-  for (const sinceMs of times) writeFileSync(pathOf(sinceMs, wish), '');
-  return () => times.map((sinceMs) => statSync(pathOf(sinceMs, wish)).size);
+function wait(times: readonly number[], request = 'p'): () => readonly number[] {
+  for (const sinceMs of times) writeFileSync(pathOf(sinceMs, request), '');
+  return () => times.map((sinceMs) => statSync(pathOf(sinceMs, request)).size);
 }
 
 function open(block: string): void {
@@ -101,7 +101,7 @@ test('the files that register waiting ADDs expire, including half-written ones',
 test('a survey that finds the pool full wakes, once, the ADDs that were waiting before it', () => {
   const woken = wait([10, 30]);
   waiters.look([plain]);
-  const notes = { p: { shortage: { kind: 'full', checkedMs: 20, wish: wishId([]) } } };
+  const notes = { p: { shortage: { kind: 'full', checkedMs: 20, wish: exclusionsHash([]) } } };
   waiters.setNotes(notes);
   waiters.setNotes(notes);
   expect(woken()).toEqual([1, 0]);

@@ -7,12 +7,12 @@ import { closeSync, constants, fstatSync, openSync, unlinkSync, writeSync } from
 import { prefixOf } from '@hedgerow/core/address';
 import type { AgentFile, Files, RunPlace, SpaceWish } from '@hedgerow/core/claims';
 import {
+  countFreeForRequest,
+  exclusionsHash,
   type FoundWish,
-  freeForWish,
   parseTicketName,
   type TicketName,
   ticketsPath,
-  wishId,
 } from '@hedgerow/core/internal/noSpace';
 import { vmWaiting } from './handover.ts';
 
@@ -25,7 +25,7 @@ export interface WaitersContext {
   /** Reports the usage of all blocks to the reducer, which compares that usage with the next count of waiting ADDs. */
   readonly tellUsage: () => void;
   /** Passes on a request for space. `count` is the number of ADDs with a ticket for it, if any. */
-  readonly tell: (wish: SpaceWish & { readonly count?: number }) => void;
+  readonly tell: (request: SpaceWish & { readonly count?: number }) => void;
 }
 
 /** A ticket that the agent has seen. */
@@ -60,7 +60,7 @@ const leaseMs = 5_000;
 export class Waiters {
   readonly #context: WaitersContext;
   /** The requests for space that tickets refer to, by name. */
-  readonly #wishes = new Map<string, SpaceWish>();
+  readonly #requests = new Map<string, SpaceWish>();
   #seen = new Map<string, Seen>();
   #notes: AgentFile['pools'] = {};
   #timer: NodeJS.Timeout | undefined;
@@ -76,30 +76,30 @@ export class Waiters {
   look(fresh: readonly FoundWish[] = [], hasOpened = false): void {
     const { tellUsage, tell } = this.#context;
     this.stop();
-    for (const { name, ...wish } of fresh) this.#wishes.set(name, wish);
+    for (const { name, ...request } of fresh) this.#requests.set(name, request);
     // Report the blocks' usage before counting tickets. In the other order, an ADD that finishes in between would count
     // both as waiting and as allocated.
-    const isAnyCounted = [...this.#wishes.values()].some(({ requested }) => !requested);
+    const isAnyCounted = [...this.#requests.values()].some(({ requested }) => !requested);
     if (hasOpened || isAnyCounted) tellUsage();
     const queues = this.#queues();
     const freshNames = new Set(fresh.map(({ name }) => name));
-    for (const [name, wish] of this.#wishes) {
+    for (const [name, request] of this.#requests) {
       const queue = queues.get(name) ?? [];
-      if (queue.length === 0) this.#wishes.delete(name);
+      if (queue.length === 0) this.#requests.delete(name);
       // Skip a known request for a specific address: it cannot succeed until a block opens.
-      if (wish.requested && fresh.length > 0 && !hasOpened && !freshNames.has(name)) continue;
-      const isShort = queue.length > 0 && this.#serve(wish, queue, hasOpened);
-      const isCounted = wish.requested === undefined && queue.length > 0;
+      if (request.requested && fresh.length > 0 && !hasOpened && !freshNames.has(name)) continue;
+      const isShort = queue.length > 0 && this.#serve(request, queue, hasOpened);
+      const isCounted = request.requested === undefined && queue.length > 0;
       if (freshNames.has(name) || (isShort && (isCounted || this.#isRepeatDue(queue))))
         tell(
           isCounted
-            ? { ...wish, count: queue.length }
-            : { ...wish, ...vmWaiting(this.#context, wish) },
+            ? { ...request, count: queue.length }
+            : { ...request, ...vmWaiting(this.#context, request) },
         );
     }
     const countMs = hasOpened ? afterOpeningMs : lookMs;
-    const pauseMs = isAnyCounted ? countMs : lookMs * this.#wishes.size;
-    if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), pauseMs).unref();
+    const pauseMs = isAnyCounted ? countMs : lookMs * this.#requests.size;
+    if (this.#requests.size > 0) this.#timer = setTimeout(() => this.look(), pauseMs).unref();
   }
 
   /**
@@ -108,7 +108,7 @@ export class Waiters {
    */
   #isRepeatDue([first]: readonly Queued[]): boolean {
     const nowMs = this.#context.nowMs();
-    const pauseMs = 2 * lookMs * this.#wishes.size;
+    const pauseMs = 2 * lookMs * this.#requests.size;
     if (first === undefined || nowMs - (first.repeatedMs ?? first.firstMs) < pauseMs) return false;
     first.repeatedMs = nowMs;
     return true;
@@ -126,11 +126,11 @@ export class Waiters {
   setNotes(notes: AgentFile['pools']): void {
     this.#notes = notes;
     if (!Object.values(notes).some(({ shortage }) => shortage !== undefined)) return;
-    for (const [name, wish] of this.#wishes) {
+    for (const [name, request] of this.#requests) {
       const queue = [...this.#seen.values()].filter(
-        (each): each is Queued => each.ticket?.wish === name,
+        (each): each is Queued => each.ticket?.requestName === name,
       );
-      this.#tellShortage(wish, queue);
+      this.#tellShortage(request, queue);
     }
   }
 
@@ -158,7 +158,7 @@ export class Waiters {
         firstMs: nowMs,
         wokenMs: Number.NEGATIVE_INFINITY,
       };
-      const isKnown = seen.ticket !== undefined && this.#wishes.has(seen.ticket.wish);
+      const isKnown = seen.ticket !== undefined && this.#requests.has(seen.ticket.requestName);
       // Expire a ticket early if the agent does not know its request for space, as after a restart. The waiting plugin
       // then repeats the request.
       const isDue = nowMs - seen.firstMs >= (isKnown ? leaseMs : wakeAgainMs);
@@ -167,22 +167,22 @@ export class Waiters {
       if (isExpired) this.#wake(name, true);
       else this.#seen.set(name, seen);
       if (isExpired || seen.ticket === undefined) continue;
-      const queue = queues.get(seen.ticket.wish) ?? [];
+      const queue = queues.get(seen.ticket.requestName) ?? [];
       queue.push(seen as Queued);
-      queues.set(seen.ticket.wish, queue);
+      queues.set(seen.ticket.requestName, queue);
     }
     for (const queue of queues.values()) queue.sort((a, b) => a.ticket.sinceMs - b.ticket.sinceMs);
     return queues;
   }
 
   /** Wakes one waiting ADD for each free address. Returns true if there are too few addresses for all of them. */
-  #serve(wish: SpaceWish, queue: readonly Queued[], hasOpened: boolean): boolean {
+  #serve(request: SpaceWish, queue: readonly Queued[], hasOpened: boolean): boolean {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
     // Allow more time in a long queue, where most ADDs that were woken are still waiting for the CPU.
     const againMs = Math.max(wakeAgainMs, 5 * queue.length);
-    let free = freeForWish(files, place, wish);
-    this.#tellShortage(wish, queue);
+    let free = countFreeForRequest(files, place, request);
+    this.#tellShortage(request, queue);
     for (const each of queue) {
       if (free <= 0) return true;
       const isDue = hasOpened || nowMs - each.wokenMs >= againMs;
@@ -195,7 +195,7 @@ export class Waiters {
   #tellShortage({ pool, excluded = [], requested }: SpaceWish, queue: readonly Queued[]): void {
     const shortage = this.#notes[pool]?.shortage;
     if (shortage === undefined || requested !== undefined) return;
-    if (shortage.wish !== wishId(excluded.map(prefixOf))) return;
+    if (shortage.wish !== exclusionsHash(excluded.map(prefixOf))) return;
     for (const each of queue) {
       if (each.shortage === shortage.kind || shortage.checkedMs < each.ticket.sinceMs) continue;
       each.shortage = shortage.kind;

@@ -29,7 +29,7 @@ const fallbackMs = 100;
 export function watchWanted(
   files: Files,
   place: RunPlace,
-  onWanted: (wishes: readonly FoundWish[]) => void,
+  onWanted: (requests: readonly FoundWish[]) => void,
   onNames?: () => void,
 ): WantedWatch {
   let watcher: FSWatcher | undefined;
@@ -37,11 +37,11 @@ export function watchWanted(
 
   function look(): void {
     if (files.rmdir(namesChangedPath(place)) === undefined) onNames?.();
-    const wishes = readWanted(files, place);
-    if (typeof wishes === 'string' || wishes.length === 0) return;
+    const requests = readWanted(files, place);
+    if (typeof requests === 'string' || requests.length === 0) return;
     // Remove the requests before handling them, so that one which arrives meanwhile is seen as new.
-    for (const { name } of wishes) clearWanted(files, place, name);
-    onWanted(wishes);
+    for (const { name } of requests) clearWanted(files, place, name);
+    onWanted(requests);
   }
   function fallBack(): void {
     watcher?.close();

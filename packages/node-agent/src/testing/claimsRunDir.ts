@@ -254,8 +254,8 @@ export class ClaimsRunDir implements RunDir {
     const plain = [...this.pools.values()]
       .filter(({ name }) => pools.includes(name))
       .map((pool) => ({ pool: readBy(container, pool, this.files, this.place), excluded: [] }));
-    const wishes = withRequest(plain, this.parts.space, more?.requested);
-    if (wishes === undefined) return undefined;
+    const requests = withRequest(plain, this.parts.space, more?.requested);
+    if (requests === undefined) return undefined;
     const isRepeated = this.held(container).length > 0;
     const call = (files: Files): ReturnType<typeof attach> =>
       attach(
@@ -273,13 +273,14 @@ export class ClaimsRunDir implements RunDir {
           takesFollowed: more?.isLast ?? true,
           waitForSpace: ({ pool, requested }) => {
             const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;
-            const wish = prefix && { pool: pool.name, requested: prefix };
-            if (wish) more?.awaited.push({ ...wish, ...vmWaiting(this.context, wish) });
+            const blockRequest = prefix && { pool: pool.name, requested: prefix };
+            if (blockRequest)
+              more?.awaited.push({ ...blockRequest, ...vmWaiting(this.context, blockRequest) });
             else if (more) more.lacking = pool.name;
             return false;
           },
         },
-        wishes,
+        requests,
       );
     let done = this.killable(call);
     // The killed ADD had already allocated, so the runtime sends a DEL and starts again.

@@ -53,18 +53,18 @@ export function requestActions(random: Random, lastsMs: number): readonly Action
 
 /** Adds a requested address to the request for its pool. Undefined if the plugin would refuse the address. */
 export function withRequest(
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
   space: Space,
   address: number | undefined,
 ): readonly PoolWish[] | undefined {
-  if (address === undefined) return wishes;
+  if (address === undefined) return requests;
   const checked = checkRequested(
-    wishes.map(({ pool }) => pool),
+    requests.map(({ pool }) => pool),
     [space.textOf(address)],
   );
   if (!checked.ok) return undefined;
   const [place] = checked.value;
-  return wishes.map((wish) =>
-    wish.pool.name === place?.pool.name ? { ...wish, requested: place.address } : wish,
+  return requests.map((request) =>
+    request.pool.name === place?.pool.name ? { ...request, requested: place.address } : request,
   );
 }

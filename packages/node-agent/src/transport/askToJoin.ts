@@ -12,7 +12,7 @@ import type { JoinQuestion } from './types.ts';
 const maxPlaces = 64;
 
 /** The arguments of `askToJoin`. */
-interface Wish {
+interface RequestJoinOptions {
   /** Multiaddrs of members, in the order in which they are tried. */
   readonly dial: readonly string[];
   readonly psk: Uint8Array;
@@ -42,18 +42,18 @@ type Answered =
  * have admitted this node although its reply was lost.
  */
 export async function askToJoin(
-  wish: Wish,
+  options: RequestJoinOptions,
 ): Promise<Result<Welcome, Refusal & { readonly isUnheard: boolean }>> {
   const { createVisitor, defaultLimits } = await import('./node.ts');
   const node = await createVisitor({
-    key: wish.key,
-    keys: () => [wish.psk],
+    key: options.key,
+    keys: () => [options.psk],
     listen: [],
     advertise: [],
     limits: defaultLimits,
     onWrongKey: () => {},
   });
-  const places = [...wish.dial];
+  const places = [...options.dial];
   const asked = new Set<string>();
   const words: Heard[] = [];
   const failures: Heard[] = [];
@@ -61,8 +61,8 @@ export async function askToJoin(
   try {
     await node.start();
     for (const place of places) {
-      const answered = await ask(node, place, wish, asked);
-      if (wish.signal?.aborted) break;
+      const answered = await ask(node, place, options, asked);
+      if (options.signal?.aborted) break;
       if (answered === undefined) continue;
       if ('welcome' in answered) return ok(answered.welcome);
       if ('refusal' in answered) (answered.isWord ? words : failures).push(answered.refusal);
@@ -74,7 +74,7 @@ export async function askToJoin(
   } finally {
     await node.stop();
   }
-  if (wish.signal?.aborted) return { ok: false, error: { ...givenUp, isUnheard: true } };
+  if (options.signal?.aborted) return { ok: false, error: { ...givenUp, isUnheard: true } };
   const why = summary(words, failures, isSentOn);
   return { ok: false, error: { ...why, isUnheard: words.length === 0 } };
 }
@@ -131,7 +131,7 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
 async function ask(
   node: Libp2p,
   place: string,
-  { question, beforeAsking, signal }: Wish,
+  { question, beforeAsking, signal }: RequestJoinOptions,
   asked: Set<string>,
 ): Promise<Answered | undefined> {
   const parsed = parseDialAddress(place);

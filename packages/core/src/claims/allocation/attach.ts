@@ -20,7 +20,7 @@ import type { PoolWish } from '../messages/wanted.ts';
 import type { FileErrorCode } from '../types.ts';
 import { type Chosen, chainOf, choose } from './choose.ts';
 import { type ClaimContext, stillHolds } from './claim.ts';
-import type { WishContext } from './claimWish.ts';
+import type { PoolClaimContext } from './claimWish.ts';
 import { type Guest, missingAddress, requiredAddresses } from './guest.ts';
 import { keepFor, nameKey } from './kept.ts';
 import { rememberHeld } from './previous.ts';
@@ -29,7 +29,7 @@ import { undoAll, undoUnused } from './undo.ts';
 
 /** The dependencies and options of an ADD. */
 export interface AttachContext
-  extends Omit<WishContext, 'newClaim' | 'nameKey' | 'previousKey' | 'sight'> {
+  extends Omit<PoolClaimContext, 'newClaim' | 'nameKey' | 'previousKey' | 'sight'> {
   /** Returns a unique id for the ADD: 16 to 60 random hex digits. */
   readonly newAdd: () => string;
   /**
@@ -53,14 +53,14 @@ export interface AttachContext
 }
 
 /** The context of one attempt at an ADD. `add` is the attempt's unique id. */
-type Claiming = AttachContext & WishContext & { readonly add: string };
+type Claiming = AttachContext & PoolClaimContext & { readonly add: string };
 
 /** Allocates one address for each request, in their order: all or none. */
 export function attach(
   context: AttachContext,
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
-  const once = () => tryOnce(context, wishes);
+  const once = () => tryOnce(context, requests);
   // Try three times. The second attempt may undo a concurrent ADD, and still collide with the link that marks that ADD
   // as answered.
   return once() ?? once() ?? once() ?? cancelled();
@@ -73,14 +73,14 @@ export function attach(
  */
 function tryOnce(
   context: AttachContext,
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const { files, place, attachment } = context;
   const claims = claimsOf(files, place, attachment);
   if (typeof claims === 'string') return ioRefused(claims, 'read the attachment');
   const former = answeredBefore(context, claims);
   if (typeof former === 'string') return ioRefused(former, 'finish an interrupted ADD');
-  if (former.length > 0) return answerAgain(context, former, wishes);
+  if (former.length > 0) return answerAgain(context, former, requests);
   const error = undoAll(files, place, attachment, claims);
   if (error !== undefined) return ioRefused(error, 'undo an interrupted ADD');
   const add = context.newAdd();
@@ -93,37 +93,37 @@ function tryOnce(
     previousName === stickyName ? named.nameKey : previousName && nameKey(attachment, previousName);
   const sight = sightOf(files, context.netns);
   const seen = sight === undefined ? {} : { sight };
-  return claimAll({ ...context, ...named, ...seen, previousKey, add, newClaim }, wishes);
+  return claimAll({ ...context, ...named, ...seen, previousKey, add, newClaim }, requests);
 }
 
 /** Handles a repeated ADD. The earlier addresses stay allocated, even if the request differs or some were released. */
 function answerAgain(
   { attachment, repeat, pod }: AttachContext,
   former: readonly HeldAddress[],
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
-  const answers = wishes.flatMap((wish) => {
-    const chain = chainOf(wish);
+  const answers = requests.flatMap((request) => {
+    const chain = chainOf(request);
     const held = former.find((one) => chain.some(({ pool }) => one.pool === pool.name));
     const isWanted = chain.every(
       ({ requested }) => requested === undefined || requested.value === held?.address.value,
     );
     return held !== undefined && isWanted ? [held] : [];
   });
-  if (repeat === 'answer' && answers.length === wishes.length) return ok(answers);
+  if (repeat === 'answer' && answers.length === requests.length) return ok(answers);
   return heldAlready(attachment, pod, former);
 }
 
 function claimAll(
   context: Claiming,
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
-  const required = requiredAddresses(context, context.guest, wishes);
+  const required = requiredAddresses(context, context.guest, requests);
   if (!required.ok) return required;
   const held: HeldAddress[] = [];
   const chosen: Chosen[] = [];
-  for (const wish of wishes) {
-    const outcome = choose(context, wish);
+  for (const request of requests) {
+    const outcome = choose(context, request);
     if (!outcome.ok) return giveBack(context, held, outcome);
     chosen.push(outcome.value);
     held.push(outcome.value.held);
@@ -135,7 +135,7 @@ function claimAll(
   if (lost !== undefined) {
     return giveBack(context, held, refuse('tidied', unmarkedText(lost.block)));
   }
-  noteNames(context, wishes, chosen);
+  noteNames(context, requests, chosen);
   const key = chosen.some(({ isSecond }) => isSecond) ? undefined : context.nameKey;
   const { files, place, attachment, add } = context;
   // Call `beAnswered` first, because its failure undoes the claims. After `endAdd` that would be unsafe, since a
@@ -146,7 +146,7 @@ function claimAll(
   if (ending === 'answered' && held.every((one) => stillHolds(context, one))) {
     for (const [at, { held: one, isSecond }] of chosen.entries()) {
       // A requested address is not remembered, because its block must stay free to follow the next request.
-      const isRequested = chainOf(wishes[at] as PoolWish).some(({ requested }) => requested);
+      const isRequested = chainOf(requests[at] as PoolWish).some(({ requested }) => requested);
       if (!isSecond && !isRequested) rememberHeld(context, one);
       files.appendTimed?.(changesPath(place), allocationLine(one, attachment, context.pod));
     }
@@ -159,13 +159,13 @@ function claimAll(
 /** Records the container's display name, and binds its addresses in sticky pools to its sticky name. */
 function noteNames(
   { files, place, attachment, add, pod, aliases, nameKey }: Claiming,
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
   chosen: readonly Chosen[],
 ): void {
   if (pod !== undefined) namePod(files, place, attachment, add, pod);
   if (aliases !== undefined) storeAliases(files, place, attachment, aliases);
   for (const [at, { held, isSecond }] of chosen.entries()) {
-    const chain = chainOf(wishes[at] as PoolWish);
+    const chain = chainOf(requests[at] as PoolWish);
     if (!chain.some(({ pool }) => pool.name === held.pool && pool.stickyMs)) continue;
     keepFor(files, place, held.pool, held.address, isSecond ? undefined : nameKey);
     endRest(files, place, held.pool, held.address);

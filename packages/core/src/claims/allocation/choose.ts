@@ -12,7 +12,7 @@
 import { ok, type Result } from '../../result.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import type { PoolWish } from '../messages/wanted.ts';
-import { claimAny, claimThis, type WishContext } from './claimWish.ts';
+import { claimAny, claimThis, type PoolClaimContext } from './claimWish.ts';
 import { claimOwn, runsWithAnother } from './follow.ts';
 import { confined, refuseOutside, refuseUnpinned } from './onlyBlocks.ts';
 import { type AttachRefusal, refuseFor } from './refused.ts';
@@ -26,12 +26,12 @@ export interface Chosen {
 }
 
 /** The request for a pool, followed by those for its fallback pools. */
-export function chainOf(wish: PoolWish): readonly PoolWish[] {
-  return wish.fallbacks === undefined ? [wish] : [wish, ...wish.fallbacks];
+export function chainOf(request: PoolWish): readonly PoolWish[] {
+  return request.fallbacks === undefined ? [request] : [request, ...request.fallbacks];
 }
 
 /** Claims one address from a pool or its fallbacks. A refusal names the pool that was tried last. */
-export function choose(context: WishContext, first: PoolWish): Result<Chosen, AttachRefusal> {
+export function choose(context: PoolClaimContext, first: PoolWish): Result<Chosen, AttachRefusal> {
   const { files, place, attachment, onlyBlocks } = context;
   if (onlyBlocks === undefined) return chooseAnywhere(context, first);
   const outcome =
@@ -43,11 +43,11 @@ export function choose(context: WishContext, first: PoolWish): Result<Chosen, At
   return refused ?? outcome;
 }
 
-function chooseAnywhere(context: WishContext, first: PoolWish): Result<Chosen, AttachRefusal> {
+function chooseAnywhere(context: PoolClaimContext, first: PoolWish): Result<Chosen, AttachRefusal> {
   const chain = chainOf(first);
-  const [wish, other] = chain.filter(({ requested }) => requested !== undefined);
-  if (wish?.requested !== undefined) {
-    const { requested, pool } = wish;
+  const [request, other] = chain.filter(({ requested }) => requested !== undefined);
+  if (request?.requested !== undefined) {
+    const { requested, pool } = request;
     if (other !== undefined) {
       const why = 'a pool and its fallbacks supply only one';
       return refuseFor(
@@ -57,7 +57,7 @@ function chooseAnywhere(context: WishContext, first: PoolWish): Result<Chosen, A
       );
     }
     const isSecond = runsWithAnother(context, chain, requested);
-    return chosen(claimThis(context, { ...wish, requested }), isSecond);
+    return chosen(claimThis(context, { ...request, requested }), isSecond);
   }
   const own = claimOwn(context, chain);
   if (typeof own === 'object') return chosen(own, false);
@@ -70,13 +70,13 @@ function chooseAnywhere(context: WishContext, first: PoolWish): Result<Chosen, A
 }
 
 function claimFirst(
-  context: WishContext,
-  wishes: readonly PoolWish[],
+  context: PoolClaimContext,
+  requests: readonly PoolWish[],
 ): Result<HeldAddress, AttachRefusal> {
   for (let at = 0; ; at++) {
-    const claimed = claimAny(context, wishes[at] as PoolWish);
+    const claimed = claimAny(context, requests[at] as PoolWish);
     const isFull = !claimed.ok && claimed.error.code === 'no-space';
-    if (!isFull || at === wishes.length - 1 || context.isPausing?.()) return claimed;
+    if (!isFull || at === requests.length - 1 || context.isPausing?.()) return claimed;
   }
 }
 

@@ -29,7 +29,7 @@ import { isClosing, mayOpen, whyNotHere, whyTaken } from './whyNot.ts';
 export const defaultWaitMs: number = 5_000;
 
 /** The dependencies and options for claiming an address in a pool. */
-export interface WishContext extends ClaimContext {
+export interface PoolClaimContext extends ClaimContext {
   /** Wall clock in milliseconds since the epoch. Used only for cooldowns and sticky addresses. */
   readonly wallMs: () => number;
   /**
@@ -75,17 +75,17 @@ const noneRests: Shortage = { resting: 0, leftMs: 0 };
  * in cooldown, another container's previous address or, as a last resort, one that is kept for another name.
  */
 export function claimAny(
-  context: WishContext,
+  context: PoolClaimContext,
   first: PoolWish,
 ): Result<HeldAddress, AttachRefusal> {
-  for (let wish = first; ; wish = afterWait(context, wish)) {
-    const { pool } = wish;
+  for (let request = first; ; request = afterWait(context, request)) {
+    const { pool } = request;
     const names = readNames(context.files, context.place, pool);
     // A pool whose addresses follow names between nodes has its own record of who had them.
-    const previous = names === undefined ? claimPrevious(context, wish) : undefined;
+    const previous = names === undefined ? claimPrevious(context, request) : undefined;
     if (previous === 'waited') continue;
     if (previous !== undefined) return previous;
-    const found = searchOnce(context, wish, names);
+    const found = searchOnce(context, request, names);
     if ('ok' in found) return found;
     const closed = restrictedRefusal(pool, false);
     if (closed !== undefined) return closed;
@@ -96,23 +96,24 @@ export function claimAny(
     const preference = cooling[0]?.isPrevious && { isPreference: true };
     const soon = { resting: cooling.length, leftMs: cooling[0]?.leftMs ?? 0, ...preference };
     const shortage = kept > 0 ? { ...soon, kept } : soon;
-    if (context.waitForSpace(wish, shortage)) continue;
-    const mayBeKept = !wish.isFreeOnly && (names === undefined || context.takesFollowed !== false);
+    if (context.waitForSpace(request, shortage)) continue;
+    const mayBeKept =
+      !request.isFreeOnly && (names === undefined || context.takesFollowed !== false);
     const last = cooling.length > 0 || !mayBeKept ? cooling : found;
     const allowed = last.filter(({ leftMs }) => leftMs === 0 || context.takesResting !== false);
     if (allowed.length > 0 && !context.isPausing?.()) {
       const rested = claimResting(context, pool, allowed);
       if (rested !== undefined) return rested;
       // Concurrent ADDs claimed all remaining candidates first, so wait for space again.
-      if (context.waitForSpace(wish, noneRests)) continue;
+      if (context.waitForSpace(request, noneRests)) continue;
     }
     const message = `no free address in pool ${pool.name} on this host`;
     return refuseFor(pool, 'no-space', message, shortage);
   }
 }
 
-function afterWait<W extends PoolWish>({ poolNow }: WishContext, wish: W): W {
-  return poolNow === undefined ? wish : { ...wish, pool: poolNow(wish.pool) };
+function afterWait<W extends PoolWish>({ poolNow }: PoolClaimContext, request: W): W {
+  return poolNow === undefined ? request : { ...request, pool: poolNow(request.pool) };
 }
 
 /**
@@ -120,7 +121,7 @@ function afterWait<W extends PoolWish>({ poolNow }: WishContext, wish: W): W {
  * containers, and then those that are kept for other names.
  */
 function searchOnce(
-  context: WishContext,
+  context: PoolClaimContext,
   { pool, excluded }: PoolWish,
   names: NameLookup | undefined,
 ): Result<HeldAddress, AttachRefusal> | readonly Resting[] {
@@ -151,7 +152,7 @@ function searchOnce(
  * result. `all` lists those found, in the order of reuse.
  */
 function restChecker(
-  context: WishContext,
+  context: PoolClaimContext,
   pool: OpenPool,
   names: NameLookup | undefined,
 ): { readonly check: (address: Address) => boolean; readonly all: () => readonly Resting[] } {
@@ -188,7 +189,7 @@ function restChecker(
 
 /** Claims the first of these addresses that is still unallocated. Returns undefined if none is. */
 function claimResting(
-  context: WishContext,
+  context: PoolClaimContext,
   pool: OpenPool,
   resting: readonly Resting[],
 ): Result<HeldAddress, AttachRefusal> | undefined {
@@ -207,7 +208,7 @@ function claimResting(
  * the ADD has all its addresses.
  */
 function awake(
-  { files, place, attachment }: WishContext,
+  { files, place, attachment }: PoolClaimContext,
   pool: OpenPool,
   held: HeldAddress,
 ): HeldAddress {
@@ -218,14 +219,14 @@ function awake(
 
 /** Claims a requested address, even during its cooldown. Waits for its block if the agent may be able to open it. */
 export function claimThis(
-  context: WishContext,
+  context: PoolClaimContext,
   first: PoolWish & { readonly requested: Address },
 ): Result<HeldAddress, AttachRefusal> {
   const { files, place } = context;
   const { requested } = first;
   const block = blockOf(first.pool, requested);
-  for (let wish = first; ; wish = afterWait(context, wish)) {
-    const { pool } = wish;
+  for (let request = first; ; request = afterWait(context, request)) {
+    const { pool } = request;
     const closed = restrictedRefusal(pool, true);
     if (closed !== undefined) return closed;
     const reason = reservedReason(pool, block, requested);
@@ -248,7 +249,7 @@ export function claimThis(
     if (borrowed !== undefined) return borrowed;
     const whose = isOpen ? undefined : mayOpen(files, place, pool, requested);
     const mayCome = whose !== undefined || (!isOpen && isClosing(files, place, pool, requested));
-    if (mayCome && context.waitForSpace(wish, noneRests)) continue;
+    if (mayCome && context.waitForSpace(request, noneRests)) continue;
     // Try again if the agent opened or closed the block between the checks above.
     const stateNow = blockState(files, place, pool.name, block);
     if (!mayCome && typeof stateNow === 'string' && stateNow !== state) continue;

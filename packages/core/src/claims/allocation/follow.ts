@@ -21,7 +21,7 @@ import { ownerLine } from '../messages/owners.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { Files } from '../types.ts';
 import { claimOne } from './claim.ts';
-import type { WishContext } from './claimWish.ts';
+import type { PoolClaimContext } from './claimWish.ts';
 import { claimBorrowed, handoverAdvice } from './handover.ts';
 import { isNewer, keptFor, keyOf, leftOf } from './kept.ts';
 import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
@@ -29,7 +29,7 @@ import { obstacleText, takenBy } from './whyNot.ts';
 
 /** The address that a sticky name has in one pool. */
 interface Own {
-  readonly wish: PoolWish;
+  readonly request: PoolWish;
   readonly line: NameLine;
   /** True if the pool's sticky addresses move between nodes with their names. */
   readonly follows: boolean;
@@ -45,14 +45,18 @@ interface Own {
  * that this network may use, and `second` if a running container of the same name uses it.
  */
 export function claimOwn(
-  context: WishContext,
+  context: PoolClaimContext,
   first: readonly PoolWish[],
 ): Result<HeldAddress, AttachRefusal> | 'second' | undefined {
   const { poolNow = (pool) => pool } = context;
-  for (let chain = first; ; chain = chain.map((wish) => ({ ...wish, pool: poolNow(wish.pool) }))) {
+  for (
+    let chain = first;
+    ;
+    chain = chain.map((request) => ({ ...request, pool: poolNow(request.pool) }))
+  ) {
     const own = latestOwn(context, chain);
     if (!own) return undefined;
-    const { wish, line, follows, runs } = own;
+    const { request, line, follows, runs } = own;
     const claimed = claimHere(context, own);
     if (claimed) return claimed;
     if (!follows) return runs && 'second';
@@ -63,19 +67,24 @@ export function claimOwn(
     const isInUse = maySecond && context.isAgentRunning?.() !== false;
     const lack = { resting: 0, leftMs: 0, isInUse };
     const isMoving = isInUse || line.state === 'released';
-    if (context.waitForSpace({ ...wish, requested: line.address, isMoving }, lack)) continue;
-    return isInUse && !context.isPausing?.() ? 'second' : whyNotFollowed(context, wish.pool, line);
+    if (context.waitForSpace({ ...request, requested: line.address, isMoving }, lack)) continue;
+    return isInUse && !context.isPausing?.()
+      ? 'second'
+      : whyNotFollowed(context, request.pool, line);
   }
 }
 
 /** Looks up the sticky name's own address in these pools, without claiming it or waiting for it. */
-export function ownAddress(context: WishContext, chain: readonly PoolWish[]): Address | undefined {
+export function ownAddress(
+  context: PoolClaimContext,
+  chain: readonly PoolWish[],
+): Address | undefined {
   return latestOwn(context, chain)?.line.address;
 }
 
 /** True if a running container has this ADD's sticky name, and uses an address other than `address`. */
 export function runsWithAnother(
-  context: WishContext,
+  context: PoolClaimContext,
   chain: readonly PoolWish[],
   address: Address,
 ): boolean {
@@ -83,9 +92,12 @@ export function runsWithAnother(
   return own?.runs !== undefined && own.line.address.value !== address.value;
 }
 
-function claimHere(context: WishContext, own: Own): Result<HeldAddress, AttachRefusal> | undefined {
+function claimHere(
+  context: PoolClaimContext,
+  own: Own,
+): Result<HeldAddress, AttachRefusal> | undefined {
   const {
-    wish: { pool },
+    request: { pool },
     line: { address },
   } = own;
   if (!own.isOpen) return own.runs === 'here' ? undefined : claimBorrowed(context, pool, address);
@@ -94,7 +106,7 @@ function claimHere(context: WishContext, own: Own): Result<HeldAddress, AttachRe
   return outcome.kind === 'held' ? ok(outcome.held) : refusalOf(outcome);
 }
 
-function isAllowed({ wish: { pool, excluded }, line: { address } }: Own): boolean {
+function isAllowed({ request: { pool, excluded }, line: { address } }: Own): boolean {
   if (isWithheld(pool, address)) return false;
   return reservedReason(pool, blockOf(pool, address), address, excluded) === undefined;
 }
@@ -103,10 +115,10 @@ function isAllowed({ wish: { pool, excluded }, line: { address } }: Own): boolea
  * Finds the address that the ADD's sticky name used most recently in these pools. A name can have addresses in several
  * pools, if one of its containers started while the first pool was unusable.
  */
-function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | undefined {
+function latestOwn(context: PoolClaimContext, chain: readonly PoolWish[]): Own | undefined {
   let latest: Own | undefined;
-  for (const wish of chain) {
-    const own = ownIn(context, wish);
+  for (const request of chain) {
+    const own = ownIn(context, request);
     if (!own) continue;
     // A VM keeps its address while its node is unreachable or forgotten, even if the pool would no longer allocate it.
     const mayRun = context.isVm === true && own.line.untilMs === 0 && own.line.state !== 'released';
@@ -117,13 +129,13 @@ function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | unde
   return latest;
 }
 
-function releasedMs({ wish, line: { untilMs } }: Own): number {
-  return untilMs === 0 ? Number.POSITIVE_INFINITY : untilMs - (wish.pool.stickyMs ?? 0);
+function releasedMs({ request, line: { untilMs } }: Own): number {
+  return untilMs === 0 ? Number.POSITIVE_INFINITY : untilMs - (request.pool.stickyMs ?? 0);
 }
 
-function ownIn(context: WishContext, wish: PoolWish): Own | undefined {
+function ownIn(context: PoolClaimContext, request: PoolWish): Own | undefined {
   const { files, place, nameKey: key } = context;
-  const { pool } = wish;
+  const { pool } = request;
   if (key === undefined || !pool.stickyMs) return undefined;
   const names = readNames(files, place, pool);
   const line = localLine(context, pool, key, names) ?? names?.ofKey(key);
@@ -131,7 +143,7 @@ function ownIn(context: WishContext, wish: PoolWish): Own | undefined {
   const { address } = line;
   const block = blockOf(pool, address);
   const isOpen = blockState(files, place, pool.name, block) === 'open';
-  const own = { wish, line, follows: names !== undefined, isOpen };
+  const own = { request, line, follows: names !== undefined, isOpen };
   const holder = holderAt(files, place, { pool: pool.name, block, address });
   if (!holder) {
     if (leftOf(line, pool, context.wallMs()) === 0) return undefined;
@@ -149,7 +161,7 @@ function ownIn(context: WishContext, wish: PoolWish): Own | undefined {
  * or the block is no longer open.
  */
 function localLine(
-  { files, place }: WishContext,
+  { files, place }: PoolClaimContext,
   pool: OpenPool,
   key: string,
   names: NameLookup | undefined,
@@ -165,7 +177,7 @@ function localLine(
 }
 
 function whyNotFollowed(
-  { files, place, isVm }: WishContext,
+  { files, place, isVm }: PoolClaimContext,
   pool: OpenPool,
   line: NameLine,
 ): Refused {

@@ -14,7 +14,7 @@ import { followsNames, readNames } from '../messages/namesFile.ts';
 import type { VmAddress, VmReport } from '../messages/vmLookups.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import { chainOf } from './choose.ts';
-import type { WishContext } from './claimWish.ts';
+import type { PoolClaimContext } from './claimWish.ts';
 import { ownAddress } from './follow.ts';
 import type { AttachRefusal, Refused } from './refused.ts';
 import { outsideZoneText } from './zones.ts';
@@ -41,17 +41,20 @@ const doubts = {
 
 /** Returns the addresses that a VM's new pod must take over, or refuses the ADD. It claims nothing. */
 export function requiredAddresses(
-  context: WishContext,
+  context: PoolClaimContext,
   guest: Guest | undefined,
-  wishes: readonly PoolWish[],
+  requests: readonly PoolWish[],
 ): Result<readonly Address[], AttachRefusal> {
   if (guest === undefined) return ok([]);
-  const chains = wishes.map(chainOf);
+  const chains = requests.map(chainOf);
   const planned = chains
     .filter(
       (chain) => guest.skipped.some(followsNames) || chain.some(({ pool }) => followsNames(pool)),
     )
-    .map((chain) => chain.find((wish) => wish.requested)?.requested ?? ownAddress(context, chain));
+    .map(
+      (chain) =>
+        chain.find((request) => request.requested)?.requested ?? ownAddress(context, chain),
+    );
   const known = planned.filter((address) => address !== undefined);
   const pools = [...chains.flat().map(({ pool }) => pool), ...guest.skipped];
   const inherited = toTakeOver(context, [...guest.addresses, ...listed(context, guest)], pools);
@@ -85,7 +88,10 @@ function includesAddress(all: readonly Address[], { family, value }: Address): b
   return all.some((each) => each.family === family && each.value === value);
 }
 
-function isSameInterface({ attachment }: WishContext, { network, ifname }: VmAddress): boolean {
+function isSameInterface(
+  { attachment }: PoolClaimContext,
+  { network, ifname }: VmAddress,
+): boolean {
   return network === attachment.network && ifname === attachment.ifname;
 }
 
@@ -93,7 +99,7 @@ function isSameInterface({ attachment }: WishContext, { network, ifname }: VmAdd
  * The sticky name's addresses in pools that do not serve this node. They come from the agent's lists of names, which
  * also cover unreachable nodes.
  */
-function listed(context: WishContext, { skipped }: Guest): readonly Used[] {
+function listed(context: PoolClaimContext, { skipped }: Guest): readonly Used[] {
   const { files, place, attachment, nameKey = '' } = context;
   return skipped.flatMap((pool) => {
     const line = readNames(files, place, pool)?.ofKey(nameKey);
@@ -108,7 +114,7 @@ function listed(context: WishContext, { skipped }: Guest): readonly Used[] {
  * have been renamed. The result is then those pods' addresses with the same interface name, or from one of `pools`.
  */
 function toTakeOver(
-  context: WishContext,
+  context: PoolClaimContext,
   all: readonly Used[],
   pools: readonly OpenPool[],
 ): readonly Used[] {
@@ -122,13 +128,20 @@ function toTakeOver(
 }
 
 /** True if an earlier ADD has given the address to another interface of this pod. */
-function isInThisPod({ files, place, attachment }: WishContext, { pool, prefix }: Used): boolean {
+function isInThisPod(
+  { files, place, attachment }: PoolClaimContext,
+  { pool, prefix }: Used,
+): boolean {
   const block = prefixOf(prefix);
   const holder = holderAt(files, place, { pool, block, address: block });
   return holder?.attachment.containerId === attachment.containerId;
 }
 
-function cannotTakeOver(context: WishContext, used: Used, pools: readonly OpenPool[]): Refused {
+function cannotTakeOver(
+  context: PoolClaimContext,
+  used: Used,
+  pools: readonly OpenPool[],
+): Refused {
   const address = formatAddress(prefixOf(used.prefix));
   const because = (why: string, advice: string): Refused =>
     refused(

@@ -7,7 +7,7 @@ import { pod } from '../crash.fixture.ts';
 import { writeNames } from '../messages/namesFile.ts';
 import { createTestbed, smallPool } from '../testbed.ts';
 import { collectGarbage } from './collect.ts';
-import { offerTo, takeHandoverWish, vmOf } from './handover.ts';
+import { offerTo, takeHandoverRequest, vmOf } from './handover.ts';
 import { nameKey } from './kept.ts';
 
 const launcher = { stickyName: 'vm', isVm: true, pod: 'lab/virt-launcher-db-x7k2p' };
@@ -41,7 +41,7 @@ function target(refusal?: string) {
 test('a launcher pod asks for the handover, and claims the address once it is offered', () => {
   const { bed, at, state } = target();
   expect(bed.add(pod('c1'), launcher).ok).toBe(false);
-  expect([takeHandoverWish(at), takeHandoverWish(at)]).toEqual([vm, undefined]);
+  expect([takeHandoverRequest(at), takeHandoverRequest(at)]).toEqual([vm, undefined]);
   offerTo(at, vm);
   const held = must(bed.add(pod('c1'), { ...launcher, excluded: [block] }));
   expect(held.map((each) => formatAddress(each.address))).toEqual(['10.244.0.4']);

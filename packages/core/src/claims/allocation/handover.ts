@@ -75,13 +75,13 @@ function link(at: At, path: string, vm: string): FileError {
 }
 
 /** The path of the link in which the plugin names the VM that waits for an address. Older agents ignore this link. */
-function wishPath(at: At): string {
+function requestPath(at: At): string {
   return `${offerPath(at)}.wanted`;
 }
 
 /** For the agent: reads and removes the link that names the VM that waits for this address. */
-export function takeHandoverWish(at: At): string | undefined {
-  const path = wishPath(at);
+export function takeHandoverRequest(at: At): string | undefined {
+  const path = requestPath(at);
   const vm = targetOf(at.files, path);
   if (vm !== undefined) at.files.unlink(path);
   return vm !== undefined && vm.length <= maxVmChars ? vm : undefined;
@@ -114,7 +114,7 @@ export function claimBorrowed(
   if (isVm !== true || pod === undefined || !followsNames(pool)) return undefined;
   const vm = vmOf(attachment, pod);
   const at = { files, place, pool: pool.name, address };
-  if (offeredTo(at) !== vm) return void link(at, wishPath(at), vm);
+  if (offeredTo(at) !== vm) return void link(at, requestPath(at), vm);
   const closed = { ...context, area: 'draining' } as const;
   const outcome = claimOne(closed, pool.name, blockOf(pool, address), [address], () => false);
   if (outcome.kind !== 'held') return refusalOf(outcome);

@@ -6,10 +6,10 @@ import type { PoolWish } from '../messages/wanted.ts';
 import type { Refused } from './refused.ts';
 
 /** Adds the rest of each pool to a request's exclusions. */
-export function confined(wish: PoolWish, blocks: readonly Prefix[]): PoolWish {
-  const excluded = [...wish.excluded, ...subtract(wish.pool.prefix, blocks)];
-  const fallbacks = wish.fallbacks?.map((each) => confined(each, blocks));
-  return { ...wish, excluded, ...(fallbacks && { fallbacks }) };
+export function confined(request: PoolWish, blocks: readonly Prefix[]): PoolWish {
+  const excluded = [...request.excluded, ...subtract(request.pool.prefix, blocks)];
+  const fallbacks = request.fallbacks?.map((each) => confined(each, blocks));
+  return { ...request, excluded, ...(fallbacks && { fallbacks }) };
 }
 
 /** Refuses a request with its fallbacks that no pinned block can serve, so that the ADD does not wait. */

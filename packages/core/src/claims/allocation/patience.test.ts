@@ -12,8 +12,8 @@ test('fallback pools share waitMs, and leave time for a last attempt that may us
   const patience = new Patience(host as unknown as Host, bed.nowMs, new BlockRequester(host), 400);
   const wait = (name: string, isFreeOnly: boolean): number => {
     const pool = { ...bookPool(smallPool().pool), name, restMs: 0 };
-    const wish: PoolWish = { pool, excluded: [], isFreeOnly };
-    const pause = () => patience.pause(bed.place, undefined, wish, { resting: 0, leftMs: 0 });
+    const request: PoolWish = { pool, excluded: [], isFreeOnly };
+    const pause = () => patience.pause(bed.place, undefined, request, { resting: 0, leftMs: 0 });
     const leftMs = pause()?.leftMs ?? 0;
     bed.pass(leftMs);
     patience.woke();

@@ -84,19 +84,19 @@ export class Patience<T extends Ticket> {
   pause(
     place: RunPlace,
     agent: AgentFile | undefined,
-    wish: PoolWish,
+    request: PoolWish,
     lack: Shortage,
   ): Pause<T> | undefined {
-    const key = lack.isPreference ? `${keyOf(wish)} preference` : keyOf(wish);
-    const hasNextChoice = wish.isFreeOnly || lack.isPreference;
+    const key = lack.isPreference ? `${keyOf(request)} preference` : keyOf(request);
+    const hasNextChoice = request.isFreeOnly || lack.isPreference;
     const step = this.#steps.get(key) ?? {
       atMs: this.#nowMs(),
       wallMs: this.#host.wallMs(),
       wakesBefore: this.#wakes,
     };
     this.#steps.set(key, step);
-    if (wish.requested === undefined && this.#wakes > step.wakesBefore) {
-      const found = step.shortage ?? shortageFor(this.#host, place, wish, step.wallMs);
+    if (request.requested === undefined && this.#wakes > step.wakesBefore) {
+      const found = step.shortage ?? shortageFor(this.#host, place, request, step.wallMs);
       // Stop waiting if the shortage will last. An ADD with another choice, such as a fallback pool, stops at any
       // shortage, even one that a cooldown or an unreachable node causes.
       if (hasNextChoice || isLasting(found)) step.shortage = found;
@@ -106,11 +106,11 @@ export class Patience<T extends Ticket> {
     // Leave half of the remaining time to the later choices.
     const shareMs = hasNextChoice ? (this.#beganMs + this.waitMs - fromMs) / 2 : this.waitMs;
     const mostMs = lack.isPreference
-      ? this.#preferenceMs(place, wish)
-      : this.#limitMs(agent, wish, lack);
+      ? this.#preferenceMs(place, request)
+      : this.#limitMs(agent, request, lack);
     const limitMs = Math.min(shareMs, mostMs);
     const isOver = Math.max(0, this.#wokeMs - fromMs) >= limitMs;
-    const asked = this.requester.ask(place, wish, isOver ? undefined : step.wallMs);
+    const asked = this.requester.ask(place, request, isOver ? undefined : step.wallMs);
     const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());
     return isOver ? undefined : { ...asked, leftMs };
   }
@@ -123,26 +123,26 @@ export class Patience<T extends Ticket> {
   }
 
   /** Why no other node had a block for this request, if the agent found that out during the wait. */
-  shortageOf(place: RunPlace, wish: PoolWish): string | undefined {
-    const step = this.#steps.get(keyOf(wish));
-    return step && (step.shortage ?? shortageFor(this.#host, place, wish, step.wallMs));
+  shortageOf(place: RunPlace, request: PoolWish): string | undefined {
+    const step = this.#steps.get(keyOf(request));
+    return step && (step.shortage ?? shortageFor(this.#host, place, request, step.wallMs));
   }
 
   /** Reads the agent's state afresh, because an ADD that began during a boot saw an agent that was not ready. */
-  #preferenceMs(place: RunPlace, wish: PoolWish): number {
+  #preferenceMs(place: RunPlace, request: PoolWish): number {
     const read = readAgent(this.#host, place);
     const agent = read.ok ? read.value : undefined;
     if (!isRunning(this.#host, agent)) return 0;
-    const isAble = agent?.ready && !agent.pools[wish.pool.name]?.isBlocked;
-    return isAble && expectsBlock(this.#host.files, place, wish) ? preferenceMs : withoutAgentMs;
+    const isAble = agent?.ready && !agent.pools[request.pool.name]?.isBlocked;
+    return isAble && expectsBlock(this.#host.files, place, request) ? preferenceMs : withoutAgentMs;
   }
 
-  #limitMs(agent: AgentFile | undefined, wish: PoolWish, lack: Shortage): number {
+  #limitMs(agent: AgentFile | undefined, request: PoolWish, lack: Shortage): number {
     // Wait at most half of the limit for the name's own address, which leaves time to find another address.
     if (lack.isInUse) return Math.min(releaseMs, this.waitMs / 2);
-    if (lack.resting === 0 && !lack.kept && !wish.isFreeOnly) return this.waitMs;
+    if (lack.resting === 0 && !lack.kept && !request.isFreeOnly) return this.waitMs;
     const isUp = isRunning(this.#host, agent);
-    const { reason, isBlocked } = agent?.pools[wish.pool.name] ?? {};
+    const { reason, isBlocked } = agent?.pools[request.pool.name] ?? {};
     if (lack.resting > 0) return isUp && reason === undefined ? newBlockMs : 0;
     return isUp && agent?.ready && !isBlocked ? otherNodeMs : withoutAgentMs;
   }

@@ -18,10 +18,10 @@ import { type ClaimContext, claimOne } from './claim.ts';
 import { type AttachRefusal, refusalOf, refuseFor, type Shortage } from './refused.ts';
 import { mayOpen } from './whyNot.ts';
 
-/** The part of an ADD's `WishContext` that this module needs. */
+/** The part of an ADD's `PoolClaimContext` that this module needs. */
 interface PreviousContext extends ClaimContext {
   readonly previousKey?: string | undefined;
-  readonly waitForSpace: (wish: PoolWish, shortage: Shortage) => boolean;
+  readonly waitForSpace: (request: PoolWish, shortage: Shortage) => boolean;
   readonly isPausing?: () => boolean;
 }
 
@@ -31,10 +31,10 @@ interface PreviousContext extends ClaimContext {
  */
 export function claimPrevious(
   context: PreviousContext,
-  wish: PoolWish,
+  request: PoolWish,
 ): Result<HeldAddress, AttachRefusal> | 'waited' | undefined {
   const { files, place, previousKey } = context;
-  const { pool, excluded } = wish;
+  const { pool, excluded } = request;
   if (previousKey === undefined) return undefined;
   const address = previousOf(files, place, pool.name, previousKey);
   if (address === undefined || !contains(pool.prefix, address)) return undefined;
@@ -50,7 +50,7 @@ export function claimPrevious(
   // While no block is open, as after a boot, the caller waits for any block. The short wait for this one begins then.
   if (namesIn(files, areaPath(place, pool.name, 'blocks')).length === 0) return undefined;
   const shortage = { resting: 0, leftMs: 0, isPreference: true };
-  if (context.waitForSpace({ ...wish, requested: address }, shortage)) return 'waited';
+  if (context.waitForSpace({ ...request, requested: address }, shortage)) return 'waited';
   if (!context.isPausing?.()) return undefined;
   return refuseFor(pool, 'no-space', 'the block of the previous address is not open yet');
 }

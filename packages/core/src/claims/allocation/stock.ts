@@ -58,16 +58,16 @@ export function blockStock(
  * How many ADDs with this request the open blocks can serve now, counting addresses in cooldown. For a requested
  * address it is unlimited once the block is open: each ADD gets the address or a refusal.
  */
-export function freeForWish(files: Files, place: RunPlace, wish: SpaceWish): number {
-  const pool = readPool(files, place, wish.pool);
+export function countFreeForRequest(files: Files, place: RunPlace, request: SpaceWish): number {
+  const pool = readPool(files, place, request.pool);
   if (pool === undefined) return 0;
-  if (wish.requested !== undefined) {
-    const block = blockOf(pool, prefixOf(wish.requested));
+  if (request.requested !== undefined) {
+    const block = blockOf(pool, prefixOf(request.requested));
     return blockState(files, place, pool.name, block) === 'open' ? Number.POSITIVE_INFINITY : 0;
   }
   const blocks = blockUsage(files, place, pool.name);
   if (typeof blocks === 'string') return 0;
-  const area = { files, place, pool, excluded: (wish.excluded ?? []).map(prefixOf) };
+  const area = { files, place, pool, excluded: (request.excluded ?? []).map(prefixOf) };
   return blocks
     .filter((each) => each.area === 'blocks' && each.isMarked)
     .reduce((sum, each) => sum + freeIn(area, each), 0);

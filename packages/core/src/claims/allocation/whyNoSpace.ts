@@ -11,7 +11,7 @@ import type { RunPlace } from '../layout/paths.ts';
 import { type OpenPool, withoutFence } from '../layout/poolFile.ts';
 import { isRunning } from '../messages/heard.ts';
 import type { Host } from '../messages/host.ts';
-import { type PoolWish, wishId } from '../messages/wanted.ts';
+import { exclusionsHash, type PoolWish } from '../messages/wanted.ts';
 import { readAgent } from './enter.ts';
 import { readPool } from './openPools.ts';
 import { type Refused, refuseFor } from './refused.ts';
@@ -113,7 +113,7 @@ export function shortageFor(
   const { kind, checkedMs, wish } = shortage;
   if (checkedMs < sinceMs || checkedMs > host.wallMs()) return undefined;
   const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
-  return wish === wishId(near) ? kind : undefined;
+  return wish === exclusionsHash(near) ? kind : undefined;
 }
 
 /** True for a shortage that waiting does not end. */

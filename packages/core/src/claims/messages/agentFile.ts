@@ -78,7 +78,7 @@ interface PoolShortage {
   readonly kind: string;
   /** When the agent began to ask the other members for a block, in wall-clock milliseconds. */
   readonly checkedMs: number;
-  /** The hash (`wishId`) of the prefixes that the waiting container's network excludes. */
+  /** The hash (`exclusionsHash`) of the prefixes that the waiting container's network excludes. */
   readonly wish: string;
 }
 

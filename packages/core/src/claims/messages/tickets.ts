@@ -7,7 +7,7 @@
 import { overlaps } from '../../address/index.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import type { Files } from '../types.ts';
-import { askForBlock, type PoolWish, renewMsOf, renewWishMs, wishName } from './wanted.ts';
+import { askForBlock, type PoolWish, renewMsOf, renewWishMs, requestFileName } from './wanted.ts';
 
 /** The directory of the tickets. Only agents that wake waiters create it. */
 export function ticketsPath(place: RunPlace): string {
@@ -18,7 +18,7 @@ export function ticketsPath(place: RunPlace): string {
 export interface TicketName {
   readonly name: string;
   /** The file name, in `wanted/`, of the block request that the ticket refers to. */
-  readonly wish: string;
+  readonly requestName: string;
   /** When the ADD began to wait, in wall-clock milliseconds. */
   readonly sinceMs: number;
 }
@@ -27,8 +27,8 @@ const ticketShape = /^([^@]+)@(\d+)-[0-9a-f]+$/;
 
 /** Parses `<wish>@<since>-<id>`. Returns undefined for other names, such as that of a ticket under construction. */
 export function parseTicketName(name: string): TicketName | undefined {
-  const [, wish, since] = ticketShape.exec(name) ?? [];
-  return wish === undefined ? undefined : { name, wish, sinceMs: Number(since) };
+  const [, requestName, since] = ticketShape.exec(name) ?? [];
+  return requestName === undefined ? undefined : { name, requestName, sinceMs: Number(since) };
 }
 
 /** An open ticket. How to sleep on it depends on the runtime. */
@@ -71,12 +71,12 @@ export class BlockRequester<T extends Ticket> {
    * Asks for a block if that is due. `sinceMs`: when the wait began, by the wall clock; undefined if the caller will not sleep, and
    * so needs no ticket.
    */
-  ask(place: RunPlace, wish: PoolWish, sinceMs?: number): Asked<T> {
-    const { pool, excluded, requested, isFreeOnly } = wish;
+  ask(place: RunPlace, request: PoolWish, sinceMs?: number): Asked<T> {
+    const { pool, excluded, requested, isFreeOnly } = request;
     const host = this.#host;
     const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
     const asked = { excluded: near, requested, isFreeOnly };
-    const name = wishName(pool.name, asked);
+    const name = requestFileName(pool.name, asked);
     // Create the ticket first, because the request makes the agent count tickets.
     const isNew = sinceMs !== undefined && this.#hold(`${ticketsPath(place)}/${name}@${sinceMs}`);
     const ticket = this.#held?.ticket;
@@ -86,7 +86,7 @@ export class BlockRequester<T extends Ticket> {
       askForBlock(host.files, place, pool.name, asked);
       // The ADD can repeat its block request less often if the agent retries the request itself. The agent can do that
       // only for an ADD that has a ticket.
-      const isRepeated = ticket && (!requested || wish.isMoving);
+      const isRepeated = ticket && (!requested || request.isMoving);
       dueAtMs = nowMs + (isRepeated ? renewWishMs : renewMsOf(pool));
       this.#dueAtMs.set(name, dueAtMs);
     }

@@ -24,7 +24,7 @@ test("a plugin's block request carries its exclusions or requested address, and 
     expect(ask({ excluded })).toBeUndefined();
     expect(ask({ excluded, requested: prefixOf('10.244.3.9/32') })).toBeUndefined();
   }
-  const wishes = read().map(({ name: _, ...wish }) => wish);
+  const wishes = read().map(({ name: _, ...request }) => request);
   expect(wishes).toHaveLength(3);
   expect(wishes).toContainEqual({ pool: 'default' });
   expect(wishes).toContainEqual({ pool: 'default', excluded: ['10.244.0.0/17', 'fd00::/100'] });

@@ -85,7 +85,7 @@ export function askForBlock(
 }
 
 /** The file name of a request in `wanted/`. Equal requests have the same name. */
-export function wishName(pool: string, more: AskedFor): string {
+export function requestFileName(pool: string, more: AskedFor): string {
   return nameOf(pool, targetOf(more));
 }
 
@@ -99,7 +99,7 @@ function targetOf({ excluded = [], requested, isFreeOnly }: AskedFor): string {
 }
 
 /** A hash of a request's exclusions, by which the plugin recognizes the agent's answer to it. */
-export function wishId(excluded: readonly Prefix[]): string {
+export function exclusionsHash(excluded: readonly Prefix[]): string {
   return hashOf(excludedText(excluded));
 }
 

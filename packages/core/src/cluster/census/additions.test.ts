@@ -25,8 +25,8 @@ test('a census takes over a pool whose addition only the guardians of the lost m
   } as const;
   const cluster = grown(6, 7, spare);
   const [first, ...others] = cluster.nodes as [SimNode, ...SimNode[]];
-  const wish = { type: 'membership', entries: [cluster.replicas.want(spare)] } as const;
-  first.take(wish);
+  const request = { type: 'membership', entries: [cluster.replicas.want(spare)] } as const;
+  first.take(request);
   while (first.replica?.pools.wanted.length === 0) cluster.runUntil(cluster.nowMs + 0.1);
   first.disk.isFull = true;
   cluster.runUntil(cluster.nowMs + 3_000);

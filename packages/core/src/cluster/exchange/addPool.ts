@@ -18,13 +18,13 @@ import { intend, isChangeOnItsWay } from '../writes/index.ts';
 /** Adds the next requested pool, if this node owns the keystone. Called in every step. */
 export function addWanted(turn: Turn): void {
   const { state, env } = turn;
-  const [wish] = env.replica.pools.wanted;
-  if (wish === undefined || !state.booted || state.quarantined || state.isLeaving) return;
+  const [request] = env.replica.pools.wanted;
+  if (request === undefined || !state.booted || state.quarantined || state.isLeaving) return;
   // Wait for guardians, as for a grant: space that only this disk records would be lost with the disk.
   if (!mayAccept(turn)) return;
   const kept = isChangeOnItsWay(state, 'addPool') ? undefined : holdingOfKeystone(turn);
   if (kept === undefined) return;
-  const record = adding(turn, kept, wish);
+  const record = adding(turn, kept, request);
   intend(turn, { kind: 'change', change: { kind: 'addPool', record } });
 }
 
@@ -42,7 +42,7 @@ function holdingOfKeystone({ state, env }: Turn): Holding | undefined {
   return shown?.record === holding?.record && shown?.disputed === false ? holding : undefined;
 }
 
-function adding({ state, env }: Turn, kept: Holding, wish: SignedAddition): SignedRecord {
+function adding({ state, env }: Turn, kept: Holding, request: SignedAddition): SignedRecord {
   const { pool, prefix, version, record } = kept;
   const signed = signRecord(env.signer, {
     network: state.network,
@@ -52,7 +52,7 @@ function adding({ state, env }: Turn, kept: Holding, wish: SignedAddition): Sign
     owner: state.member,
     predecessors: [record],
     kind: 'pool',
-    adds: entryId(wish),
+    adds: entryId(request),
   });
-  return { ...signed, certificate: encodeEntry(wish) };
+  return { ...signed, certificate: encodeEntry(request) };
 }

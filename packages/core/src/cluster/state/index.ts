@@ -30,6 +30,7 @@ export { isAwaitedHere, isKept, type Names, type VmLookup } from './names.ts';
 export {
   type Applied,
   type BlockPhase,
+  type BlockRequest,
   type BlockState,
   type Decided,
   type Demand,
@@ -45,7 +46,6 @@ export {
   type Search,
   type Shortage,
   type Survey,
-  type Wish,
 } from './parts.ts';
 export type { ReadOnly, Slices } from './slices.ts';
 export {

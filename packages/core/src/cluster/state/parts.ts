@@ -357,7 +357,7 @@ export interface Shortage extends Pick<Stock, 'cooling' | 'stranded' | 'held'> {
 }
 
 /** A waiting ADD's request for a block, with the prefixes that it cannot use. */
-export interface Wish {
+export interface BlockRequest {
   readonly excluded: readonly Prefix[];
   /** When the ADD last made the request, in monotonic milliseconds. */
   readonly atMs: number;

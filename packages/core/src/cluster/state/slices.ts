@@ -30,6 +30,7 @@ import type { Cooldown, Drains } from './drains.ts';
 import type { Handovers } from './handovers.ts';
 import type { Names } from './names.ts';
 import type {
+  BlockRequest,
   BlockState,
   Call,
   Demand,
@@ -42,7 +43,6 @@ import type {
   Peer,
   PinPoll,
   Search,
-  Wish,
 } from './parts.ts';
 
 /**
@@ -298,7 +298,7 @@ export interface PublicSlices {
     /** Pools in which an ADD found no free address, and no block has opened since. */
     readonly wanted: Set<string>;
     /** The exclusions of the latest waiting ADD, by pool. */
-    readonly wishes: Map<string, Wish>;
+    readonly wishes: Map<string, BlockRequest>;
     /**
      * Specific blocks that this node has requested from other members, by `blockKey`. `donor` is set if it offered the
      * block in a survey.

@@ -123,7 +123,7 @@ export function createNode(options: NodeOptions): NodeState {
     ...smallCluster(),
     alarms: new Map(),
     called: new Map(),
-    ...noWishes(),
+    ...initialSupply(),
     failedForgets: new Set(),
     wakeAtMs: Number.POSITIVE_INFINITY,
   };
@@ -159,7 +159,7 @@ function nothingTraded({ pools }: Genesis): Slices['exchange'] {
 }
 
 /** The initial supply state, with no waiting ADD. */
-function noWishes(): Slices['supply'] {
+function initialSupply(): Slices['supply'] {
   return {
     wanted: new Set(),
     wishes: new Map(),

@@ -58,7 +58,14 @@ import { planSupply } from './plan.ts';
 import { beginSearch, searchesDue } from './search.ts';
 import { onDemandDue, smallPoolsDue } from './small.ts';
 import { seekConfined, seekUnfenced, soughtDue } from './sought.ts';
-import { excludedOf, freeFor, helps, isCommitting, noteBacklog, noteWish } from './wishes.ts';
+import {
+  excludedOf,
+  freeFor,
+  helps,
+  isCommitting,
+  noteBacklog,
+  recordBlockRequest,
+} from './wishes.ts';
 import { zonesDue } from './zones.ts';
 
 /** A plugin's request that arrives this soon after a block opened is assumed to predate that block. */
@@ -119,7 +126,7 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   if (freeFor(state, pool, prefixes, env.nowMs - freshMs) >= count) return;
   if (!state.wanted.has(pool.name)) endPause(turn, pool.name);
   sliceOf(state, 'supply').wanted.add(pool.name);
-  noteWish(state, pool.name, excluded, env.nowMs);
+  recordBlockRequest(state, pool.name, excluded, env.nowMs);
   const isBurst = backlogOf(state, pool.name, env.nowMs) >= leastBatch;
   if (isBurst && state.small.has(pool.name)) postponeRefill(turn, pool.name);
   beginSearch(turn, pool, excluded);

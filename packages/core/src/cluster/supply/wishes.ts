@@ -12,21 +12,21 @@ import { type Estate, pickCommit, pickOutside, reserveBlocks } from '../../estat
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf } from '../blocks/index.ts';
 import {
+  type BlockRequest,
   backlogOf,
   isKept,
   type State,
   sliceOf,
   type Turn,
   unusableIn,
-  type Wish,
 } from '../state/index.ts';
 import { isChangeOnItsWay } from '../writes/index.ts';
 
 /** A plugin's request expires if it is not repeated for this long. A waiting plugin repeats it once a second. */
-const wishMs = 10_000;
+const requestLifetimeMs = 10_000;
 
 /** Records the exclusions of the latest waiting ADD in a pool. */
-export function noteWish(
+export function recordBlockRequest(
   state: State,
   pool: string,
   excluded: readonly Cidr[],
@@ -37,12 +37,12 @@ export function noteWish(
 
 /** The exclusions of the pool's waiting ADD. Drops its request if that has expired. */
 export function excludedOf(state: State, pool: string, nowMs: number): readonly Prefix[] {
-  const wish: Wish | undefined = state.wishes.get(pool);
-  if (wish === undefined) return [];
-  if (nowMs - wish.atMs < wishMs) return wish.excluded;
+  const request: BlockRequest | undefined = state.wishes.get(pool);
+  if (request === undefined) return [];
+  if (nowMs - request.atMs < requestLifetimeMs) return request.excluded;
   // Keep the ADD's expired request if it excludes no addresses, because this node then asks donors less and less often.
   // Under a migration fence there is no such backoff, so the ADD's request must be dropped.
-  if (wish.excluded.length === 0 && state.fences.get(pool)?.state !== 'open') return [];
+  if (request.excluded.length === 0 && state.fences.get(pool)?.state !== 'open') return [];
   sliceOf(state, 'supply').wishes.delete(pool);
   sliceOf(state, 'supply').wanted.delete(pool);
   return [];

@@ -128,9 +128,10 @@ export class SimContainers implements Containers {
     node.look?.();
     const counted = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
     const tried = pools.slice(0, pools.indexOf(more.lacking) + 1 || undefined);
-    const wishes = awaited.length > 0 ? awaited : tried.map((pool) => ({ pool, ...counted }));
+    const blockRequests =
+      awaited.length > 0 ? awaited : tried.map((pool) => ({ pool, ...counted }));
     if (more.isAsking) lookAtNames(node);
-    else for (const wish of wishes) node.take({ type: 'wanted', ...wish });
+    else for (const blockRequest of blockRequests) node.take({ type: 'wanted', ...blockRequest });
     if (cluster.nowMs >= untilMs || isTakenOff) {
       this.failures += 1;
       this.stop(id);

@@ -5,7 +5,7 @@ import { defaultRunDir } from '@hedgerow/core/claims';
 import { keptAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import { allocate as allocateOn, wishKinds } from '../../allocator/allocate.ts';
+import { addressOptionKinds, allocate as allocateOn } from '../../allocator/allocate.ts';
 import { type Ground, nodeHost } from '../../allocator/ground.ts';
 import { release as releaseOn } from '../../allocator/held.ts';
 import type {
@@ -69,9 +69,9 @@ export function addressMethods(
       return given.ok ? guardedRelease(address, given.value.force) : given;
     },
     dropName: guard(dropName, { address: 'a text' }),
-    allocate: async (wish) => {
+    allocate: async (request) => {
       if (ending.aborted) return stopped();
-      const given = await allocate(parts, wish, ending);
+      const given = await allocate(parts, request, ending);
       return ending.aborted && !given.ok ? stopped() : given;
     },
     // A release needs only the run directory, so it also works after the agent has stopped.
@@ -223,9 +223,9 @@ function dropName(
 /** The network name that an attachment gets when the caller specifies the attachment as a plain string. */
 const library = 'library';
 
-type Wish = Parameters<Agent['allocate']>[0];
-const optionKinds: OptionKinds<Wish> = {
-  ...wishKinds,
+type AllocateRequest = Parameters<Agent['allocate']>[0];
+const optionKinds: OptionKinds<AllocateRequest> = {
+  ...addressOptionKinds,
   pool: 'a text',
   attachment: 'a text or an object',
 };
@@ -236,13 +236,13 @@ const containerOptions = ['fallbackPools', 'stickyName', 'pod', 'netns'];
 /** See `Agent.allocate`. `ending`: aborted when the agent stops. */
 async function allocate(
   parts: Pick<Parts, 'options' | 'bootId' | 'env'>,
-  options: Wish,
+  options: AllocateRequest,
   ending: AbortSignal,
 ): ReturnType<Agent['allocate']> {
   const sound = checkOptions(options, optionKinds);
   if (!sound.ok) return sound;
   warnOfUnknown('allocate', options, [...Object.keys(optionKinds), ...containerOptions]);
-  const { pool, signal = ending, ...wish } = options;
+  const { pool, signal = ending, ...request } = options;
   if (parts.env.replica.pools.current.get(pool)?.durable)
     return refuse(
       'unknown-pool',
@@ -253,8 +253,8 @@ async function allocate(
       'unknown-pool',
       `This agent has no run directory, so it serves only durable=only pools, and ${pool} is none of them.`,
     );
-  const given = await allocateOn(groundOf(parts, wish.attachment), {
-    ...wish,
+  const given = await allocateOn(groundOf(parts, request.attachment), {
+    ...request,
     pools: [pool],
     signal: AbortSignal.any([signal, ending]),
   });

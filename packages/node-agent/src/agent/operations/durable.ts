@@ -21,7 +21,7 @@ import {
 import { durableLevel } from '@hedgerow/core/internal/levels';
 import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import { wishKinds } from '../../allocator/allocate.ts';
+import { addressOptionKinds } from '../../allocator/allocate.ts';
 import { allocationOf } from '../../allocator/ground.ts';
 import type {
   DurableAllocation,
@@ -64,7 +64,7 @@ interface Slot {
 
 /** The types of the fields of `DurableRequest`, for validation at run time. */
 export const requestKinds: OptionKinds<DurableRequest> = {
-  ...wishKinds,
+  ...addressOptionKinds,
   name: 'a text',
   pools: 'a list of texts',
   fallbackPools: 'an object?',

@@ -21,7 +21,7 @@ export async function claimAddress(
   parts: ClaimNeeds,
   id: string,
   pool: Pool,
-  { name, adopt = false, fallbackPools, ...wish }: DurableRequest,
+  { name, adopt = false, fallbackPools, ...request }: DurableRequest,
 ): Promise<Result<Address, Refusal & { readonly pool?: string }>> {
   const ground: Ground = {
     host: { ...nodeHost, bootId: () => parts.bootId },
@@ -33,8 +33,8 @@ export async function claimAddress(
     isFreeOnly: fallbackPools?.[pool.name]?.[0] !== undefined,
   };
   const claim = () =>
-    allocate(ground, { ...wish, attachment: id, pod: labelOf(name), pools: [pool.name] });
-  const requested = parseAddress(wish.requested?.[0] ?? '');
+    allocate(ground, { ...request, attachment: id, pod: labelOf(name), pools: [pool.name] });
+  const requested = parseAddress(request.requested?.[0] ?? '');
   const given = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
     ? parts.poolFiles.whileAdopting(requested.value, claim)
     : claim());

@@ -14,8 +14,11 @@ it("pruning drops a token's records only if that cannot make the token usable ag
   must(createStore(stores.directory, contents));
   const store = stores.open();
   const issuer = { network, signer: signerOf(key), counter: key.member, nowMs: dayMs };
-  const note = (id: string, wish: TokenWish, ...members: readonly string[]): void => {
-    const token = { id, invitation: invite(issuer, createKey().member, { ttlMs: dayMs, ...wish }) };
+  const note = (id: string, request: TokenWish, ...members: readonly string[]): void => {
+    const token = {
+      id,
+      invitation: invite(issuer, createKey().member, { ttlMs: dayMs, ...request }),
+    };
     for (const member of [undefined, ...members]) must(store.noteToken(token, member));
   };
   note('counted', { uses: 1 }, 'retired');

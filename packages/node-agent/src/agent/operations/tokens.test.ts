@@ -11,7 +11,7 @@ const [founder, plain, authority, revoked] = [createKey(), createKey(), createKe
 
 /** Why a member that is not a sponsor refuses to create a token. With `isSigned`, `by` has signed the invitation. */
 function refusal(
-  wish: TokenWish,
+  request: TokenWish,
   isSigned: boolean,
   gone: readonly string[] = [],
   by = authority,
@@ -30,8 +30,8 @@ function refusal(
     env: { replica: { admissions, registers, members } },
   } as unknown as Parts;
   const issuer = { network, signer: signerOf(by), counter: plain.member, nowMs: 0 };
-  const signed = invite(issuer, createKey().member, wish);
-  const made = createToken(parts, wish, isSigned ? { signed } : undefined);
+  const signed = invite(issuer, createKey().member, request);
+  const made = createToken(parts, request, isSigned ? { signed } : undefined);
   return made.ok ? '' : made.error.message;
 }
 

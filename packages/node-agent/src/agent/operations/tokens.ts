@@ -27,8 +27,8 @@ export function tokenMethods({ guard }: Binding): TokenMethods {
   const create = guard(createToken, { wish: 'an object?', prepared: 'an object?' });
   return {
     // Callers written for 0.1.0 pass the token's lifetime in milliseconds instead of options.
-    createToken: (wish: TokenWish | number = {}, prepared?: Prepared) =>
-      create(typeof wish === 'number' ? { ttlMs: wish } : wish, prepared),
+    createToken: (options: TokenWish | number = {}, prepared?: Prepared) =>
+      create(typeof options === 'number' ? { ttlMs: options } : options, prepared),
     tokens: guard(listTokens, {}),
     revokeToken: guard(revokeToken, { id: 'a text' }),
   };
@@ -37,21 +37,21 @@ export function tokenMethods({ guard }: Binding): TokenMethods {
 /** See `Agent.createToken`. */
 export function createToken(
   parts: Parts,
-  wish: TokenWish,
+  options: TokenWish,
   prepared?: Prepared,
   nowMs: number = Date.now(),
 ): Result<string> {
-  warnOfUnknown('createToken', wish, ['ttlMs', 'uses', 'role', 'member']);
+  warnOfUnknown('createToken', options, ['ttlMs', 'uses', 'role', 'member']);
   const invited = prepared && decodeInvitation(prepared.signed)?.invitation;
   const useless =
     whyUnheard(parts) ??
-    takenOut(parts, invited?.member ?? wish.member) ??
-    demoted(parts, invited ?? wish) ??
-    (prepared === undefined ? notAllowed(parts, wish.role) : takenByNobody(parts, prepared));
+    takenOut(parts, invited?.member ?? options.member) ??
+    demoted(parts, invited ?? options) ??
+    (prepared === undefined ? notAllowed(parts, options.role) : takenByNobody(parts, prepared));
   if (useless !== undefined) return refuse('not-allowed', useless);
   const { state, preSharedKeys } = parts;
   const [psk = state.store.identity.psk] = preSharedKeys.keys;
-  const made = prepared ?? invitation(state, wish, nowMs);
+  const made = prepared ?? invitation(state, options, nowMs);
   const { role, uses } = decodeInvitation(made.signed)?.invitation ?? {};
   // A token with a use limit works only on this node, which counts the uses.
   const others = uses === undefined ? placesOfOthers(parts, role) : [];
@@ -150,12 +150,12 @@ function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
 }
 
 /** Signs an invitation with this node's key, for a newly generated bearer key. */
-export function invitation({ key, store }: State, wish: TokenWish, nowMs: number): Prepared {
+export function invitation({ key, store }: State, options: TokenWish, nowMs: number): Prepared {
   const { network } = store.identity;
   const bearer = createKey();
   const issuer = { network, signer: signerOf(key), counter: key.member, nowMs };
-  const signed = invite(issuer, bearer.member, wish);
-  return wish.member === undefined ? { signed, bearer: seedOf(bearer) } : { signed };
+  const signed = invite(issuer, bearer.member, options);
+  return options.member === undefined ? { signed, bearer: seedOf(bearer) } : { signed };
 }
 
 /** Encodes an invitation as a token, and records it in the store. */

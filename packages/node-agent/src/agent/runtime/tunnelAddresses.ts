@@ -78,8 +78,8 @@ export async function tunnelAddresses(
   for (const pool of booted ? pools : []) {
     if (isServed(pool) || held.some((each) => each.pool === pool.name)) continue;
     const attachment = `tunnel-${pool.name}`;
-    const wish = { attachment, previousName: attachment, pools: [pool.name], waitMs: 0 };
-    const allocated = await allocate(groundOf(node), wish);
+    const request = { attachment, previousName: attachment, pools: [pool.name], waitMs: 0 };
+    const allocated = await allocate(groundOf(node), request);
     if (allocated.ok) addresses.push(...allocated.value.map(({ address }) => address));
   }
   return { addresses, isComplete: pools.every(isServed) };

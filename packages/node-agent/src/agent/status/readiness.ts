@@ -1,7 +1,7 @@
 /** What the agent tells plugins about its ability to allocate. */
 import { prefixOf } from '@hedgerow/core/address';
 import { areBlocksConfirmed, type NodeState } from '@hedgerow/core/cluster';
-import { wishId } from '@hedgerow/core/internal/noSpace';
+import { exclusionsHash } from '@hedgerow/core/internal/noSpace';
 import { isCutOff, pinnedBlocksOf } from '@hedgerow/core/internal/offline';
 import { isIsolated } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../contract/status.ts';
@@ -54,8 +54,11 @@ function supplyNote(state: NodeState, pool: string): Readiness['pools'][string] 
       .sort((a, b) => a.wishedAtMs - b.wishedAtMs)
       .at(-1) ?? {};
   if (shortage === undefined) return note;
-  const wish = wishId(excluded.map(prefixOf));
-  return { ...note, shortage: { kind: shortage.kind, checkedMs: shortage.checkedWallMs, wish } };
+  const requestId = exclusionsHash(excluded.map(prefixOf));
+  return {
+    ...note,
+    shortage: { kind: shortage.kind, checkedMs: shortage.checkedWallMs, wish: requestId },
+  };
 }
 
 /** What the node waits for, apart from space. `outage` replaces the entries that it explains. */

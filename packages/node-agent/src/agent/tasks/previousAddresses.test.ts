@@ -45,8 +45,8 @@ async function boot(isNew = true): Promise<void> {
 
 async function start(previousName?: string): Promise<string> {
   const attachment = { container: `c${++ids}`, interface: 'eth0' };
-  const wish = { attachment, pools: ['default'], waitMs: 30_000 };
-  const given = await allocate(ground, { ...wish, ...(previousName && { previousName }) });
+  const request = { attachment, pools: ['default'], waitMs: 30_000 };
+  const given = await allocate(ground, { ...request, ...(previousName && { previousName }) });
   return must(given)[0]?.address ?? '';
 }
 

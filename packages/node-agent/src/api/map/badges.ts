@@ -37,8 +37,8 @@ export function badgesOf(
     const hash = hashOf(member);
     const at = hash % capitals.length;
     const own = capitals.charAt(at);
-    const wishes = capitals.slice(at) + capitals.slice(0, at) + more;
-    const letter = initials.get(member) ?? [...wishes].find((each) => !taken.has(each)) ?? own;
+    const candidates = capitals.slice(at) + capitals.slice(0, at) + more;
+    const letter = initials.get(member) ?? [...candidates].find((each) => !taken.has(each)) ?? own;
     taken.add(letter);
     badges.set(member, { letter, colour: Math.floor(hash / capitals.length) });
   }

@@ -103,20 +103,24 @@ const tokenCreate: CommandSpec = {
     const { maxTokenTtlMs, tokenWarnings } = await import('../../identity/token/index.ts');
     const flags = await resolvedFlags(context);
     if (!flags.ok) return flags;
-    const wish = wishOf(flags.value, maxTokenTtlMs);
-    if (!wish.ok) return wish;
+    const options = parseTokenOptions(flags.value, maxTokenTtlMs);
+    if (!options.ok) return options;
     const { config, io, command } = context;
     const isByAuthority = command.opts<Flags>().authorityKey !== undefined;
-    const asked = isByAuthority ? await prepared(context, wish.value) : ok(asking(wish.value));
+    const asked = isByAuthority
+      ? await prepared(context, options.value)
+      : ok(asking(options.value));
     if (!asked.ok) return asked;
     const made = await callAgent(config.run, 'POST /v1/tokens', asked.value.body);
     if (!made.ok) return made;
-    const before = await existingMember(config, wish.value.member);
+    const before = await existingMember(config, options.value.member);
     if (!before.ok) return before;
     const admitted = await publish(config, asked.value.admissions);
     if (!admitted.ok) return admitted;
     if (before.value !== undefined)
-      io.err(await roleOutcome(config, before.value, wish.value.role ?? 'member', isByAuthority));
+      io.err(
+        await roleOutcome(config, before.value, options.value.role ?? 'member', isByAuthority),
+      );
     for (const warning of tokenWarnings(made.value.token).map(inFlags))
       io.err(`warning: ${warning}`);
     return say(context, made.value, ({ token }) => token);
@@ -212,7 +216,10 @@ async function revokeEverywhere(
   return say(context, token, () => `Revoked token ${token.id}${stays}`);
 }
 
-function wishOf({ ttl, uses, for: member, role }: Flags, maxTtlMs: number): Result<TokenWish> {
+function parseTokenOptions(
+  { ttl, uses, for: member, role }: Flags,
+  maxTtlMs: number,
+): Result<TokenWish> {
   const ttlMs = parseDuration(ttl);
   if (ttlMs === undefined || ttlMs < 1000 || ttlMs > maxTtlMs) {
     return refuse('usage', '--ttl must be a duration from 1s to 365d, such as 24h or 1h30m.');
@@ -237,27 +244,27 @@ interface Asked {
   readonly admissions: readonly SignedEntry[];
 }
 
-function asking({ ttlMs = 0, ...wish }: TokenWish): Asked {
-  return { body: { ...wish, ttlSeconds: Math.floor(ttlMs / 1000) }, admissions: [] };
+function asking({ ttlMs = 0, ...options }: TokenWish): Asked {
+  return { body: { ...options, ttlSeconds: Math.floor(ttlMs / 1000) }, admissions: [] };
 }
 
 /**
  * Signs the invitation with the authority key. If it names a member, also signs that member's admission, so that the
  * token works even if no sponsor remains.
  */
-async function prepared(context: CommandContext, wish: TokenWish): Promise<Result<Asked>> {
+async function prepared(context: CommandContext, options: TokenWish): Promise<Result<Asked>> {
   const { config } = context;
   const signer = await countingAuthority(context);
   if (!signer.ok) return signer;
   const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
   const { network, member: counter } = status.value;
-  const { member, role = 'member' } = wish;
+  const { member, role = 'member' } = options;
   const { createKey, seedOf } = await import('../../identity/keys/index.ts');
   const { invite } = await import('../../identity/token/index.ts');
   const key = createKey();
   const issuer = { network, signer: signer.value, counter, nowMs: Date.now() };
-  const signed = Buffer.from(invite(issuer, key.member, wish)).toString('base64');
+  const signed = Buffer.from(invite(issuer, key.member, options)).toString('base64');
   if (member === undefined) {
     // Skip the sponsor check on a revoked node, which no member answers. Its agent refuses the token, and says why.
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');

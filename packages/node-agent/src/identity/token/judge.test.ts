@@ -22,9 +22,9 @@ beforeEach(() => {
   admissions.add(signAdmission(signerOf(founder), { ...body, role: 'sponsor' }));
 });
 
-function invitationBy(issuer: AgentKey, wish: TokenWish = {}): Uint8Array {
+function invitationBy(issuer: AgentKey, request: TokenWish = {}): Uint8Array {
   const by = { network, signer: signerOf(issuer), counter: issuer.member, nowMs: madeAtMs };
-  return invite(by, bearer.member, { ttlMs: hourMs, ...wish });
+  return invite(by, bearer.member, { ttlMs: hourMs, ...request });
 }
 
 function judged(

@@ -38,9 +38,9 @@ describe('a token', () => {
 
   test('has the requested lifetime, use limit, role and member', () => {
     const member = createKey().member;
-    const wish = { ttlMs: 60_000, uses: 3, role: 'sponsor', member } as const;
+    const request = { ttlMs: 60_000, uses: 3, role: 'sponsor', member } as const;
     const { bearer: _, ...rest } = token;
-    const text = must(tokenText({ ...rest, signed: invite(issuer, bearer.member, wish) }));
+    const text = must(tokenText({ ...rest, signed: invite(issuer, bearer.member, request) }));
     expect(must(decodeToken(text)).invitation).toEqual({
       network,
       id: bearer.member,

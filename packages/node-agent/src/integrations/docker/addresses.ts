@@ -146,7 +146,7 @@ async function give(
 async function allocateInSubnet(
   state: DriverState,
   { pool, prefix }: PoolId,
-  wish: Wish,
+  request: Wish,
 ): Promise<Result<readonly Allocation[]>> {
   const { allocator } = state;
   const readPool = (): OpenPoolInfo | undefined => {
@@ -158,13 +158,13 @@ async function allocateInSubnet(
     const known = readPool();
     if (known && !fitsPool(prefix, known)) break;
     const beyond = known ? subtract(prefixOf(known.prefix), [prefix]) : [];
-    const exclude = [...(wish.exclude ?? []), ...beyond.map(formatPrefix)];
-    const given = await allocateWithAgent(state, { ...wish, exclude });
+    const exclude = [...(request.exclude ?? []), ...beyond.map(formatPrefix)];
+    const given = await allocateWithAgent(state, { ...request, exclude });
     if (!given.ok) return given;
     const used = known ?? readPool();
     const isInside = given.value.every(({ address }) => isIn(prefix, address));
     if (isInside && (used === undefined || fitsPool(prefix, used))) return given;
-    const released = allocator.release({ attachment: wish.attachment });
+    const released = allocator.release({ attachment: request.attachment });
     if (!released.ok) return released;
   }
   return outsidePool({ pool, prefix });
@@ -212,12 +212,12 @@ const agentWaitMs = 25_000;
  */
 async function allocateWithAgent(
   state: DriverState,
-  wish: Wish,
+  request: Wish,
 ): ReturnType<Allocator['allocate']> {
   const { allocator, isAgentMissing } = state;
   const isLate = (): boolean => supplyOf(allocator.runDir) === 'none';
   const wait = isLate() ? { waitMs: isAgentMissing ? 0 : agentWaitMs } : {};
-  const given = await allocator.allocate({ ...wish, ...wait });
+  const given = await allocator.allocate({ ...request, ...wait });
   state.isAgentMissing = !given.ok && isTemporary(state, given.error.code) && isLate();
   return given;
 }

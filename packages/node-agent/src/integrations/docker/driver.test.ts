@@ -162,11 +162,11 @@ describe('a Docker network', () => {
     for (const id of [first, second]) await call('RequestAddress', bodies.auxiliary(id, address));
     await driver.close();
     await start();
-    const wish = bodies.container(await networkOn(subnet), newMac(), address);
+    const request = bodies.container(await networkOn(subnet), newMac(), address);
     await call('ReleaseAddress', bodies.release(first, address));
-    expect((await call('RequestAddress', wish)).Error).toMatch(/is reserved by/);
+    expect((await call('RequestAddress', request)).Error).toMatch(/is reserved by/);
     await call('ReleasePool', { PoolID: second });
-    expect(await call('RequestAddress', wish)).toMatchObject({ Address: `${address}/22` });
+    expect(await call('RequestAddress', request)).toMatchObject({ Address: `${address}/22` });
   });
 
   it('gets the gateway of its pool, for which nothing is claimed', async () => {
@@ -299,8 +299,8 @@ describe('a sticky pool', () => {
 
   it('returns a sticky address that 0.1.1 stored', async () => {
     const mac = '0a:00:00:00:00:02';
-    const wish = { attachment: 'old', pools: ['kept'], stickyName: `3f9a01bc/${mac}` };
-    const [before] = must(await docker.allocate(wish));
+    const request = { attachment: 'old', pools: ['kept'], stickyName: `3f9a01bc/${mac}` };
+    const [before] = must(await docker.allocate(request));
     must(docker.release({ attachment: 'old' }));
     expect(await run('kept 10.7.0.0/24 3f9a01bc', mac)).toBe(before?.address);
   });
