@@ -16,7 +16,7 @@ import {
 } from '@hedgerow/core/claims';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import type { AddressHolder, ReleaseReport } from '../contract/addresses.ts';
-import { type Namespaces, namespaceState, readSight } from '../host/leaks/index.ts';
+import { type Namespaces, namespaceState, readObservation } from '../host/leaks/index.ts';
 import type { DurableAddresses } from './durable.ts';
 
 /** One address in its block. */
@@ -56,7 +56,7 @@ export function holderOf(
     ...(attachment.network === durableNetwork && { durable: true as const }),
     ...(typeof stat === 'string' ? {} : { since: new Date(stat.mtimeMs).toISOString() }),
     ...(netns === '' ? {} : { netns }),
-    netnsState: namespaceState(namespaces, netns, readSight(files, place, claim)?.directory),
+    netnsState: namespaceState(namespaces, netns, readObservation(files, place, claim)?.directory),
   };
 }
 

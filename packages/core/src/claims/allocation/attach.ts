@@ -14,7 +14,7 @@ import { type HeldAddress, isAbsent, isHeld } from '../layout/entry.ts';
 import { claimsOf, listClaim } from '../layout/list.ts';
 import { isMarked, unmarkedText } from '../layout/marks.ts';
 import { namePod, storeAliases } from '../layout/podName.ts';
-import { sightOf } from '../layout/record.ts';
+import { identifyNamespace } from '../layout/record.ts';
 import { endRest } from '../layout/resting.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { FileErrorCode } from '../types.ts';
@@ -91,8 +91,8 @@ function tryOnce(
   // The two names are usually the same, and a hash is slow in the plugin.
   const previousKey =
     previousName === stickyName ? named.nameKey : previousName && nameKey(attachment, previousName);
-  const sight = sightOf(files, context.netns);
-  const seen = sight === undefined ? {} : { sight };
+  const identity = identifyNamespace(files, context.netns);
+  const seen = identity === undefined ? {} : { sight: identity };
   return claimAll({ ...context, ...named, ...seen, previousKey, add, newClaim }, requests);
 }
 

@@ -49,7 +49,7 @@ export function formatRecord(record: ClaimRecord): string {
 }
 
 /** Identifies the network namespace that is mounted at this path. Undefined if nothing is mounted there. */
-export function sightOf(files: Files, netns: string): NamespaceSight | undefined {
+export function identifyNamespace(files: Files, netns: string): NamespaceSight | undefined {
   const slash = netns.lastIndexOf('/');
   if (slash < 1) return undefined;
   const [there, around] = [files.lstat(netns), files.lstat(netns.slice(0, slash))];

@@ -37,7 +37,7 @@ import { eachInTurns, nextTurn } from '../../support/turns.ts';
 import { addressesHere } from './addressesHere.ts';
 import type { ClaimList, NamedClaim } from './claimList.ts';
 import { judge, type Look } from './judge.ts';
-import { readSights, type Sight, writeSights } from './sights.ts';
+import { type NamespaceObservation, readObservations, writeObservations } from './sights.ts';
 import {
   indexNamesakes,
   isSucceeded,
@@ -124,7 +124,7 @@ interface Now {
 class Collector {
   readonly #options: CollectorOptions;
   /** Where each claim's namespace was last observed. The first leak check loads it from the run directory. */
-  #sights: Map<string, Sight> | undefined;
+  #observations: Map<string, NamespaceObservation> | undefined;
   /** Claims whose namespace is missing. */
   #absences: Map<string, Absence> = new Map();
 
@@ -171,9 +171,9 @@ class Collector {
     onUnknown: (named: NamedClaim, reason: string) => void,
   ): Promise<Judged> {
     const { namespaces, files, place } = this.#options;
-    const known = this.#sights ?? (await readSights(files, place));
+    const known = this.#observations ?? (await readObservations(files, place));
     const look: Look = { namespaces, directories: new Map() };
-    const sights = new Map<string, Sight>();
+    const observations = new Map<string, NamespaceObservation>();
     const seen: NamedClaim[] = [];
     const gone: NamedClaim[] = [];
     const replaced = new Set<NamedClaim>();
@@ -182,8 +182,8 @@ class Collector {
         known.set(named.claim, { ...named.sight, isDoubtful: false });
       const before = known.get(named.claim);
       const verdict = judge(look, named.netns, before);
-      const sight = verdict.kind === 'present' ? verdict.sight : before;
-      if (sight !== undefined) sights.set(named.claim, sight);
+      const observation = verdict.kind === 'present' ? verdict.observation : before;
+      if (observation !== undefined) observations.set(named.claim, observation);
       if (verdict.kind === 'unknown') onUnknown(named, verdict.reason);
       if (verdict.kind === 'present') seen.push(named);
       if (verdict.kind === 'gone') gone.push(named);
@@ -191,10 +191,10 @@ class Collector {
     });
     await eachInTurns(await outlivedOf(seen), (named) => {
       replaced.add(named);
-      noteDoubt(named, sights, known);
+      noteDoubt(named, observations, known);
     });
-    this.#sights = sights;
-    await writeSights(files, place, sights, known);
+    this.#observations = observations;
+    await writeObservations(files, place, observations, known);
     return { seen, gone, replaced };
   }
 
@@ -214,7 +214,7 @@ class Collector {
   }
 
   #inodeOf({ claim }: NamedClaim): string {
-    return this.#sights?.get(claim)?.inode ?? '';
+    return this.#observations?.get(claim)?.inode ?? '';
   }
 
   #absenceOf({ claim }: NamedClaim): Absence {
@@ -231,7 +231,7 @@ class Collector {
     if (!isEnded && 'problem' in used) return tell('kept', used.problem);
     if (!isEnded) return tell('kept', `${why}, but its namespace is still in use`);
     const report = tell(isDry ? 'due' : 'freed', why);
-    const isUnseen = isReplaced || this.#sights?.get(named.claim)?.isDoubtful === true;
+    const isUnseen = isReplaced || this.#observations?.get(named.claim)?.isDoubtful === true;
     const problem = isUnseen ? await living(report.address) : undefined;
     if (problem !== undefined) return tell('kept', `${why}, but ${problem}`);
     if (isDry) return report;

@@ -13,5 +13,5 @@ export { readNetFile } from './netFiles.ts';
 export { probeSocket, releaseKilledProbes, releaseProbe } from './probeClaims.ts';
 export { readLinks } from './readMounted.ts';
 export { inSandboxes, mountedSandboxes, noteSandboxes, type Sandbox } from './sandboxes.ts';
-export { readSight } from './sights.ts';
+export { readObservation } from './sights.ts';
 export type { Namespaces } from './types.ts';

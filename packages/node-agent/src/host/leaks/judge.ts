@@ -6,12 +6,12 @@
  * netns del web; ip netns add web`. In every other case the claim must be kept.
  */
 import { posix } from 'node:path';
-import type { Sight } from './sights.ts';
+import type { NamespaceObservation } from './sights.ts';
 import type { Blind, NamespaceDirectory, Namespaces } from './types.ts';
 
 /** The state of a claim's network namespace, as judged from its path. */
 export type Verdict =
-  | { readonly kind: 'present'; readonly sight: Sight }
+  | { readonly kind: 'present'; readonly observation: NamespaceObservation }
   | { readonly kind: 'gone' }
   /** The path now leads to a different namespace than when it was last observed. */
   | { readonly kind: 'replaced' }
@@ -23,8 +23,12 @@ export interface Look {
   readonly directories: Map<string, NamespaceDirectory | Blind>;
 }
 
-/** Checks the path `netns` against `sight`, the last observation of its namespace. */
-export function judge(look: Look, netns: string, sight: Sight | undefined): Verdict {
+/** Checks the path `netns` against `observation`, the last observation of its namespace. */
+export function judge(
+  look: Look,
+  netns: string,
+  observation: NamespaceObservation | undefined,
+): Verdict {
   const problem = pathProblem(netns);
   if (problem !== undefined) return { kind: 'unknown', reason: problem };
   const path = posix.dirname(netns);
@@ -32,28 +36,28 @@ export function judge(look: Look, netns: string, sight: Sight | undefined): Verd
   look.directories.set(path, directory);
   if ('problem' in directory) return { kind: 'unknown', reason: directory.problem };
   if (directory.names.has(posix.basename(netns)))
-    return judgePresent(look, netns, directory, sight);
-  if (sight === undefined) {
+    return judgePresent(look, netns, directory, observation);
+  if (observation === undefined) {
     return {
       kind: 'unknown',
       reason: `${netns} was never seen here; it may be in another mount namespace`,
     };
   }
-  return sight.directory === directory.id ? { kind: 'gone' } : otherDirectory(path);
+  return observation.directory === directory.id ? { kind: 'gone' } : otherDirectory(path);
 }
 
 function judgePresent(
   { namespaces }: Look,
   netns: string,
   { id }: NamespaceDirectory,
-  sight: Sight | undefined,
+  observation: NamespaceObservation | undefined,
 ): Verdict {
   const inode = namespaces.inodeAt(netns);
   if (inode === undefined)
     return { kind: 'unknown', reason: `${netns} exists, but no namespace is visible at that path` };
-  if (sight === undefined || sight.inode === inode)
-    return { kind: 'present', sight: { directory: id, inode, isDoubtful: false } };
-  return sight.directory === id ? { kind: 'replaced' } : otherDirectory(posix.dirname(netns));
+  if (observation === undefined || observation.inode === inode)
+    return { kind: 'present', observation: { directory: id, inode, isDoubtful: false } };
+  return observation.directory === id ? { kind: 'replaced' } : otherDirectory(posix.dirname(netns));
 }
 
 function otherDirectory(path: string): Verdict {

@@ -4,7 +4,7 @@ import { CountedFiles } from '../../support/testTurns.ts';
 import { stepsPerTurn } from '../../support/turns.ts';
 import { createClaimList } from './claimList.ts';
 import { apartMs, createCollector } from './collector.ts';
-import { readSight } from './sights.ts';
+import { readObservation } from './sights.ts';
 import { TestMachine } from './testMachine.ts';
 
 const pathOf = (at: number): string => `/run/netns/c${at}`;
@@ -101,6 +101,6 @@ test("the namespace that the leak collector recorded for a claim can be read by 
   const { files, place } = machine;
   await machine.collector().release();
   for (const { claim, netns } of await createClaimList(files, place)())
-    expect(readSight(files, place, claim)).toMatchObject({ inode: machine.names.get(netns) });
-  expect(readSight(files, place, 'f'.repeat(20))).toBeUndefined();
+    expect(readObservation(files, place, claim)).toMatchObject({ inode: machine.names.get(netns) });
+  expect(readObservation(files, place, 'f'.repeat(20))).toBeUndefined();
 });

@@ -6,7 +6,7 @@ import { type Files, isClaimId, type RunPlace } from '@hedgerow/core/claims';
 import { eachInTurns } from '../../support/turns.ts';
 
 /** An observation of a namespace at its path. */
-export interface Sight {
+export interface NamespaceObservation {
   /** Identifies the directory in which the namespace was mounted. */
   readonly directory: string;
   readonly inode: string;
@@ -17,17 +17,24 @@ export interface Sight {
 const maxBytes = 16 * 1024 * 1024;
 
 /** Reads where each claim's namespace was last observed, by claim id. Empty if nothing is stored. */
-export async function readSights(files: Files, place: RunPlace): Promise<Map<string, Sight>> {
-  const sights = new Map<string, Sight>();
+export async function readObservations(
+  files: Files,
+  place: RunPlace,
+): Promise<Map<string, NamespaceObservation>> {
+  const observations = new Map<string, NamespaceObservation>();
   await eachInTurns(readAll(files, place).split('\n'), (line) => {
     const found = parseLine(line);
-    if (found !== undefined) sights.set(...found);
+    if (found !== undefined) observations.set(...found);
   });
-  return sights;
+  return observations;
 }
 
 /** Reads the stored observation of one claim, without parsing the other lines. */
-export function readSight(files: Files, place: RunPlace, claim: string): Sight | undefined {
+export function readObservation(
+  files: Files,
+  place: RunPlace,
+  claim: string,
+): NamespaceObservation | undefined {
   const text = `\n${readAll(files, place)}\n`;
   const at = text.indexOf(`\n${claim} `) + 1;
   return at === 0 ? undefined : parseLine(text.slice(at, text.indexOf('\n', at)))?.[1];
@@ -38,35 +45,40 @@ function readAll(files: Files, place: RunPlace): string {
   return typeof read === 'string' ? '' : read.text;
 }
 
-function parseLine(line: string): readonly [string, Sight] | undefined {
+function parseLine(line: string): readonly [string, NamespaceObservation] | undefined {
   const match = /^([0-9a-f]+) (\d+:\d+) (\d+)( \?)?$/.exec(line);
   const [, claim = '', directory = '', inode = '', doubt] = match ?? [];
   if (!isClaimId(claim)) return undefined;
   return [claim, { directory, inode, isDoubtful: doubt !== undefined }];
 }
 
-/** Stores the namespace observations in the run directory, unless `sights` equals `before`. */
-export async function writeSights(
+/** Stores the namespace observations in the run directory, unless `observations` equals `before`. */
+export async function writeObservations(
   files: Files,
   place: RunPlace,
-  sights: ReadonlyMap<string, Sight>,
-  before: ReadonlyMap<string, Sight>,
+  observations: ReadonlyMap<string, NamespaceObservation>,
+  before: ReadonlyMap<string, NamespaceObservation>,
 ): Promise<void> {
-  let isSame = sights.size === before.size;
-  await eachInTurns(isSame ? sights : [], ([claim, sight]) => {
-    isSame &&= areSame(sight, before.get(claim));
+  let isSame = observations.size === before.size;
+  await eachInTurns(isSame ? observations : [], ([claim, observation]) => {
+    isSame &&= areSame(observation, before.get(claim));
   });
   if (isSame) return;
   const lines: string[] = [];
-  await eachInTurns(sights, ([claim, sight]) => lines.push(`${claim} ${textOf(sight)}\n`));
+  await eachInTurns(observations, ([claim, observation]) =>
+    lines.push(`${claim} ${textOf(observation)}\n`),
+  );
   files.writeText(pathOf(place), lines.join(''));
 }
 
-function areSame({ directory, inode, isDoubtful }: Sight, other: Sight | undefined): boolean {
+function areSame(
+  { directory, inode, isDoubtful }: NamespaceObservation,
+  other: NamespaceObservation | undefined,
+): boolean {
   return directory === other?.directory && inode === other.inode && isDoubtful === other.isDoubtful;
 }
 
-function textOf({ directory, inode, isDoubtful }: Sight): string {
+function textOf({ directory, inode, isDoubtful }: NamespaceObservation): string {
   return `${directory} ${inode}${isDoubtful ? ' ?' : ''}`;
 }
 

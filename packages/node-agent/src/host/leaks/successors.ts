@@ -5,7 +5,7 @@
 import { onlyInterface } from '@hedgerow/core/claims';
 import { eachInTurns } from '../../support/turns.ts';
 import type { NamedClaim } from './claimList.ts';
-import type { Sight } from './sights.ts';
+import type { NamespaceObservation } from './sights.ts';
 
 /** The claims that share an interface name and a namespace inode, each with its container id. */
 export type Namesakes = ReadonlyMap<string, string>;
@@ -81,10 +81,11 @@ function isFollowed({ attachment, madeMs }: NamedClaim, latest: NamedClaim | und
  */
 export function noteDoubt(
   { claim }: NamedClaim,
-  sights: Map<string, Sight>,
-  before: ReadonlyMap<string, Sight>,
+  observations: Map<string, NamespaceObservation>,
+  before: ReadonlyMap<string, NamespaceObservation>,
 ): void {
-  const sight = sights.get(claim);
+  const observation = observations.get(claim);
   const isSure = before.get(claim)?.isDoubtful === false;
-  if (sight !== undefined && !isSure) sights.set(claim, { ...sight, isDoubtful: true });
+  if (observation !== undefined && !isSure)
+    observations.set(claim, { ...observation, isDoubtful: true });
 }
