@@ -60,10 +60,10 @@ export class ControllerClient {
     const keepChanging = async (): Promise<void> => {
       while (!isOver) await this.#changePeers();
     };
-    const happening = event().finally(() => {
+    const runningEvent = event().finally(() => {
       isOver = true;
     });
-    await Promise.all([happening, keepChanging()]);
+    await Promise.all([runningEvent, keepChanging()]);
     await this.#changePeers();
   }
 

@@ -4,7 +4,7 @@ import { signAdmission, signProperties } from '../../entries/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Estate } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
-import type { Happening } from '../state/index.ts';
+import type { InternalEvent } from '../state/index.ts';
 import { hear } from './happenings.ts';
 import { TestCluster } from './testCluster.ts';
 import { founder, granted, guarded, network, pieceOf, pool } from './testEntries.ts';
@@ -12,12 +12,12 @@ import { running, type TestNode } from './testNode.ts';
 import { textsOf } from './testTexts.ts';
 
 const block = '10.0.0.0/26';
-const members: Happening = { type: 'members' };
-const records: Happening = { type: 'records', records: [] };
-const guardians: Happening = { type: 'guardians' };
+const members: InternalEvent = { type: 'members' };
+const records: InternalEvent = { type: 'records', records: [] };
+const guardians: InternalEvent = { type: 'guardians' };
 
 /** Returns the node's immediate effects for this internal event. */
-function after(node: TestNode, happening: Happening): readonly string[] {
+function after(node: TestNode, happening: InternalEvent): readonly string[] {
   const turn = node.turn();
   hear(turn, happening);
   return textsOf(turn.effects);
@@ -35,7 +35,7 @@ function waiting(past: Partial<Estate> = {}): TestNode {
 }
 
 describe('a node recomputes its peers only after events that concern members:', () => {
-  it.each<[string, Happening, boolean]>([
+  it.each<[string, InternalEvent, boolean]>([
     ['a proof', { type: 'proof', owner: 'x' }, true],
     ['a change of members', members, true],
     ['a change of guardians', guardians, true],

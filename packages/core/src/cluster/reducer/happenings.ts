@@ -12,7 +12,7 @@ import {
   membersChanged,
   readOwn,
 } from '../register/index.ts';
-import type { Happening, Turn } from '../state/index.ts';
+import type { InternalEvent, Turn } from '../state/index.ts';
 import { ensureAll, pollPinsSoon, zonesDue } from '../supply/index.ts';
 import { greetAll, judgeConnections } from './connections.ts';
 
@@ -20,12 +20,12 @@ import { greetAll, judgeConnections } from './connections.ts';
  * True if the event may change which members this node stays connected to. In a large cluster a new member alone does
  * not; the choice is reviewed at every heartbeat anyway.
  */
-function mayChangePeers({ state }: Turn, happening: Happening): boolean {
+function mayChangePeers({ state }: Turn, event: InternalEvent): boolean {
   const { stayConnectedTo, keptEpochs, member } = state;
-  if (happening.type === 'guardians') return true;
-  if (happening.type === 'members') return stayConnectedTo === undefined;
-  if (happening.type !== 'proof') return false;
-  const { owner } = happening;
+  if (event.type === 'guardians') return true;
+  if (event.type === 'members') return stayConnectedTo === undefined;
+  if (event.type !== 'proof') return false;
+  const { owner } = event;
   if (stayConnectedTo === undefined) return true;
   return owner === member || keptEpochs.has(owner) || stayConnectedTo.has(owner);
 }
@@ -47,12 +47,12 @@ function onCheckpoint(turn: Turn, isChecked: boolean): void {
 }
 
 /** Runs the handlers of an internal event, synchronously. */
-export function hear(turn: Turn, happening: Happening): void {
-  if (mayChangePeers(turn, happening)) peersChanged(turn);
-  switch (happening.type) {
+export function hear(turn: Turn, event: InternalEvent): void {
+  if (mayChangePeers(turn, event)) peersChanged(turn);
+  switch (event.type) {
     case 'proof':
-      learnProof(turn, happening.owner);
-      return answerEarly(turn, happening.owner);
+      learnProof(turn, event.owner);
+      return answerEarly(turn, event.owner);
     case 'members':
       judgeConnections(turn);
       reviewDrains(turn);
@@ -70,11 +70,11 @@ export function hear(turn: Turn, happening: Happening): void {
       // Order matters: close disputed blocks, check whether this node's reserve was reclaimed, and only then accept
       // grants.
       watchDisputes(turn);
-      learnReclaims(turn, happening.records);
-      learnGiven(turn, happening.records);
+      learnReclaims(turn, event.records);
+      learnGiven(turn, event.records);
       return retryWaiting(turn);
     case 'checkpoint':
-      return onCheckpoint(turn, happening.isChecked);
+      return onCheckpoint(turn, event.isChecked);
     case 'joined':
       // Request space now, because a joining node requests none before its first sync.
       return turn.state.booted ? ensureAll(turn) : undefined;

@@ -76,7 +76,7 @@ export {
   type Durable,
   deliver,
   endCall,
-  type Happening,
+  type InternalEvent,
   isCallDue,
   type Local,
   longestPause,

@@ -12,7 +12,7 @@ export type Local = Extract<Message, { type: 'register' | 'registerAnswer' }>;
  * An internal event, by which a module notifies higher layers without knowing them. `reducer/happenings.ts` lists the
  * handlers in order.
  */
-export type Happening =
+export type InternalEvent =
   /** A proof about a member's register arrived in the replicated set. */
   | { readonly type: 'proof'; readonly owner: MemberId }
   /** Announcements, admissions, revocations or register proofs arrived. */
@@ -40,7 +40,7 @@ export interface Turn {
   readonly effects: Effect[];
   readonly local: Local[];
   /** Emits an internal event. All its handlers have run when this returns. */
-  readonly happens: (turn: Turn, happening: Happening) => void;
+  readonly happens: (turn: Turn, event: InternalEvent) => void;
 }
 
 /** Sends a register message to a member, which may be this node itself. */
