@@ -8,8 +8,8 @@ import { attach } from '../packages/core/src/claims/index.ts';
 import { makeRunDirectory, type RunDirectory } from '../tests/cni/runDirectory.ts';
 
 /** A run directory with as many addresses taken as asked for, and room for more in the last blocks. */
-export function openRun(base: string, allocated: number, room: number): RunDirectory {
-  const count = Math.ceil((allocated + room) / 64) + 1;
+export function openRun(base: string, allocated: number, freeCount: number): RunDirectory {
+  const count = Math.ceil((allocated + freeCount) / 64) + 1;
   const blocks = times(count).map((at) => `10.244.${at >> 2}.${(at & 3) * 64}/26`);
   const pool = { name: 'default', prefix: '10.244.0.0/16', blockLength: 26, blocks };
   // The bursts reuse addresses sooner than a cooldown would end.

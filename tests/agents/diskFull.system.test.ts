@@ -63,7 +63,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
       const disk = await mountLossyDisk(cleanup, stateDir, '32M');
       await node.init('default=10.82.0.0/24');
       let { store } = must(openState(stateDir));
-      must(store.reserveRoom());
+      must(store.preallocate());
       must(writeRecord(stateDir, []));
       for (const count of [300, 2, 1]) {
         takeAll(stateDir);

@@ -4,7 +4,7 @@ import type { Examples } from './diagnosticExamples.ts';
 
 const [name, pool, bridge, detail, command] = ['birch', 'default', 'cni0', '<reason>', '<command>'];
 const versions = { version: '0.1.1', ownVersion: '0.2.0' };
-const room = { what: 'state directory', path: '/var/lib/hedgerow' };
+const stateDirectory = { what: 'state directory', path: '/var/lib/hedgerow' };
 const address = '/ip4/0.0.0.0/tcp/4710';
 const target = 'birch at 192.0.2.2:4710';
 const dropped = { chain: 'FORWARD of iptables (policy DROP)', pool, command };
@@ -30,8 +30,8 @@ export const findingExamples: Examples<FindingArguments> = {
   'up-unfinished': { interrupted: [{}] },
   directory: {
     unusable: [{ detail }],
-    full: [{ ...room, left: '0 files' }],
-    'nearly-full': [{ ...room, left: '12 MiB' }],
+    full: [{ ...stateDirectory, left: '0 files' }],
+    'nearly-full': [{ ...stateDirectory, left: '12 MiB' }],
   },
   port: { closed: [{ address }], 'in-use': [{ address }] },
   peer: {

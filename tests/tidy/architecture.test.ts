@@ -62,6 +62,6 @@ it('the architecture diagrams show the enforced layers of each subsystem', () =>
       ),
   );
   for (const { floors } of pictured) {
-    expect(pictures).toContainEqual(floors.map((rooms) => [...rooms].sort()).toReversed());
+    expect(pictures).toContainEqual(floors.map((modules) => [...modules].sort()).toReversed());
   }
 });

@@ -59,14 +59,14 @@ export function restricted(all: Testing): string | undefined {
 
 const layout = { blockLength: 28, subnet: 'pool' } as const;
 const pool = { name: 'default', prefix: '10.96.0.192/26', ...layout };
-const room = { name: 'spare', prefix: '10.96.0.0/23', ...layout };
+const spareSpace = { name: 'spare', prefix: '10.96.0.0/23', ...layout };
 
 /**
  * On the two sides of a partition: a growth, and a pool in the addresses that it takes. After that, a growth that is based on the
  * first prefix, and one that would swallow another pool. Only the first one is carried out, and containers fill the pool.
  */
 export function grownApart(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 3, 5, { pools: [pool], spare: room });
+  const cluster = clusterOf(all, 3, 5, { pools: [pool], spare: spareSpace });
   const far = [at(cluster, 3), at(cluster, 4)];
   for (const one of far) {
     for (const other of cluster.nodes) if (!far.includes(other)) separate(cluster, one, other);

@@ -19,28 +19,32 @@ function problemsIn(house: string, files: readonly ProjectFile[]): readonly stri
   const inside = packageSources(files).filter(({ path }) => path.startsWith(house));
   const doors = inside.filter(({ path }) => /^[a-z]+\/index\.ts$/i.test(path.slice(house.length)));
   return doors.flatMap((door) => {
-    const room = roomOf(house, door.path);
+    const moduleName = moduleOf(house, door.path);
     const [, card = ''] = /^ \* May call: (.*)\.$/m.exec(door.text) ?? [];
-    if (cellar.has(room) || card.startsWith('all modules')) return [];
+    if (cellar.has(moduleName) || card.startsWith('all modules')) return [];
     // "setup, runtime, and the folders beside `agent/`" names two modules.
     const [names = ''] = card.split(';');
     const named = names.split(', ').filter((name) => /^[a-z]+$/.test(name) && !others.has(name));
-    const called = calledBy(room, house, inside);
+    const called = calledBy(moduleName, house, inside);
     if (named.sort().join() === called.join()) return [];
     return [`${door.path}:3: it calls ${called.join(', ') || 'no module'}: write "May call: ..."`];
   });
 }
 
-function roomOf(house: string, path: string): string {
+function moduleOf(house: string, path: string): string {
   return path.slice(house.length).split('/')[0] ?? '';
 }
 
 /** The sibling modules whose index this module imports. */
-function calledBy(room: string, house: string, inside: readonly ProjectFile[]): readonly string[] {
+function calledBy(
+  moduleName: string,
+  house: string,
+  inside: readonly ProjectFile[],
+): readonly string[] {
   const called = inside
-    .filter(({ path }) => roomOf(house, path) === room && !isTest(path))
+    .filter(({ path }) => moduleOf(house, path) === moduleName && !isTest(path))
     .flatMap((file) => imports(file).map(({ from }) => posix.join(posix.dirname(file.path), from)))
     .filter((path) => path.startsWith(house) && path.endsWith('/index.ts'))
-    .map((path) => roomOf(house, path));
-  return [...new Set(called)].filter((each) => each !== room && !cellar.has(each)).sort();
+    .map((path) => moduleOf(house, path));
+  return [...new Set(called)].filter((each) => each !== moduleName && !cellar.has(each)).sort();
 }

@@ -95,25 +95,27 @@ function checkHouse(
   { folder, floors, isDirect }: House,
   files: readonly ProjectFile[],
 ): readonly string[] {
-  const floorOf = new Map(floors.flatMap((rooms, floor) => rooms.map((room) => [room, floor])));
-  const roomIn = (path: string): string | undefined => {
+  const floorOf = new Map(
+    floors.flatMap((modules, floor) => modules.map((moduleName) => [moduleName, floor])),
+  );
+  const moduleOf = (path: string): string | undefined => {
     const name = path.startsWith(`${folder}/`)
       ? path.slice(folder.length + 1).split('/')[0]
       : undefined;
     return isDirect && name?.endsWith('.ts') ? undefined : name;
   };
   return packageSources(files).flatMap((file) => {
-    const room = roomIn(file.path);
-    if (room === undefined || room === 'index.ts' || isTest(file.path)) return [];
-    const floor = floorOf.get(room);
+    const moduleName = moduleOf(file.path);
+    if (moduleName === undefined || moduleName === 'index.ts' || isTest(file.path)) return [];
+    const floor = floorOf.get(moduleName);
     if (floor === undefined)
-      return [`${file.path}:1: ${room} is in no layer: add it to the list`];
+      return [`${file.path}:1: ${moduleName} is in no layer: add it to the list`];
     return imports(file).flatMap(({ from, node }) => {
       const target = posix.join(posix.dirname(file.path), from);
-      const other = from.startsWith('.') ? roomIn(target) : undefined;
-      if (other === undefined || other === room) return [];
+      const other = from.startsWith('.') ? moduleOf(target) : undefined;
+      if (other === undefined || other === moduleName) return [];
       const isBelow = (floorOf.get(other) ?? floors.length) < floor;
-      if (!isBelow) return [problem(file, node.start, `${room} must not import ${other}`)];
+      if (!isBelow) return [problem(file, node.start, `${moduleName} must not import ${other}`)];
       if (isDirect || entryFiles.includes(posix.basename(target))) return [];
       return [problem(file, node.start, `import ${other} only through ${other}/index.ts`)];
     });

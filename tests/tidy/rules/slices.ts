@@ -1,6 +1,6 @@
 import { child, children, nameOf, nodes, packageSources, problem, type Rule } from '../source.ts';
 
-const rooms = 'packages/core/src/cluster/';
+const clusterDir = 'packages/core/src/cluster/';
 
 /** These create a slice at its first use, and return it writable. */
 const accessors = new Set<string | undefined>(['checkpointsOf', 'handoversOf']);
@@ -10,14 +10,16 @@ export const ownSlices: Rule = {
   says: 'each module of the reducer writes only its own slice of the state',
   check: (files) =>
     packageSources(files).flatMap((file) => {
-      const room = file.path.startsWith(rooms) ? file.path.slice(rooms.length).split('/')[0] : '';
+      const moduleName = file.path.startsWith(clusterDir)
+        ? file.path.slice(clusterDir.length).split('/')[0]
+        : '';
       return nodes(file).flatMap(({ node }) => {
         if (node.type === 'ExportSpecifier' && accessors.has(nameOf(child(node, 'exported'))))
           return [problem(file, node.start, 'a writable slice must stay in its module')];
         const isCall = node.type === 'CallExpression';
         if (!isCall || nameOf(child(node, 'callee')) !== 'sliceOf') return [];
         const slice = nameOf(children(node, 'arguments')[1]);
-        if (slice === room) return [];
+        if (slice === moduleName) return [];
         return [problem(file, node.start, `call a function of ${slice}, which owns that slice`)];
       });
     }),

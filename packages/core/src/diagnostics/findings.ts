@@ -7,7 +7,7 @@ import type { Catalogue, None, Wording } from './types.ts';
 
 type Detail = { readonly detail: string };
 type Planned = { readonly hasPlan: boolean };
-type Room = { readonly what: string; readonly path: string; readonly left: string };
+type DiskSpace = { readonly what: string; readonly path: string; readonly left: string };
 /** `canAllocate` is true if the plugin allocates from open blocks without the agent. */
 type Down = { readonly hasRunDirectory: boolean; readonly canAllocate: boolean };
 type Versions = { readonly version: string; readonly ownVersion: string };
@@ -40,7 +40,7 @@ export interface FindingArguments extends ContainerFindingArguments {
     awaited: { readonly awaited: readonly string[] };
   };
   'up-unfinished': { interrupted: None };
-  directory: { unusable: Detail; full: Room; 'nearly-full': Room };
+  directory: { unusable: Detail; full: DiskSpace; 'nearly-full': DiskSpace };
   port: { closed: { readonly address: string }; 'in-use': { readonly address: string } };
   peer: {
     isolated: None;
@@ -145,7 +145,7 @@ function clocksDiffer(offsets: readonly string[]): string {
   return `join tokens may be rejected, or accepted after they expire: ${offsets.join(', ')}`;
 }
 
-function littleRoom({ what, path, left }: Room): Wording {
+function lowDiskSpaceWording({ what, path, left }: DiskSpace): Wording {
   return {
     message: `the ${what} ${path} has room for ${left} more`,
     remedy: 'free space on its file system',
@@ -297,8 +297,8 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/runbooks/storage-failure.md',
     messages: {
       unusable: ({ detail }) => ({ message: detail }),
-      full: littleRoom,
-      'nearly-full': (args) => ({ ...littleRoom(args), severity: 'warning' }),
+      full: lowDiskSpaceWording,
+      'nearly-full': (args) => ({ ...lowDiskSpaceWording(args), severity: 'warning' }),
     },
   },
   port: {

@@ -61,9 +61,9 @@ export function fitIntoFile(
 ): readonly Prefix[] {
   const exact = within(prefixOf(pool.prefix), prefixes);
   if (exact.length === 0) return [];
-  const room = maxPoolFileBytes - formatPoolFile(pool, 0).length - spareBytes;
+  const freeBytes = maxPoolFileBytes - formatPoolFile(pool, 0).length - spareBytes;
   const fits = (list: readonly Prefix[]): boolean =>
-    list.reduce((bytes, each) => bytes + formatPrefix(each).length + 3, 0) <= room;
+    list.reduce((bytes, each) => bytes + formatPrefix(each).length + 3, 0) <= freeBytes;
   return coarsen(
     prefixOf(pool.prefix),
     exact.length > maxExact ? exactIn(pool, exact, blocks) : exact,

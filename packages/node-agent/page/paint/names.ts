@@ -9,7 +9,7 @@ import { ink } from './look.ts';
 import type { Picture, Seen } from './picture.ts';
 
 /** In pixels: the width and height that an area needs for a name, and the side that a block needs for its prefix. */
-const [room, line, named] = [50, 20, 110];
+const [minNameWidth, line, named] = [50, 20, 110];
 /** Pixels for the three lines of a block's label. */
 const labelHeight = 60;
 
@@ -44,7 +44,7 @@ export function paintNames(
 function largestFirst({ size }: Picture, seen: readonly Seen[]): readonly Seen[] {
   return seen
     .map(({ area, at }) => ({ area, at: clip(at, size) }))
-    .filter(({ at }) => at.width >= room && at.height >= line)
+    .filter(({ at }) => at.width >= minNameWidth && at.height >= line)
     .sort((a, b) => b.at.width * b.at.height - a.at.width * a.at.height);
 }
 

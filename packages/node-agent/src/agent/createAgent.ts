@@ -37,7 +37,7 @@ import { createOwnerHints } from './tasks/ownerHints.ts';
 import { answerRequests, repeatKeys } from './tasks/peerMessages.ts';
 import { keepPreviousAddresses } from './tasks/previousAddresses.ts';
 import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
-import { reserveRoom } from './tasks/reserveRoom.ts';
+import { reserveDiskSpace } from './tasks/reserveRoom.ts';
 import { replicateNames } from './tasks/sharedNames.ts';
 import { sweepProbes } from './tasks/sweepProbes.ts';
 import { createTelling } from './tasks/telling.ts';
@@ -180,7 +180,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     endFormerPins(parts),
     repeatKeys(parts),
     sweepProbes(parts),
-    reserveRoom(parts),
+    reserveDiskSpace(parts),
     compareArchives(parts),
     watchSlowness(parts),
   ];

@@ -45,7 +45,7 @@ it.each([
 ])(
   'the store stops writing once a process without the lock has %s the write-ahead log',
   async (_, hasRoom) => {
-    if (hasRoom) must(store.reserveRoom());
+    if (hasRoom) must(store.preallocate());
     must(store.putNotes({ writer: 'first again' }));
     inOtherProcess(`
     process.getBuiltinModule('node:child_process').spawnSync = () => ({ status: null });

@@ -26,7 +26,7 @@ it('opening a state removes what interrupted writes have left, and nothing else'
 
 it('a state with reserved disk space moves with all its data, and leaves no write-ahead log behind', () => {
   const { store } = must(openState(stores.directory));
-  must(store.reserveRoom());
+  must(store.preallocate());
   must(store.putNotes({ last: 'write' }));
   store.close();
   expect(readdirSync(stores.directory)).toContain('hedgerow.db-wal');

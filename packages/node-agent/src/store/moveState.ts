@@ -19,7 +19,7 @@ import { logPath } from './writeAheadLog.ts';
  * `checkUnused`.
  */
 export function moveState(from: string, to: string): Result<void> {
-  const state = openState(from, { releasesRoom: true });
+  const state = openState(from, { releasesPreallocated: true });
   if (!state.ok) return state;
   const { member } = state.value.key;
   // Close the store before the move, because closing merges the write-ahead log into the database file.

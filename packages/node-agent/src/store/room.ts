@@ -14,40 +14,42 @@ import type { Store } from './types.ts';
 import { blankHeader, logPages, logPath, pageBytes } from './writeAheadLog.ts';
 
 /** The size of the log, and of the free pages. */
-const roomBytes = 1024 * 1024;
+const preallocatedBytes = 1024 * 1024;
 /** Nothing is preallocated on a disk with less free space than this. */
-const leastFreeBytes = 8 * roomBytes;
+const leastFreeBytes = 8 * preallocatedBytes;
 
 const fillerNote = 'filler';
 
 /** Creates the store's methods that preallocate disk space and keep it. */
-export function roomOf(
+export function createPreallocation(
   database: DatabaseSync,
   path: string,
   { putNotes }: Pick<Store, 'putNotes'>,
-): Pick<Store, 'reserveRoom' | 'close'> {
+): Pick<Store, 'preallocate' | 'close'> {
   database.exec(`PRAGMA wal_autocheckpoint = ${logPages}`);
   return {
-    reserveRoom(): Stored<void> {
+    preallocate(): Stored<void> {
       const free = guarded(path, () => database.prepare('PRAGMA freelist_count').get());
       if (!free.ok) return free;
-      const hasPages = Number(free.value?.['freelist_count']) * pageBytes >= roomBytes / 2;
-      if ((hasPages && hasLogRoom(path)) || freeBytes(path) < leastFreeBytes) return ok(undefined);
+      const hasPages = Number(free.value?.['freelist_count']) * pageBytes >= preallocatedBytes / 2;
+      if ((hasPages && isLogPreallocated(path)) || freeBytes(path) < leastFreeBytes)
+        return ok(undefined);
       // Writing the filler grows both files, and deleting it shrinks neither.
-      const filled = putNotes({ [fillerNote]: '-'.repeat(roomBytes) }, 'boot');
+      const filled = putNotes({ [fillerNote]: '-'.repeat(preallocatedBytes) }, 'boot');
       return filled.ok ? putNotes({ [fillerNote]: undefined }) : filled;
     },
     close(): void {
       // SQLite deletes the log once it has merged it into the database.
-      if (hasLogRoom(path)) keepDiskSpace(logPath(path), blankHeader, () => database.close());
+      if (isLogPreallocated(path))
+        keepDiskSpace(logPath(path), blankHeader, () => database.close());
       else database.close();
     },
   };
 }
 
-function hasLogRoom(path: string): boolean {
+function isLogPreallocated(path: string): boolean {
   try {
-    return statSync(logPath(path)).size >= roomBytes;
+    return statSync(logPath(path)).size >= preallocatedBytes;
   } catch {
     return false;
   }

@@ -13,7 +13,7 @@ import { readMeta } from './meta.ts';
 import { nameLogRows } from './nameLogRows.ts';
 import { notesOf } from './notes.ts';
 import { registerRow } from './registerRow.ts';
-import { roomOf } from './room.ts';
+import { createPreallocation } from './room.ts';
 import { checkRows } from './rowSums.ts';
 import { checkSchema, markEncryption } from './schema.ts';
 import { tokensOf } from './tokens.ts';
@@ -26,7 +26,7 @@ export interface StoreOptions {
   /** Refuse to grow beyond this many bytes, as if the disk were full. Unlimited by default. */
   readonly maxBytes?: number;
   /** Keep no empty write-ahead log after `close`, so that the database is a single file. */
-  readonly releasesRoom?: boolean;
+  readonly releasesPreallocated?: boolean;
 }
 
 /** The database in a state directory. */
@@ -86,7 +86,7 @@ function storeOn(
   const acceptors = acceptorRows(database, path, append);
   if (!acceptors.ok) return acceptors;
   const notes = notesOf(database, path);
-  const room = roomOf(database, path, notes);
+  const preallocation = createPreallocation(database, path, notes);
   const witness = LogWitness.open(path);
   if (!witness.ok) return witness;
   const background = new BackgroundWriter(database, path, witness.value);
@@ -123,10 +123,12 @@ function storeOn(
     ...notes,
     markEncryption: () => markEncryption(database, path),
     ...tokensOf(database, path),
-    reserveRoom: room.reserveRoom,
+    preallocate: preallocation.preallocate,
     close() {
       try {
-        background.close(options.releasesRoom ? () => database.close() : room.close);
+        background.close(
+          options.releasesPreallocated ? () => database.close() : preallocation.close,
+        );
       } finally {
         unlock();
       }

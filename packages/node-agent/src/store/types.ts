@@ -130,7 +130,7 @@ export interface Store {
   /** Removes the tokens in `ids` with all their recorded uses, and also the records in `uses`, in one transaction. */
   dropTokens(ids: readonly MemberId[], uses: readonly TokenUse[]): Stored<void>;
   /** Takes disk space in advance for later writes, unless the store has enough or the disk is nearly full. */
-  reserveRoom(): Stored<void>;
+  preallocate(): Stored<void>;
   /** Closes the database and releases its lock. No method may be called afterwards. */
   close(): void;
 }

@@ -91,7 +91,7 @@ export class Libp2pTransport implements Transport {
       self: options.key.member,
       random: Math.random,
       isConnected: (member) => this.#sessions.isOpen(member),
-      makeRoom: () => this.#visits.makeRoom(),
+      freeSlot: () => this.#visits.freeSlot(),
       onFault: (where, fault) => this.#reportFault(where, fault),
       dial: (addresses) => this.#dialPeer(addresses),
     });

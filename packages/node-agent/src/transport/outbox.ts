@@ -24,7 +24,7 @@ export interface Outbox {
 /** The size limit, in bytes, of the reason that a peer sends when it rejects this node. */
 const maxWords = 2048;
 /** Urgent frames may fill the send queue to this multiple of its usual size limit. */
-const urgentRoom = 1.25;
+const urgentLimitFactor = 1.25;
 
 /** Creates the send queue of a stream, which holds at most `maxQueuedBytes`. */
 export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
@@ -56,7 +56,8 @@ export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
       () => undefined,
     ),
     push: (frame, isUrgent = false) => {
-      if (queuedBytes + frame.length > maxQueuedBytes * (isUrgent ? urgentRoom : 1)) return false;
+      if (queuedBytes + frame.length > maxQueuedBytes * (isUrgent ? urgentLimitFactor : 1))
+        return false;
       (isUrgent ? urgent : waiting).push(frame);
       queuedBytes += frame.length;
       if (!pumping) pumped = pump();

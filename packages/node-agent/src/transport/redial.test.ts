@@ -33,7 +33,7 @@ function world(
     self: 'member-m',
     dial,
     isConnected: (member) => connected.has(member),
-    makeRoom: () => true,
+    freeSlot: () => true,
     onFault: (_where, { code }) => faults.push(code),
     random: () => 0.5,
     ...given,
@@ -145,7 +145,7 @@ describe('the redialer', () => {
     expect(many.mostAtOnce()).toBe(8);
     expect(many.attempts.length).toBe(100);
     many.redialer.stop();
-    const full = world(nameOf, { makeRoom: () => false });
+    const full = world(nameOf, { freeSlot: () => false });
     full.redialer.setMembers(members);
     full.redialer.call('member-x100', ['/ip4/192.0.2.1/tcp/101']);
     full.redialer.start();

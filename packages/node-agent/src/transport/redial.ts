@@ -127,7 +127,7 @@ const maxDials = 8;
 /** The limit never falls below this, so that one peer that hangs cannot hold up all dials. */
 const leastDials = 2;
 /** How soon an on-demand dial is retried while the limit of on-demand connections is reached. */
-const roomPauseMs = 250;
+const slotRetryDelayMs = 250;
 
 /** Schedules the dials to bootstrap addresses, permanent peers and on-demand targets. */
 export class Redialer {
@@ -343,7 +343,7 @@ export class Redialer {
     if (!this.#running) return;
     const targets = this.#targets();
     const limit = Math.max(leastDials, Math.floor(maxDials / stretch()));
-    let room = limit - targets.filter(isUnderway).length;
+    let freeSlots = limit - targets.filter(isUnderway).length;
     const open = targets.filter((target) => !isUnderway(target) && !this.#isConnected(target));
     const nowMs = performance.now();
     const later: number[] = [];
@@ -351,10 +351,10 @@ export class Redialer {
     for (const target of open.sort((one, other) => one.dueMs - other.dueMs)) {
       if (isSelf(target)) continue;
       if (target.dueMs > nowMs) later.push(target.dueMs);
-      else if (room > 0) {
+      else if (freeSlots > 0) {
         const waitMs = this.#begin(target);
         if (waitMs > 0) later.push(nowMs + waitMs);
-        else room -= 1;
+        else freeSlots -= 1;
       }
     }
     if (later.length === 0) return;
@@ -369,7 +369,7 @@ export class Redialer {
     const waitMs = this.#unmet.waitMs(target);
     if (waitMs > 0) return waitMs;
     const isVisit = this.#called.of(target.member ?? '') === target;
-    if (isVisit && !this.#options.makeRoom()) return roomPauseMs;
+    if (isVisit && !this.#options.freeSlot()) return slotRetryDelayMs;
     detach(this.#unmet.attempt(target, () => this.#dial(target)).finally(() => this.#plan()));
     return 0;
   }
@@ -411,7 +411,7 @@ export interface RedialOptions {
   readonly dial: (addresses: readonly string[]) => Promise<Dialled>;
   readonly isConnected: (member: MemberId) => boolean;
   /** True if one more on-demand connection may open. May close an idle one to make room. */
-  readonly makeRoom: () => boolean;
+  readonly freeSlot: () => boolean;
   readonly onFault: (where: string, refusal: Refusal<DialFault>) => void;
   readonly random: () => number;
 }

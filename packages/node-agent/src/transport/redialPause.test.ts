@@ -22,7 +22,7 @@ async function lastPause(members: number, connected: number, fault: DialFault): 
       return there.has(name) ? ok(name) : refuse(fault, fault);
     },
     isConnected: (member) => there.has(member),
-    makeRoom: () => true,
+    freeSlot: () => true,
     onFault: () => undefined,
     random: () => 1,
   });

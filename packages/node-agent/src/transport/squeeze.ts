@@ -49,7 +49,7 @@ export class Squeezer {
   squeeze(bytes: Uint8Array): Uint8Array {
     if (bytes.length < leastBytes) return framed(plain, bytes);
     const dictionary = this.#dictionary;
-    const options = { ...pace, dictionary, info: true, ...room(bytes.length) };
+    const options = { ...pace, dictionary, info: true, ...chunkOptions(bytes.length) };
     const small = detached(deflateRawSync(bytes, options)).buffer;
     const isWorth = small.length < bytes.length && small.length * mostGrowth >= bytes.length;
     return isWorth ? framed(deflated, small) : framed(plain, bytes);
@@ -62,7 +62,7 @@ export class Squeezer {
     if (frame[0] !== deflated || bytes.length === 0) return undefined;
     const maxOutputLength = Math.min(mostBytes, bytes.length * mostGrowth);
     const dictionary = this.#dictionary;
-    const options = { dictionary, maxOutputLength, info: true, ...room(3 * bytes.length) };
+    const options = { dictionary, maxOutputLength, info: true, ...chunkOptions(3 * bytes.length) };
     try {
       const inflated = detached(inflateRawSync(bytes, options));
       // Reject trailing bytes, which would let a peer make any number of distinct frames from one message.
@@ -74,7 +74,7 @@ export class Squeezer {
 }
 
 /** Sizes zlib's output buffer. The result retains that whole buffer, by default 16 KB even for a short message. */
-function room(expectedBytes: number): { readonly chunkSize: number } {
+function chunkOptions(expectedBytes: number): { readonly chunkSize: number } {
   return { chunkSize: Math.min(constants.Z_DEFAULT_CHUNK, constants.Z_MIN_CHUNK + expectedBytes) };
 }
 

@@ -144,7 +144,7 @@ export class Visits {
    * True if one more on-demand connection may open. At the limit, it tries to make room by closing the connection that
    * has been idle longest. A census can therefore reach more members than the limit allows at once.
    */
-  makeRoom(): boolean {
+  freeSlot(): boolean {
     const { maxVisits } = this.#options;
     const visited = this.#visited();
     if (visited.length < maxVisits) return true;

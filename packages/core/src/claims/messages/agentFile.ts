@@ -243,15 +243,15 @@ const seeStatus = 'Run `hedgerow status` on the host for more';
  */
 export function shorten(text: string, max: number): string {
   if (text.length <= max) return text;
-  const room = max - seeStatus.length - 2;
-  const end = text.lastIndexOf('. ', room);
+  const maxLength = max - seeStatus.length - 2;
+  const end = text.lastIndexOf('. ', maxLength);
   if (end > 0) return `${text.slice(0, end)}. ${seeStatus}`;
   // Even the first sentence is too long, as when it lists the answers of many donors, so truncate that list.
   const firstEnd = text.indexOf('. ');
   const rest = firstEnd < 0 ? '' : text.slice(firstEnd + 2);
   const next = rest.includes('`') && rest.length <= max / 2 ? rest : seeStatus;
-  const listRoom = max - next.length - 4;
-  const clause = text.lastIndexOf('; ', listRoom - 2);
-  const list = clause > 0 ? `${text.slice(0, clause)}; ` : text.slice(0, listRoom);
+  const maxListLength = max - next.length - 4;
+  const clause = text.lastIndexOf('; ', maxListLength - 2);
+  const list = clause > 0 ? `${text.slice(0, clause)}; ` : text.slice(0, maxListLength);
   return `${list}... ${next}`;
 }

@@ -50,7 +50,12 @@ import { isContended, isIdleKept, judgeRequested, whyNotThis } from './certain.t
 import { ownStamp } from './generations.ts';
 import { onAck, resendSoon, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
-import { isOutOfReserve, isStarvedRequest, makeRoom, markOutOfReserve } from './scarce.ts';
+import {
+  freeBlockForStarved,
+  isOutOfReserve,
+  isStarvedRequest,
+  markOutOfReserve,
+} from './scarce.ts';
 import { isStalled } from './stalled.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
@@ -195,7 +200,7 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   const grant = { kind: 'grant' as const, to: from, pool: pool.name, length };
   if (block !== undefined) return intend(turn, { ...grant, minLeft: 0, prefix: block });
   if (isStarvedRequest(pool, message.length) && hintFor(turn, pool.name, from).left === 0)
-    makeRoom(turn, pool.name, from);
+    freeBlockForStarved(turn, pool.name, from);
   intend(turn, { ...grant, minLeft: keptBack(turn, pool, message) });
 }
 

@@ -14,7 +14,7 @@ import { mostHoldings } from '../contract/index.ts';
 import type { NodeState } from '../state/index.ts';
 
 /** True if the estate has capacity for these blocks and their durable addresses, not counting the names. */
-export function hasRoomFor(estate: Estate, blocks: readonly Bound[]): boolean {
+export function hasCapacityFor(estate: Estate, blocks: readonly Bound[]): boolean {
   if (countIn(blocks) === 0) return true;
   const unnamed = blocks.map((block) => ({ ...block, durableNames: '' }));
   return weightOf(estate) + weightIn(unnamed) <= mostHoldings;
@@ -26,7 +26,7 @@ export function hasRoomFor(estate: Estate, blocks: readonly Bound[]): boolean {
  */
 export function fitted<T extends Bound>(estate: Estate, accept: T): T | undefined {
   if (accept.durableKeys === undefined) return accept;
-  if (!hasRoomFor(estate, [accept])) return undefined;
+  if (!hasCapacityFor(estate, [accept])) return undefined;
   return weightOf(estate) + weightIn([accept]) <= mostWeightWithNames
     ? accept
     : { ...accept, durableNames: '' };

@@ -28,7 +28,7 @@ export {
   whyNoHandOut,
   whyNotReady,
 } from './donor.ts';
-export { fitted, hasRoomFor, validBindings } from './durable.ts';
+export { fitted, hasCapacityFor, validBindings } from './durable.ts';
 export { isPremature, lowerTooOld, ownStamp, refuseTooOld } from './generations.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
 export { dropPastPartners } from './partners.ts';

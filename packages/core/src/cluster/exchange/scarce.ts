@@ -66,7 +66,7 @@ export function markOutOfReserve({ state, env }: Turn, pool: string): void {
  * Closes an empty block for a member that has found no free space. A member that recently sent a `survey` is skipped,
  * because it will request the one block that it needs. Other donors would close theirs for nothing.
  */
-export function makeRoom(turn: Turn, pool: string, member: MemberId): void {
+export function freeBlockForStarved(turn: Turn, pool: string, member: MemberId): void {
   const { state, env } = turn;
   const { surveyedAtMs = Number.NEGATIVE_INFINITY } = state.partners.get(member) ?? {};
   markOutOfReserve(turn, pool);

@@ -43,7 +43,7 @@ import {
   lastAccepting,
 } from '../writes/index.ts';
 import { deferIfUnable, isFull } from './ability.ts';
-import { hasRoomFor, validBindings } from './durable.ts';
+import { hasCapacityFor, validBindings } from './durable.ts';
 import { isPremature, refuseTooOld } from './generations.ts';
 import { partnerOf } from './partners.ts';
 
@@ -166,7 +166,7 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
   // A leaving node accepts grants until its register is sealed, and passes them on. Donors take back any later ones.
   if (estateOf(state).sealed) return;
   if (isFull(estateOf(state)) || !mayAccept(turn)) return letWait(turn, from, message);
-  if (!hasRoomFor(estateOf(state), [message])) return letWait(turn, from, message);
+  if (!hasCapacityFor(estateOf(state), [message])) return letWait(turn, from, message);
   if (isPremature(turn, message)) return letWait(turn, from, message);
   const partner = partnerOf(turn, from);
   if (refuseTooOld(turn, from, message)) {

@@ -26,9 +26,9 @@ export function passOnDurable(
   const { state, env } = turn;
   const { durableSerial, outbox } = estateOf(state);
   if (durableSerial === undefined || !knowsDurable(state)) return;
-  const room = mostInFlight - outbox.filter((entry) => entry.durableKeys).length;
+  const freeSlots = mostInFlight - outbox.filter((entry) => entry.durableKeys).length;
   const due = estateFor(turn, 'transfer').holdings.filter((each) => isWithdrawn(state, each));
-  for (const { pool, prefix, durableKeys } of due.slice(0, Math.max(0, room))) {
+  for (const { pool, prefix, durableKeys } of due.slice(0, Math.max(0, freeSlots))) {
     if (durableKeys === undefined) {
       // Return the block to the reserve, because its last durable name was released after the block was withdrawn.
       intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });

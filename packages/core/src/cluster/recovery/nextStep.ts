@@ -20,7 +20,7 @@ import { applyChange, type Change, type Estate, reclaimBodies } from '../../esta
 import { estateBytes } from '../../register/estateBytes.ts';
 import { maxEstateBytes } from '../../register/estateRules.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
-import { hasRoomFor, ownStamp } from '../exchange/index.ts';
+import { hasCapacityFor, ownStamp } from '../exchange/index.ts';
 import { inheritHoldDown } from '../guarding/index.ts';
 import { isDurableInheritable, isOwnSealed, isSilent } from '../members/index.ts';
 import { canTake, replacement, substitution } from '../register/index.ts';
@@ -152,7 +152,7 @@ function sealVacated(turn: Turn, recovery: RecoveryCase, estate: Estate): NextSt
 function canCarry({ state }: Turn, estate: Estate, seal: Change): boolean {
   const sealed = applyChange(estate, seal);
   if (sealed.ok && estateBytes(sealed.value).length > maxEstateBytes) return false;
-  return hasRoomFor(estateOf(state), estate.holdings);
+  return hasCapacityFor(estateOf(state), estate.holdings);
 }
 
 /**

@@ -10,7 +10,7 @@ import { type OutboxEntry, stamp } from '../../estate/index.ts';
 import { promiseOf } from '../../estate/promises.ts';
 import {
   dropPassedOn,
-  hasRoomFor,
+  hasCapacityFor,
   isPremature,
   isTakeable,
   refuseTooOld,
@@ -43,7 +43,7 @@ function isRuledLater({ env }: Turn, owner: MemberId, { body }: SignedRecord): b
 /** Returns why this node cannot accept a grant yet, even if the grant's record is valid. */
 function whyNotYet(turn: Turn, owner: MemberId, entry: OutboxEntry): string | undefined {
   if (!mayAccept(turn)) return "this host's register needs guardians first";
-  if (!hasRoomFor(estateOf(turn.state), [entry]))
+  if (!hasCapacityFor(estateOf(turn.state), [entry]))
     return "this host's register has no room for more durable addresses";
   if (isPremature(turn, entry)) return 'this host needs the first checkpoint';
   if (!refuseTooOld(turn, owner, entry)) return undefined;
@@ -69,7 +69,7 @@ export function collect(
   const { state, env } = turn;
   const accepted = estateOf(state).in[owner] ?? 0;
   let next = accepted + 1;
-  let room = mostUnpublished - (estateOf(state).unpublished?.length ?? 0);
+  let freeSlots = mostUnpublished - (estateOf(state).unpublished?.length ?? 0);
   let waiting: string | undefined;
   for (const entry of entries) {
     const { counter, record: bare, rest, generation } = entry;
@@ -83,9 +83,9 @@ export function collect(
     waiting = 'accepted grants must be written first';
     if (counter !== next) return `grant ${next} of ${owner} is missing`;
     next += 1;
-    if (record.certificate !== undefined) room -= 1;
+    if (record.certificate !== undefined) freeSlots -= 1;
     if (isAccepting(state, record, owner)) continue;
-    if (room < 0) return 'earlier transfers must be published first';
+    if (freeSlots < 0) return 'earlier transfers must be published first';
     const obstacle = whyNotYet(turn, owner, entry);
     if (obstacle !== undefined) return obstacle;
     const isPoolUnknown = !state.pools.has(record.body.pool);

@@ -37,18 +37,18 @@ export function offlineCount(state: NodeState, name: string): number {
     sliceOf(state, 'supply').small.has(name);
   const limit = isSmall ? 0 : Math.min(count, Math.floor(blocks * largestShare));
   if (marked.length >= limit) return Math.min(count, marked.length);
-  let room = 0;
+  let freeAddresses = 0;
   for (const { prefix } of marked) {
     const block = state.blocks.get(blockKey(name, prefix));
     // Keep the current number of offline blocks until all are open again after a reboot, because their usage is unknown
     // until then.
     if (block === undefined) return marked.length;
-    room += block.usable;
+    freeAddresses += block.usable;
   }
   for (const block of state.blocks.values())
     if (block.pool === name && !isStatic(state, block))
-      room -= Math.max(block.used, block.previous ?? 0);
-  return marked.length + (room > 0 && !missesContainers(state, name, marked) ? 0 : 1);
+      freeAddresses -= Math.max(block.used, block.previous ?? 0);
+  return marked.length + (freeAddresses > 0 && !missesContainers(state, name, marked) ? 0 : 1);
 }
 
 /** True if a container runs outside the offline blocks, so that its address would not return after a boot without peers. */

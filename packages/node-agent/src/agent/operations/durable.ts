@@ -292,7 +292,7 @@ async function claimMissing(
       return refuse('unconfirmed', unconfirmed);
     // Wait for all members to announce the required feature level. One that has just joined does so in a moment.
     await until(() => checkLevel(parts, durableLevel, '').ok);
-    const allowed = checkRoom(parts, 1);
+    const allowed = checkCapacity(parts, 1);
     if (!allowed.ok) return allowed;
     parts.durable.reconcile(id);
     const address = await claimAddress(parts, id, pool, { ...request, requested, signal });
@@ -300,11 +300,11 @@ async function claimMissing(
     claimed.push(bindingAt(key, placeIn(pool, address.value)));
   }
   // Check again, because other allocations or a `leave` may have begun while this call waited.
-  const allowed = claimed.length === 0 ? ok(undefined) : checkRoom(parts, claimed.length);
+  const allowed = claimed.length === 0 ? ok(undefined) : checkCapacity(parts, claimed.length);
   return allowed.ok ? ok(claimed) : allowed;
 }
 
-function checkRoom(parts: Needs, more: number): Result<void> {
+function checkCapacity(parts: Needs, more: number): Result<void> {
   const { durable, shell, departures } = parts;
   if (departures.own !== 'no')
     return refuse('leaving', 'This host is leaving the cluster. Allocate on another host.');

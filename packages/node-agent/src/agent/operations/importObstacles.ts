@@ -39,8 +39,8 @@ export async function findObstacles(
   additions: readonly Addition[],
 ): Promise<Result<readonly DurableConflict[]>> {
   const { parts } = context;
-  const room = await checkRoom(parts, additions);
-  if (!room.ok) return room;
+  const capacityCheck = await checkCapacity(parts, additions);
+  if (!capacityCheck.ok) return capacityCheck;
   if (additions.some(({ value }) => value !== undefined)) {
     const able = await untilValuesWork(parts, context.options);
     if (!able.ok) return able;
@@ -61,7 +61,7 @@ export async function findObstacles(
   return more.ok ? ok([...conflicts, ...more.value]) : more;
 }
 
-async function checkRoom(parts: Parts, additions: readonly Addition[]): Promise<Result<void>> {
+async function checkCapacity(parts: Parts, additions: readonly Addition[]): Promise<Result<void>> {
   for (const { name } of durablePools(parts)) {
     const total =
       parts.sharedNames.table.count(name) +

@@ -179,12 +179,12 @@ export class NameExchange {
         projects: [],
       };
       if (!question.withProjects) return encode([...list]);
-      const roomIn = (reply: object): number => replyBytes - encode(reply).length;
+      const freeBytes = (reply: object): number => replyBytes - encode(reply).length;
       const names = { names: [...list], projects };
-      const own = { ...names, copies: fitting(this.#cluster.copies(), roomIn(names)) };
+      const own = { ...names, copies: fitting(this.#cluster.copies(), freeBytes(names)) };
       return encode({
         ...own,
-        claims: claimsToSend(this.#cluster.claims(), Date.now(), roomIn(own)),
+        claims: claimsToSend(this.#cluster.claims(), Date.now(), freeBytes(own)),
       });
     }
     detach(this.ask(from));

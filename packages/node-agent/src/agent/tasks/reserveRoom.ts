@@ -6,9 +6,9 @@ import { every } from './schedule.ts';
 const everyMs = 10_000;
 
 /** Creates the task. It reserves the space at the start, and again when the database has grown into it. */
-export function reserveRoom({ state, log }: Pick<Parts, 'state' | 'log'>): Task {
+export function reserveDiskSpace({ state, log }: Pick<Parts, 'state' | 'log'>): Task {
   const reserve = (): void => {
-    const reserved = state.store.reserveRoom();
+    const reserved = state.store.preallocate();
     if (!reserved.ok) log.debug({ problem: reserved.error.message }, 'cannot reserve disk space');
   };
   const timer = every(everyMs, reserve);

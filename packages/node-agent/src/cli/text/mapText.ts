@@ -69,8 +69,8 @@ function poolText(pool: PoolMap, report: Drawn, badges: Badges, screen: Screen):
   const prefix = prefixOf(pool.prefix);
   const { width = 80, colour } = screen;
   const late = addressAt(prefix, (sizeOf(prefix) * 3n) / 4n);
-  const room = width - (late === undefined ? 0 : formatAddress(late).length) - 4;
-  const columns = Math.max(step, Math.floor(room / step) * step);
+  const availableWidth = width - (late === undefined ? 0 : formatAddress(late).length) - 4;
+  const columns = Math.max(step, Math.floor(availableWidth / step) * step);
   const most = 2 ** Math.floor(Math.log2(columns * maxRows));
   const cells = cellsOf(pool, Math.min(blocksOf(pool), most), report.nodes);
   const states = new Map(report.nodes?.map(({ member, state }) => [member, state]));

@@ -88,12 +88,12 @@ export function recordsOf(list: NameList): readonly NameRecord[] {
   );
 }
 
-/** Returns the first entries of a JSON array that fit in `roomBytes`. */
-export function fitting<T>(entries: readonly T[], roomBytes: number): readonly T[] {
+/** Returns the first entries of a JSON array that fit in `maxBytes`. */
+export function fitting<T>(entries: readonly T[], maxBytes: number): readonly T[] {
   let bytes = 0;
   return entries.filter((entry) => {
     bytes += Buffer.byteLength(JSON.stringify(entry)) + 1;
-    return bytes <= roomBytes;
+    return bytes <= maxBytes;
   });
 }
 
@@ -114,11 +114,13 @@ export function servedRecords(
   const current = new Set(reachable.flatMap(([, records]) => records.map(([name]) => name)));
   const all = new Map<string, readonly string[]>();
   const served = new Map<string, readonly NameRecord[]>();
-  let room: number = dnsLimits.records;
+  let remainingRecords: number = dnsLimits.records;
   for (const [member, records] of byMember) {
     const kept = isReachable(member) ? records : records.filter(([name]) => !current.has(name));
-    const added = kept.filter(([name, address]) => addRecord(all, name, address)).slice(0, room);
-    room -= added.length;
+    const added = kept
+      .filter(([name, address]) => addRecord(all, name, address))
+      .slice(0, remainingRecords);
+    remainingRecords -= added.length;
     served.set(member, added);
   }
   return served;

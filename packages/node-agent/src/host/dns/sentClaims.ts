@@ -9,11 +9,11 @@ export type SentClaim = Omit<NameClaim, 'goneAt'> & { readonly goneMs?: number |
 /** The most claims in one reply. */
 export const mostSentClaims = 500;
 
-/** Selects the claims that fit in `roomBytes`: first those on contested names, then those that have ended. */
+/** Selects the claims that fit in `maxBytes`: first those on contested names, then those that have ended. */
 export function claimsToSend(
   claims: readonly NameClaim[],
   nowMs: number,
-  roomBytes: number,
+  maxBytes: number,
 ): readonly SentClaim[] {
   const byName = Map.groupBy(claims, ({ name }) => name);
   const rankOf = ({ name, goneAt }: NameClaim): number => {
@@ -28,7 +28,7 @@ export function claimsToSend(
     .map(({ goneAt, ...claim }) =>
       goneAt === undefined ? claim : { ...claim, goneMs: nowMs - goneAt },
     );
-  return fitting(sent, roomBytes);
+  return fitting(sent, maxBytes);
 }
 
 /** Dates another member's claims by this host's clock, and omits those with invalid names. */
