@@ -19,7 +19,7 @@ const [nodes, singles, burst] = [12, 25, 50];
 const pools = ['large=10.0.0.0/16', 'small=10.1.0.0/26', 'burst=10.2.0.0/26'];
 /** The last writes and records of an ADD have spread after this time. */
 const settleMs = 1_500;
-const [rest, total] = ['the rest: libp2p, garbage collection, timers', 'all CPU'];
+const [remainderRow, total] = ['the rest: libp2p, garbage collection, timers', 'all CPU'];
 /** The protocol prescribes the calls of these rows. Their sum is a floor for tuning the code around them. */
 const prescribed = ['signatures', 'verifications', 'database commits', 'socket writes'];
 const floor = 'the floor, and its share of all CPU';
@@ -52,12 +52,12 @@ async function account(
   const divisor = typeof unit === 'number' ? unit : sumOf(unit, 'count');
   const share = (value: number): string => (value / divisor).toFixed(1);
   const rows = [...new Set(all.flatMap(Object.keys))].sort();
-  const restMs = rows.reduce((left, row) => left - sumOf(row, 'ms'), allMs);
+  const remainderMs = rows.reduce((left, row) => left - sumOf(row, 'ms'), allMs);
   const floorMs = prescribed.reduce((sum, row) => sum + sumOf(row, 'ms'), 0);
   const cellOf = (row: string): string =>
     `${share(sumOf(row, 'count'))} / ${share(sumOf(row, 'ms'))}`;
   return new Map(rows.map((row) => [row, cellOf(row)]))
-    .set(rest, share(restMs))
+    .set(remainderRow, share(remainderMs))
     .set(total, share(allMs))
     .set(floor, `${share(floorMs)} (${Math.round((100 * floorMs) / allMs)} %)`);
 }

@@ -113,7 +113,7 @@ async function typecheck({ env }) {
 async function check(tools) {
   const source = await typecheck(tools);
   const vitest = (...args) => ['vitest', ['run', '--reporter=minimal', '--maxWorkers=1', ...args]];
-  const rest = await Promise.all([
+  const otherCodes = await Promise.all([
     runAll(tools.env, [vitest(...WHOLE)]),
     runAll(tools.env, [
       vitest(...Object.keys(BY_NAME), '-t', Object.values(BY_NAME).join('|')),
@@ -122,7 +122,7 @@ async function check(tools) {
       ['knip', ['--no-progress']],
     ]),
   ]);
-  return firstFailure([source, ...rest]);
+  return firstFailure([source, ...otherCodes]);
 }
 
 /** Runs every command, also after one has failed. */

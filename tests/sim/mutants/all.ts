@@ -19,7 +19,7 @@ import { handover } from './handover.ts';
 import { inheriting } from './inheriting.ts';
 import { limits } from './limits.ts';
 import { nameLog } from './nameLog.ts';
-import { nameLogRest } from './nameLogRest.ts';
+import { nameLogSleepMutants } from './nameLogRest.ts';
 import { names } from './names.ts';
 import { nameValues } from './nameValues.ts';
 import { offline } from './offline.ts';
@@ -68,7 +68,7 @@ export const mutants: readonly Mutant[] = [
   ...limits,
   ...names,
   ...nameLog,
-  ...nameLogRest,
+  ...nameLogSleepMutants,
   ...nameValues,
   ...sharedNames,
   ...handover,

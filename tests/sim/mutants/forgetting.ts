@@ -21,7 +21,7 @@ export function cutFromOperator(all: Testing): string | undefined {
 }
 
 /** True if the node has a holding in hold-down. */
-function rests({ disk }: SimNode): boolean {
+function hasHoldDown({ disk }: SimNode): boolean {
   return disk.register.estate.holdings.some(({ use }) => use === 'resting');
 }
 
@@ -33,14 +33,16 @@ export function cutFromHeir(all: Testing): string | undefined {
   wait(cluster, 5_000);
   forget(cluster, victim, false);
   wait(cluster, minute);
-  if (!rests(heir)) return 'the situation does not come about: nothing rests';
+  if (!hasHoldDown(heir)) return 'the situation does not come about: nothing rests';
   for (const node of cluster.nodes) {
     if (node === heir || node === victim) continue;
     cluster.links.mend(node, victim);
     cluster.links.mend(victim, node);
   }
   wait(cluster, 4 * tuning.forgetRestMs);
-  return rests(heir) ? undefined : 'the blocks of a forgotten member that is heard rest no more';
+  return hasHoldDown(heir)
+    ? undefined
+    : 'the blocks of a forgotten member that is heard rest no more';
 }
 
 /** A hold-down continues when the member that inherited it is forgotten with --now. */
@@ -51,12 +53,12 @@ export function nowAtBoth(all: Testing): string | undefined {
   wait(cluster, 5_000);
   all.tellForget(heir, dead.member, false);
   wait(cluster, minute);
-  if (!rests(heir)) return 'the situation does not come about: nothing rests';
+  if (!hasHoldDown(heir)) return 'the situation does not come about: nothing rests';
   all.bury(heir, 'die');
   wait(cluster, 5_000);
   forget(cluster, heir, true);
   wait(cluster, minute);
   // Who has its space now is who sealed its register: a guardian, or the node that was told.
-  const isAtHeir = cluster.nodes.some((node) => node.isUp && rests(node));
+  const isAtHeir = cluster.nodes.some((node) => node.isUp && hasHoldDown(node));
   return isAtHeir ? undefined : 'what was resting at a forgotten member rests no more';
 }

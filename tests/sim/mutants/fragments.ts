@@ -64,12 +64,13 @@ function verdict(cluster: Cluster): string | undefined {
 /** The heir coalesces the inherited space once the hold-down has ended, and others learn of it. */
 function heirCoalesces(all: Testing): string | undefined {
   const { cluster, heir } = afterForget(all, false);
-  const resting = (): readonly Holding[] => holdingsOf(heir).filter(({ use }) => use === 'resting');
-  const before = JSON.stringify(resting());
-  if (resting().length === 0) return `${absent}: nothing is in hold-down`;
+  const heldDown = (): readonly Holding[] =>
+    holdingsOf(heir).filter(({ use }) => use === 'resting');
+  const before = JSON.stringify(heldDown());
+  if (heldDown().length === 0) return `${absent}: nothing is in hold-down`;
   upgrade(cluster.nodes);
   wait(cluster, minute);
-  if (JSON.stringify(resting()) !== before) return 'a block in hold-down got another record';
+  if (JSON.stringify(heldDown()) !== before) return 'a block in hold-down got another record';
   wait(cluster, tuning.forgetRestMs);
   return (
     verdict(cluster) ?? (heldBy(heir, 'coalesce').length > 0 ? undefined : 'nothing is coalesced')

@@ -4,7 +4,7 @@ import { type Mutant, mutant } from './types.ts';
 type Parts = [test: string, name: string, says: string, search: string, replace: string];
 const writer = '../../node-agent/src/store/backgroundWriter';
 
-function ofRest(...[test, name, says, search, replace]: Parts): Mutant {
+function sleepMutant(...[test, name, says, search, replace]: Parts): Mutant {
   return {
     ...mutant(name, says, 'nameLog/rest.ts', search, replace),
     test: ['../../../tests/sim/nameLog/rest.test.ts', test],
@@ -18,37 +18,43 @@ function ofWriter(...[test, name, says, search, replace]: Parts): Mutant {
   };
 }
 
-export const nameLogRest: readonly Mutant[] = [
-  ofRest('a is cut off', 'logRestsForever', 'a rest never ends', 'rest.leftMs -= restedMs;', ''),
-  ofRest(
+export const nameLogSleepMutants: readonly Mutant[] = [
+  sleepMutant(
+    'a is cut off',
+    'logRestsForever',
+    'a rest never ends',
+    'rest.leftMs -= restedMs;',
+    '',
+  ),
+  sleepMutant(
     'ignores the offer',
     'logRestsUnagreed',
     'the leader rests although a member has not agreed',
     'followers(replica).every(',
     'followers(replica).some(',
   ),
-  ofRest(
+  sleepMutant(
     'a dead leader',
     'logRestsWithCall',
     'a replica rests while a call waits',
     ' || hasWork(replica)',
     '',
   ),
-  ofRest(
+  sleepMutant(
     'only a follower wakes',
     'logWakesAlone',
     'a follower that wakes gives up its resting leader',
     'nowMs - following.heardMs >= silenceMs / 2',
     'false',
   ),
-  ofRest(
+  sleepMutant(
     'a spare member',
     'logRestsWithSpare',
     'a rest delays the replacement of a voter',
     'spareSinceMs !== undefined',
     'false',
   ),
-  ofRest(
+  sleepMutant(
     'a leaving voter',
     'logTrustsRestedContact',
     'the leader changes the voters by what it knew before its rest',

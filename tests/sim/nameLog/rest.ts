@@ -4,7 +4,7 @@ import type { Machine } from './machine.ts';
 import type { World } from './world.ts';
 
 /** Each fault lasts until `heal`. */
-const faultsAtRest: Readonly<Record<string, (world: World, victim: Machine) => void>> = {
+const sleepFaults: Readonly<Record<string, (world: World, victim: Machine) => void>> = {
   crashAtRest: (_, victim) => victim.crash(),
   partitionAtRest: (world, victim) => world.isolate(victim),
   pauseAtRest(world, victim) {
@@ -20,7 +20,7 @@ export function idleMessages(world: World): number {
 }
 
 /** Injects a fault into one member of a healthy, sleeping cluster. Returns its kind, if the cluster survives one. */
-export function checkRest(world: World): string | undefined {
+export function checkSleep(world: World): string | undefined {
   world.run(6000);
   const sent = idleMessages(world);
   if (sent > 8) throw new Violation(`an idle log sent ${sent} messages per member in 61 s`);
@@ -28,7 +28,7 @@ export function checkRest(world: World): string | undefined {
 
   world.run(world.random.below(60_000));
   const victim = (world.random.chance(0.6) && world.leader()) || world.pick(world.machines);
-  const [kind, strike] = world.pick(Object.entries(faultsAtRest));
+  const [kind, strike] = world.pick(Object.entries(sleepFaults));
   strike(world, victim);
   world.run(world.random.scaled(1, 15_000));
   const caller = world.pick(world.machines.filter((each) => each !== victim));

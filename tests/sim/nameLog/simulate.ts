@@ -4,7 +4,7 @@ import { Checker, Violation } from './checker.ts';
 import { faults, type Stage } from './faults.ts';
 import { none, type Operation } from './linearizable.ts';
 import type { Machine } from './machine.ts';
-import { checkRest } from './rest.ts';
+import { checkSleep } from './rest.ts';
 import { checkLostVolume } from './tolerance.ts';
 import { Updates, updatedPools } from './updates.ts';
 import { poolsOf, World } from './world.ts';
@@ -125,8 +125,8 @@ function settle(stage: Stage, counts: Map<string, number>): void {
       throw new Violation(`${machine.member} is stuck: ${JSON.stringify(machine.status())}`);
   }
   checkLostVolume(world);
-  const faultAtRest = checkRest(world);
-  if (faultAtRest) counts.set(faultAtRest, 1);
+  const sleepFault = checkSleep(world);
+  if (sleepFault) counts.set(sleepFault, 1);
   const leader = world.leader();
   if (leader && world.machines.length >= 3) world.destroy(leader);
   const survivor = world.pick(world.machines);

@@ -12,11 +12,11 @@ import type { Prefix } from './types.ts';
  */
 export function subtract(prefix: Prefix, inner: readonly Prefix[]): Prefix[] {
   const left: Prefix[] = [];
-  collectRest(prefix, inner, left);
+  collectUncovered(prefix, inner, left);
   return left;
 }
 
-function collectRest(prefix: Prefix, inner: readonly Prefix[], left: Prefix[]): void {
+function collectUncovered(prefix: Prefix, inner: readonly Prefix[], left: Prefix[]): void {
   const touching = inner.filter((piece) => overlaps(piece, prefix));
   if (touching.length === 0) {
     left.push(prefix);
@@ -24,7 +24,7 @@ function collectRest(prefix: Prefix, inner: readonly Prefix[], left: Prefix[]): 
   }
   if (touching.some((piece) => covers(piece, prefix))) return;
   // The prefix is only partly covered, so it has more than one address and can be halved.
-  for (const half of halves(prefix) ?? []) collectRest(half, touching, left);
+  for (const half of halves(prefix) ?? []) collectUncovered(half, touching, left);
 }
 
 /** The union of the prefixes: nested prefixes are dropped and siblings are merged. IPv4 and IPv6 may be mixed. */

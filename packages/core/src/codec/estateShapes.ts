@@ -57,12 +57,12 @@ const holding: z.ZodType<Holding> = z.strictObject({
 });
 
 const numbered = { to: member, counter, record };
-const rest = z.exactOptional(z.literal(true));
+const holdDownFlag = z.exactOptional(z.literal(true));
 /** The checkpoint generation of a grant or a floor. 0 is encoded by omitting the field. */
 export const generation: z.ZodExactOptional<z.ZodType<number>> = z.exactOptional(z.int().min(1));
 const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({
   ...numbered,
-  rest,
+  rest: holdDownFlag,
   generation,
   promisedTo,
   ...bound,
@@ -99,13 +99,20 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('commit'), ...block }),
   z.strictObject({ kind: z.literal('release'), ...block }),
   z.strictObject({ kind: z.literal('yield'), pool, prefix }),
-  z.strictObject({ kind: z.literal('grant'), ...numbered, rest, generation, promisedTo, ...bound }),
+  z.strictObject({
+    kind: z.literal('grant'),
+    ...numbered,
+    rest: holdDownFlag,
+    generation,
+    promisedTo,
+    ...bound,
+  }),
   z.strictObject({
     kind: z.literal('accept'),
     from: member,
     counter,
     record,
-    rest,
+    rest: holdDownFlag,
     generation,
     promisedTo,
     ...bound,
@@ -114,7 +121,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
     kind: z.enum(['promise', 'cancelPromise']),
     ...block,
     promisedTo: target,
-    rest,
+    rest: holdDownFlag,
   }),
   z.strictObject({
     kind: z.enum(['bindDurable', 'unbindDurable', 'nameDurable']),
@@ -149,7 +156,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
     from: member,
     counter,
     records: z.array(record).min(1),
-    rest,
+    rest: holdDownFlag,
   }),
   z.strictObject({ kind: z.literal('published'), records: z.array(hash) }),
 ]);

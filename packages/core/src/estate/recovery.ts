@@ -109,7 +109,7 @@ export function applyReclaim(
   change: Recovery & { kind: 'reclaim' | 'seal' },
 ): Changed {
   const { kind, to, counter, records } = change;
-  const rests = change.kind === 'reclaim' || change.now !== true;
+  const needsHoldDown = change.kind === 'reclaim' || change.now !== true;
   if (to === estate.member) return refuse('not-owner', 'a member cannot be its own heir');
   const keepsDurable = change.kind === 'seal' && change.keepsDurable === true;
   if (
@@ -144,7 +144,9 @@ export function applyReclaim(
       ...promiseOf(holding),
       ...(keepsDurable && boundOf(holding)),
     };
-    return use === 'resting' || (use === 'committed' && rests) ? { ...entry, rest: true } : entry;
+    return use === 'resting' || (use === 'committed' && needsHoldDown)
+      ? { ...entry, rest: true }
+      : entry;
   });
   const after: Estate = {
     ...estate,

@@ -11,13 +11,13 @@ import { withPromiseKept } from './promises.ts';
 import type { Bound, Estate, OutboxEntry, Promised } from './types.ts';
 
 /**
- * Adds the record's prefix to the estate, in hold-down if `rest` is set. Refuses if it overlaps a holding or the
+ * Adds the record's prefix to the estate, in hold-down if `isHeldDown` is set. Refuses if it overlaps a holding or the
  * outbox.
  */
 export function withRecord(
   estate: Estate,
   { body }: SignedRecord,
-  rest: boolean | undefined,
+  isHeldDown: boolean | undefined,
   carried: Promised & Bound = {},
 ): Changed {
   if (body.owner !== estate.member) {
@@ -36,7 +36,7 @@ export function withRecord(
     prefix: body.prefix,
     version,
     record: recordId(body),
-    use: rest ? 'resting' : 'reserve',
+    use: isHeldDown ? 'resting' : 'reserve',
     ...carried,
   });
   return ok(withArrival(estate, holding));

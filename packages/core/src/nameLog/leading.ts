@@ -3,7 +3,7 @@ import { executeBatches } from './batches.ts';
 import { checkEntry } from './checkEntry.ts';
 import { retryMs } from './limits.ts';
 import { followers, type Leader, type Replica, send, stepDown } from './replica.ts';
-import { hasAnsweredSinceRest, wake } from './rest.ts';
+import { hasAnsweredSinceSleep, wake } from './rest.ts';
 import type { Entry, Row } from './rows.ts';
 import { isMajority, isQuorum, isReachable, nextVoters } from './voters.ts';
 
@@ -48,6 +48,6 @@ function nextRows(replica: Replica, leader: Leader): readonly Row[] {
   if (voters === undefined) return executeBatches(replica, leader);
   // A voter may have failed while the log slept, so the new list could lack a majority.
   wake(replica);
-  const isSafe = isMajority(voters, ({ member }) => hasAnsweredSinceRest(replica, member));
+  const isSafe = isMajority(voters, ({ member }) => hasAnsweredSinceSleep(replica, member));
   return isSafe ? [{ kind: 'voters', voters, index }] : executeBatches(replica, leader);
 }

@@ -31,7 +31,7 @@ export const idleMs: number = 2000;
  * How much longer a sleeping leader waits between heartbeats. Higher values save traffic, but the status takes longer
  * to show a member that has stopped voting and is still connected.
  */
-export const restMs: number = 60_000;
+export const maxSleepMs: number = 60_000;
 /** How long a replica waits for an answer before it repeats a request. */
 export const retryMs: number = 500;
 /** After this silence, a peer counts as unreachable. Lower values speed up takeovers, and cause needless elections. */

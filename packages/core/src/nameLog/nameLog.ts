@@ -46,7 +46,7 @@ export class NameLog {
       sizes,
       view,
       nowMs,
-      rest: {
+      sleep: {
         programMs: nowMs,
         activeMs: nowMs,
         stoodAtMs: -Infinity,

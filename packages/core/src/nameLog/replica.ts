@@ -102,7 +102,7 @@ export interface Envelope {
 }
 
 /** The state of `rest.ts`. */
-interface Rest {
+interface SleepState {
   /** The last reading of the program's clock. */
   programMs: number;
   /** When the replica last had work. */
@@ -124,7 +124,7 @@ export interface Replica {
   view: NameLogView;
   /** The replica's own clock, which pauses while it sleeps. */
   nowMs: number;
-  readonly rest: Rest;
+  readonly sleep: SleepState;
   /** Numbers the calls, batches and snapshots of this start. */
   serial: number;
   /** True if the replica has become a new store since its start. */

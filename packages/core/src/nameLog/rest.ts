@@ -1,12 +1,12 @@
 /**
- * Lets an idle log sleep. A sleeping replica stops its clock for up to `restMs` after each heartbeat, so the leader
+ * Lets an idle log sleep. A sleeping replica stops its clock for up to `maxSleepMs` after each heartbeat, so the leader
  * sends few heartbeats, and no timeout ends between them. Safety depends on no clock, and thus not on this one.
  *
  * The leader offers to sleep in its heartbeat, and does so once every reachable member has agreed. Release 0.3.0
  * never agrees. A call, or any message other than a heartbeat and its answer, wakes a replica.
  */
 import type { MemberId } from '../crypto/types.ts';
-import { idleMs, restMs, silenceMs } from './limits.ts';
+import { idleMs, maxSleepMs, silenceMs } from './limits.ts';
 import type { Message } from './messages.ts';
 import { followers, isUnconfirmed, type Leader, leaderOf, type Replica } from './replica.ts';
 import { isSamePosition } from './rows.ts';
@@ -14,61 +14,61 @@ import { isReachable } from './voters.ts';
 
 /** Advances the replica's clock to the program's, less the time that the replica has slept. */
 export function advanceClock(replica: Replica, programMs: number): void {
-  const { rest } = replica;
-  const elapsedMs = programMs - rest.programMs;
-  const restedMs = isResting(replica) ? Math.min(elapsedMs, rest.leftMs) : 0;
-  if (restedMs > 0) rest.stoodAtMs = replica.nowMs;
-  rest.programMs = programMs;
-  rest.leftMs -= restedMs;
-  replica.nowMs += elapsedMs - restedMs;
+  const { sleep } = replica;
+  const elapsedMs = programMs - sleep.programMs;
+  const sleptMs = isSleeping(replica) ? Math.min(elapsedMs, sleep.leftMs) : 0;
+  if (sleptMs > 0) sleep.stoodAtMs = replica.nowMs;
+  sleep.programMs = programMs;
+  sleep.leftMs -= sleptMs;
+  replica.nowMs += elapsedMs - sleptMs;
 }
 
 /** Ends the sleep, for at least `idleMs`. */
 export function wake(replica: Replica): void {
-  replica.rest.activeMs = replica.nowMs;
+  replica.sleep.activeMs = replica.nowMs;
 }
 
 /** Notes whether the sender of a message is idle, and wakes the replica if the message means work. */
 export function noteActivity(replica: Replica, from: MemberId, message: Message): void {
   const isRoutine = message.type === 'state' || (message.type === 'lead' && !message.entry);
   if (!isRoutine) wake(replica);
-  if (message.type === 'lead') renewRest(replica);
-  if (isRoutine && message.isIdle) replica.rest.idlePeers.add(from);
-  else replica.rest.idlePeers.delete(from);
+  if (message.type === 'lead') renewSleep(replica);
+  if (isRoutine && message.isIdle) replica.sleep.idlePeers.add(from);
+  else replica.sleep.idlePeers.delete(from);
 }
 
 /** Starts the next period at a heartbeat. The peers must agree to it again. */
-export function renewRest({ rest }: Replica): void {
-  rest.leftMs = restMs;
-  rest.idlePeers.clear();
+export function renewSleep({ sleep }: Replica): void {
+  sleep.leftMs = maxSleepMs;
+  sleep.idlePeers.clear();
 }
 
 /** True if this replica offers to sleep as the leader, or agrees to its leader's offer. */
 export function isIdle(replica: Replica): boolean {
-  const { role, rest, peers, storage } = replica;
-  if (replica.nowMs - rest.activeMs < idleMs || hasWork(replica)) return false;
+  const { role, sleep, peers, storage } = replica;
+  if (replica.nowMs - sleep.activeMs < idleMs || hasWork(replica)) return false;
   if (role?.type === 'leader') return !hasLeaderWork(replica, role);
   const leader = leaderOf(replica);
-  if (leader === undefined || !rest.idlePeers.has(leader)) return false;
+  if (leader === undefined || !sleep.idlePeers.has(leader)) return false;
   const leaderAt = peers.get(leader)?.at;
   return leaderAt !== undefined && isSamePosition(leaderAt, storage.head.at);
 }
 
 /** True if this replica is awake and misses the heartbeats of a leader that sleeps. It must then wake the others. */
-export function missesRestingLeader({ following, rest, nowMs }: Replica): boolean {
-  if (following === undefined || !rest.idlePeers.has(following.member)) return false;
+export function missesSleepingLeader({ following, sleep, nowMs }: Replica): boolean {
+  if (following === undefined || !sleep.idlePeers.has(following.member)) return false;
   return nowMs - following.heardMs >= silenceMs / 2;
 }
 
 /** True for this member, and for one whose last message arrived after the last sleep. */
-export function hasAnsweredSinceRest({ self, peers, rest }: Replica, member: MemberId): boolean {
-  return member === self.member || (peers.get(member)?.heardMs ?? -Infinity) > rest.stoodAtMs;
+export function hasAnsweredSinceSleep({ self, peers, sleep }: Replica, member: MemberId): boolean {
+  return member === self.member || (peers.get(member)?.heardMs ?? -Infinity) > sleep.stoodAtMs;
 }
 
-function isResting(replica: Replica): boolean {
+function isSleeping(replica: Replica): boolean {
   if (!isIdle(replica)) return false;
   if (replica.role?.type !== 'leader') return true;
-  return followers(replica).every((member) => replica.rest.idlePeers.has(member));
+  return followers(replica).every((member) => replica.sleep.idlePeers.has(member));
 }
 
 function hasWork(replica: Replica): boolean {

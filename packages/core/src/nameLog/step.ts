@@ -19,7 +19,7 @@ import {
   sendWhenStored,
   stepDown,
 } from './replica.ts';
-import { isIdle, missesRestingLeader, noteActivity, renewRest } from './rest.ts';
+import { isIdle, missesSleepingLeader, noteActivity, renewSleep } from './rest.ts';
 import { noteMarks } from './rollback.ts';
 import { isSamePosition } from './rows.ts';
 import { onLead, onVote, voteDue } from './voting.ts';
@@ -128,7 +128,7 @@ function heartbeatDue(replica: Replica): void {
   if (nowMs < replica.heartbeatAtMs) return;
   replica.heartbeatAtMs = nowMs + heartbeatMs;
   if (role?.type === 'leader') {
-    renewRest(replica);
+    renewSleep(replica);
     return send(replica, otherMembers(replica), { type: 'lead', isIdle: isIdle(replica) });
   }
   if (role?.type === 'candidate') requestPromises(replica, role);
@@ -136,7 +136,7 @@ function heartbeatDue(replica: Replica): void {
     replica.view.isLeaving ||
     isUnconfirmed(replica) ||
     rivalsOf(replica).length > 0 ||
-    missesRestingLeader(replica);
+    missesSleepingLeader(replica);
   if (leaderOf(replica) !== undefined && !needsAll) return;
   for (const member of otherMembers(replica)) sendWhenStored(replica, member, { type: 'probe' });
 }

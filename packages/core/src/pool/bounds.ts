@@ -4,7 +4,7 @@
  */
 
 /** Longest cooldown of a released address. */
-export const maxRestMs: number = 24 * 3_600_000;
+export const maxCooldownMs: number = 24 * 3_600_000;
 /** Longest time for which an address is kept for a name. */
 export const maxStickyMs: number = 7 * 24 * 3_600_000;
 

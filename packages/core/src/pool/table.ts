@@ -20,7 +20,7 @@ import {
   specialRange,
 } from '../address/index.ts';
 import { ok, type Result, refuse } from '../result.ts';
-import { isWhole, maxRestMs, maxStickyMs } from './bounds.ts';
+import { isWhole, maxCooldownMs, maxStickyMs } from './bounds.ts';
 import { durationText, parseDuration } from './duration.ts';
 import { editExclusions, exclusionsProblem, maxExcluded, parseExclusions } from './exclusions.ts';
 import { editRanges, isCanonicalRange, maxRanges, parseRanges, rangesProblem } from './ranges.ts';
@@ -165,7 +165,7 @@ const table: Table = {
   },
   restMs: {
     level: 0,
-    ...duration('rest', 'the address cooldown', maxRestMs),
+    ...duration('rest', 'the address cooldown', maxCooldownMs),
     alias: 'cooldown',
     help: 'how long a host avoids a released address while it has other free ones',
     listed: 'column',
@@ -321,7 +321,7 @@ function whole(
 function duration(key: string, noun: string, mostMs: number): Numeric {
   const show = (ms: number): string => {
     if (ms % 1000 !== 0) return `${ms}ms`;
-    return ms === maxRestMs ? '24h' : durationText(ms);
+    return ms === maxCooldownMs ? '24h' : durationText(ms);
   };
   return {
     ...whole(key, noun, [0, mostMs], show),

@@ -20,7 +20,7 @@ export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture)
     if (!isVisible(at, size)) continue;
     context.globalAlpha = isFaded(picture, block) ? 0.2 : 1;
     if (block.use === 'resting') {
-      context.fillStyle = look.resting;
+      context.fillStyle = look.cooldownPattern;
       context.fillRect(at.x, at.y, at.width, at.height);
       continue;
     }
@@ -85,9 +85,12 @@ function paintAddresses(
     const gap = at.width < 12 ? 1 : 1.5;
     const inner = [at.x + gap, at.y + gap, at.width - 2 * gap, at.height - 2 * gap] as const;
     const state = block.isClosed && cell.state === 'free' ? 'reserved' : cell.state;
-    context.fillStyle = { free, used: ink(0.72), resting: look.resting, reserved: ink(0.12) }[
-      state
-    ];
+    context.fillStyle = {
+      free,
+      used: ink(0.72),
+      resting: look.cooldownPattern,
+      reserved: ink(0.12),
+    }[state];
     context.fillRect(...inner);
     if (state === 'free' && at.width >= from.edge) {
       context.strokeStyle = ink(0.3);

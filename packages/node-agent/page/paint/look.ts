@@ -10,7 +10,7 @@ export interface Look {
   readonly mark: string;
   readonly font: string;
   /** Patterns over a member's colour: lines for cooldown or hold-down, a lattice for disputes, dots for unreachable. */
-  readonly resting: CanvasPattern | string;
+  readonly cooldownPattern: CanvasPattern | string;
   readonly disputed: CanvasPattern | string;
   readonly silent: CanvasPattern | string;
 }
@@ -30,7 +30,7 @@ export function readLook(context: CanvasRenderingContext2D, theme: Theme): Look 
     alarm,
     mark: read('--mark'),
     font: read('--font'),
-    resting: patternOf(context, ink(0.5), (tile) => {
+    cooldownPattern: patternOf(context, ink(0.5), (tile) => {
       tile.moveTo(-2, 6);
       tile.lineTo(6, -2);
       tile.moveTo(2, 10);

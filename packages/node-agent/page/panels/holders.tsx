@@ -37,11 +37,11 @@ export function OneHolder({ block, address }: { block: Block | undefined; addres
     return <p>in hold-down</p>;
   if (!holder && detail.keptLeftMs) return <p>kept for its previous holder</p>;
   if (holder === undefined) {
-    const rests =
+    const availabilityText =
       restLeftMs === undefined
         ? 'free'
         : `released, in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
-    return <p>{reserved === undefined ? rests : `reserved: ${reserved}`}</p>;
+    return <p>{reserved === undefined ? availabilityText : `reserved: ${reserved}`}</p>;
   }
   const since = holder.since === undefined ? 'unknown' : new Date(holder.since).toLocaleString();
   if (holder.durable)

@@ -59,7 +59,7 @@ export function removalOf({ alarms }: Status): string | undefined {
 function reasonOf({ state, waiting, alarms }: Status): string {
   const reasons = [...alarms, ...waiting].map(({ message }) => message.replace(/\.$/, ''));
   const more = reasons.length - mostReasons;
-  const rest = more > 0 ? `; and ${more} more, which "hedgerow status" lists` : '';
+  const moreText = more > 0 ? `; and ${more} more, which "hedgerow status" lists` : '';
   const told = reasons.slice(0, mostReasons).join('; ');
-  return `The host is ${state}${told === '' ? '' : `: ${told}${rest}`}.`;
+  return `The host is ${state}${told === '' ? '' : `: ${told}${moreText}`}.`;
 }

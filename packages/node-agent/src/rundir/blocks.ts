@@ -70,7 +70,7 @@ export interface BlockContext {
   readonly place: RunPlace;
   readonly notes: BlockNotes;
   /** The cooldown of each pool, in milliseconds. Pools that are not listed use `restMs`. */
-  readonly poolRests: Map<string, number>;
+  readonly poolCooldowns: Map<string, number>;
   readonly restMs: number;
   /** Reads the wall clock in Unix milliseconds, for comparison with the timestamps of files. */
   readonly wallMs: () => number;
@@ -171,12 +171,12 @@ export function closeStep(context: BlockContext, block: BlockRef): BlockOutcome 
 /** Advances the withdrawal of a block. Repeat it while it returns `waiting`. */
 export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place, notes } = context;
-  const restMs = context.poolRests.get(block.pool) ?? context.restMs;
+  const cooldownMs = context.poolCooldowns.get(block.pool) ?? context.restMs;
   const isOut = notes.get(block.pool, block.prefix) === 'removed';
   const stopped = moveAside(context, block, isOut ? 'removed' : 'draining');
   if (stopped !== undefined) return stopped;
   const prefix = prefixOf(block.prefix);
-  const drained = drainedState(files, place, block.pool, prefix, restMs, context.wallMs());
+  const drained = drainedState(files, place, block.pool, prefix, cooldownMs, context.wallMs());
   if (drained.kind === 'busy') return waiting(`addresses still in use: ${drained.taken}`);
   if (drained.kind === 'resting' && !block.skipsCooldown)
     return { kind: 'waiting', reason: 'in cooldown', cooldownMs: drained.leftMs };

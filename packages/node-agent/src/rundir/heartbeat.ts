@@ -95,7 +95,7 @@ const beatSeconds = 10;
  * The agent writes agent.json at least this many times in half of the hold-down. Plugins stop allocating after that
  * long without a write.
  */
-const beatsInHalfRest = 4;
+const beatsPerHalfHoldDown = 4;
 
 /** The readiness of an agent that starts. `own` is what this member's previous agent wrote in this boot. */
 function startingAfter(own: ReturnType<typeof lastOfBoot>): Readiness {
@@ -129,7 +129,7 @@ export function createHeartbeat(
   /** The time of the last attempt to write agent.json. Even a failed write shows that the agent was not suspended. */
   let triedAt = Number.NEGATIVE_INFINITY;
   const { forgetRestMs } = identity;
-  const boundSeconds = forgetRestMs / 2000 / beatsInHalfRest;
+  const boundSeconds = forgetRestMs / 2000 / beatsPerHalfHoldDown;
   const everySeconds = forgetRestMs === 0 ? beatSeconds : Math.min(beatSeconds, boundSeconds);
   const place = runPlace(root, identity.bootId);
   const trial = pacedTrial(() => place && tryWriting(files, place), everySeconds);
@@ -213,7 +213,7 @@ function textOf(readiness: Readiness): string {
  */
 function dueSeconds({ quorumDeadline, forgetRestMs = 0 }: Limit, everySeconds: number): number {
   if (quorumDeadline !== 'ahead') return everySeconds;
-  return Math.min(everySeconds, forgetRestMs / 2000 / beatsInHalfRest);
+  return Math.min(everySeconds, forgetRestMs / 2000 / beatsPerHalfHoldDown);
 }
 
 /**
@@ -229,7 +229,7 @@ const leastLeftMs = 4_000;
 function withDeadline(
   limit: Limit,
   readiness: Readiness,
-  restMs: number,
+  holdDownMs: number,
   nowSeconds: number,
 ): Limit {
   if (readiness.isIsolated)
@@ -238,7 +238,7 @@ function withDeadline(
   if (leftMs === undefined) return limit;
   const sinceMs = (nowSeconds - limit.confirmedSeconds) * 1000;
   const forgetRestMs = 2 * Math.floor(sinceMs + Math.max(leftMs, leastLeftMs));
-  const isSooner = forgetRestMs < ((limit.forgetRestMs ?? restMs) || Number.POSITIVE_INFINITY);
+  const isSooner = forgetRestMs < ((limit.forgetRestMs ?? holdDownMs) || Number.POSITIVE_INFINITY);
   return isSooner ? { ...limit, forgetRestMs, quorumDeadline: 'ahead' } : limit;
 }
 

@@ -103,18 +103,18 @@ interface LaidOut extends WantedWatch {
  */
 export function keepLaidOut(
   first: Layout,
-  { poolRests }: BlockContext,
+  { poolCooldowns }: BlockContext,
   waiters: { look(requests: readonly FoundWish[]): void; wakeAll(): void },
   onNames?: () => void,
 ): LaidOut {
   let layout = first;
   let isWritten = true;
-  const noteRests = (): void => {
-    for (const { name, restMs = layout.restMs } of layout.pools) poolRests.set(name, restMs);
+  const updateCooldowns = (): void => {
+    for (const { name, restMs = layout.restMs } of layout.pools) poolCooldowns.set(name, restMs);
   };
   const start = (): WantedWatch =>
     watchWanted(layout.files, layout.place, (requests) => waiters.look(requests), onNames);
-  noteRests();
+  updateCooldowns();
   let watch = start();
   return {
     look() {
@@ -127,7 +127,7 @@ export function keepLaidOut(
     setPools(pools) {
       if (isDeepStrictEqual(pools, layout.pools) && isWritten) return true;
       layout = { ...layout, pools };
-      noteRests();
+      updateCooldowns();
       isWritten = layOut(layout).ok;
       waiters.wakeAll();
       return isWritten;

@@ -140,7 +140,7 @@ export function createRunDirectory(options: RunDirectoryOptions): Result<RunDire
   const notes = readBlockNotes(options.notes, bootId, files, place);
   if (!notes.ok) return notes;
   const wallMs = options.wallMs ?? Date.now;
-  const context = { files, place, notes: notes.value, poolRests: new Map(), restMs, wallMs };
+  const context = { files, place, notes: notes.value, poolCooldowns: new Map(), restMs, wallMs };
   return ok(
     start(
       options,

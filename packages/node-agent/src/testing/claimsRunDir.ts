@@ -96,7 +96,7 @@ function removeBelow(files: Files, path: string, kinds: readonly FileStat['kind'
 }
 
 const root = '/run';
-const restMs = 30_000;
+const cooldownMs = 30_000;
 /** One in this many plugin calls is killed, before one of its first `operations` file operations. */
 const killOneIn = 20;
 const operations = 24;
@@ -195,7 +195,7 @@ export class ClaimsRunDir implements RunDir {
 
   setPools(pools: PoolsByName): void {
     this.pools = pools;
-    for (const pool of pools.values()) publishPool(this.files, this.place, pool, restMs);
+    for (const pool of pools.values()) publishPool(this.files, this.place, pool, cooldownMs);
   }
 
   seenNames(): ReturnType<typeof seenNames> {
@@ -408,7 +408,7 @@ export class ClaimsRunDir implements RunDir {
     openPlace(files, place);
     for (const pool of this.pools.values()) {
       if (typeof files.lstat(`${poolPath(place, pool.name)}/pool.json`) === 'string') {
-        publishPool(files, place, pool, restMs);
+        publishPool(files, place, pool, cooldownMs);
       }
     }
   }
@@ -449,8 +449,8 @@ export class ClaimsRunDir implements RunDir {
       notes: notes.value,
       prepare,
       restore: (block) => (this.node && this.durableOf(this.node)?.restore(block)) ?? true,
-      poolRests: new Map(),
-      restMs,
+      poolCooldowns: new Map(),
+      restMs: cooldownMs,
       wallMs,
     };
     return createBlockKeeper(this.context, (event) => {
@@ -491,9 +491,9 @@ export class ClaimsRunDir implements RunDir {
  */
 function readBy(container: string, pool: Pool, files: Files, place: RunPlace): OpenPool {
   if ((pool.range ?? pool.static ?? pool.disabled ?? pool.stickyMs) === undefined)
-    return { ...bookPool(pool), restMs };
+    return { ...bookPool(pool), restMs: cooldownMs };
   const read = files.readText(poolFilePath(place, pool.name), maxPoolFileBytes);
-  if (typeof read === 'string') return { ...bookPool(pool), restMs };
+  if (typeof read === 'string') return { ...bookPool(pool), restMs: cooldownMs };
   const file = JSON.parse(read.text);
   const isOld = /[13579]$/.test(container);
   return must(parsePoolFile(JSON.stringify(isOld ? { ...file, withheld: undefined } : file)));

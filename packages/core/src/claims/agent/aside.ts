@@ -33,7 +33,7 @@ import {
   type RunPlace,
 } from '../layout/paths.ts';
 import type { ClaimRecord } from '../layout/record.ts';
-import { markResting } from '../layout/resting.ts';
+import { startCooldown } from '../layout/resting.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 
 const ending = '.aside';
@@ -68,7 +68,7 @@ export function freeAside(
   attachment: Attachment,
   held: HeldAddress,
 ): FileError {
-  markResting(files, place, held.pool, held.address, attachment);
+  startCooldown(files, place, held.pool, held.address, attachment);
   queueRelease(files, place, held);
   for (const area of areas) {
     const directory = addressPath(place, held.pool, area, held.block, held.address);

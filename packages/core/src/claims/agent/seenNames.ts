@@ -10,10 +10,10 @@ import { holderAt } from '../layout/list.ts';
 import {
   addressName,
   areaPath,
+  cooldownPath,
   keptPath,
   parseBlockName,
   type RunPlace,
-  restingPath,
 } from '../layout/paths.ts';
 import { podOf } from '../layout/podName.ts';
 import type { Files } from '../types.ts';
@@ -57,7 +57,7 @@ function seenIn(files: Files, place: RunPlace, pool: string, block: Prefix): See
     return isUsed ? { ...at, key: '', sinceMs: 0 } : undefined;
   const named = { ...at, key: link.target, sinceMs: wholeMs(made.mtimeMs) };
   if (isUsed) return named;
-  const mark = files.lstat(restingPath(place, pool, address));
+  const mark = files.lstat(cooldownPath(place, pool, address));
   return typeof mark === 'string' ? undefined : { ...named, releasedAtMs: wholeMs(mark.mtimeMs) };
 }
 

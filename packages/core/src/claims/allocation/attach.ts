@@ -15,7 +15,7 @@ import { claimsOf, listClaim } from '../layout/list.ts';
 import { isMarked, unmarkedText } from '../layout/marks.ts';
 import { namePod, storeAliases } from '../layout/podName.ts';
 import { identifyNamespace } from '../layout/record.ts';
-import { endRest } from '../layout/resting.ts';
+import { endCooldown } from '../layout/resting.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { FileErrorCode } from '../types.ts';
 import { type Chosen, chainOf, choose } from './choose.ts';
@@ -168,7 +168,7 @@ function noteNames(
     const chain = chainOf(requests[at] as PoolWish);
     if (!chain.some(({ pool }) => pool.name === held.pool && pool.stickyMs)) continue;
     keepFor(files, place, held.pool, held.address, isSecond ? undefined : nameKey);
-    endRest(files, place, held.pool, held.address);
+    endCooldown(files, place, held.pool, held.address);
   }
 }
 

@@ -13,7 +13,7 @@ import { blockState } from '../layout/marks.ts';
 import { blockPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import { forgetHolder, isRemembered, probeNetwork } from '../layout/previous.ts';
-import { endRest, restLeft } from '../layout/resting.ts';
+import { endCooldown, restLeft } from '../layout/resting.ts';
 import { type NameLookup, readNames } from '../messages/namesFile.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
@@ -61,14 +61,14 @@ export interface PoolClaimContext extends ClaimContext {
 }
 
 /** An unallocated address that is in cooldown, kept for a name, or another container's previous address. */
-interface Resting {
+interface ReuseCandidate {
   readonly address: Address;
   readonly leftMs: number;
   readonly isKept: boolean;
   readonly isPrevious: boolean;
 }
 
-const noneRests: Shortage = { resting: 0, leftMs: 0 };
+const noCooldowns: Shortage = { resting: 0, leftMs: 0 };
 
 /**
  * Claims the container's previous address in one pool, or else any free one. If waiting yields none, claims an address
@@ -102,10 +102,10 @@ export function claimAny(
     const last = cooling.length > 0 || !mayBeKept ? cooling : found;
     const allowed = last.filter(({ leftMs }) => leftMs === 0 || context.takesResting !== false);
     if (allowed.length > 0 && !context.isPausing?.()) {
-      const rested = claimResting(context, pool, allowed);
-      if (rested !== undefined) return rested;
+      const reused = claimReusable(context, pool, allowed);
+      if (reused !== undefined) return reused;
       // Concurrent ADDs claimed all remaining candidates first, so wait for space again.
-      if (context.waitForSpace(request, noneRests)) continue;
+      if (context.waitForSpace(request, noCooldowns)) continue;
     }
     const message = `no free address in pool ${pool.name} on this host`;
     return refuseFor(pool, 'no-space', message, shortage);
@@ -124,20 +124,20 @@ function searchOnce(
   context: PoolClaimContext,
   { pool, excluded }: PoolWish,
   names: NameLookup | undefined,
-): Result<HeldAddress, AttachRefusal> | readonly Resting[] {
+): Result<HeldAddress, AttachRefusal> | readonly ReuseCandidate[] {
   const { files, place } = context;
-  const rests = restChecker(context, pool, names);
+  const reuse = createReuseChecker(context, pool, names);
   const batches = search({ files, place, pool, excluded });
   for (let next = batches.next(); ; next = batches.next()) {
     if (next.done === true) {
       const error = next.value;
-      return error === undefined ? rests.all() : ioRefused(error, `read pool ${pool.name}`);
+      return error === undefined ? reuse.all() : ioRefused(error, `read pool ${pool.name}`);
     }
     const { block, candidates } = next.value;
-    const from = candidates.findIndex((address) => !rests.check(address));
+    const from = candidates.findIndex((address) => !reuse.check(address));
     if (from < 0) continue;
     const open = candidates.slice(from);
-    const outcome = claimOne(context, pool.name, block, open, rests.check);
+    const outcome = claimOne(context, pool.name, block, open, reuse.check);
     if (outcome.kind === 'held') {
       writeCursor(files, place, pool.name, outcome.held.address);
       return ok(outcome.held);
@@ -148,34 +148,37 @@ function searchOnce(
 }
 
 /**
- * Creates a test for addresses that should not be reused yet. `check` is true for a `Resting` address, and caches its
+ * Creates a test for addresses that should not be reused yet. `check` is true for a `ReuseCandidate` address, and caches its
  * result. `all` lists those found, in the order of reuse.
  */
-function restChecker(
+function createReuseChecker(
   context: PoolClaimContext,
   pool: OpenPool,
   names: NameLookup | undefined,
-): { readonly check: (address: Address) => boolean; readonly all: () => readonly Resting[] } {
+): {
+  readonly check: (address: Address) => boolean;
+  readonly all: () => readonly ReuseCandidate[];
+} {
   const { files, place, attachment, wallMs, nameKey } = context;
-  const seen = new Map<bigint, Resting>();
-  const look = (address: Address): Resting => {
+  const seen = new Map<bigint, ReuseCandidate>();
+  const look = (address: Address): ReuseCandidate => {
     const nowMs = wallMs();
     const keptMs =
       names === undefined
         ? keptLeft(files, place, pool, address, nowMs, nameKey)
         : followedLeft(context, pool, address, names);
-    const restMs = restLeft(files, place, pool, address, nowMs, attachment);
+    const cooldownMs = restLeft(files, place, pool, address, nowMs, attachment);
     const isKept = keptMs > 0;
     const isPrevious =
       !isKept && names === undefined && isRemembered(files, place, pool.name, address);
-    return { address, leftMs: Math.max(keptMs, restMs), isKept, isPrevious };
+    return { address, leftMs: Math.max(keptMs, cooldownMs), isKept, isPrevious };
   };
   const check = (address: Address): boolean => {
     const known = seen.get(address.value) ?? look(address);
     seen.set(address.value, known);
     return known.leftMs > 0 || known.isPrevious;
   };
-  const all = (): readonly Resting[] => {
+  const all = (): readonly ReuseCandidate[] => {
     const found = [...seen.values()].sort((a, b) => a.leftMs - b.leftMs);
     const previous = found.filter(({ isPrevious }) => isPrevious);
     return [
@@ -188,12 +191,12 @@ function restChecker(
 }
 
 /** Claims the first of these addresses that is still unallocated. Returns undefined if none is. */
-function claimResting(
+function claimReusable(
   context: PoolClaimContext,
   pool: OpenPool,
-  resting: readonly Resting[],
+  candidates: readonly ReuseCandidate[],
 ): Result<HeldAddress, AttachRefusal> | undefined {
-  for (const { address } of resting) {
+  for (const { address } of candidates) {
     const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
     if (outcome.kind === 'held') return ok(awake(context, pool, outcome.held));
     const refused = refusalOf(outcome);
@@ -213,7 +216,7 @@ function awake(
   held: HeldAddress,
 ): HeldAddress {
   if (attachment.network !== probeNetwork) forgetHolder(files, place, held.pool, held.address);
-  if (!pool.stickyMs) endRest(files, place, held.pool, held.address);
+  if (!pool.stickyMs) endCooldown(files, place, held.pool, held.address);
   return held;
 }
 
@@ -249,7 +252,7 @@ export function claimThis(
     if (borrowed !== undefined) return borrowed;
     const whose = isOpen ? undefined : mayOpen(files, place, pool, requested);
     const mayCome = whose !== undefined || (!isOpen && isClosing(files, place, pool, requested));
-    if (mayCome && context.waitForSpace(request, noneRests)) continue;
+    if (mayCome && context.waitForSpace(request, noCooldowns)) continue;
     // Try again if the agent opened or closed the block between the checks above.
     const stateNow = blockState(files, place, pool.name, block);
     if (!mayCome && typeof stateNow === 'string' && stateNow !== state) continue;

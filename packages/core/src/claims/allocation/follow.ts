@@ -14,7 +14,7 @@ import { answeredAs } from '../layout/ending.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { holderAt } from '../layout/list.ts';
 import { blockState } from '../layout/marks.ts';
-import { keptPath, type RunPlace, restingPath, wantedPath } from '../layout/paths.ts';
+import { cooldownPath, keptPath, type RunPlace, wantedPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import { type NameLine, type NameLookup, readNames } from '../messages/namesFile.ts';
 import { ownerLine } from '../messages/owners.ts';
@@ -171,7 +171,7 @@ function localLine(
   if (address === undefined) return undefined;
   if (names && blockState(files, place, pool.name, blockOf(pool, address)) !== 'open')
     return undefined;
-  const mark = files.lstat(restingPath(place, pool.name, address));
+  const mark = files.lstat(cooldownPath(place, pool.name, address));
   const untilMs = typeof mark === 'string' ? 0 : mark.mtimeMs + (pool.stickyMs ?? 0);
   return { address, key, untilMs, state: 'released', node: '' };
 }

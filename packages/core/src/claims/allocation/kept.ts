@@ -14,11 +14,11 @@ import type { Attachment } from '../layout/attachment.ts';
 import { holderAt } from '../layout/list.ts';
 import {
   addressName,
+  cooldownPath,
   hashOf,
   keptPath,
   parseAddressName,
   type RunPlace,
-  restingPath,
 } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import type { NameLine, NameLookup } from '../messages/namesFile.ts';
@@ -75,7 +75,7 @@ export function keptLeft(
 ): number {
   const { name, stickyMs = 0 } = pool;
   if (stickyMs === 0) return 0;
-  const stat = files.lstat(restingPath(place, name, address));
+  const stat = files.lstat(cooldownPath(place, name, address));
   if (typeof stat === 'string' || !isResting(stat.mtimeMs, wallMs, stickyMs)) return 0;
   const owner = keyOf(files, place, name, address);
   if (owner === '' || owner === key) return 0;
@@ -109,7 +109,7 @@ export function followedLeft(
   address: Address,
   names: NameLookup,
 ): number {
-  if (isNewer(files, restingPath(place, pool.name, address), names))
+  if (isNewer(files, cooldownPath(place, pool.name, address), names))
     return keptLeft(files, place, pool, address, wallMs(), nameKey);
   const line = names.ofAddress(address);
   return line === undefined || line.key === nameKey ? 0 : leftOf(line, pool, wallMs());

@@ -11,7 +11,7 @@ import { namesIn } from '../layout/access.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { addressName, areaPath, type RunPlace } from '../layout/paths.ts';
 import { previousOf, probeNetwork, readReuseOrder, remember } from '../layout/previous.ts';
-import { endRest } from '../layout/resting.ts';
+import { endCooldown } from '../layout/resting.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { Files } from '../types.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
@@ -42,7 +42,7 @@ export function claimPrevious(
   if (isWithheld(pool, address) || reservedReason(pool, block, address, excluded)) return undefined;
   const outcome = claimOne(context, pool.name, block, [address], () => false);
   if (outcome.kind === 'held') {
-    if (!pool.stickyMs) endRest(files, place, pool.name, address);
+    if (!pool.stickyMs) endCooldown(files, place, pool.name, address);
     return ok(outcome.held);
   }
   if (outcome.kind !== 'withdrawn') return refusalOf(outcome);

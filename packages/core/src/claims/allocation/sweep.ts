@@ -33,7 +33,7 @@ import {
 } from '../layout/paths.ts';
 import { maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFile.ts';
 import { hasAllRecords } from '../layout/records.ts';
-import { endRest, removeStrayOwner, restLeft } from '../layout/resting.ts';
+import { endCooldown, removeStrayOwner, restLeft } from '../layout/resting.ts';
 import type { Files } from '../types.ts';
 import { keptLeft, sweepKept } from './kept.ts';
 import { keepRunning } from './lastingNames.ts';
@@ -72,7 +72,7 @@ export function* sweepSteps(
 ): Generator<void, Swept> {
   const blocks = yield* sweepEntries(files, place, network);
   const attachments = yield* sweepAttachments(files, place, network);
-  if (network === undefined) yield* sweepResting(files, place, readWallMs);
+  if (network === undefined) yield* sweepCooldowns(files, place, readWallMs);
   return { entries: blocks.entries, leftovers: blocks.leftovers + attachments };
 }
 
@@ -135,7 +135,11 @@ function sweepAttachment(files: Files, place: RunPlace, attachment: Attachment):
   return files.lstat(path) === 'ENOENT' ? removed + 1 : removed;
 }
 
-function* sweepResting(files: Files, place: RunPlace, wallMs: () => number): Generator<void, void> {
+function* sweepCooldowns(
+  files: Files,
+  place: RunPlace,
+  wallMs: () => number,
+): Generator<void, void> {
   for (const name of namesIn(files, poolsPath(place))) {
     const path = poolPath(place, name);
     const read = files.readText(poolFilePath(place, name), maxPoolFileBytes);
@@ -146,8 +150,8 @@ function* sweepResting(files: Files, place: RunPlace, wallMs: () => number): Gen
       yield;
       const address = parseAddressName(mark);
       if (address === undefined) removeStrayOwner(files, place, name, mark);
-      else if (isRested(files, place, pool.value, address, wallMs()))
-        endRest(files, place, name, address);
+      else if (isMarkerExpired(files, place, pool.value, address, wallMs()))
+        endCooldown(files, place, name, address);
     }
     yield* sweepKept(files, place, pool.value, wallMs());
     if (pool.value.stickyMs) yield* keepRunning(files, place, pool.value);
@@ -155,7 +159,7 @@ function* sweepResting(files: Files, place: RunPlace, wallMs: () => number): Gen
 }
 
 /** True if the cooldown marker can be removed. A sticky address still needs it, because it records the release time. */
-function isRested(
+function isMarkerExpired(
   files: Files,
   place: RunPlace,
   pool: OpenPool,

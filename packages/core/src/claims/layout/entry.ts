@@ -11,7 +11,7 @@ import type { Attachment } from './attachment.ts';
 import { queueRelease } from './changes.ts';
 import { type Area, addressPath, type RunPlace } from './paths.ts';
 import type { ClaimRecord } from './record.ts';
-import { markResting } from './resting.ts';
+import { startCooldown } from './resting.ts';
 
 /** The directories that hold blocks, in the order in which a block passes through them. */
 export const areas: readonly Area[] = ['blocks', 'draining'];
@@ -61,7 +61,7 @@ export function removeEntry(
   held: HeldAddress,
   owner: Attachment | undefined,
 ): FileError {
-  if (owner !== undefined) markResting(files, place, held.pool, held.address, owner);
+  if (owner !== undefined) startCooldown(files, place, held.pool, held.address, owner);
   queueRelease(files, place, held);
   for (const area of lookOrder) {
     const directory = addressPath(place, held.pool, area, held.block, held.address);

@@ -151,7 +151,7 @@ export function addressPath(
 }
 
 /** The path of an address's cooldown marker, whose mtime is the time of the release. */
-export function restingPath(place: RunPlace, pool: string, address: Address): string {
+export function cooldownPath(place: RunPlace, pool: string, address: Address): string {
   return `${place.boot}/pools/${pool}/resting/${addressName(address)}`;
 }
 

@@ -22,7 +22,7 @@ import { isRestricted } from '../../book/candidates.ts';
 import { bookPool } from '../../book/subnet.ts';
 import type { BookPool } from '../../book/types.ts';
 import { memoized } from '../../memoized.ts';
-import { isWhole, maxRestMs, maxStickyMs } from '../../pool/bounds.ts';
+import { isWhole, maxCooldownMs, maxStickyMs } from '../../pool/bounds.ts';
 import type { Pool } from '../../pool/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../../result.ts';
 import type { FileErrorCode, Files } from '../types.ts';
@@ -105,7 +105,7 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   const shortest = Math.max(parsed.value.length, bits - 8);
   if (!isWhole(blockLength, shortest, bits)) return bad('blockLength');
   if (subnet !== 'pool' && subnet !== 'block') return bad('subnet');
-  if (!isWhole(restMs, 0, maxRestMs)) return bad('restMs');
+  if (!isWhole(restMs, 0, maxCooldownMs)) return bad('restMs');
   if (stickyMs !== undefined && !isWhole(stickyMs, 0, maxStickyMs)) return bad('stickyMs');
   const sticky = stickyMs === undefined ? {} : { stickyMs };
   const { grownFrom } = object.value;

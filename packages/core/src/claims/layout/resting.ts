@@ -8,7 +8,7 @@ import { isResting } from '../../book/index.ts';
 import type { Files } from '../types.ts';
 import { targetOf } from './access.ts';
 import { type Attachment, ownerText } from './attachment.ts';
-import { hashOf, poolPath, type RunPlace, restingPath } from './paths.ts';
+import { cooldownPath, hashOf, poolPath, type RunPlace } from './paths.ts';
 
 const ownerSuffix = '.of';
 
@@ -22,7 +22,7 @@ export function restLeft(
   asker?: Attachment,
 ): number {
   if (pool.restMs === 0) return 0;
-  const path = restingPath(place, pool.name, address);
+  const path = cooldownPath(place, pool.name, address);
   const stat = files.lstat(path);
   if (typeof stat === 'string' || !isResting(stat.mtimeMs, wallMs, pool.restMs)) return 0;
   if (asker && targetOf(files, path + ownerSuffix) === hashOf(ownerText(asker))) return 0;
@@ -30,14 +30,14 @@ export function restLeft(
 }
 
 /** Starts the cooldown of an address that `owner` had. */
-export function markResting(
+export function startCooldown(
   files: Files,
   place: RunPlace,
   pool: string,
   address: Address,
   owner: Attachment,
 ): void {
-  const path = restingPath(place, pool, address);
+  const path = cooldownPath(place, pool, address);
   if (files.mkdir(path) === 'EEXIST') files.touch(path);
   const target = hashOf(ownerText(owner));
   const error = files.symlink(target, path + ownerSuffix);
@@ -47,15 +47,15 @@ export function markResting(
 }
 
 /** Ends the cooldown of an address. */
-export function endRest(files: Files, place: RunPlace, pool: string, address: Address): void {
-  const path = restingPath(place, pool, address);
+export function endCooldown(files: Files, place: RunPlace, pool: string, address: Address): void {
+  const path = cooldownPath(place, pool, address);
   files.unlink(path + ownerSuffix);
   files.rmdir(path);
 }
 
 /**
  * Removes the link that names an address's last attachment, if the address has no cooldown marker. A race between
- * `markResting` and `endRest` can leave such a link.
+ * `startCooldown` and `endCooldown` can leave such a link.
  */
 export function removeStrayOwner(files: Files, place: RunPlace, pool: string, name: string): void {
   if (!name.endsWith(ownerSuffix)) return;

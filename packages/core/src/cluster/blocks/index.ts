@@ -42,14 +42,14 @@ export { noteRequestedInHoldDown, wantedForProbe } from './probeOrder.ts';
 export { endWiped, quarantine } from './quarantine.ts';
 export { isStaleAnswer } from './requests.ts';
 export {
+  endExpiredHoldDowns,
   holdDownLeftMs,
   isHeldForPin,
   isHoldDownExtended,
-  leastRestMs,
+  minHoldDownMs,
   onProbed,
   overdueHoldDowns,
   postpone,
-  restsDue,
   startHoldDowns,
   valueChanged,
 } from './rests.ts';

@@ -60,7 +60,7 @@ export function endHoldDown(turn: Turn, { pool, prefix }: Piece): void {
 /** Ends the hold-downs that an operator has waived after the `forget`. Called in every step. */
 export function waiversDue(turn: Turn): void {
   const { state, env } = turn;
-  if (state.rests.size === 0 && state.pinnedRests.size === 0) return;
+  if (state.rests.size === 0 && state.pinnedHoldDowns.size === 0) return;
   if (!state.booted || state.quarantined) return;
   const waivers = (env.replica.pins?.confirmations() ?? []).flatMap((each) => each.waivers);
   if (waivers.length === 0 || isChangeOnItsWay(state, 'rested')) return;

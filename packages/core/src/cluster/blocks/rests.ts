@@ -1,7 +1,7 @@
 /**
  * Hold-downs. A forgotten member's blocks wait before they are reused, because its containers may
  * still run. The wait is extended while a guardian is in contact with that member (see guarding/stillHeard.ts).
- * A holding that another member pins has no timer: it is in `pinnedRests`, and not in `rests` (see pinned.ts).
+ * A holding that another member pins has no timer: it is in `pinnedHoldDowns`, and not in `rests` (see pinned.ts).
  */
 import {
   covers,
@@ -27,7 +27,7 @@ import {
 import { endHoldDown, whollyPinned } from './pinned.ts';
 
 /** A hold-down lasts at least this many heartbeats from its start, and from each contact with the former owner. */
-const leastRest = 2;
+const minHoldDownHeartbeats = 2;
 
 /** Records at startup whether the shell probes addresses before a hold-down ends. */
 export function startHoldDowns({ state }: Turn, probes: boolean | undefined): void {
@@ -46,7 +46,7 @@ function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): bo
 }
 
 /** Ends the hold-downs that have expired, unless they wait for a hold-down probe (see `onProbed`). */
-export function restsDue(turn: Turn): void {
+export function endExpiredHoldDowns(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
   followPins(turn);
@@ -64,30 +64,30 @@ export function restsDue(turn: Turn): void {
 /** Stops the timers of holdings that another member pins, and resumes those whose pins have ended. */
 function followPins(turn: Turn): void {
   const { state, env } = turn;
-  const { rests, pinnedRests, extended } = sliceOf(state, 'blocks');
-  if (rests.size === 0 && pinnedRests.size === 0) return;
+  const { rests, pinnedHoldDowns, extended } = sliceOf(state, 'blocks');
+  if (rests.size === 0 && pinnedHoldDowns.size === 0) return;
   const isPinned = whollyPinned(turn);
   for (const holding of estateOf(state).holdings) {
     if (holding.use !== 'resting') continue;
     const key = blockKey(holding.pool, holding.prefix);
-    const untilMs = rests.get(key) ?? pinnedRests.get(key);
+    const untilMs = rests.get(key) ?? pinnedHoldDowns.get(key);
     if (untilMs === undefined) continue;
     if (isPinned(holding)) {
-      pinnedRests.set(key, untilMs);
+      pinnedHoldDowns.set(key, untilMs);
       rests.delete(key);
       extended.delete(key);
-    } else if (pinnedRests.delete(key)) {
-      rests.set(key, Math.max(untilMs, env.nowMs + leastRestMs(state)));
+    } else if (pinnedHoldDowns.delete(key)) {
+      rests.set(key, Math.max(untilMs, env.nowMs + minHoldDownMs(state)));
     }
   }
 }
 
 /**
- * Extends hold-downs to at least `leastRestMs` from now. The estate does not record each block's former owner, so this
+ * Extends hold-downs to at least `minHoldDownMs` from now. The estate does not record each block's former owner, so this
  * applies to all of them, or to those that overlap `only`.
  */
 export function postpone({ state, env }: Turn, only?: Piece): void {
-  const atMs = env.nowMs + leastRestMs(state);
+  const atMs = env.nowMs + minHoldDownMs(state);
   const own = sliceOf(state, 'blocks');
   for (const [key, untilMs] of own.rests) {
     if (untilMs >= atMs || (only !== undefined && !isAbout(state, key, only))) continue;
@@ -116,7 +116,7 @@ function holdDownsIn(state: NodeState, name: string, area?: readonly Prefix[]): 
 
 /** True if this node keeps the block unused because another member pins it. */
 export function isHeldForPin(state: NodeState, name: string, block: Prefix): boolean {
-  return holdDownsIn(state, name, [block]).some((key) => stateOf(state).pinnedRests.has(key));
+  return holdDownsIn(state, name, [block]).some((key) => stateOf(state).pinnedHoldDowns.has(key));
 }
 
 function timersIn(state: NodeState, name: string, area?: readonly Prefix[]): readonly string[] {
@@ -169,8 +169,8 @@ function inheritedEndMs({ holdDowns }: State, record: string): number {
 }
 
 /** The shortest hold-down: long enough for a guardian to report that it is in contact with the former owner. */
-export function leastRestMs({ tuning }: NodeState): number {
-  return leastRest * tuning.heartbeatMs;
+export function minHoldDownMs({ tuning }: NodeState): number {
+  return minHoldDownHeartbeats * tuning.heartbeatMs;
 }
 
 /**
@@ -179,20 +179,23 @@ export function leastRestMs({ tuning }: NodeState): number {
  */
 export function valueChanged(turn: Turn): void {
   const { state, env } = turn;
-  const { rests, pinnedRests, extended } = sliceOf(state, 'blocks');
+  const { rests, pinnedHoldDowns, extended } = sliceOf(state, 'blocks');
   const keys = new Set<string>();
   for (const { pool, prefix, use, record } of state.register.value.estate.holdings) {
     if (use !== 'resting') continue;
     const key = blockKey(pool, prefix);
     keys.add(key);
-    if (rests.has(key) || pinnedRests.has(key)) continue;
+    if (rests.has(key) || pinnedHoldDowns.has(key)) continue;
     if (continuesProbed(state, env.nowMs, pool, prefix)) continue;
-    const restMs = Math.min(state.tuning.forgetRestMs, inheritedEndMs(state, record) - env.nowMs);
-    rests.set(key, env.nowMs + Math.max(restMs, leastRestMs(state)));
+    const holdDownMs = Math.min(
+      state.tuning.forgetRestMs,
+      inheritedEndMs(state, record) - env.nowMs,
+    );
+    rests.set(key, env.nowMs + Math.max(holdDownMs, minHoldDownMs(state)));
   }
   for (const key of rests.keys()) if (!keys.has(key)) rests.delete(key);
   for (const key of extended.keys()) if (!keys.has(key)) extended.delete(key);
-  for (const key of pinnedRests.keys()) if (!keys.has(key)) pinnedRests.delete(key);
+  for (const key of pinnedHoldDowns.keys()) if (!keys.has(key)) pinnedHoldDowns.delete(key);
   followPins(turn);
 }
 

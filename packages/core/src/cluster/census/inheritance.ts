@@ -62,21 +62,21 @@ function inWrites(turn: Turn, records: readonly SignedRecord[], now: boolean): r
     pinsOfOthers(turn, pool, state.censuses.taken?.named).some((pin) =>
       overlaps(pin, prefixOf(prefix)),
     );
-  const mayHaveRested = (body: RecordBody): boolean =>
+  const mayBeInHoldDown = (body: RecordBody): boolean =>
     !state.censuses.taken?.allDestroyed &&
     env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim';
-  const rests = ({ body }: SignedRecord): boolean =>
+  const needsHoldDown = ({ body }: SignedRecord): boolean =>
     !env.replica.pools.current.get(body.pool)?.durable &&
-    (!now || mayHaveRested(body) || isPinned(body));
+    (!now || mayBeInHoldDown(body) || isPinned(body));
   const parts: Part[] = [];
   const cut = (some: readonly SignedRecord[], more: Omit<Part, 'records'>): void => {
     for (let at = 0; at < some.length; at += recordsPerWrite) {
       parts.push({ records: some.slice(at, at + recordsPerWrite), ...more });
     }
   };
-  cut(records.filter(rests), { rest: true });
+  cut(records.filter(needsHoldDown), { rest: true });
   cut(
-    records.filter((record) => !rests(record)),
+    records.filter((record) => !needsHoldDown(record)),
     {},
   );
   return parts;

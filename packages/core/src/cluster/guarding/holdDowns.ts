@@ -10,7 +10,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { recordId } from '../../entries/names.ts';
 import type { RecordBody, RecordId } from '../../entries/types.ts';
 import type { Estate } from '../../estate/index.ts';
-import { leastRestMs } from '../blocks/index.ts';
+import { minHoldDownMs } from '../blocks/index.ts';
 import { type Message, maxHoldDowns } from '../contract/index.ts';
 import { blockKey, estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { keptNow } from './acceptors.ts';
@@ -29,12 +29,12 @@ export function ownHoldDown({ state, env }: Turn): Report | undefined {
   const left = new Map<string, number>();
   const ending = new Set<string>();
   for (const { pool, prefix, use, record } of estateOf(state).holdings) {
-    if (use !== 'resting' || state.pinnedRests.has(blockKey(pool, prefix))) continue;
+    if (use !== 'resting' || state.pinnedHoldDowns.has(blockKey(pool, prefix))) continue;
     const key = keyOf(record);
     const leftMs = Math.ceil((state.rests.get(blockKey(pool, prefix)) ?? 0) - env.nowMs);
     // Leave out a hold-down that is about to end: it may have been extended because its former owner still runs, so the
     // next heir must wait in full.
-    if (leftMs <= leastRestMs(state) + 1) ending.add(key);
+    if (leftMs <= minHoldDownMs(state) + 1) ending.add(key);
     else left.set(key, Math.max(leftMs, left.get(key) ?? 0));
   }
   const blocks = [...left]

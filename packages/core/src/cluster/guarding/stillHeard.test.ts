@@ -3,7 +3,7 @@ import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import { firstEstate } from '../../estate/index.ts';
 import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
-import { leastRestMs } from '../blocks/index.ts';
+import { minHoldDownMs } from '../blocks/index.ts';
 import { connected, disconnected, estranged } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 import { createNode, sliceOf, stateOf } from '../state/index.ts';
@@ -44,7 +44,7 @@ describe("the hold-down of a departed member's block", () => {
     ['of an earlier epoch', early],
   ])('is extended when a guardian %s reports contact with that member', (_which, from) => {
     onStillHeard(turn, from, owner);
-    expect(turn.state.rests.get(key)).toBe(nowMs + leastRestMs(turn.state));
+    expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 
   it.each([
@@ -67,7 +67,7 @@ describe("the hold-down of a departed member's block", () => {
     expect(turn.state.rests.get(key)).toBe(nowMs + 1);
     connect(owner);
     tellStillHeard(turn);
-    expect(turn.state.rests.get(key)).toBe(nowMs + leastRestMs(turn.state));
+    expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 });
 
@@ -108,7 +108,7 @@ describe('a revoked and forgotten member', () => {
     estranged(turn, owner);
     disconnected(turn, owner);
     tellStillHeard(turn);
-    expect(turn.state.rests.get(key)).toBe(nowMs + leastRestMs(turn.state));
+    expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 
   it('no longer extends the hold-down some minutes after its last connection attempt', () => {
@@ -152,6 +152,6 @@ describe('a machine that rejoins as a new member while its old containers run', 
       estate: { ...estate, holdings },
     });
     onStillUsed(turn, piece);
-    expect([...rests.values()]).toEqual([nowMs + leastRestMs(turn.state), nowMs + 1]);
+    expect([...rests.values()]).toEqual([nowMs + minHoldDownMs(turn.state), nowMs + 1]);
   });
 });

@@ -12,9 +12,9 @@ export function passOnPinned(
   recipientsOf: (pool: string) => readonly MemberId[],
 ): void {
   const { state, env } = turn;
-  if (state.pinnedRests.size === 0) return;
+  if (state.pinnedHoldDowns.size === 0) return;
   for (const { pool, prefix } of estateFor(turn, 'transfer').holdings) {
-    if (!state.pinnedRests.has(blockKey(pool, prefix))) continue;
+    if (!state.pinnedHoldDowns.has(blockKey(pool, prefix))) continue;
     const able = recipientsOf(pool).filter(
       (each) => (env.replica.levels?.of(each) ?? 0) >= pinLevel,
     );

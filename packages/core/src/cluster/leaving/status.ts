@@ -17,8 +17,8 @@ export function waitingToLeave(state: NodeState, env?: Now): Waiting {
   const { holdings } = estateOf(state);
   const inUse = holdings.filter(({ use }) => use === 'committed').length;
   if (inUse > 0) return waiting('leaving', 'containers', { blocks: inUse });
-  const resting = state.rests.size;
-  if (resting > 0) return waiting('leaving', 'hold-down', { blocks: resting });
+  const holdDownCount = state.rests.size;
+  if (holdDownCount > 0) return waiting('leaving', 'hold-down', { blocks: holdDownCount });
   const canGive = [...state.peers.values()].some((peer) => peer.connected && !peer.isLeaving);
   if (!canGive) return waiting('leaving', 'no-recipient', {});
   return (env && waitingAsGuardian(state, env)) ?? waiting('leaving', 'handover', {});

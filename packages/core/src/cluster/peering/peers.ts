@@ -29,7 +29,7 @@ const shrunk = 0.75;
  * During hold-downs, this node stays connected to the guardians of at most this many forgotten members: the latest that
  * it received space from.
  */
-const mostRested = 8;
+const maxHoldDownOwners = 8;
 
 /** Marks the choice of peers as stale, after members, guardians or connections changed. */
 export function peersChanged({ state }: Turn): void {
@@ -84,7 +84,7 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
   }
   if (state.rests.size > 0) {
     const from = Object.keys(estateOf(state).in).filter((member) => registers.isGone(member));
-    for (const owner of from.slice(-mostRested)) {
+    for (const owner of from.slice(-maxHoldDownOwners)) {
       for (const { member } of registers.latest(owner)?.members ?? []) needed.add(member);
     }
   }

@@ -64,7 +64,7 @@ function pinnedSpace({ env }: Turn, pins: readonly Pin[]): readonly Waiver[] {
 }
 
 /** Space that a member got by one of these records may have been in hold-down there, for another member. */
-const mayHaveRested: ReadonlySet<RecordKind | undefined> = new Set([
+const holdDownRecordKinds: ReadonlySet<RecordKind | undefined> = new Set([
   'reclaim',
   'take-back',
   undefined,
@@ -91,7 +91,7 @@ function reclaimsBy(
     const { body, certificate } = entry;
     const proof = certificate && decodeProof(certificate);
     if (!proof?.ok) return [];
-    if (mayHaveRested.has(replica.view.kindOf(body.predecessors[0] ?? ''))) return [];
+    if (holdDownRecordKinds.has(replica.view.kindOf(body.predecessors[0] ?? ''))) return [];
     return [{ prefix: body.prefix, record: recordId(body), from: proof.value.owner }];
   });
 }

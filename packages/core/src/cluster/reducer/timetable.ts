@@ -1,6 +1,6 @@
 /** The periodic work on registers, and the time of the next tick. */
 
-import { cooldownsWakeMs, lateAtMs, restsDue } from '../blocks/index.ts';
+import { cooldownsWakeMs, endExpiredHoldDowns, lateAtMs } from '../blocks/index.ts';
 import { censusWakeMs, relayGrants, takeLeftovers } from '../census/index.ts';
 import { checkpointsBeat, checkpointsWakeMs } from '../checkpoints/index.ts';
 import type { Env } from '../contract/index.ts';
@@ -79,7 +79,7 @@ export function registersDue(turn: Turn): void {
   leavingGrantsDue(turn);
   recoveriesDue(turn);
   sendForwardedRequests(turn);
-  restsDue(turn);
+  endExpiredHoldDowns(turn);
 }
 
 /** Returns the earliest deadline of any work on registers. Work that is blocked has none, and waits for an input. */
@@ -102,7 +102,7 @@ function registersWakeMs(state: State, nowMs: number): number {
   for (const { nextAtMs } of state.errands.values()) atMs = Math.min(atMs, nextAtMs);
   // Hold-downs need no tick if the shell probes them, because it then checks for expired ones itself.
   if (state.probesHoldDowns) return atMs;
-  for (const restMs of state.rests.values()) atMs = Math.min(atMs, restMs);
+  for (const holdDownEndMs of state.rests.values()) atMs = Math.min(atMs, holdDownEndMs);
   return atMs;
 }
 

@@ -63,7 +63,7 @@ export interface Slices extends PublicSlices {
      * The inherited holdings that another member pins, by `blockKey`. They have no timer. The value is the deadline of
      * the hold-down, which applies again if the pin ends.
      */
-    readonly pinnedRests: Map<string, number>;
+    readonly pinnedHoldDowns: Map<string, number>;
     probesHoldDowns: boolean;
     /** The latest blocks in hold-down that other nodes have requested for a container, newest first. */
     requestedInHoldDown?: readonly Piece[];

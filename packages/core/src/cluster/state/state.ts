@@ -134,7 +134,7 @@ function noBlocks(): Slices['blocks'] {
   return {
     blocks: new Map(),
     rests: new Map(),
-    pinnedRests: new Map(),
+    pinnedHoldDowns: new Map(),
     extended: new Map(),
     probesHoldDowns: false,
     held: new Map(),

@@ -184,9 +184,9 @@ export function withdrawDue(turn: Turn): void {
       if (isMarkedOffline(state, pool.name, block.prefix) && !isStatic(state, block)) continue;
       if (isKept(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
-      const rest = free - block.usable;
-      if (rest < least && helps(pool, block.prefix, [])) continue;
-      free = rest;
+      const freeAfter = free - block.usable;
+      if (freeAfter < least && helps(pool, block.prefix, [])) continue;
+      free = freeAfter;
       shut(turn, 'spare', pool.name, block.prefix);
     }
   }

@@ -93,11 +93,11 @@ export class TakenBlocks {
   private sealed({ cluster, member }: Machine, before: Estate, after: Estate): void {
     const { givenUp, registers } = cluster;
     const isNow = this.waived.has(member, 'forget');
-    const resting = givenUp.blocksOf(
+    const heldDownBlocks = givenUp.blocksOf(
       newEntries(before, after).flatMap(({ rest, record }) => (rest ? [record.body] : [])),
     );
     for (const block of givenUp.blocksOf(before.holdings.filter(({ use }) => use === 'committed')))
-      this.add(cluster, member, block, 'forget', isNow && !resting.includes(block));
+      this.add(cluster, member, block, 'forget', isNow && !heldDownBlocks.includes(block));
     const promised = registers
       .all()
       .flatMap(({ holdings, outbox }) => [

@@ -180,9 +180,9 @@ export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides
   const update = inNewLog(liar, `filler-${round}-${baseId(one).slice(0, 8)}`, [filler]);
   for (const node of [liar, ...peers]) node.take({ type: 'gossip', from: liar.member, update });
   const other = nextBase(liar) ?? one;
-  const rest = peers.filter((node) => !isFirst(node));
+  const otherPeers = peers.filter((node) => !isFirst(node));
   propose(liar, peers.filter(isFirst), one, { round, signs: 'vote' });
-  propose(liar, rest, other, { round, signs: 'vote' });
+  propose(liar, otherPeers, other, { round, signs: 'vote' });
   return `${liar.name} votes for two bases of checkpoint ${one.generation}`;
 });
 

@@ -21,7 +21,7 @@ export class Confirmation {
   /** The blocks from which the plugin may allocate even without a fresh confirmation. */
   pinned: readonly Cidr[] = [];
   private atMs = Number.NEGATIVE_INFINITY;
-  private restMs = 0;
+  private holdDownMs = 0;
 
   /**
    * Updates the time until which the plugin may allocate, from the agent's current state. Call it while the agent runs,
@@ -36,17 +36,17 @@ export class Confirmation {
     else if (areBlocksConfirmed(state)) {
       if (pausedUntilMs > cluster.nowMs) return;
       this.atMs = cluster.nowMs;
-      this.restMs = state.tuning.forgetRestMs;
+      this.holdDownMs = state.tuning.forgetRestMs;
     } else if (isStep && state.offline?.untilMs !== undefined) {
       this.atMs = cluster.nowMs;
-      this.restMs = 2 * (state.offline.untilMs - wallMsOf(machine));
+      this.holdDownMs = 2 * (state.offline.untilMs - wallMsOf(machine));
     }
   }
 
   /** True while the confirmation is recent enough for the plugin to allocate. */
   isFresh(machine: Machine): boolean {
     this.note(machine);
-    return machine.cluster.nowMs - this.atMs <= this.restMs / 2;
+    return machine.cluster.nowMs - this.atMs <= this.holdDownMs / 2;
   }
 
   /** Discards the confirmation, which is valid for one boot only. */

@@ -26,7 +26,7 @@ export interface ModelBlock {
 }
 
 /** The cooldown, in milliseconds. */
-export const restMs = 30_000;
+export const addressCooldownMs = 30_000;
 
 /**
  * True if the agent cannot trust the block journal's entry that this block was withdrawn: the block should open, and
@@ -84,7 +84,7 @@ function withdraw(each: ModelBlock, notes: ModelNotes, nowMs: number): Step {
   // Close the block first, so that a failed journal write cannot keep it open.
   each.where = 'draining';
   if (!notes.set(each.block, isOut ? 'removed' : 'draining')) return 'waiting';
-  if (each.used > 0 || nowMs < each.freedMs + restMs) return 'waiting';
+  if (each.used > 0 || nowMs < each.freedMs + addressCooldownMs) return 'waiting';
   if (!notes.set(each.block, 'removed')) return 'waiting';
   return withdrawn(each);
 }

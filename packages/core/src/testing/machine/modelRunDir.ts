@@ -15,7 +15,13 @@ import {
   type RunEvent,
   type Space,
 } from '../contract/index.ts';
-import { advance, type Goal, isDoubtful, type ModelBlock, restMs } from './modelBlocks.ts';
+import {
+  addressCooldownMs,
+  advance,
+  type Goal,
+  isDoubtful,
+  type ModelBlock,
+} from './modelBlocks.ts';
 import { ModelNotes, type Note } from './modelNotes.ts';
 
 const taken = Number.POSITIVE_INFINITY;
@@ -121,7 +127,7 @@ export class ModelRunDir implements RunDir {
           .addressesOf(block)
           .filter((address) => untilMs[address & 255] !== taken && !this.isExcluded(address))
           .filter((address) => !ranges.some(({ from, to }) => address >= from && address < to));
-        const cooldownMs = used > 0 ? 0 : Math.max(0, freedMs + restMs - nowMs);
+        const cooldownMs = used > 0 ? 0 : Math.max(0, freedMs + addressCooldownMs - nowMs);
         return { prefix, used, free: free.length, cooldownMs };
       });
   }
@@ -179,7 +185,7 @@ export class ModelRunDir implements RunDir {
     for (const address of held) {
       const each = this.byBlock.get(address >> 8);
       if (each?.untilMs[address & 255] !== taken) continue;
-      each.untilMs[address & 255] = nowMs + restMs;
+      each.untilMs[address & 255] = nowMs + addressCooldownMs;
       each.used -= 1;
       each.freedMs = nowMs;
       this.usageChanged = true;

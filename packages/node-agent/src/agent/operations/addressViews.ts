@@ -23,7 +23,7 @@ import { holdDownLeftMs, isHeldForPin, isHoldDownExtended } from '@hedgerow/core
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/index.ts';
-import { placeIn, placeOf, restMsOf } from '../runtime/assemble.ts';
+import { effectiveCooldownMs, placeIn, placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
@@ -52,8 +52,8 @@ export function showAddress(
   const place = placeIn(pool, address);
   const state = blockState(nodeFiles, placeOf(parts), pool.name, place.block);
   const holder = parts.runDirectory.holder(place);
-  const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
-  const restLeftMs = restLeft(nodeFiles, placeOf(parts), rest, address, Date.now());
+  const cooldown = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
+  const cooldownLeftMs = restLeft(nodeFiles, placeOf(parts), cooldown, address, Date.now());
   const keptLeftMs = keptLeftOf(parts, pool, address);
   const keptFor = keptAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
   const heldMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
@@ -70,7 +70,9 @@ export function showAddress(
     ...(typeof state === 'string' ? { blockState: state } : {}),
     ...(reserved === undefined ? {} : { reserved }),
     ...(holder === undefined ? {} : { holder }),
-    ...(holder === undefined && restLeftMs > 0 ? { restLeftMs: Math.round(restLeftMs) } : {}),
+    ...(holder === undefined && cooldownLeftMs > 0
+      ? { restLeftMs: Math.round(cooldownLeftMs) }
+      : {}),
     ...(holder === undefined && keptLeftMs > 0 ? { keptLeftMs: Math.round(keptLeftMs) } : {}),
     ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
     ...(isHoldDownExtended(parts.shell.state, pool.name, [place.block])
@@ -174,7 +176,7 @@ export function showBlock(parts: ViewSources, text: string): Result<BlockReport>
   if (!isHere && owned === undefined) return ok({ pool: pool.name, block, addresses: [] });
   const holders = holdersOf(parts, prefix);
   const unavailable = unavailableHere(parts, pool).filter((each) => overlaps(each.prefix, prefix));
-  const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
+  const cooldown = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
   const addresses = Array.from({ length: sizeNumber(prefix) }, (_, at) => addressAt(prefix, at));
   const known = addresses.flatMap((each): readonly BlockAddress[] => {
     if (each === undefined) return [];
@@ -184,8 +186,8 @@ export function showBlock(parts: ViewSources, text: string): Result<BlockReport>
     const [cause] = causesAt(pool, unavailable, each);
     const reason = cause && explain(pool, cause);
     if (reason !== undefined) return [{ address, state: 'reserved', reason }];
-    const isResting = restLeft(nodeFiles, place, rest, each, Date.now()) > 0;
-    return isResting ? [{ address, state: 'resting' }] : [];
+    const isInCooldown = restLeft(nodeFiles, place, cooldown, each, Date.now()) > 0;
+    return isInCooldown ? [{ address, state: 'resting' }] : [];
   });
   return ok({ pool: pool.name, block, addresses: known });
 }

@@ -11,7 +11,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { PoolCounts } from '../../contract/addresses.ts';
 import { claimedNames, nodeFiles } from '../../rundir/index.ts';
 import type { Steps } from '../../support/turns.ts';
-import { placeOf, restMsOf } from '../runtime/assemble.ts';
+import { effectiveCooldownMs, placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { unavailableHere } from '../runtime/poolsHere.ts';
 import { categoryOf, causesAt, spaceOf, type Unavailable } from '../runtime/unavailable.ts';
@@ -124,10 +124,11 @@ function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): S
     yield;
   }
   const place = placeOf(parts);
-  const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
+  const cooldownPolicy = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
   for (const address of releasedIn(parts, pool)) {
     if (keptLeftOf(parts, pool, address) > 0) add(kept, address);
-    else if (restLeft(nodeFiles, place, rest, address, Date.now()) > 0) add(cooldown, address);
+    else if (restLeft(nodeFiles, place, cooldownPolicy, address, Date.now()) > 0)
+      add(cooldown, address);
     yield;
   }
   return { pool, owned, inUse, kept, cooldown };

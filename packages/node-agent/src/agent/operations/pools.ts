@@ -59,7 +59,7 @@ import { isGiven } from '../../host/machine/poolAddresses.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCount, escapeInvisible } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
-import { restMsOf } from '../runtime/assemble.ts';
+import { effectiveCooldownMs } from '../runtime/assemble.ts';
 import { stepsFor } from '../runtime/audience.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
@@ -214,7 +214,7 @@ function reportOf(parts: Needs, pool: Pool): PoolReport {
   // The effective values, with defaults and this node's own options filled in.
   const local: Partial<Record<PropertyName, unknown>> = {
     gateway: router === undefined ? undefined : formatAddress(router),
-    restMs: restMsOf(parts.options, pool),
+    restMs: effectiveCooldownMs(parts.options, pool),
     quota: pool.quota ?? Math.round(state.tuning.quota * 100),
     ...watermarksOf(state, pool),
   };

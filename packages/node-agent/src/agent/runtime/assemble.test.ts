@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { openState, type State } from '../../store/index.ts';
 import { createTasks } from '../createAgent.ts';
 import { initCluster } from '../setup/initCluster.ts';
-import { assemble, placeOf, restMsOf } from './assemble.ts';
+import { assemble, effectiveCooldownMs, placeOf } from './assemble.ts';
 import type { Parts } from './parts.ts';
 
 const bootId = '01234567-89ab-cdef-0123-456789abcdef';
@@ -55,8 +55,8 @@ it("the agent's path in the run directory contains the boot id", () => {
 });
 
 it('the cooldown is 30 s unless an option sets it', () => {
-  expect(restMsOf({ stateDir: '' })).toBe(30_000);
-  expect(restMsOf({ stateDir: '', restMs: 5 })).toBe(5);
+  expect(effectiveCooldownMs({ stateDir: '' })).toBe(30_000);
+  expect(effectiveCooldownMs({ stateDir: '', restMs: 5 })).toBe(5);
 });
 
 it('bytesOf returns an encoded update, and throws for one that is not encoded', () => {

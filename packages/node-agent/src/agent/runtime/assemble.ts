@@ -215,7 +215,7 @@ function openRunDirectory(
     name,
     cluster: state.store.identity.network,
     pools,
-    restMs: restMsOf(options),
+    restMs: effectiveCooldownMs(options),
     forgetRestMs: shell.state.tuning.forgetRestMs,
     bootId,
     collectsLeaks: options.leakCollection !== 'off',
@@ -260,7 +260,7 @@ export function placeOf({ options, bootId }: Pick<Parts, 'options' | 'bootId'>):
 }
 
 /** The cooldown: the pool's if it sets one, otherwise the agent's. Milliseconds. */
-export function restMsOf(options: AgentOptions, pool?: Pool): number {
+export function effectiveCooldownMs(options: AgentOptions, pool?: Pool): number {
   return pool?.restMs ?? options.restMs ?? defaultRestMs;
 }
 

@@ -59,7 +59,7 @@ function lossOver(
         files,
         place,
         notes: notes.value,
-        poolRests: new Map(),
+        poolCooldowns: new Map(),
         restMs: defaultRestMs,
         wallMs: Date.now,
       },

@@ -9,7 +9,7 @@ import {
   oldRangeOf,
   tickMs,
 } from '../operations/strays.ts';
-import { placeOf, restMsOf } from '../runtime/assemble.ts';
+import { effectiveCooldownMs, placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { every, unlessRunning } from './schedule.ts';
@@ -49,7 +49,7 @@ export function watchHeld(parts: Needs): Tasks['migrationHolds'] {
         if (live.has(text) || hidden.has(text)) return false;
         const sinceMs = before.get(text);
         absentSinceMs.set(text, sinceMs ?? nowMs);
-        return sinceMs !== undefined && nowMs - sinceMs >= restMsOf(parts.options, pool);
+        return sinceMs !== undefined && nowMs - sinceMs >= effectiveCooldownMs(parts.options, pool);
       });
       if (held.length === 0) continue;
       parts.shell.dispatch({ type: 'migration', pool: pool.name, step: { step: 'release', held } });

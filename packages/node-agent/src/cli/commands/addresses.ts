@@ -342,10 +342,10 @@ function gcText({ dryRun, leaks, swept }: GcReport): string {
   const freed = leaks.filter(({ state }) => state === (dryRun ? 'due' : 'freed')).length;
   const words = `${plural(freed, 'address')} of containers that are gone`;
   const head = dryRun ? `would release ${words}` : `released ${words}`;
-  const rest = dryRun
+  const sweptText = dryRun
     ? ''
     : `, and ${swept.entries + swept.leftovers} files left by interrupted plugin calls`;
-  return leaks.length === 0 ? head + rest : `${head}${rest}\n${table(leaks.map(row))}`;
+  return leaks.length === 0 ? head + sweptText : `${head}${sweptText}\n${table(leaks.map(row))}`;
 }
 
 function row(leak: LeakReport): readonly string[] {

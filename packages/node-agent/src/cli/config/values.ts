@@ -29,7 +29,7 @@ const agentPort = '4710';
  * The shortest hold-down. Plugins stop allocating when the agent has been silent for half the hold-down, so that half
  * must exceed the 1 s between the agent's heartbeats in the run directory.
  */
-const minRestMs = 4_000;
+const minHoldDownMs = 4_000;
 
 /** The longest path of a run directory. With `/api.sock` and a NUL, it must fit a socket's 108 bytes (unix(7)). */
 const maxRunBytes = 107 - '/api.sock'.length;
@@ -121,8 +121,8 @@ export const time: ValueType<number> = single('time', duration);
 export const holdDown: ValueType<number> = single(
   'time',
   duration.refine(
-    (ms) => ms >= minRestMs,
-    `must be at least ${minRestMs / 1000}s: the plugin stops allocating when the agent has been silent for half of the hold-down`,
+    (ms) => ms >= minHoldDownMs,
+    `must be at least ${minHoldDownMs / 1000}s: the plugin stops allocating when the agent has been silent for half of the hold-down`,
   ),
 );
 export const listener: ValueType<string> = {

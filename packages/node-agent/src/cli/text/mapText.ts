@@ -111,13 +111,13 @@ function letterOf({ owner, disputed }: Cell, badges: Badges, colour: boolean): s
 
 /** The sign for a cell's usage. A space if it is unused, or its usage is unknown. */
 function useSign(
-  { owner, used, usable, isWithheld, rests }: Cell,
+  { owner, used, usable, isWithheld, isInHoldDown }: Cell,
   states: ReadonlyMap<MemberId, NodeReport['state']>,
 ): string {
   const state = owner === undefined ? undefined : states.get(owner);
   if (state === 'silent' || state === 'gone') return 'x';
   if (used === 0 && isWithheld) return '-';
-  if (used === 0) return rests ? '~' : ' ';
+  if (used === 0) return isInHoldDown ? '~' : ' ';
   if (used >= usable) return '#';
   return `${Math.max(1, Math.floor((10 * used) / usable))}`;
 }
@@ -171,7 +171,7 @@ interface Cell {
    */
   readonly isWithheld: boolean;
   /** Part of the cell is in hold-down. */
-  readonly rests: boolean;
+  readonly isInHoldDown: boolean;
 }
 
 /** A piece or block with its range of addresses. `end` is exclusive. */
@@ -240,6 +240,6 @@ function useOf(blocks: readonly Placed<BlockUse>[]): Omit<Cell, 'owner' | 'dispu
     isWithheld: open.length < committed.length,
     used: open.reduce((sum, { what }) => sum + what.used, 0),
     usable: open.reduce((sum, { what }) => sum + what.usable, 0),
-    rests: blocks.some(({ what }) => what.use === 'resting'),
+    isInHoldDown: blocks.some(({ what }) => what.use === 'resting'),
   };
 }

@@ -164,11 +164,11 @@ function byUse(holding: Holding, exported: NodeExport): readonly Holding[] {
   const whole = prefixOf(holding.prefix);
   const blocks = prefixesIn(holding.pool, exported.blocks).filter((block) => covers(whole, block));
   const spare = mergePrefixes([...blocks, ...prefixesIn(holding.pool, exported.reserve)]);
-  const resting = subtract(whole, spare);
+  const holdDown = subtract(whole, spare);
   const as = (use: Holding['use'], prefixes: readonly Prefix[]): Holding[] =>
     prefixes.map((prefix) => ({ ...holding, prefix: formatPrefix(prefix), use }));
-  const reserve = subtract(whole, [...blocks, ...resting]);
-  return [...as('committed', blocks), ...as('resting', resting), ...as('reserve', reserve)];
+  const reserve = subtract(whole, [...blocks, ...holdDown]);
+  return [...as('committed', blocks), ...as('resting', holdDown), ...as('reserve', reserve)];
 }
 
 function isMadeFrom(exported: NodeExport, store: Store, holdings: readonly Holding[]): boolean {

@@ -74,8 +74,10 @@ function readStored(database: DatabaseSync): NodeExport {
     estate.holdings
       .filter((each) => each.use === use)
       .map(({ pool, prefix }) => ({ pool, prefix }));
-  const granted = (isResting: boolean): Part[] =>
-    estate.outbox.filter(({ rest = false }) => rest === isResting).map(({ record }) => record.body);
+  const granted = (isInHoldDown: boolean): Part[] =>
+    estate.outbox
+      .filter(({ rest = false }) => rest === isInHoldDown)
+      .map(({ record }) => record.body);
   return {
     format: exportFormat,
     cluster,

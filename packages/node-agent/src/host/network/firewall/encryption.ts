@@ -53,10 +53,10 @@ export function withEncryption(state: KernelState, inputs: KernelInputs): Kernel
 
 /** These rules pass the tunnel through ufw, which drops IPv6 in both directions if its IPv6 support is off. */
 function carrierRules(network: string, port: number): readonly FirewallRule[] {
-  const rest = `${carrierOf(tunnelDevice(network))} -p udp --dport ${innerPort(port)} -j ACCEPT`;
+  const ruleTail = `${carrierOf(tunnelDevice(network))} -p udp --dport ${innerPort(port)} -j ACCEPT`;
   return [
-    { family: 6, chain: 'input', text: `-i ${rest}` },
-    { family: 6, chain: 'output', text: `-o ${rest}` },
+    { family: 6, chain: 'input', text: `-i ${ruleTail}` },
+    { family: 6, chain: 'output', text: `-o ${ruleTail}` },
   ];
 }
 
