@@ -178,7 +178,7 @@ function oldAgentRefuses(all: Testing): string | undefined {
 }
 
 /** The heir keeps the promise, also without a hold-down, and while the target cannot claim it. */
-function heirKeepsPromise(now: boolean): (all: Testing) => string | undefined {
+function heirKeepsEarmark(now: boolean): (all: Testing) => string | undefined {
   return (all) => {
     const made = midway(all);
     const { cluster, holder, target } = made;
@@ -510,8 +510,8 @@ export const handingOver = {
   noThirdPod,
   namesakeRefused,
   oldAgentRefuses,
-  heirHoldsDown: heirKeepsPromise(false),
-  heirAtOnce: heirKeepsPromise(true),
+  heirHoldsDown: heirKeepsEarmark(false),
+  heirAtOnce: heirKeepsEarmark(true),
   targetInherits,
   holderForceForgotten: holderForceForgotten(false),
   holderForceForgottenNow: holderForceForgotten(true),

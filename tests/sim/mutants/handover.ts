@@ -3,7 +3,7 @@ import type { Situation } from './situations.ts';
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const [holder, target] = ['cluster/handover/holder.ts', 'cluster/handover/target.ts'];
-const [promises, recovery] = ['estate/promises.ts', 'estate/recovery.ts'];
+const [earmarksFile, recovery] = ['estate/promises.ts', 'estate/recovery.ts'];
 const lookup = 'cluster/names/vmLookup.ts';
 
 const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
@@ -110,7 +110,7 @@ export const handover: readonly Mutant[] = [
     'targetCrashesAccepted',
     'handedOverAsReserve',
     'the target accepts the address as reserve',
-    promises,
+    earmarksFile,
     "plain : holding), use: 'committed' }",
     "plain : holding), use: 'reserve' }",
   ),
@@ -126,7 +126,7 @@ export const handover: readonly Mutant[] = [
     'targetForgottenFirst',
     'promiseEndsWithoutHoldDown',
     'an address of a forgotten target has no hold-down',
-    promises,
+    earmarksFile,
     "use: rest ? 'resting' : plain.use",
     "use: rest ? 'reserve' : plain.use",
   ),

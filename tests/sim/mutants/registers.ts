@@ -3,7 +3,7 @@ import { type Mutant, mutant } from './types.ts';
 
 const judge = 'register/judge.ts';
 const proposer = 'register/proposer.ts';
-const promises = 'register/promises.ts';
+const promisesFile = 'register/promises.ts';
 const decideFrom = 'register/decideFrom.ts';
 
 export const registers: readonly Mutant[] = [
@@ -69,7 +69,7 @@ export const registers: readonly Mutant[] = [
   mutant(
     'promiseTwice',
     'a guardian that promises twice counts twice',
-    promises,
+    promisesFile,
     "const key = guardianKey(guardian);\n  if (phase.kind !== 'preparing'",
     "const key = guardianKey(guardian) + ('promises' in phase ? Object.keys(phase.promises).length : 0);\n  if (phase.kind !== 'preparing'",
   ),
@@ -85,7 +85,7 @@ export const registers: readonly Mutant[] = [
     says: "one guardian's promise counts as a quorum",
     patches: [
       {
-        file: promises,
+        file: promisesFile,
         search: 'if (all.length < quorumOf(set)) return still(state);',
         replace: '',
       },

@@ -34,7 +34,7 @@ export const ballot: z.ZodType<Ballot> = z.strictObject({
   ...named,
 });
 /** The schema of a promised ballot. It can be one above an accepted ballot, so its upper limit is one higher. */
-const promised: z.ZodType<Ballot> = z.strictObject({
+const promisedBallot: z.ZodType<Ballot> = z.strictObject({
   counter: z.int().min(0).max(counterLimit),
   ...named,
 });
@@ -173,7 +173,7 @@ export const answer: z.ZodType<Answer<Estate>> = z.discriminatedUnion('type', [
     of: z.enum(['prepare', 'accept', 'enlist', 'seed']),
     ballot,
     because: z.enum(['promised', 'lacks', 'unseeded', 'abstains', 'nonce', 'heard', 'invalid']),
-    promised,
+    promised: promisedBallot,
     heard: z.exactOptional(z.enum(['yes', 'unsure'])),
   }),
   z.strictObject({ ...from, type: z.literal('ready') }),
@@ -191,7 +191,7 @@ export const acceptorRecord: z.ZodType<AcceptorRecord<Estate>> = z.strictObject(
   set: guardianSet,
   previous: guardianSet,
   ready: z.boolean(),
-  promised,
+  promised: promisedBallot,
   accepted: z.exactOptional(accepted),
   abstains: z.exactOptional(z.string()),
   frozen: z.exactOptional(equivocation),

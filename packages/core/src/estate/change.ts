@@ -19,7 +19,7 @@ import { applyDurable } from './durable.ts';
 import { boundOf, serialAfter, withBindingsKept } from './durableTransfer.ts';
 import { applyDropCounter, counted, isBelowFloor, stamp } from './floor.ts';
 import { containing, normalise, ofUse, overlapping, without, withPart } from './holdings.ts';
-import { applyPromise, isSameTarget, promiseOf, withPromiseKept } from './promises.ts';
+import { applyEarmark, earmarkOf, isSameTarget, openIfEarmarked } from './promises.ts';
 import { applyPrune, applyReclaim, applyTakeBack } from './recovery.ts';
 import { withRecord } from './taking.ts';
 import type { Estate, Holding, Use } from './types.ts';
@@ -38,7 +38,7 @@ export function applyChange(estate: Estate, change: Change): Changed {
       return applyUse(estate, change.pool, change.block, 'committed', 'reserve');
     case 'promise':
     case 'cancelPromise':
-      return applyPromise(estate, change);
+      return applyEarmark(estate, change);
     case 'bindDurable':
     case 'nameDurable':
     case 'unbindDurable':
@@ -93,7 +93,7 @@ function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use)
   const endsHoldDown = from === 'resting' && holding.prefix === block;
   if (holding.durableKeys !== undefined && !endsHoldDown)
     return refuse('not-committed', `${block} of pool ${pool} has durable addresses`);
-  const part = withPromiseKept(estate, { ...holding, prefix: block, use: to });
+  const part = openIfEarmarked(estate, { ...holding, prefix: block, use: to });
   return ok({ ...estate, holdings: withPart(estate.holdings, holding, withBindingsKept(part)) });
 }
 
@@ -130,7 +130,7 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
   if (!covered || !isWhole(parts, record.body.prefix)) {
     return refuse('not-reserve', `${record.body.prefix} is not wholly in reserve here`);
   }
-  const carried = { ...stamp(change.generation), ...promiseOf(change), ...boundOf(change) };
+  const carried = { ...stamp(change.generation), ...earmarkOf(change), ...boundOf(change) };
   return ok({
     ...estate,
     holdings: left,
@@ -167,7 +167,7 @@ function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Chang
     return refuse('counter', `grant ${counter} from ${from} does not follow ${last}`);
   }
   const taken = withRecord(estate, record, change.rest, {
-    ...promiseOf(change),
+    ...earmarkOf(change),
     ...boundOf(change),
   });
   if (!taken.ok) return taken;

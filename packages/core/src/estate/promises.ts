@@ -7,10 +7,10 @@
 import { ok, refuse } from '../result.ts';
 import type { Changed, Promising } from './changes.ts';
 import { normalise } from './holdings.ts';
-import type { Estate, HandoverTarget, Holding, Promised } from './types.ts';
+import type { Earmarked, Estate, HandoverTarget, Holding } from './types.ts';
 
 /** Returns the `promisedTo` field, if present, to copy into a holding, a grant or an outbox entry. */
-export function promiseOf({ promisedTo }: Promised): Promised {
+export function earmarkOf({ promisedTo }: Earmarked): Earmarked {
   return promisedTo === undefined ? {} : { promisedTo };
 }
 
@@ -23,14 +23,14 @@ export function isSameTarget(one?: HandoverTarget, other?: HandoverTarget): bool
  * Adjusts a holding that was just accepted, or whose hold-down has ended. If it is earmarked for a handover, it becomes
  * an open block instead of reserve. The earmark ends if this member is its target.
  */
-export function withPromiseKept({ member }: Estate, holding: Holding): Holding {
+export function openIfEarmarked({ member }: Estate, holding: Holding): Holding {
   const { promisedTo, ...plain } = holding;
   if (promisedTo === undefined || holding.use === 'resting') return holding;
   return { ...(promisedTo.member === member ? plain : holding), use: 'committed' };
 }
 
 /** Earmarks a block for a handover's target, or cancels that. A block has at most one target. */
-export function applyPromise(estate: Estate, change: Promising): Changed {
+export function applyEarmark(estate: Estate, change: Promising): Changed {
   const { kind, pool, block, promisedTo, rest } = change;
   const holding = estate.holdings.find((each) => each.pool === pool && each.prefix === block);
   const isNew = kind === 'promise';

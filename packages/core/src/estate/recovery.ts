@@ -18,7 +18,7 @@ import { durableCount, isReleaseConfirmed } from './durable.ts';
 import { boundOf, withArrival } from './durableTransfer.ts';
 import { stamp } from './floor.ts';
 import { containing, heldPrefixes, overlapping, without } from './holdings.ts';
-import { promiseOf } from './promises.ts';
+import { earmarkOf } from './promises.ts';
 import type { Estate, Holding, OutboxEntry, Stamped } from './types.ts';
 
 /**
@@ -141,7 +141,7 @@ export function applyReclaim(
       counter: counter + index,
       record,
       ...stamp(change.generation),
-      ...promiseOf(holding),
+      ...earmarkOf(holding),
       ...(keepsDurable && boundOf(holding)),
     };
     return use === 'resting' || (use === 'committed' && needsHoldDown)
@@ -194,14 +194,14 @@ export function applyTakeBack(
   if (overlapping(estate.holdings, body.pool, prefixOf(body.prefix)).length > 0) {
     return refuse('overlap', `${body.prefix} overlaps what this member holds already`);
   }
-  const { rest, ...promised } = returned(entry);
+  const { rest, ...earmark } = returned(entry);
   const holding: Holding = {
     pool: body.pool,
     prefix: body.prefix,
     version: body.version,
     record: recordId(body),
     use: rest ? 'resting' : 'reserve',
-    ...promised,
+    ...earmark,
     ...boundOf(entry),
   };
   return ok(withArrival({ ...estate, outbox }, holding));

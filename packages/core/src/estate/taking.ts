@@ -7,8 +7,8 @@ import { ok, refuse } from '../result.ts';
 import type { Changed } from './changes.ts';
 import { withArrival } from './durableTransfer.ts';
 import { overlapping } from './holdings.ts';
-import { withPromiseKept } from './promises.ts';
-import type { Bound, Estate, OutboxEntry, Promised } from './types.ts';
+import { openIfEarmarked } from './promises.ts';
+import type { Bound, Earmarked, Estate, OutboxEntry } from './types.ts';
 
 /**
  * Adds the record's prefix to the estate, in hold-down if `isHeldDown` is set. Refuses if it overlaps a holding or the
@@ -18,7 +18,7 @@ export function withRecord(
   estate: Estate,
   { body }: SignedRecord,
   isHeldDown: boolean | undefined,
-  carried: Promised & Bound = {},
+  carried: Earmarked & Bound = {},
 ): Changed {
   if (body.owner !== estate.member) {
     return refuse('not-owner', `the grant is for ${body.owner}, not for this member`);
@@ -31,7 +31,7 @@ export function withRecord(
   if (estate.outbox.some((entry) => overlapsGrant(entry, pool, prefix))) {
     return refuse('overlap', `${body.prefix} overlaps what is on its way from here to others`);
   }
-  const holding = withPromiseKept(estate, {
+  const holding = openIfEarmarked(estate, {
     pool,
     prefix: body.prefix,
     version,

@@ -17,7 +17,7 @@ export interface HandoverTarget {
 }
 
 /** A single address that may be earmarked for another node. Needs feature level 3. */
-export interface Promised {
+export interface Earmarked {
   /**
    * The target of a handover. One of its pods may use the address, so the address is never reserve, and is granted to
    * no other node.
@@ -40,7 +40,7 @@ export interface Bound {
 }
 
 /** One CIDR piece of what a member owns. */
-export interface Holding extends Promised, Bound {
+export interface Holding extends Earmarked, Bound {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly version: number;
@@ -56,7 +56,7 @@ export interface Stamped {
 }
 
 /** A grant whose space has left the donor's holdings. The donor resends it until the recipient acknowledges it. */
-export interface OutboxEntry extends Stamped, Promised, Bound {
+export interface OutboxEntry extends Stamped, Earmarked, Bound {
   readonly to: MemberId;
   /** Numbers this estate's grants to `to`, from 1 and without gaps. */
   readonly counter: number;

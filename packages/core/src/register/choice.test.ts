@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chosen, foundedOn, promised } from './choice.ts';
+import { chosen, foundedOn, promiseStatement } from './choice.ts';
 import type { Body, Reading } from './messages.ts';
 import {
   Guardians,
@@ -117,11 +117,14 @@ describe("a guardian's justification for its choice of cell", () => {
   ballot.counter = 30;
   const [a, b, d] = promises() as [Reading, Reading, Reading];
   const stranger = { ...a, guardian: { member: 'e', store: 'se' } };
-  const signature = rulesOf('e').sign(promised(owner, 1, ballot, stranger));
+  const signature = rulesOf('e').sign(promiseStatement(owner, 1, ballot, stranger));
   const unsigned = new Uint8Array(0);
   const high = { counter: 99, proposer: '', bootNonce: '' };
   const made = { ...d, accepted: { ballot: high, digest: '1.9.mine.', signature: unsigned } };
-  const nobodys = { ...made, signature: rulesOf('d').sign(promised(owner, 1, ballot, made)) };
+  const nobodys = {
+    ...made,
+    signature: rulesOf('d').sign(promiseStatement(owner, 1, ballot, made)),
+  };
   const believes = (readings: readonly Reading[], digest = a.accepted.digest, at = ballot) =>
     foundedOn(rulesOf('c'), { owner, set: four }, at, digest, { kind: 'promises', readings }) !==
     undefined;
@@ -174,7 +177,9 @@ describe('a cell that a guardian has forged', () => {
     if (grounds === undefined || from === undefined) throw new Error('no grounds');
     const accepted = { ...lie.accepted, grounds, from };
     const about = { owner, epoch: 1, ballot: lie.ballot };
-    const signature = rulesOf('d').sign(promised(owner, 1, about.ballot, { ...lie, accepted }));
+    const signature = rulesOf('d').sign(
+      promiseStatement(owner, 1, about.ballot, { ...lie, accepted }),
+    );
     const given = (answer: Reply): number => {
       const { phase } = give(later.state, answer).state;
       return phase.kind === 'preparing' ? Object.keys(phase.promises).length : -1;

@@ -147,7 +147,7 @@ function topOf<V, C>(
     const proposal = { kind: 'proposal', owner, epoch, ballot: at, digest } as const;
     return (
       isGuardian(set, guardian) &&
-      rules.verify(guardian.member, promised(owner, epoch, ballot, each), signature) &&
+      rules.verify(guardian.member, promiseStatement(owner, epoch, ballot, each), signature) &&
       // Only `seedBallot` needs no signature. Otherwise a Byzantine guardian could invent a ballot above all others.
       (sameBallot(at, seedBallot) || rules.verify(at.proposer, proposal, accepted.signature))
     );
@@ -190,7 +190,7 @@ export function isShownLater<S extends Shown>(
 }
 
 /** Builds the statement that a guardian signs when it promises a ballot. */
-export function promised(
+export function promiseStatement(
   owner: MemberId,
   epoch: number,
   ballot: Ballot,

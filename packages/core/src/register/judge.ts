@@ -22,7 +22,7 @@ import {
   seedBallot,
 } from './ballot.ts';
 import { type Rules, seededCell, successor } from './cell.ts';
-import { promised } from './choice.ts';
+import { promiseStatement } from './choice.ts';
 import { grounded } from './grounds.ts';
 import {
   type AcceptorRecord,
@@ -98,7 +98,7 @@ function judgePrepare<V, C>(
   const isKnown = has === accepted.digest || accepted.grounds?.made !== undefined;
   const report = isKnown ? head : { ...head, cell };
   const { owner, set, guardian } = record;
-  const signature = rules.sign(promised(owner, set.epoch, ballot, { guardian, accepted }));
+  const signature = rules.sign(promiseStatement(owner, set.epoch, ballot, { guardian, accepted }));
   return {
     record: order === 0 ? record : { ...record, promised: ballot },
     answer: { ...about(record), type: 'promise', ballot, accepted: report, signature },

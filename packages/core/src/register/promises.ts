@@ -1,7 +1,7 @@
 /** A proposer's prepare phase: it collects a quorum's promises, and continues from their highest accepted cell. */
 import { sameBallot, seedBallot } from './ballot.ts';
 import type { Cell, Rules } from './cell.ts';
-import { chosen, isLater, isOwn, isShownLater, promised } from './choice.ts';
+import { chosen, isLater, isOwn, isShownLater, promiseStatement } from './choice.ts';
 import { contradiction, decideFrom } from './decideFrom.ts';
 import { grounded } from './grounds.ts';
 import type { Answer, Proposal, Reading, Report } from './messages.ts';
@@ -23,7 +23,7 @@ export function onPromise<V, C>(
   if (phase.kind !== 'preparing' || !sameBallot(phase.ballot, ballot)) return still(state);
   if (phase.promises[key] !== undefined) return still(state);
   const { stops, owner, set } = state;
-  const promise = promised(owner, set.epoch, ballot, { guardian, accepted });
+  const promise = promiseStatement(owner, set.epoch, ballot, { guardian, accepted });
   if (!rules.verify(guardian.member, promise, signature)) return still(state);
   const same = Object.values(phase.promises).find(isSame(accepted));
   const cell = shownCell(rules, state, accepted, same?.cell);
@@ -34,7 +34,7 @@ export function onPromise<V, C>(
     ...phase.promises,
     [key]: { guardian, accepted: proposalOf(accepted), signature, cell },
   };
-  return fromPromises(rules, { ...state, phase: { ...phase, promises } }, false);
+  return finishPrepare(rules, { ...state, phase: { ...phase, promises } }, false);
 }
 
 /** Matches an earlier promise that reported the same proposal, whose justification then needs no second check. */
@@ -49,7 +49,7 @@ function isSame<V, C>({ ballot, digest, from }: Report<V, C>) {
  * Ends the prepare phase once a quorum has promised. A proposing guardian waits for the remaining promises if only its
  * own promise reports a cell that it proposed earlier. `isLate` ends that wait, after `lonePatience` retries.
  */
-export function fromPromises<V, C>(
+export function finishPrepare<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
   isLate: boolean,

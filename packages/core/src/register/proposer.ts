@@ -12,7 +12,7 @@ import { sameBallot } from './ballot.ts';
 import type { Rules } from './cell.ts';
 import { decideFromStanding, isNext } from './decideFrom.ts';
 import type { Answer } from './messages.ts';
-import { fromPromises, onPromise } from './promises.ts';
+import { finishPrepare, onPromise } from './promises.ts';
 import type { Goal, ProposerInput, ProposerState, ProposerStep, Seen } from './proposerState.ts';
 import { guardianKey, mayPropose, quorumOf } from './quorum.ts';
 import { hasAnswered, helping, onFrozen, onRefused } from './refusals.ts';
@@ -166,7 +166,7 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
   const { phase, goal } = state;
   if (goal === undefined) return still(state);
   if (state.tries >= lonePatience) {
-    const late = fromPromises(rules, state, true);
+    const late = finishPrepare(rules, state, true);
     if (late.state !== state) return late;
   }
   const { helped: _, ...unhelped } = state;

@@ -1,6 +1,6 @@
 // A Byzantine guardian for randomized tests, which forges anything that its own key can sign. It remembers all
 // messages, and builds from them promises and proposals that look as genuine as possible.
-import { foundedOn, promised } from './choice.ts';
+import { foundedOn, promiseStatement } from './choice.ts';
 import type {
   Accepted,
   Answer,
@@ -73,7 +73,7 @@ export class Liar {
     this.#hear(ballot);
     const guardian = { member: 'd', store: 'sd' };
     const accepted = this.#draw.chance(0.5) ? this.#grounded() : this.#invented(ballot);
-    const signature = this.#rules.sign(promised(owner, 1, ballot, { guardian, accepted }));
+    const signature = this.#rules.sign(promiseStatement(owner, 1, ballot, { guardian, accepted }));
     return { owner, epoch: 1, type: 'promise', ballot, guardian, accepted, signature };
   }
 
@@ -150,7 +150,7 @@ export class Liar {
     const [proposal = invented] = this.proposals.toReversed();
     const from = this.#draw.pick(this.#ballots(ballot));
     const accepted = this.#draw.chance(0.5) ? invented : { ...proposal, from };
-    const signature = this.#rules.sign(promised(owner, 1, ballot, { guardian, accepted }));
+    const signature = this.#rules.sign(promiseStatement(owner, 1, ballot, { guardian, accepted }));
     return [...kept, { guardian, accepted, signature }];
   }
 

@@ -126,7 +126,7 @@ function unlessAny(texts: readonly Buffer[], bytes: Uint8Array): Uint8Array | un
  * Drops a message that mentions a handover or a durable allocation. Without those fields, an older agent would treat
  * the address as free space.
  */
-function unlessPromised(bytes: Uint8Array): Uint8Array | undefined {
+function dropHandoverOrDurable(bytes: Uint8Array): Uint8Array | undefined {
   return unlessAny([...newStrings, ...inheritanceStrings], bytes);
 }
 
@@ -143,7 +143,7 @@ export const version9: DirectVersion = {
     !writes(message, isAfterVersion9) &&
     !isAfterVersion13(message) &&
     !namesCheckpoint(message)
-      ? unlessPromised(encodeMessage(inVersion9(inVersion10(withoutCause(message)))))
+      ? dropHandoverOrDurable(encodeMessage(inVersion9(inVersion10(withoutCause(message)))))
       : undefined,
   decode: decodeReleased,
 };
@@ -165,7 +165,7 @@ export const version10: DirectVersion = {
   version: 10,
   encode: (message) =>
     typesOfVersion10.has(message.type) && !writes(message, isPartial) && !isAfterVersion13(message)
-      ? unlessPromised(encodeMessage(inVersion10(withoutCause(message))))
+      ? dropHandoverOrDurable(encodeMessage(inVersion10(withoutCause(message))))
       : undefined,
   decode: decodeReleased,
 };

@@ -19,7 +19,7 @@ import {
 import { isYielding } from '../writes/index.ts';
 import { watchDisputes } from './disputes.ts';
 import { requestBlock } from './requests.ts';
-import { isPromised, lend, reopenShared } from './shared.ts';
+import { isEarmarked, lend, reopenShared } from './shared.ts';
 
 /**
  * A block that has not opened after this time no longer counts as free space. An earlier start may have been closing
@@ -114,7 +114,7 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
     return;
   }
   const at = { pool: pool.name, prefix };
-  if (!isNew && isPromised(state, at)) return lend(turn, at);
+  if (!isNew && isEarmarked(state, at)) return lend(turn, at);
   if (found?.phase === 'borrowed') return reopenShared(turn, at);
   blocks.set(key, {
     pool: pool.name,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { formatPrefix } from '../../address/index.ts';
-import type { Promised } from '../../estate/types.ts';
+import type { Earmarked } from '../../estate/types.ts';
 import { judgeRequested } from '../exchange/certain.ts';
 import { dueForProbe, waitingForHoldDowns } from '../reducer/report.ts';
 import { granted, pieceOf } from '../reducer/testEntries.ts';
@@ -12,7 +12,7 @@ const minute = 60_000;
 const whole = '10.0.1.0/24';
 
 /** The heir of four blocks whose hold-down has expired. */
-function heir(prefix = whole, promised: Promised = {}): TestNode {
+function heir(prefix = whole, promised: Earmarked = {}): TestNode {
   const holdings = [{ ...pieceOf(granted(prefix, 'b')), ...promised, use: 'resting' as const }];
   const tuning = { forgetRestMs: 10 * minute, heartbeatMs: minute, reserveBlocks: 0 };
   const node = running({ member: 'b', past: { holdings }, tuning });

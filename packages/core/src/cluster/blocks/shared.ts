@@ -14,7 +14,7 @@ import {
 import { amendRequest, requestBlock } from './requests.ts';
 
 /** True if the register earmarks this block for another node. */
-export function isPromised(state: NodeState, { pool, prefix }: Piece): boolean {
+export function isEarmarked(state: NodeState, { pool, prefix }: Piece): boolean {
   return estateOf(state).holdings.some(
     (each) => each.promisedTo !== undefined && each.prefix === prefix && each.pool === pool,
   );

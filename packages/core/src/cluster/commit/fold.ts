@@ -14,7 +14,7 @@ import {
   reservedBlock,
   without,
 } from '../../estate/index.ts';
-import { isSameTarget, promiseOf } from '../../estate/promises.ts';
+import { earmarkOf, isSameTarget } from '../../estate/promises.ts';
 import type { Refusal } from '../../result.ts';
 import { estateFor } from '../blocks/index.ts';
 import {
@@ -135,14 +135,14 @@ function changeOf(
   // A grant of a named prefix, as in a leave, may cover any transferable space. Otherwise pick only space that
   // containers can use.
   const { length, minLeft } = intent;
-  const isPromised = (each: Holding): boolean =>
+  const isEarmarked = (each: Holding): boolean =>
     each.prefix === intent.prefix && isSameTarget(each.promisedTo, intent.promisedTo);
-  const promised = intent.promisedTo && usable.holdings.find(isPromised)?.prefix;
+  const earmarked = intent.promisedTo && usable.holdings.find(isEarmarked)?.prefix;
   const durable = intent.keepsDurable && withdrawnDurable(state, usable, intent);
   const prefix =
     intent.prefix === undefined
       ? pickGrant(grantable(turn, estate, batch), pool, length, minLeft)
-      : (promised ?? durable?.prefix ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
+      : (earmarked ?? durable?.prefix ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);
   const counter = (estate.out[intent.to] ?? 0) + 1;
@@ -153,7 +153,7 @@ function changeOf(
     counter,
     record,
     ...ownStamp(turn),
-    ...promiseOf(intent),
+    ...earmarkOf(intent),
     ...(durable && boundOf(durable)),
   };
 }
@@ -174,7 +174,7 @@ function grantInHoldDown(
     record: signRecord(turn.env.signer, body),
     rest: true,
     ...ownStamp(turn),
-    ...promiseOf(holding),
+    ...earmarkOf(holding),
     ...boundOf(holding),
   };
 }

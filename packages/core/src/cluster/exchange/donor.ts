@@ -160,7 +160,7 @@ function grantRequested(
   const cost = isKept(state, pool.name, block) ? keptCost : waitingCost;
   if (!isRenewal && !takeToken(turn, to, cost)) return grantRefusal('too-fast', 'rate-limit', {});
   const grant = { kind: 'grant' as const, to, pool: pool.name, length: pool.blockLength };
-  if (closes) promise(turn, to, pool, block);
+  if (closes) closeForRequester(turn, to, pool, block);
   else intend(turn, { ...grant, minLeft: 0, prefix: block });
   return why;
 }
@@ -195,7 +195,7 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
     return refuse(grantRefusal('too-fast', 'rate-limit', {}));
   if (closes) {
     markOutOfReserve(turn, pool.name);
-    return promise(turn, from, pool, block);
+    return closeForRequester(turn, from, pool, block);
   }
   const grant = { kind: 'grant' as const, to: from, pool: pool.name, length };
   if (block !== undefined) return intend(turn, { ...grant, minLeft: 0, prefix: block });
@@ -218,10 +218,10 @@ export function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): W
  * If a block takes longer than this to close for another node's container, the donor keeps it in reserve, because the
  * container has stopped waiting. Milliseconds.
  */
-const promiseMs = 5_000;
+const earmarkTimeoutMs = 5_000;
 
 /** Closes an open block for a container that waits on another node. The run directory keeps it open if it is in use. */
-function promise(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
+function closeForRequester(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
   sliceOf(turn.state, 'exchange').promised.set(blockKey(name, block), { to, atMs: turn.env.nowMs });
   shut(turn, isKept(turn.state, name, block) ? 'moved' : 'spare', name, block);
 }
@@ -230,11 +230,15 @@ function promise(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
  * Grants or refuses a block that this node tried to close for another node's container. If the block was withdrawn
  * (`isReleased`), the grant goes into the same write as the release, so that this node cannot reopen it in between.
  */
-export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boolean): void {
+export function grantEarmarkedBlock(
+  turn: Turn,
+  { pool, prefix }: Piece,
+  isReleased: boolean,
+): void {
   const { promised } = sliceOf(turn.state, 'exchange');
   const { to, atMs = 0 } = promised.get(blockKey(pool, prefix)) ?? {};
   promised.delete(blockKey(pool, prefix));
-  if (to === undefined || turn.env.nowMs - atMs >= promiseMs) return;
+  if (to === undefined || turn.env.nowMs - atMs >= earmarkTimeoutMs) return;
   const why = isReleased ? whyNotReady(turn, to, pool) : grantRefusal('no-reserve', 'in-use', {});
   if (why !== undefined) return refuseRequest(turn, to, { pool, block: prefix }, why);
   intend(turn, { kind: 'grant', to, pool, length: prefixOf(prefix).length, minLeft: 0, prefix });

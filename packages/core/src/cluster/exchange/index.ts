@@ -20,8 +20,8 @@ export { isBatched, joinGrants, leastBatch, postponedUntilMs } from './batches.t
 export { askForThis } from './certain.ts';
 export { coalesceDue, mayCoalesce, pruneDue } from './compaction.ts';
 export {
+  grantEarmarkedBlock,
   isQuotaWaived,
-  keepPromise,
   onRequest,
   refuseGrant,
   refuseRequest,

@@ -6,7 +6,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { boundOf } from '../../estate/durableTransfer.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
-import { promiseOf } from '../../estate/promises.ts';
+import { earmarkOf } from '../../estate/promises.ts';
 import { passOnCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
@@ -40,7 +40,7 @@ function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
     record,
     counter,
     ...stamp(generation),
-    ...promiseOf(entry),
+    ...earmarkOf(entry),
     ...boundOf(entry),
     ...(entry.rest && { rest: entry.rest }),
   };

@@ -19,7 +19,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type Change, containing, stamp } from '../../estate/index.ts';
-import { isSameTarget, promiseOf } from '../../estate/promises.ts';
+import { earmarkOf, isSameTarget } from '../../estate/promises.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
@@ -75,9 +75,9 @@ function endsHandover(turn: Turn, from: MemberId, { record, promisedTo }: Grant)
   const { state } = turn;
   const { pool, prefix } = record.body;
   const key = blockKey(pool, prefix);
-  const promise = state.handovers?.loans.get(key)?.promise;
-  if (promise?.holder !== from || state.blocks.get(key)?.phase !== 'borrowed') return false;
-  if (!isSameTarget(promisedTo, { member: state.member, id: promise.id })) return false;
+  const earmark = state.handovers?.loans.get(key)?.earmark;
+  if (earmark?.holder !== from || state.blocks.get(key)?.phase !== 'borrowed') return false;
+  if (!isSameTarget(promisedTo, { member: state.member, id: earmark.id })) return false;
   const isHeld = containing(estateOf(state).holdings, pool, prefixOf(prefix)) !== undefined;
   return !isHeld && !isPublished(turn, record);
 }
@@ -187,7 +187,7 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
           counter,
           record,
           ...stamp(message.generation),
-          ...promiseOf(message),
+          ...earmarkOf(message),
           ...validBindings(state, message),
           ...(message.rest && { rest: message.rest }),
         },

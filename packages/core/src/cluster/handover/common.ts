@@ -28,7 +28,7 @@ export function handoversOf(state: NodeState): Handovers {
   const slice = sliceOf(state, 'handover');
   slice.handovers ??= {
     lendings: new Map(),
-    promises: new Map(),
+    earmarks: new Map(),
     requests: new Map(),
     loans: new Map(),
   };

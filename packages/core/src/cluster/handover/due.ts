@@ -4,9 +4,9 @@ import { waiting } from '../../diagnostics/index.ts';
 import type { Input, Waiting } from '../contract/index.ts';
 import { estateOf, type NodeState, type State, type Turn } from '../state/index.ts';
 import { type HandoverMessage, handoversOf, isSound, keyOf, patienceMs } from './common.ts';
-import { holderDue, onLent, onReleased, onRequest, promisedIn, settle } from './holder.ts';
+import { earmarkedHoldings, holderDue, onLent, onReleased, onRequest, settle } from './holder.ts';
 import {
-  onPromise,
+  onEarmarked,
   onRefused,
   onReturned,
   onStillBorrowed,
@@ -19,7 +19,7 @@ export function onHandover(turn: Turn, from: MemberId, message: HandoverMessage)
   const { step } = message;
   if (step.kind === 'request') onRequest(turn, from, message, step.vm);
   else if (step.kind === 'refused') onRefused(turn, message, step.reason);
-  else if (step.kind !== 'released') onPromise(turn, from, message);
+  else if (step.kind !== 'released') onEarmarked(turn, from, message);
   else if (isSound(turn.state)) onReleased(turn, from, message);
 }
 
@@ -32,7 +32,7 @@ export function handoversDue(turn: Turn, input: Input): void {
     const loan = { pool, prefix, lookAtMs: env.nowMs + patienceMs };
     if (isBorrowed) handoversOf(state).loans.set(keyOf(loan), loan);
   }
-  if (state.handovers === undefined && promisedIn(estateOf(state)).length === 0) return;
+  if (state.handovers === undefined && earmarkedHoldings(estateOf(state)).length === 0) return;
   if (input.type === 'lent') onLent(turn, input);
   if (input.type === 'published') onStillBorrowed(turn, input);
   if (input.type === 'withdrawn') {
@@ -46,18 +46,18 @@ export function handoversDue(turn: Turn, input: Input): void {
 /** The earliest time at which `handoversDue` has work. */
 export function handoversWakeMs(state: State): number {
   if (state.handovers === undefined) return Number.POSITIVE_INFINITY;
-  const { requests, loans, lendings, promises } = state.handovers;
+  const { requests, loans, lendings, earmarks } = state.handovers;
   const times = [...requests.values()].map(({ untilMs }) => untilMs);
   for (const { lookAtMs } of loans.values()) times.push(lookAtMs);
   if (!isSound(state)) return Math.min(...times);
   for (const { untilMs } of lendings.values()) times.push(untilMs);
-  for (const { remindAtMs } of promises.values()) times.push(remindAtMs);
+  for (const { remindAtMs } of earmarks.values()) times.push(remindAtMs);
   return Math.min(...times);
 }
 
 /** One waiting code for each address that this node has earmarked or borrowed in a handover. */
 export function waitingForHandovers(state: NodeState): readonly Waiting[] {
-  const promised = promisedIn(estateOf(state)).flatMap(({ pool, prefix, promisedTo }) =>
+  const outgoing = earmarkedHoldings(estateOf(state)).flatMap(({ pool, prefix, promisedTo }) =>
     promisedTo === undefined || promisedTo.member === state.member
       ? []
       : [waiting('handover', 'promised', { member: promisedTo.member, pool, prefix })],
@@ -65,5 +65,5 @@ export function waitingForHandovers(state: NodeState): readonly Waiting[] {
   const borrowed = [...state.blocks.values()]
     .filter(({ phase, used }) => phase === 'borrowed' && used > 0)
     .map(({ pool, prefix }) => waiting('handover', 'borrowed', { pool, prefix }));
-  return [...promised, ...borrowed];
+  return [...outgoing, ...borrowed];
 }

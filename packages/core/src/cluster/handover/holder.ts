@@ -40,14 +40,14 @@ import {
  */
 const remindMs = 5_000;
 
-/** Caches `promisedIn`, which every step calls. Holdings are immutable. */
+/** Caches `earmarkedHoldings`, which every step calls. Holdings are immutable. */
 const known = new WeakMap<Estate['holdings'], readonly Holding[]>();
 
 /** The holdings that are earmarked for the target of a handover. */
-export function promisedIn({ holdings }: Estate): readonly Holding[] {
-  const promised = known.get(holdings) ?? holdings.filter(({ promisedTo }) => promisedTo);
-  known.set(holdings, promised);
-  return promised;
+export function earmarkedHoldings({ holdings }: Estate): readonly Holding[] {
+  const earmarked = known.get(holdings) ?? holdings.filter(({ promisedTo }) => promisedTo);
+  known.set(holdings, earmarked);
+  return earmarked;
 }
 
 function holdingAt({ holdings }: Estate, { pool, prefix }: Piece): Holding | undefined {
@@ -167,23 +167,23 @@ export function settle(turn: Turn, at: Piece): void {
 /** Advances each handover in which this node holds the address. */
 export function holderDue(turn: Turn): void {
   const { state, env } = turn;
-  const { lendings, promises } = handoversOf(state);
+  const { lendings, earmarks } = handoversOf(state);
   for (const lending of lendings.values()) {
     if (env.nowMs < lending.untilMs) continue;
     lending.untilMs = env.nowMs + patienceMs;
     if (!isWriting(state, lending)) settle(turn, lending);
   }
-  const promised = new Map(promisedIn(estateOf(state)).map((each) => [keyOf(each), each]));
-  for (const [key, standing] of promises) {
-    if (isSameTarget(promised.get(key)?.promisedTo, standing.promisedTo)) continue;
-    promises.delete(key);
-    if (!promised.has(key)) settle(turn, standing);
+  const earmarked = new Map(earmarkedHoldings(estateOf(state)).map((each) => [keyOf(each), each]));
+  for (const [key, standing] of earmarks) {
+    if (isSameTarget(earmarked.get(key)?.promisedTo, standing.promisedTo)) continue;
+    earmarks.delete(key);
+    if (!earmarked.has(key)) settle(turn, standing);
   }
-  for (const [key, { pool, prefix, use, promisedTo }] of promised) {
+  for (const [key, { pool, prefix, use, promisedTo }] of earmarked) {
     // If this node inherited a block that was earmarked for itself, it only waits for the hold-down to end.
     if (promisedTo === undefined || promisedTo.member === state.member) continue;
-    const standing = promises.get(key) ?? { pool, prefix, promisedTo, remindAtMs: env.nowMs };
-    promises.set(key, standing);
+    const standing = earmarks.get(key) ?? { pool, prefix, promisedTo, remindAtMs: env.nowMs };
+    earmarks.set(key, standing);
     if (isGone(turn, promisedTo.member)) standing.goneSinceMs ??= env.nowMs;
     if (use === 'committed') advance(turn, standing);
     if (env.nowMs >= standing.remindAtMs) remind(turn, standing);

@@ -73,7 +73,7 @@ export function onRefused(
  * Handles an earmark or reminder from the node that holds the address. If it answers a pending request, borrows
  * the block. Otherwise starts releasing the earmark, unless the block is in the run directory.
  */
-export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage): void {
+export function onEarmarked(turn: Turn, holder: MemberId, message: HandoverMessage): void {
   const { state, env } = turn;
   const { pool, prefix, id, step } = message;
   const { requests, loans } = handoversOf(state);
@@ -83,10 +83,10 @@ export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage
   const request = requests.get(key);
   const isRequested = request?.id === id;
   const loan = loans.get(key);
-  if (loan !== undefined && !isRequested) loan.promise = { holder, id };
+  if (loan !== undefined && !isRequested) loan.earmark = { holder, id };
   if (state.blocks.has(key) || (isRequested && step.kind !== 'promised')) return;
   if (!isRequested && env.replica.view.lookup(pool, prefix)?.owner !== holder) return;
-  loans.set(key, { pool, prefix, promise: { holder, id }, lookAtMs: env.nowMs + patienceMs });
+  loans.set(key, { pool, prefix, earmark: { holder, id }, lookAtMs: env.nowMs + patienceMs });
   if (!isRequested) return giveBack(turn, message);
   requests.delete(key);
   borrow(turn, message, request.vm);
@@ -95,10 +95,10 @@ export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage
 /** A borrowed block has left the run directory: tells the holder that its earmark is released. */
 export function onReturned(turn: Turn, at: Piece): void {
   const { loans } = handoversOf(turn.state);
-  const { promise } = loans.get(keyOf(at)) ?? {};
+  const { earmark } = loans.get(keyOf(at)) ?? {};
   loans.delete(keyOf(at));
-  if (promise !== undefined && isSound(turn.state) && !turn.state.blocks.has(keyOf(at)))
-    tell(turn, promise.holder, at, promise.id, { kind: 'released' });
+  if (earmark !== undefined && isSound(turn.state) && !turn.state.blocks.has(keyOf(at)))
+    tell(turn, earmark.holder, at, earmark.id, { kind: 'released' });
 }
 
 /** Handles a borrowed block that could not be withdrawn, because it came into use after its usage was last counted. */
@@ -132,7 +132,7 @@ export function targetDue(turn: Turn): void {
     // force-forget of the holder, whose heir does not know of the handover.
     else if (
       pool &&
-      env.replica.view.lookup(pool.name, loan.prefix)?.owner !== loan.promise?.holder
+      env.replica.view.lookup(pool.name, loan.prefix)?.owner !== loan.earmark?.holder
     )
       seek(turn, pool, loan.prefix);
   }

@@ -7,7 +7,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type OutboxEntry, stamp } from '../../estate/index.ts';
-import { promiseOf } from '../../estate/promises.ts';
+import { earmarkOf } from '../../estate/promises.ts';
 import {
   dropPassedOn,
   hasCapacityFor,
@@ -104,7 +104,7 @@ export function collect(
       counter,
       record,
       ...stamp(generation),
-      ...promiseOf(entry),
+      ...earmarkOf(entry),
       ...validBindings(state, entry),
     };
     intend(turn, { kind: 'change', change: rest ? { ...change, rest } : change });

@@ -38,7 +38,7 @@ interface Loan extends Piece {
    * The holder's earmark, which this node releases when it returns the block. After a restart it is unknown
    * until the holder sends a reminder.
    */
-  promise?: { readonly holder: MemberId; readonly id: string };
+  earmark?: { readonly holder: MemberId; readonly id: string };
   /** When this node next checks whether the borrowed block is empty and can be returned. */
   lookAtMs: number;
   /** True while the run directory has not answered the request to withdraw the block. */
@@ -48,7 +48,7 @@ interface Loan extends Piece {
 /** This node's handovers, both as the holder and as the target. */
 export interface Handovers {
   readonly lendings: Map<string, Lending>;
-  readonly promises: Map<string, Standing>;
+  readonly earmarks: Map<string, Standing>;
   readonly requests: Map<string, Request>;
   readonly loans: Map<string, Loan>;
 }

@@ -12,7 +12,7 @@ import type { Estate } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { estateFor, hasDurable, isStatic, openAgain, stayingOffline } from '../blocks/index.ts';
 import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
-import { keepPromise } from '../exchange/index.ts';
+import { grantEarmarkedBlock } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import { isOnlyMoved } from '../register/index.ts';
 import {
@@ -112,7 +112,7 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piec
     // off, `kept` still lists its offline blocks.
     if (!state.isLeaving && kept.some((each) => isSame(each, block))) openAgain(turn, block);
     else release(turn, block);
-    if (!isMarkedOffline(state, block.pool, block.prefix)) keepPromise(turn, block, true);
+    if (!isMarkedOffline(state, block.pool, block.prefix)) grantEarmarkedBlock(turn, block, true);
   }
 }
 

@@ -32,7 +32,7 @@ import {
   askForSpace,
   endPause,
   forgetAnswers,
-  keepPromise,
+  grantEarmarkedBlock,
   leastBatch,
   postponeRefill,
 } from '../exchange/index.ts';
@@ -154,7 +154,7 @@ function paceOf(state: NodeState, pool: string): Pace {
 export function onPublished(turn: Turn, input: Extract<Input, { type: 'published' }>): void {
   const { state, env } = turn;
   const { pool: name, prefix } = input;
-  keepPromise(turn, input, false);
+  grantEarmarkedBlock(turn, input, false);
   if (!noteOpened(turn, name, prefix)) return;
   const pool = state.pools.get(name);
   if (pool !== undefined && !helps(pool, prefix, excludedOf(state, name, env.nowMs))) return;
@@ -201,7 +201,7 @@ export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn
   if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
   // An offline block is granted only once the disk no longer lists it: see `settleWithdrawn`.
   if (isOwn && isMarkedOffline(turn.state, input.pool, input.prefix)) return;
-  keepPromise(turn, input, isOwn);
+  grantEarmarkedBlock(turn, input, isOwn);
 }
 
 /**

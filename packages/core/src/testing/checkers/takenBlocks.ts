@@ -98,14 +98,14 @@ export class TakenBlocks {
     );
     for (const block of givenUp.blocksOf(before.holdings.filter(({ use }) => use === 'committed')))
       this.add(cluster, member, block, 'forget', isNow && !heldDownBlocks.includes(block));
-    const promised = registers
+    const earmarked = registers
       .all()
       .flatMap(({ holdings, outbox }) => [
         ...holdings,
         ...outbox.map(({ record, promisedTo }) => ({ ...record.body, promisedTo })),
       ])
       .filter(({ promisedTo }) => promisedTo?.member === member);
-    for (const block of givenUp.blocksOf(promised))
+    for (const block of givenUp.blocksOf(earmarked))
       this.add(cluster, member, block, 'forget', isNow);
   }
 
