@@ -2,8 +2,8 @@
 import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import {
+  checkDrainsComplete,
   cooldownsTravel,
-  leftOnDraining,
   openBlocksKept,
 } from '../../../packages/node-agent/src/testing/drains/checkers.ts';
 import { managerOf } from '../../../packages/node-agent/src/testing/drains/manager.ts';
@@ -47,7 +47,7 @@ export function cordoned(testing: Testing): string | undefined {
   const [manager, node] = [managerOf(cluster), at(cluster, 3)];
   manager.drain(node);
   wait(cluster, 1_000);
-  const left = leftOnDraining(cluster) ?? usesOf(node);
+  const left = checkDrainsComplete(cluster) ?? usesOf(node);
   if (left !== '') return `a second after the order: ${left}`;
   node.containers.add();
   wait(cluster, 6_000);
@@ -174,5 +174,5 @@ export function successorDies(testing: Testing): string | undefined {
   wait(cluster, 1_000);
   manager.delete(successor);
   wait(cluster, 6_000);
-  return leftOnDraining(cluster) ?? cluster.violation?.message;
+  return checkDrainsComplete(cluster) ?? cluster.violation?.message;
 }

@@ -33,8 +33,8 @@ const poolLs: CommandSpec = {
     const { run } = context.config;
     const pools = await callAgent(run, 'GET /v1/pools');
     if (!pools.ok) return pools;
-    const isDraining = pools.value.some(({ disabled }) => disabled);
-    const nodes = isDraining ? await callAgent(run, 'GET /v1/nodes') : ok([]);
+    const hasDisabledPool = pools.value.some(({ disabled }) => disabled);
+    const nodes = hasDisabledPool ? await callAgent(run, 'GET /v1/nodes') : ok([]);
     if (!nodes.ok) return nodes;
     const counted = await callAgent(run, 'GET /v1/cluster/totals');
     // Tolerate `not-found`, because an agent of an earlier release reports no totals.

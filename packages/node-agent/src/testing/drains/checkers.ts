@@ -49,7 +49,11 @@ export function cooldownsTravel(): Checker {
 
 /** Checks that draining nodes have handed over their guardian roles and their reserve. */
 export function drainsComplete(): Checker {
-  return afterFaults('L16', 'a draining node hands over its seats and its reserve', leftOnDraining);
+  return afterFaults(
+    'L16',
+    'a draining node hands over its seats and its reserve',
+    checkDrainsComplete,
+  );
 }
 
 /** Checks that cordons have left every node three guardians. */
@@ -77,7 +81,7 @@ function afterFaults(
 }
 
 /** What a draining node still has, if all members are healthy and at least three of them stay. */
-export function leftOnDraining(cluster: World): string | undefined {
+export function checkDrainsComplete(cluster: World): string | undefined {
   const manager = startedManager(cluster);
   const running = cluster.nodes.filter(({ isUp }) => isUp);
   if (manager === undefined || cluster.liars.size > 0 || !running.every(isHealthy))
