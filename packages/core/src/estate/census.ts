@@ -22,7 +22,7 @@ export function isShut({ shut }: Estate, member: MemberId): boolean {
 }
 
 /** Bars all further grants to and from a force-forgotten member. Grants in flight to it count as accepted. */
-export function applyShut(estate: Estate, { member }: Census & { kind: 'shut' }): Changed {
+export function applyBar(estate: Estate, { member }: Census & { kind: 'shut' }): Changed {
   if (isShut(estate, member)) return refuse('nothing', `${member} is already fenced`);
   if (member === estate.member) return refuse('not-owner', 'a member cannot fence itself');
   const given = estate.outbox.filter(({ to }) => to === member).map(({ record }) => record);

@@ -12,7 +12,7 @@ import { addedRoots } from '../entries/addition.ts';
 import { recordId } from '../entries/names.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
-import { applyInherit, applyPublished, applyShut, isShut, toPublish } from './census.ts';
+import { applyBar, applyInherit, applyPublished, isShut, toPublish } from './census.ts';
 import type { Change, Changed, Pooling } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
 import { applyDurable } from './durable.ts';
@@ -67,7 +67,7 @@ export function applyChange(estate: Estate, change: Change): Changed {
     case 'dropCounter':
       return applyDropCounter(estate, change);
     case 'shut':
-      return applyShut(estate, change);
+      return applyBar(estate, change);
     case 'inherit':
       return applyInherit(estate, change);
     case 'published':

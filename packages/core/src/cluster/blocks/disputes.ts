@@ -9,7 +9,7 @@ import type { Holding } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/index.ts';
 import type { Dispute } from '../../ownership/types.ts';
 import { blockKey, estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
-import { shut } from './shut.ts';
+import { closeBlock } from './shut.ts';
 
 /** Closes this node's disputed blocks and raises the alarms. Called after new records or dispute resolutions. */
 export function watchDisputes(turn: Turn): void {
@@ -23,7 +23,7 @@ export function watchDisputes(turn: Turn): void {
     for (const holding of estateOf(turn.state).holdings) {
       if (holding.use !== 'committed' || holding.pool !== dispute.pool) continue;
       if (!overlaps(prefixOf(holding.prefix), prefixOf(dispute.prefix))) continue;
-      shut(turn, 'doubt', holding.pool, holding.prefix);
+      closeBlock(turn, 'doubt', holding.pool, holding.prefix);
     }
   }
 }
@@ -67,7 +67,7 @@ export function closeContradicted(turn: Turn): void {
   const blocks = contradicted.filter(
     ({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.phase !== 'withdrawn',
   );
-  for (const { pool, prefix } of blocks) shut(turn, 'doubt', pool, prefix);
+  for (const { pool, prefix } of blocks) closeBlock(turn, 'doubt', pool, prefix);
   const [first] = blocks;
   if (first === undefined || state.quarantined) return lower(turn, 'checkpoint', 'space-lost');
   const args = { pool: first.pool, prefix: first.prefix, blocks: blocks.length };

@@ -7,7 +7,7 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import type { Input } from '../contract/index.ts';
 import { sliceOf, type Turn, unusableIn } from '../state/index.ts';
 import { noteHeld } from './held.ts';
-import { shut } from './shut.ts';
+import { closeBlock } from './shut.ts';
 
 /** Records which addresses of a pool other machines use, so that they no longer count as free. */
 export function onWithheld(
@@ -34,7 +34,7 @@ export function recount(turn: Turn): void {
     // register.
     if (block.phase === 'found') continue;
     if (pool === undefined) {
-      shut(turn, 'doubt', block.pool, block.prefix);
+      closeBlock(turn, 'doubt', block.pool, block.prefix);
       continue;
     }
     block.usable = usableCount(

@@ -56,14 +56,14 @@ export {
 export { rulingsDue } from './rulings.ts';
 export { borrow, giveBack, keepBorrowed, lend, reopenShared } from './shared.ts';
 export {
+  closeAllBlocks,
+  closeBlock,
   isClosable,
   isClosableOnRequest,
   isHeld,
   isServing,
-  shut,
-  shutAll,
-  shutEmptiest,
-  shutEmpty,
+  withdrawIfEmpty,
+  withdrawLongestEmpty,
   yieldKept,
 } from './shut.ts';
 export { closeUnlisted } from './unlisted.ts';

@@ -19,7 +19,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { quarantine } from './quarantine.ts';
-import { shut } from './shut.ts';
+import { closeBlock } from './shut.ts';
 
 /** Records the blocks that were in the run directory when the agent started. */
 export function noteFound({ state, env }: Turn, found: readonly BlockUsage[]): void {
@@ -49,7 +49,7 @@ export function letGo(turn: Turn, estate: Estate): void {
   if (estate.sealed) return letGoOfAll(turn);
   const mine = committedKeys(estate);
   for (const [key, { pool, prefix }] of turn.state.blocks) {
-    if (!mine.has(key)) shut(turn, 'foreign', pool, prefix);
+    if (!mine.has(key)) closeBlock(turn, 'foreign', pool, prefix);
   }
   watchStrays(turn);
 }

@@ -8,7 +8,7 @@
 import type { Alarm } from '../contract/index.ts';
 import { alarmOf, lower, lowerAll, raise, sliceOf, type Turn } from '../state/index.ts';
 import { closeBorrowed } from './shared.ts';
-import { shutAll } from './shut.ts';
+import { closeAllBlocks } from './shut.ts';
 
 /**
  * Closes blocks, stops everything that needs the estate, and raises the alarm. All blocks close, since each may belong
@@ -20,7 +20,7 @@ import { shutAll } from './shut.ts';
  */
 export function quarantine(turn: Turn, subject: string, alarm: Alarm): void {
   const closes = alarm.code !== 'wiped';
-  if (closes) shutAll(turn, 'doubt');
+  if (closes) closeAllBlocks(turn, 'doubt');
   const slice = sliceOf(turn.state, 'blocks');
   slice.quarantined = true;
   slice.isInDoubt ||= closes;

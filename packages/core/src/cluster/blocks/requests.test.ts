@@ -3,7 +3,7 @@ import { pool } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import type { Turn } from '../state/index.ts';
 import { lend, reopenShared } from './shared.ts';
-import { shut } from './shut.ts';
+import { closeBlock } from './shut.ts';
 
 const at = { pool: pool.name, prefix: '10.0.0.0/26' };
 
@@ -14,7 +14,7 @@ function requested(node: TestNode, act: (turn: Turn, block: typeof at) => void):
   return (turn.effects.at(-1) as { request: number }).request;
 }
 
-const withdraw = (turn: Turn): void => shut(turn, 'spare', at.pool, at.prefix);
+const withdraw = (turn: Turn): void => closeBlock(turn, 'spare', at.pool, at.prefix);
 
 it('a node ignores a stale "withdrawn" reply after it has asked to reopen the block', () => {
   const node = running();

@@ -15,7 +15,7 @@ import { intend, isChangeOnItsWay, isEntryOnItsWay, isYielding } from '../writes
 import { estateFor } from './estateFor.ts';
 import { watchStrays } from './letGo.ts';
 import { requestBlock } from './requests.ts';
-import { shut } from './shut.ts';
+import { closeBlock } from './shut.ts';
 
 /**
  * Yields the space that dispute resolutions assign to others, and reopens what this node keeps. Called in every step;
@@ -80,7 +80,7 @@ function giveUp(turn: Turn, pieces: readonly Piece[]): void {
     const inUse = [...turn.state.blocks.values()].filter(
       (block) => block.pool === pool && overlaps(prefixOf(block.prefix), prefixOf(prefix)),
     );
-    for (const block of inUse) shut(turn, 'foreign', pool, block.prefix);
+    for (const block of inUse) closeBlock(turn, 'foreign', pool, block.prefix);
     if (inUse.length > 0 || isYielding(turn.state, pool, prefix)) continue;
     const isMarked = markedOffline(turn.state).some(
       (block) => block.pool === pool && overlaps(prefixOf(block.prefix), prefixOf(prefix)),

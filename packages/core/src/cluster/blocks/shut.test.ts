@@ -3,7 +3,7 @@ import { pool } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
 import type { BlockPhase } from '../state/index.ts';
-import { type Cause, isServing, shut, shutAll } from './shut.ts';
+import { type Cause, closeAllBlocks, closeBlock, isServing } from './shut.ts';
 import { bring, phases } from './testBlock.ts';
 
 const prefix = '10.0.9.0/26';
@@ -16,7 +16,7 @@ function expectShut(cause: Cause, from: readonly BlockPhase[], ends: readonly st
     bring(node.turn(), phase, prefix);
     expect(node.blocks).toEqual([`${prefix} ${phase}`]);
     const turn = node.turn();
-    shut(turn, cause, pool.name, prefix);
+    closeBlock(turn, cause, pool.name, prefix);
     const did = [...textsOf(turn.effects), ...node.blocks];
     const expected = from.includes(phase) ? ends : [`${prefix} ${phase}`];
     expect(did, `a block that is ${phase}`).toEqual(expected);
@@ -52,7 +52,7 @@ describe('shutting a block', () => {
 it('shutting an unknown block does nothing', () => {
   const turn = running({ member: 'b' }).turn();
   for (const cause of ['doubt', 'foreign', 'leaving', 'spare'] as const) {
-    shut(turn, cause, pool.name, prefix);
+    closeBlock(turn, cause, pool.name, prefix);
   }
   expect(turn.effects).toEqual([]);
 });
@@ -63,7 +63,7 @@ it('shutAll closes every block, and the node stops allocating', () => {
   bring(node.turn(), 'found', '10.0.9.64/26');
   const turn = node.turn();
   expect(isServing(turn.state)).toBe(true);
-  shutAll(turn, 'doubt');
+  closeAllBlocks(turn, 'doubt');
   expect(textsOf(turn.effects)).toEqual([`closeBlock ${prefix}`, 'closeBlock 10.0.9.64/26']);
   expect(isServing(turn.state)).toBe(false);
 });

@@ -57,7 +57,7 @@ const ways: Readonly<Record<Cause, Way>> = {
 };
 
 /** Closes or withdraws one block, as the cause requires. */
-export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void {
+export function closeBlock(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void {
   const block = sliceOf(turn.state, 'blocks').blocks.get(blockKey(pool, prefix));
   const { from, to, effects } = ways[cause];
   if (block === undefined || !from.includes(block.phase)) return;
@@ -72,23 +72,24 @@ export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void
  * only after `openMs`. The last open block stays open, and moves only if another node requests that specific block (see
  * `isClosable`).
  */
-export function shutEmptiest(turn: Turn, pool: string, openMs: number): void {
+export function withdrawLongestEmpty(turn: Turn, pool: string, openMs: number): void {
   const [first] = emptyOf(turn, pool, openMs).sort((a, b) => a.emptySinceMs - b.emptySinceMs);
-  if (first !== undefined && countOpen(turn, pool) > 1) shut(turn, 'spare', pool, first.prefix);
+  if (first !== undefined && countOpen(turn, pool) > 1)
+    closeBlock(turn, 'spare', pool, first.prefix);
 }
 
 /**
  * Withdraws this block if it is empty. A block that was opened for a waiting container must have been open for
  * `openMs`. The last open block stays, unless `isReplaced` says that the reserve can replace it.
  */
-export function shutEmpty(
+export function withdrawIfEmpty(
   turn: Turn,
   { pool, prefix }: { readonly pool: string; readonly prefix: Cidr },
   openMs: number,
   isReplaced: boolean,
 ): void {
   const isEmpty = emptyOf(turn, pool, openMs).some((block) => block.prefix === prefix);
-  if (isEmpty && (isReplaced || countOpen(turn, pool) > 1)) shut(turn, 'spare', pool, prefix);
+  if (isEmpty && (isReplaced || countOpen(turn, pool) > 1)) closeBlock(turn, 'spare', pool, prefix);
 }
 
 /**
@@ -153,8 +154,8 @@ function emptyOf({ state, env }: Turn, pool: string, openMs: number) {
 }
 
 /** Closes or withdraws every block, as the cause requires. */
-export function shutAll(turn: Turn, cause: Cause): void {
-  for (const { pool, prefix } of turn.state.blocks.values()) shut(turn, cause, pool, prefix);
+export function closeAllBlocks(turn: Turn, cause: Cause): void {
+  for (const { pool, prefix } of turn.state.blocks.values()) closeBlock(turn, cause, pool, prefix);
 }
 
 const closed: ReadonlySet<BlockPhase> = new Set([
@@ -184,6 +185,6 @@ export function yieldKept(turn: Turn, { pool, prefix }: Piece): boolean {
   const { state } = turn;
   if (isAwaitedHere(state, pool, prefix)) return false;
   if (!isKept(state, pool, prefix) || isMarkedOffline(state, pool, prefix)) return true;
-  if (state.blocks.get(blockKey(pool, prefix))?.used === 0) shut(turn, 'moved', pool, prefix);
+  if (state.blocks.get(blockKey(pool, prefix))?.used === 0) closeBlock(turn, 'moved', pool, prefix);
   return true;
 }

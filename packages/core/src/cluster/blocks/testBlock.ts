@@ -3,7 +3,7 @@ import type { Cidr } from '../../address/types.ts';
 import type { BlockPhase, Durable, Turn } from '../state/index.ts';
 import { noteFound } from './letGo.ts';
 import { openBlock, openingDue, openingMs } from './open.ts';
-import { shut } from './shut.ts';
+import { closeBlock } from './shut.ts';
 import { noteOpened, noteWithdrawn } from './usage.ts';
 
 /** A stand-in for the proof that a write is stored. */
@@ -44,19 +44,19 @@ export function bring(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): void {
     open,
     withdrawing: () => {
       open();
-      shut(turn, 'spare', name, prefix);
+      closeBlock(turn, 'spare', name, prefix);
     },
     closed: () => {
       open();
-      shut(turn, 'doubt', name, prefix);
+      closeBlock(turn, 'doubt', name, prefix);
     },
     lost: () => {
       open();
-      shut(turn, 'foreign', name, prefix);
+      closeBlock(turn, 'foreign', name, prefix);
     },
     withdrawn: () => {
       open();
-      shut(turn, 'spare', name, prefix);
+      closeBlock(turn, 'spare', name, prefix);
       noteWithdrawn(turn, name, prefix);
     },
   };

@@ -9,7 +9,7 @@ import { alarm } from '../../diagnostics/index.ts';
 import type { BlockUsage } from '../contract/index.ts';
 import { type BlockPhase, blockKey, estateOf, raise, type Turn } from '../state/index.ts';
 import { committedKeys, noteFound } from './letGo.ts';
-import { shut } from './shut.ts';
+import { closeBlock } from './shut.ts';
 
 /** In these phases the node has already told the run directory to close the block. */
 const closing: ReadonlySet<BlockPhase | undefined> = new Set(['closed', 'lost', 'borrowed']);
@@ -28,7 +28,7 @@ export function closeUnlisted(turn: Turn, usages: readonly BlockUsage[]): void {
     if (!isOpen || closing.has(phase)) continue;
     if (committed.has(key) && phase !== 'withdrawn') continue;
     noteFound(turn, [usage]);
-    shut(turn, 'foreign', pool, prefix);
+    closeBlock(turn, 'foreign', pool, prefix);
     raise(turn, key, alarm('strays', 'block-unlisted', { pool, prefix }));
   }
 }

@@ -101,7 +101,7 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
   for (const owner of owners) publishAccepted(turn, owner);
   if (isOnItsWay(state, ({ kind }) => kind === 'publish' || kind === 'republish')) return undefined;
   const isLost = isStuck(turn, owners);
-  if (!isLost && (!state.booted || !shutOut(turn, owners))) return undefined;
+  if (!isLost && (!state.booted || !barMembers(turn, owners))) return undefined;
   sliceOf(state, 'census').censuses.answered = { ...counting, isAnswered: true };
   const counted = count(turn, counting.of, !isLost);
   return answer(turn, counting.from, isLost ? { ...counted, ...ownWord(turn, stuck) } : counted);
@@ -145,7 +145,7 @@ function fenceAll(turn: Turn, counting: Counting): boolean {
  * Bars `owners`, the members being force-forgotten, in this node's register. Returns true once that change is stored
  * and no other write is under way.
  */
-function shutOut(turn: Turn, owners: readonly MemberId[]): boolean {
+function barMembers(turn: Turn, owners: readonly MemberId[]): boolean {
   const { state } = turn;
   const estate = estateOf(state);
   const missing = owners.filter((owner) => !isShut(estate, owner));

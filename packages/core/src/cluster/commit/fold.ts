@@ -51,7 +51,7 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
   let estate = estateOf(turn.state);
   const applied: Applied[] = [];
   const changes: Change[] = [];
-  const shut = new Set(intents.map(whomItShuts));
+  const barredMembers = new Set(intents.map(whomItShuts));
   for (const intent of intents) {
     // Drop a change that bars a member while that member's reclaim from this estate is unpublished. This node may have
     // learned of the reclaim after it queued the change. The census publishes the reclaim's record first, and then
@@ -60,7 +60,7 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
     if (fenced !== undefined && unprovenReclaims(turn, estate, fenced).length > 0) continue;
     // Refuse a grant to a member that this same write bars for a force-forget: the census would have to take the grant
     // back at once.
-    const isLate = intent.kind === 'grant' && shut.has(intent.to);
+    const isLate = intent.kind === 'grant' && barredMembers.has(intent.to);
     const change = isLate ? undefined : changeOf(turn, estate, intent, intents);
     if (change === undefined) {
       if (intent.kind === 'grant') refuseGrant(turn, intent);

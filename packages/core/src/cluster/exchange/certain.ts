@@ -19,7 +19,7 @@ import {
   isClosableOnRequest,
   isMovable,
   noteRequestedInHoldDown,
-  shutEmpty,
+  withdrawIfEmpty,
   yieldKept,
 } from '../blocks/index.ts';
 import { type BlockStock, maxCounted } from '../contract/index.ts';
@@ -93,7 +93,7 @@ export function whyNotThis(
   if (reservedBlock(usable, pool, prefix) === undefined) {
     const hasReserve =
       reserveBlocks(estateFor(turn, 'count').holdings, pool.name, pool.blockLength) > 0;
-    shutEmpty(turn, { pool: pool.name, prefix: block }, graceMs, hasReserve);
+    withdrawIfEmpty(turn, { pool: pool.name, prefix: block }, graceMs, hasReserve);
     const has = ({ holdings }: Estate): boolean =>
       containing(holdings, pool.name, prefix) !== undefined;
     const isWithheld = has(estateOf(turn.state)) && !has(usable);

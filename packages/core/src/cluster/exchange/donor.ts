@@ -28,7 +28,14 @@ import { acknowledgedCounter, mayTrade, mostTraded, reserveBlocks } from '../../
 import { mayReceive } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { isHalfFull } from '../../replica/limits.ts';
-import { capacityOf, estateFor, isClosable, shut, sizeIn, usableShares } from '../blocks/index.ts';
+import {
+  capacityOf,
+  closeBlock,
+  estateFor,
+  isClosable,
+  sizeIn,
+  usableShares,
+} from '../blocks/index.ts';
 import type { BlockStock, FreeHint, Message, Piece, RefusalReason } from '../contract/index.ts';
 import { isGivenUp } from '../guarding/index.ts';
 import { readOwn } from '../register/index.ts';
@@ -223,7 +230,7 @@ const earmarkTimeoutMs = 5_000;
 /** Closes an open block for a container that waits on another node. The run directory keeps it open if it is in use. */
 function closeForRequester(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
   sliceOf(turn.state, 'exchange').promised.set(blockKey(name, block), { to, atMs: turn.env.nowMs });
-  shut(turn, isKept(turn.state, name, block) ? 'moved' : 'spare', name, block);
+  closeBlock(turn, isKept(turn.state, name, block) ? 'moved' : 'spare', name, block);
 }
 
 /**

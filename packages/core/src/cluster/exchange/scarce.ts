@@ -11,7 +11,7 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { hasOpen, shutEmptiest } from '../blocks/index.ts';
+import { hasOpen, withdrawLongestEmpty } from '../blocks/index.ts';
 import { type Demand, type NodeState, type ReadOnly, sliceOf, type Turn } from '../state/index.ts';
 
 /**
@@ -71,5 +71,5 @@ export function freeBlockForStarved(turn: Turn, pool: string, member: MemberId):
   const { surveyedAtMs = Number.NEGATIVE_INFINITY } = state.partners.get(member) ?? {};
   markOutOfReserve(turn, pool);
   if (env.nowMs - surveyedAtMs >= 2 * state.tuning.roundPauseMaxMs)
-    shutEmptiest(turn, pool, graceMs);
+    withdrawLongestEmpty(turn, pool, graceMs);
 }

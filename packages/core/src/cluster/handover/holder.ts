@@ -14,7 +14,7 @@ import { isSameTarget } from '../../estate/promises.ts';
 import type { Estate, HandoverTarget, Holding } from '../../estate/types.ts';
 import { mayReceive } from '../../fence/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { estateFor, lend, noteReleased, reopenShared, shut } from '../blocks/index.ts';
+import { closeBlock, estateFor, lend, noteReleased, reopenShared } from '../blocks/index.ts';
 import type { Input, Piece } from '../contract/index.ts';
 import { isGivenUp } from '../guarding/index.ts';
 import {
@@ -199,7 +199,7 @@ function advance(turn: Turn, standing: Standing): void {
   const { pool, prefix, promisedTo } = standing;
   lend(turn, standing);
   const { used, phase } = state.blocks.get(keyOf(standing)) ?? {};
-  if (used === 0) shut(turn, 'moved', pool, prefix);
+  if (used === 0) closeBlock(turn, 'moved', pool, prefix);
   if (phase !== 'withdrawn' || isWriting(state, standing)) return;
   if (standing.goneSinceMs !== undefined)
     return write(turn, standing, { kind: 'cancelPromise', promisedTo, rest: true });

@@ -9,7 +9,7 @@ import { mayTrade, wholeReserve } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { isHalfFull } from '../../replica/limits.ts';
-import { estateFor, hasDurable, shut } from '../blocks/index.ts';
+import { closeBlock, estateFor, hasDurable } from '../blocks/index.ts';
 import { graceMs, isStalled, whyNotReady } from '../exchange/index.ts';
 import { connectedPeers, contactWith, isDraining } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
@@ -54,7 +54,7 @@ function withdrawEmpty(turn: Turn): void {
     const wasUsed = emptySinceMs > openedAtMs;
     const dueMs = wasUsed ? emptySinceMs : openedAtMs + (block.isAwaited ? graceMs : leastOpenMs);
     if (env.nowMs < dueMs) retryAt(turn, dueMs);
-    else shut(turn, 'moved', pool, prefix);
+    else closeBlock(turn, 'moved', pool, prefix);
   }
 }
 

@@ -4,7 +4,7 @@ import { mayReceive } from '../../fence/index.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { certify, encodeCertificate } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { estateFor, hasBlocks, shutAll } from '../blocks/index.ts';
+import { closeAllBlocks, estateFor, hasBlocks } from '../blocks/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { publishProof } from '../guarding/index.ts';
 import { isOneStaying, isReachable, livingMembers, seemsAlive } from '../members/index.ts';
@@ -44,7 +44,7 @@ export function leaveDue(turn: Turn): void {
   // Continue without a boot if an earlier start sealed the register. This start then never boots, but it must still
   // finish the leave in `farewell`.
   if (!state.booted && !(state.register.isRead && estateOf(state).sealed)) return;
-  shutAll(turn, 'leaving');
+  closeAllBlocks(turn, 'leaving');
   if (isOnItsWay(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
   if (estateOf(state).sealed) return farewell(turn);
   const recipients = (pool: string): readonly MemberId[] => recipientsOf(turn, pool, heirsOf(turn));

@@ -9,11 +9,11 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import {
+  closeAllBlocks,
   learnSeal,
   letGoAtStart,
   noteFound,
   openAll,
-  shutAll,
   valueChanged,
 } from '../blocks/index.ts';
 import type { Input, Message } from '../contract/index.ts';
@@ -194,7 +194,7 @@ export function learnProof(turn: Turn, owner: MemberId): void {
   // Undo the boot, which used a stale local register. Examples: an empty disk under an old key, or the founder's disk
   // rolled back to when it was alone. Blocks opened since then may belong to other members.
   own.booted = false;
-  shutAll(turn, 'doubt');
+  closeAllBlocks(turn, 'doubt');
   register.isRead = false;
   own.needsConfirmation = false;
   openOwn(turn);

@@ -16,6 +16,7 @@ import type { Pool } from '../../pool/types.ts';
 import {
   beginCooldown,
   capacityOf,
+  closeBlock,
   closeUnlisted,
   estateFor,
   freeCommitted,
@@ -25,7 +26,6 @@ import {
   noteWiped,
   noteWithdrawn,
   quarantine,
-  shut,
 } from '../blocks/index.ts';
 import type { Input } from '../contract/index.ts';
 import {
@@ -187,7 +187,7 @@ export function withdrawDue(turn: Turn): void {
       const freeAfter = free - block.usable;
       if (freeAfter < least && helps(pool, block.prefix, [])) continue;
       free = freeAfter;
-      shut(turn, 'spare', pool.name, block.prefix);
+      closeBlock(turn, 'spare', pool.name, block.prefix);
     }
   }
 }

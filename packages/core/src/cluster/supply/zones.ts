@@ -10,7 +10,7 @@ import { mayTrade, ofUse, wholeReserve } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { countInZones, servesZone } from '../../pool/zones.ts';
 import { isHalfFull } from '../../replica/limits.ts';
-import { estateFor, shut } from '../blocks/index.ts';
+import { closeBlock, estateFor } from '../blocks/index.ts';
 import { whyNotReady } from '../exchange/index.ts';
 import { contactWith, isInReach, isReachable } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
@@ -59,7 +59,7 @@ function closeEmpty(turn: Turn): void {
   for (const { pool, prefix, phase, used } of state.blocks.values()) {
     if (phase !== 'open' || used > 0 || !isOutsideZone(state, pool)) continue;
     if (isMarkedOffline(state, pool, prefix)) continue;
-    shut(turn, isKept(state, pool, prefix) ? 'moved' : 'spare', pool, prefix);
+    closeBlock(turn, isKept(state, pool, prefix) ? 'moved' : 'spare', pool, prefix);
   }
 }
 

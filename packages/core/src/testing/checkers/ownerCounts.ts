@@ -36,7 +36,7 @@ class OwnerCounts {
    */
   private readonly fallen: Holding[] = [];
   /** Grants that were in flight to force-forgotten members. */
-  private readonly shutOut: OutboxEntry[] = [];
+  private readonly grantsToBarred: OutboxEntry[] = [];
 
   /** Applies a register change. Returns a violation if a block no longer has exactly one owner. */
   changed(node: Machine, before: Estate | undefined, after: Estate): string | undefined {
@@ -48,7 +48,7 @@ class OwnerCounts {
     const { givenUp } = node.cluster;
     const isCensus = givenUp.isCensus(before, after);
     const left = givenUp.leftTo(before, after);
-    this.shutOut.push(...left.filter((entry) => this.isWaiting(node.member, entry)));
+    this.grantsToBarred.push(...left.filter((entry) => this.isWaiting(node.member, entry)));
     for (const entry of newEntries(after, before)) {
       if (!left.includes(entry)) this.changeGrant(node, entry, -1);
     }
@@ -133,7 +133,7 @@ class OwnerCounts {
       if (!isCensus && !isWrittenOff(cluster, member)) continue;
       for (const { holdings, outbox } of registers.of(member)) {
         const waiting = outbox.filter((entry) => this.isWaiting(member, entry));
-        const theirs = this.shutOut.filter(({ to }) => to === member);
+        const theirs = this.grantsToBarred.filter(({ to }) => to === member);
         const stranded = undeliverableGrants(cluster, member).flatMap(([donor, entry]) =>
           this.isWaiting(donor, entry) ? [entry] : [],
         );

@@ -78,7 +78,7 @@ export function hasNoGuardians(cluster: World, member: string): boolean {
   const { unforgotten } = known(cluster);
   const isAlone = cluster.registers.setsOf(member).every(({ members }) => members.length === 1);
   if (!isAlone || unforgotten < guardedFrom) return false;
-  return isFenced(cluster, member) && counted(cluster, shutOut);
+  return isFenced(cluster, member) && counted(cluster, barredMemberLimit);
 }
 
 /** The number of members that are not forgotten, and how many of them are up. */
@@ -168,12 +168,12 @@ export function isBehindDoubleGrant(
   );
 }
 
-const shutOut = 'a member that returned after others had fenced it for a census';
+const barredMemberLimit = 'a member that returned after others had fenced it for a census';
 
 /** True if `member` has barred grants with `other` for a census. That is permanent, even if the census fails. */
 export function hasShutOut(cluster: World, member: string, other: string): boolean {
   const isSo = cluster.registers.of(member).some((estate) => isShut(estate, other));
-  return isSo && counted(cluster, shutOut);
+  return isSo && counted(cluster, barredMemberLimit);
 }
 
 function counted({ excused }: World, limit: string): true {
