@@ -110,16 +110,16 @@ export async function agreed(stand: Pick<Stand, 'agents'>): Promise<void> {
   await until('the agents agree', async () => {
     await sleep(200);
     const all = await Promise.all(agents.map((agent) => agent.status()));
-    const hearAll = all.every(({ state, peers }) => {
-      const heard = peers.filter(({ name, connected }) => connected && name !== '');
-      return state === 'ready' && heard.length >= agents.length - 1;
+    const areAllConnected = all.every(({ state, peers }) => {
+      const connectedPeers = peers.filter(({ name, connected }) => connected && name !== '');
+      return state === 'ready' && connectedPeers.length >= agents.length - 1;
     });
     const known = all.map(({ member, peers }) => {
       const named = peers.filter(({ name }) => name !== '');
       return [member, ...named.map((peer) => peer.member)].sort().join();
     });
     const owned = await ownedIn(stand);
-    return hearAll && new Set(known).size === 1 && new Set(owned).size === 1;
+    return areAllConnected && new Set(known).size === 1 && new Set(owned).size === 1;
   });
 }
 

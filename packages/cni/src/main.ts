@@ -99,10 +99,10 @@ function runVerb(port: Port, call: Call): CniResult<JsonObject | undefined> {
     );
   const before = verb.isChained ? chainedResult(config.value, command) : undefined;
   if (before !== undefined) return ok(command === 'ADD' ? before : undefined);
-  const ifUnheard = (undo: () => void): void => {
+  const onUndelivered = (undo: () => void): void => {
     call.undo = undo;
   };
-  const result = verb.run({ port, version, config: config.value, beganMs, ifUnheard });
+  const result = verb.run({ port, version, config: config.value, beganMs, onUndelivered });
   if (result.ok || result.error.code !== errorCode.config) return result;
   const { msg, details } = result.error;
   return cniError('config', msg, details + sourceOf(port.files, config.value));

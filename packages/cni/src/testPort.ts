@@ -31,7 +31,7 @@ export interface TestNode {
   /** Milliseconds that have passed: wall clock and uptime. */
   readonly clock: { passedMs: number };
   /** False simulates a caller that has closed the plugin's standard output. */
-  isHeard: boolean;
+  isStdoutOpen: boolean;
   /** Called at each sleep of the plugin, after its time has passed. */
   onSleep: () => void;
   /** One call of the plugin with a JSON value, or with raw text, on standard input. */
@@ -49,7 +49,7 @@ export function createTestNode(...blocks: readonly string[]): TestNode {
     files,
     place,
     clock,
-    isHeard: true,
+    isStdoutOpen: true,
     onSleep: () => undefined,
     call: (env, input) => callOn(node, env, input),
     publish(...more) {
@@ -114,7 +114,7 @@ function callOn(node: TestNode, env: Readonly<Record<string, string>>, input: un
     readInput: (maxBytes) => (text.length > maxBytes ? undefined : text),
     answer(more) {
       out += more;
-      return node.isHeard;
+      return node.isStdoutOpen;
     },
     log(line) {
       log += `${line}\n`;

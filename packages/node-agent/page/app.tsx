@@ -36,7 +36,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const own = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
   // Show other members' block usage only for the present, because the history does not record it.
   const scene = useMemo(() => own && (isPast ? own : withOthers(own, told)), [own, told, isPast]);
-  const listing = useListing(feed.isHeard && (view === 'hosts' || scene === undefined));
+  const listing = useListing(feed.isConnected && (view === 'hosts' || scene === undefined));
   const colours = useColours(now, snapshot);
   const healths = Object.values(now.members).map(({ health }) => health);
   const shown = { snapshot, choice, isPast, onChoose };
@@ -60,7 +60,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
 
   return (
     <div class={isPast ? 'page past' : 'page'}>
-      <TopBar {...{ snapshot, view, pool, onView, onPool, onGo }} isHeard={feed.isHeard} />
+      <TopBar {...{ snapshot, view, pool, onView, onPool, onGo }} isConnected={feed.isConnected} />
       <MemberColours.Provider value={colours}>
         {mainArea()}
         <aside>

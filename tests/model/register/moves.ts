@@ -100,9 +100,9 @@ export class Moves {
         const actor = this.actorOf(this.posts.of(answer).to);
         if (actor < 0) continue;
         const life = state[this.places.lives + actor] as number;
-        for (const heard of this.reactions.atLife(life, answer)) {
-          if (heard.part === life && heard.posts.length === 0) continue;
-          for (const each of kept) this.live(each, actor, heard, what, moves);
+        for (const reaction of this.reactions.atLife(life, answer)) {
+          if (reaction.part === life && reaction.posts.length === 0) continue;
+          for (const each of kept) this.live(each, actor, reaction, what, moves);
         }
       }
     }

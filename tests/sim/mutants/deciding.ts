@@ -141,11 +141,11 @@ function earlyCut(all: Testing, isJoin: boolean): string | undefined {
 function cutBeforeRuling(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5, onlyLiarsPropose);
   const [liar, one, other] = [at(cluster, 4), at(cluster, 1), at(cluster, 2)];
-  const hearAgain = [one, other].map(deafen);
+  const unblockers = [one, other].map(deafen);
   play(all, cluster, 'equivocate', liar.index, one.index, other.index);
   wait(cluster, 1_000);
   const bases = [one, other].map(baseOf);
-  for (const hear of hearAgain) hear();
+  for (const unblock of unblockers) unblock();
   wait(cluster, minute);
   play(all, cluster, 'rule', 0, 0);
   wait(cluster, minute);

@@ -12,10 +12,10 @@ export function wantedApart(all: Testing): string | undefined {
   for (const one of far) {
     for (const other of cluster.nodes) if (!far.includes(other)) separate(cluster, one, other);
   }
-  const hear = (node: SimNode, name: string): void =>
+  const requestPool = (node: SimNode, name: string): void =>
     node.take({ type: 'membership', entries: [cluster.replicas.want({ ...spare, name })] });
-  hear(at(cluster, 1), 'one');
-  hear(far[0], 'other');
+  requestPool(at(cluster, 1), 'one');
+  requestPool(far[0], 'other');
   wait(cluster, minute);
   cluster.links.mendAll();
   wait(cluster, 3 * minute);

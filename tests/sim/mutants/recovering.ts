@@ -2,7 +2,7 @@
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const recovery = 'estate/recovery.ts';
-const heard = 'cluster/guarding/endsHeard.ts';
+const sealVetoFile = 'cluster/guarding/endsHeard.ts';
 const endGrants = 'cluster/recovery/endGrants.ts';
 const adopt = 'cluster/register/adopt.ts';
 
@@ -87,7 +87,7 @@ export const recovering: readonly Mutant[] = [
     mutant(
       'heardUnsaid',
       'a guardian reports contact with the owner only when it should vote, after others have voted',
-      heard,
+      sealVetoFile,
       'if (to === answer.owner) return answer;',
       'if (to !== undefined) return answer;',
     ),

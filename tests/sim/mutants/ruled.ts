@@ -58,7 +58,7 @@ export function gaveWay(all: Testing): string | undefined {
   const cluster = new all.Cluster(14, 4, { pools, tuning, checkers: all.allCheckers });
   wait(cluster, minute);
   const [one, other, witness] = [at(cluster, 1), at(cluster, 2), at(cluster, 3)];
-  const hearAgain = [one, other].map(deafen);
+  const unblockers = [one, other].map(deafen);
   play(all, cluster, 'equivocate', 0, 1, 2);
   wait(cluster, 1_000);
   const [record = ''] = cluster.equivocations;
@@ -68,7 +68,7 @@ export function gaveWay(all: Testing): string | undefined {
   if (!fill(cluster, one, block, 5) || !fill(cluster, other, block, 9)) {
     return 'the situation does not come about: the block is not used twice';
   }
-  for (const hear of hearAgain) hear();
+  for (const unblock of unblockers) unblock();
   wait(cluster, minute);
   play(all, cluster, 'rule', witness.index, 0);
   wait(cluster, 10);

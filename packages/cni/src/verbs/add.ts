@@ -124,7 +124,7 @@ export const add: Verb = (request) => {
   waiting.patience?.requester.end();
   noteAdd(request, place, held.ok);
   if (!held.ok) return refused(waiting, held.error, chains);
-  request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
+  request.onUndelivered(() => takeBack(port.files, place, attachment.value, held.value));
   const given = withPools(held.value, now, requests.value, ipam.value);
   announce(port, context, agent, given);
   return ok(addAnswer(version, given, ipam.value));

@@ -53,7 +53,7 @@ interface Served extends Entered {
 const pauseMs = 20;
 
 /** The error codes to report if no agent has run on this boot (`never`), or if it has been silent for too long. */
-interface HeardCodes {
+interface AgentErrorCodes {
   readonly never: keyof typeof errorCode;
   readonly silent: keyof typeof errorCode;
 }
@@ -65,7 +65,7 @@ interface HeardCodes {
  */
 export function enterServed(
   request: Request,
-  { never, silent }: HeardCodes,
+  { never, silent }: AgentErrorCodes,
   waitMs = 0,
   mayExtend = false,
 ): CniResult<Served> {
@@ -81,19 +81,19 @@ export function enterServed(
       return cniError(never, 'the agent has not been started', details);
     }
     const { agent, place } = entered.value;
-    const heard = usableBlocksOf(port, agent);
-    const isServed = heard.ok && agent?.wasReady;
+    const usable = usableBlocksOf(port, agent);
+    const isServed = usable.ok && agent?.wasReady;
     const isStarting = !isServed && port.nowMs() < untilMs && wasJustStarted(port, place.root);
     if (!isStarting) {
       // With `mayExtend`, do not count the wait for the agent, so that the ADD still has time to wait for a block.
-      if (heard.ok)
+      if (usable.ok)
         return ok({
           ...entered.value,
           waitedMs: mayExtend ? 0 : waitedMs,
-          onlyBlocks: heard.value,
+          onlyBlocks: usable.value,
         });
       if (waitedMs >= waitMs || !isRunning(port, agent))
-        return inCni(heard, { 'not-started': never, silent });
+        return inCni(usable, { 'not-started': never, silent });
     }
     port.sleepMs(pauseMs);
   }

@@ -11,7 +11,7 @@ export interface Request {
   /** When the call began, by `port.nowMs`. */
   readonly beganMs: number;
   /** Registers a function to run if the result cannot be written to standard output. */
-  ifUnheard(undo: () => void): void;
+  onUndelivered(undo: () => void): void;
 }
 
 /** Handles one CNI command. Returns the JSON to print, undefined to print nothing, or an error. */

@@ -7,11 +7,11 @@ test('an ADD releases its addresses if it cannot write its result to the caller'
   const node = createTestNode(ipv4Block, ipv6Block);
   const held = (): readonly string[] =>
     node.files.tree().filter((path) => /pods\/c1|\/10\.244\.0\.\d\/|fd00--\d\//.test(path));
-  node.isHeard = false;
+  node.isStdoutOpen = false;
   const { status, log } = add(node, 'c1', { pools: ['default', 'six'] });
   expect([status, log]).toEqual([1, expect.stringContaining('nothing was allocated')]);
   expect(held()).toEqual([]);
-  node.isHeard = true;
+  node.isStdoutOpen = true;
   expect(add(node, 'c1').status).toBe(0);
   expect(held().length).toBeGreaterThan(1);
 });

@@ -46,10 +46,10 @@ export class Pools {
   readonly #view: Pick<OwnershipView, 'added'>;
   /**
    * Each writer's latest valid property change, by pool and property. A change may arrive before its pool, so this map
-   * is rebuilt from the list of all changes (`#heard`) when a pool is added or grows.
+   * is rebuilt from the list of all changes (`#allChanges`) when a pool is added or grows.
    */
   readonly #words: ByMatter<SignedProperties> = new Map();
-  readonly #heard: SignedProperties[] = [];
+  readonly #allChanges: SignedProperties[] = [];
   /** Requests to add or grow a pool, by pool name. */
   readonly #poolRequests: ByMatter<SignedAddition> = new Map();
   /** The pools as created and grown, without later property changes. */
@@ -108,7 +108,7 @@ export class Pools {
   static versions(pools: Pools, pool: Pool): readonly Pool[] {
     pools.#look();
     const created = pools.#born.get(pool.name) ?? pool;
-    const changes = pools.#heard
+    const changes = pools.#allChanges
       .filter(({ body }) => body.pool === pool.name)
       .flatMap(({ body }) => propertyNames.map((name) => only(body.properties, name)))
       .filter((change) => fits(created, change));
@@ -134,7 +134,7 @@ export class Pools {
     this.#spoken = undefined;
     if (entry.type === 'addition')
       return keepLatest(this.#poolRequests, entry.body.pool.name, entry);
-    this.#heard.push(entry);
+    this.#allChanges.push(entry);
     this.#keep(entry);
   }
 
@@ -192,7 +192,7 @@ export class Pools {
     if (textOf(born) === textOf(this.#born)) return;
     this.#born = born;
     this.#words.clear();
-    for (const entry of this.#heard) this.#keep(entry);
+    for (const entry of this.#allChanges) this.#keep(entry);
   }
 
   #keep(entry: SignedProperties): void {

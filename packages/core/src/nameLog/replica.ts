@@ -18,7 +18,7 @@ import type {
 
 /** A peer's state, as its latest message reported it. */
 interface Peer extends Header {
-  readonly heardMs: number;
+  readonly lastContactMs: number;
   /** The last index that the peer has reported as being on its disk. */
   readonly storedIndex: number;
   /** True if its history contradicts this replica's. */
@@ -136,7 +136,7 @@ export interface Replica {
   role?: Candidate | Leader | undefined;
   /** The leader that this replica follows. `proposal` is that leader's entry, if one awaits this replica's vote. */
   following?:
-    | { readonly member: MemberId; readonly heardMs: number; proposal: Step | undefined }
+    | { readonly member: MemberId; readonly lastContactMs: number; proposal: Step | undefined }
     | undefined;
   campaignAtMs?: number | undefined;
   heartbeatAtMs: number;
@@ -162,7 +162,7 @@ export interface Replica {
 /** The leader with which this replica is in direct contact, which may be itself. */
 export function leaderOf({ role, self, following, nowMs }: Replica): MemberId | undefined {
   if (role?.type === 'leader') return self.member;
-  return following && nowMs - following.heardMs < silenceMs ? following.member : undefined;
+  return following && nowMs - following.lastContactMs < silenceMs ? following.member : undefined;
 }
 
 /**
@@ -171,7 +171,7 @@ export function leaderOf({ role, self, following, nowMs }: Replica): MemberId | 
 export function lastReport(replica: Replica, member: MemberId): Header | undefined {
   if (member === replica.self.member) return headerOf(replica);
   const peer = replica.peers.get(member);
-  return peer && replica.nowMs - peer.heardMs < silenceMs ? peer : undefined;
+  return peer && replica.nowMs - peer.lastContactMs < silenceMs ? peer : undefined;
 }
 
 /** Like `lastReport`, but a member with a contradicting history counts as unreachable. */

@@ -57,12 +57,14 @@ export function isIdle(replica: Replica): boolean {
 /** True if this replica is awake and misses the heartbeats of a leader that sleeps. It must then wake the others. */
 export function missesSleepingLeader({ following, sleep, nowMs }: Replica): boolean {
   if (following === undefined || !sleep.idlePeers.has(following.member)) return false;
-  return nowMs - following.heardMs >= silenceMs / 2;
+  return nowMs - following.lastContactMs >= silenceMs / 2;
 }
 
 /** True for this member, and for one whose last message arrived after the last sleep. */
 export function hasAnsweredSinceSleep({ self, peers, sleep }: Replica, member: MemberId): boolean {
-  return member === self.member || (peers.get(member)?.heardMs ?? -Infinity) > sleep.stoodAtMs;
+  return (
+    member === self.member || (peers.get(member)?.lastContactMs ?? -Infinity) > sleep.stoodAtMs
+  );
 }
 
 function isSleeping(replica: Replica): boolean {

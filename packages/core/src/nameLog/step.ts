@@ -57,7 +57,7 @@ function notePeer(replica: Replica, from: MemberId, message: Message): void {
     isUnconfirmed: message.isUnconfirmed,
     storedIndex,
     isRival,
-    heardMs: nowMs,
+    lastContactMs: nowMs,
   });
 }
 

@@ -49,9 +49,10 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   const patienceMs = voters.length === maxVoters ? absenceMs : silenceMs;
   const absent = voters
     .filter(
-      (voter) => replica.nowMs - Math.max(heardMs(replica, voter), leader.sinceMs) > patienceMs,
+      (voter) =>
+        replica.nowMs - Math.max(lastContactMs(replica, voter), leader.sinceMs) > patienceMs,
     )
-    .sort((a, b) => heardMs(replica, a) - heardMs(replica, b));
+    .sort((a, b) => lastContactMs(replica, a) - lastContactMs(replica, b));
   const [spare] = spares(replica);
   leader.spareSinceMs = spare && (leader.spareSinceMs ?? replica.nowMs);
   const options: (readonly Voter[])[] = [];
@@ -77,12 +78,14 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
 function mayGrow(replica: Replica, { spareSinceMs = 0 }: Leader): boolean {
   const { voters } = replica.storage.table;
   if (voters.length >= maxVoters) return false;
-  return voters.length % 2 === 0 || voters.every((voter) => heardMs(replica, voter) > spareSinceMs);
+  return (
+    voters.length % 2 === 0 || voters.every((voter) => lastContactMs(replica, voter) > spareSinceMs)
+  );
 }
 
 /** When this replica last had a message from the voter, or 0. */
-function heardMs({ self, peers, nowMs }: Replica, { member }: Voter): number {
-  return member === self.member ? nowMs : (peers.get(member)?.heardMs ?? 0);
+function lastContactMs({ self, peers, nowMs }: Replica, { member }: Voter): number {
+  return member === self.member ? nowMs : (peers.get(member)?.lastContactMs ?? 0);
 }
 
 /** The members that do not vote, want to stay, and have a current copy of the table. */

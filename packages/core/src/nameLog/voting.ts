@@ -14,7 +14,7 @@ export function onLead(replica: Replica, from: MemberId, { at, entry }: Message<
   if (at.index >= replica.storage.head.at.index) {
     if (from !== replica.self.member) replica.role = undefined;
     const proposal = entry && { after: at, entry };
-    replica.following = { member: from, heardMs: replica.nowMs, proposal };
+    replica.following = { member: from, lastContactMs: replica.nowMs, proposal };
     if (voteDue(replica)) return;
   }
   sendWhenStored(replica, from, { type: 'state', isIdle: isIdle(replica) });

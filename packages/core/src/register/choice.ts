@@ -38,12 +38,12 @@ export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): read
   const liars = all.filter(({ accepted }) => isContradicted(owner, accepted, all));
   const isLiar = (member: MemberId): boolean =>
     liars.some(({ accepted }) => accepted.ballot.proposer === member);
-  const heard = all.filter(({ guardian }) => !isLiar(guardian.member));
-  if (heard.length < quorumOf(set)) return [];
+  const trusted = all.filter(({ guardian }) => !isLiar(guardian.member));
+  if (trusted.length < quorumOf(set)) return [];
   const shownBy = ({ accepted }: R): number =>
-    heard.filter((each) => isSameCell(each.accepted, accepted)).length;
-  const counted = heard
-    .filter((each) => !isOwn(asked, each, heard))
+    trusted.filter((each) => isSameCell(each.accepted, accepted)).length;
+  const counted = trusted
+    .filter((each) => !isOwn(asked, each, trusted))
     .toSorted(
       (a, b) => compareBallots(b.accepted.ballot, a.accepted.ballot) || shownBy(b) - shownBy(a),
     );
@@ -56,8 +56,8 @@ export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): read
   );
   // Wait for more promises if another cell under the same ballot may have been decided. Its Byzantine proposer and the
   // guardians that have not answered may have voted for it.
-  const unheard = set.members.length - heard.length;
-  return other !== undefined && shownBy(other) + unheard >= quorumOf(set) ? [] : counted;
+  const missingCount = set.members.length - trusted.length;
+  return other !== undefined && shownBy(other) + missingCount >= quorumOf(set) ? [] : counted;
 }
 
 function isSameCell(one: Proposal, other: Proposal): boolean {

@@ -70,14 +70,14 @@ export class Liar {
 
   /** Returns this guardian's possibly forged answer to a prepare request. */
   promise({ ballot }: Ask<string, string> & { readonly type: 'prepare' }): Answer<string, string> {
-    this.#hear(ballot);
+    this.#observeBallot(ballot);
     const guardian = { member: 'd', store: 'sd' };
     const accepted = this.#draw.chance(0.5) ? this.#grounded() : this.#invented(ballot);
     const signature = this.#rules.sign(promiseStatement(owner, 1, ballot, { guardian, accepted }));
     return { owner, epoch: 1, type: 'promise', ballot, guardian, accepted, signature };
   }
 
-  #hear({ counter }: Ballot): void {
+  #observeBallot({ counter }: Ballot): void {
     this.#highest = Math.max(this.#highest, counter);
   }
 
@@ -91,7 +91,7 @@ export class Liar {
     const ask = { owner, epoch: 1, type: 'prepare', ballot: asked.ballot, has: '' } as const;
     for (const to of this.#others()) {
       const answer = this.#guardians.answer('d', to, ask);
-      if (answer.type === 'refused') this.#hear(answer.promised);
+      if (answer.type === 'refused') this.#observeBallot(answer.promised);
       if (answer.type !== 'promise') continue;
       const { cell, grounds: _, ...accepted } = answer.accepted;
       if (cell !== undefined) this.cells.push(cell);

@@ -31,7 +31,7 @@ export class Feed {
   #told: ReadonlyMap<MemberId, Told> = new Map();
   #aheadMs = 0;
   #source: EventSource | undefined;
-  #isHeard = false;
+  #isConnected = false;
   #isDue = false;
   readonly #tell: () => void;
 
@@ -75,8 +75,8 @@ export class Feed {
   }
 
   /** False while the agent does not answer. */
-  get isHeard(): boolean {
-    return this.#isHeard;
+  get isConnected(): boolean {
+    return this.#isConnected;
   }
 
   /** The current time on the agent's clock. */
@@ -99,7 +99,7 @@ export class Feed {
       this.#entries = [];
       this.#told = new Map();
       this.#aheadMs = past.nowMs - Date.now();
-      this.#isHeard = true;
+      this.#isConnected = true;
     });
     on<Change>('change', (change) => this.#take(change));
     on<JournalEntry>('entry', (entry) => this.#entries.push(entry));
@@ -107,7 +107,7 @@ export class Feed {
       this.#told = new Map(this.#told).set(member, { atMs: Date.now() - ageMs, pools });
     });
     source.addEventListener('error', () => {
-      this.#isHeard = false;
+      this.#isConnected = false;
       // EventSource stops reconnecting after a response that is not a stream, such as a proxy's error page.
       if (source.readyState === EventSource.CLOSED) setTimeout(() => this.#reopen(), 3000);
       this.#soon();

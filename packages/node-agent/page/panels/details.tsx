@@ -19,8 +19,8 @@ const most = 8;
 function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast: boolean): string {
   if (owners.every((owner) => members[owner]?.health === 'here')) return 'No open blocks.';
   if (isPast) return 'Unknown: the timeline does not record the usage of other hosts.';
-  const isHeard = owners.some((owner) => members[owner]?.health === 'heard');
-  if (!isHeard) return 'Unknown: this host has no connection to the owner.';
+  const isReachable = owners.some((owner) => members[owner]?.health === 'heard');
+  if (!isReachable) return 'Unknown: this host has no connection to the owner.';
   return 'No open blocks reported. A host reports at most 1,024 blocks.';
 }
 

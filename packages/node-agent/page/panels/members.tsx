@@ -101,17 +101,20 @@ function Guardians({
   const { guardians } = snapshot.members[member] ?? {};
   if (guardians === undefined) return <td class="guardians">self</td>;
   const { members, quorum } = guardians;
-  const heard = members.filter((each) => isHeard(snapshot, each)).length;
+  const reachableCount = members.filter((each) => isReachable(snapshot, each)).length;
   const names = members.map((each) => nameOf(snapshot, each)).join(', ');
   return (
-    <td class={heard < quorum ? 'guardians few' : 'guardians'} title={`${names}; quorum ${quorum}`}>
-      {heard} of {members.length}
-      {heard < quorum && ', no quorum'}
+    <td
+      class={reachableCount < quorum ? 'guardians few' : 'guardians'}
+      title={`${names}; quorum ${quorum}`}
+    >
+      {reachableCount} of {members.length}
+      {reachableCount < quorum && ', no quorum'}
     </td>
   );
 }
 
-function isHeard({ members }: Snapshot, member: MemberId): boolean {
+function isReachable({ members }: Snapshot, member: MemberId): boolean {
   const health = members[member]?.health;
   // This node does not monitor members that are not its direct peers (`apart`), so they count as reachable.
   return health === 'heard' || health === 'here' || health === 'apart';

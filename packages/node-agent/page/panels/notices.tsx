@@ -26,7 +26,9 @@ export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
       {alarms.map(([key, notice]) => (
         <Alarm key={key} {...notice} />
       ))}
-      {silent.length > 0 && <Unheard snapshot={snapshot} silent={silent} reasons={reasons} />}
+      {silent.length > 0 && (
+        <UnreachableNotice snapshot={snapshot} silent={silent} reasons={reasons} />
+      )}
       {others.map(([key, notice]) => (
         <Note key={key} {...notice} />
       ))}
@@ -111,16 +113,16 @@ function withCommands(text: string) {
 /** The most member names and connection errors that the notice shows. */
 const [mostNames, mostReasons] = [6, 2];
 
-interface UnheardProps {
+interface UnreachableProps {
   readonly snapshot: Snapshot;
   readonly silent: readonly MemberId[];
   readonly reasons: readonly string[];
 }
 
 /** The notice about unreachable members. This node cannot tell whether they are off or partitioned from it. */
-function Unheard({ snapshot, silent, reasons }: UnheardProps) {
+function UnreachableNotice({ snapshot, silent, reasons }: UnreachableProps) {
   const { members } = snapshot;
-  const heard = Object.values(members).filter(({ health }) => health === 'heard').length;
+  const reachableCount = Object.values(members).filter(({ health }) => health === 'heard').length;
   const names = silent.slice(0, mostNames).map((member) => {
     const since = members[member]?.silentSince;
     const name = nameOf(snapshot, member);
@@ -130,7 +132,7 @@ function Unheard({ snapshot, silent, reasons }: UnheardProps) {
   const count = `${plural(silent.length, 'host')} unreachable`;
   return (
     <article class="unheard">
-      <h3>{heard === 0 ? 'All other hosts are unreachable' : count}</h3>
+      <h3>{reachableCount === 0 ? 'All other hosts are unreachable' : count}</h3>
       <p>Unreachable: {names.join(', ')}. Running containers keep their addresses.</p>
       {reasons.slice(0, mostReasons).map((reason) => (
         <p key={reason} class="more">

@@ -6,7 +6,7 @@ import { Search } from './search.tsx';
 
 interface Props {
   readonly snapshot: Snapshot;
-  readonly isHeard: boolean;
+  readonly isConnected: boolean;
   readonly view: View;
   readonly onView: (view: View) => void;
   readonly pool: string;
@@ -19,9 +19,9 @@ const views = [
   ['addresses', 'Addresses'],
 ] as const;
 
-export function TopBar({ snapshot, isHeard, view, onView, pool, onPool, onGo }: Props) {
+export function TopBar({ snapshot, isConnected, view, onView, pool, onPool, onGo }: Props) {
   const here = Object.values(snapshot.members).find(({ health }) => health === 'here');
-  const state = isHeard ? (here?.state ?? '') : 'agent unreachable';
+  const state = isConnected ? (here?.state ?? '') : 'agent unreachable';
   const pools = Object.entries({ ...snapshot.pools, ...snapshot.durablePools });
   return (
     <header>
@@ -32,7 +32,7 @@ export function TopBar({ snapshot, isHeard, view, onView, pool, onPool, onGo }: 
         Hedgerow
       </h1>
       <p>
-        {here?.name} <span class={`state ${isHeard ? state : 'away'}`}>{state}</span>
+        {here?.name} <span class={`state ${isConnected ? state : 'away'}`}>{state}</span>
       </p>
       <nav aria-label="View">
         {views.map(([each, label]) => (

@@ -245,15 +245,15 @@ function lookUp(ground: Ground, { attachment, chains }: Asked) {
   const place = entered.value;
   const agent = readAgent(host, place);
   if (!agent.ok) return agent;
-  const heard = usableBlocksOf(host, agent.value);
-  if (!heard.ok) return heard;
+  const usable = usableBlocksOf(host, agent.value);
+  if (!usable.ok) return usable;
   const way = [...wayToAttachment(place, attachment)];
   for (const name of names) way.push(...wayToBlocks(place, name));
   const plain = checkPlain(host, way);
   if (!plain.ok) return plain;
   const pools = readPools(host.files, place, names, agent.value);
   if (!pools.ok) return pools;
-  return ok({ place, pools: pools.value, agent: agent.value, onlyBlocks: heard.value });
+  return ok({ place, pools: pools.value, agent: agent.value, onlyBlocks: usable.value });
 }
 
 /**

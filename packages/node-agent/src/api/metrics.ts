@@ -129,10 +129,10 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
   });
   gauge(registry, 'members', 'Cluster members, including this node', ['heard'], (it) => {
     const members = look.status.peers.filter(({ gone }) => gone !== true);
-    const heard = members.filter(({ connected }) => connected).length;
+    const connectedCount = members.filter(({ connected }) => connected).length;
     const apart = members.filter((peer) => peer.apart === true).length;
-    it.set({ heard: 'yes' }, heard + 1);
-    it.set({ heard: 'no' }, members.length - heard - apart);
+    it.set({ heard: 'yes' }, connectedCount + 1);
+    it.set({ heard: 'no' }, members.length - connectedCount - apart);
     it.set({ heard: 'apart' }, apart);
   });
   gauge(registry, 'guardians', 'Guardians of this node', ['reachable'], (it) => {

@@ -26,7 +26,7 @@ interface RequestJoinOptions {
 }
 
 /** A refusal, with the address of the member that sent it. */
-interface Heard extends Refusal {
+interface MemberRefusal extends Refusal {
   readonly place?: string;
 }
 
@@ -34,7 +34,7 @@ interface Heard extends Refusal {
 type Answered =
   | { readonly welcome: Welcome }
   | { readonly elsewhere: readonly string[] }
-  | { readonly refusal: Heard; readonly isWord: boolean };
+  | { readonly refusal: MemberRefusal; readonly isWord: boolean };
 
 /**
  * Asks members until one admits this node. If none does, the refusal lists the members' refusals, and has the code of
@@ -55,8 +55,8 @@ export async function askToJoin(
   });
   const places = [...options.dial];
   const asked = new Set<string>();
-  const words: Heard[] = [];
-  const failures: Heard[] = [];
+  const words: MemberRefusal[] = [];
+  const failures: MemberRefusal[] = [];
   let isSentOn = false;
   try {
     await node.start();
@@ -94,7 +94,7 @@ function newOf(told: readonly string[], known: readonly string[]): readonly stri
  * Joins the distinct messages. If there are several, each names its member's address, since members may disagree, for
  * example on the time.
  */
-function messagesOf(told: readonly Heard[]): string {
+function messagesOf(told: readonly MemberRefusal[]): string {
   const all = new Map(told.map((each) => [each.message, each]));
   const isOne = all.size === 1;
   return [...all.values()]
@@ -106,7 +106,11 @@ function messagesOf(told: readonly Heard[]): string {
  * Builds the refusal of a join from the members' refusals (`words`) or, if there are none, from the failed connections.
  * `isSentOn` is true if a member that may not admit nodes referred this node to other members.
  */
-function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: boolean): Refusal {
+function summary(
+  words: readonly MemberRefusal[],
+  failures: readonly MemberRefusal[],
+  isSentOn: boolean,
+): Refusal {
   const told = words.length > 0 ? words : failures;
   const messages = messagesOf(told);
   if (words.length > 0 || !isSentOn) {

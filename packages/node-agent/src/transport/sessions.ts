@@ -195,7 +195,7 @@ export class Sessions {
     );
   }
 
-  #hear(from: MemberId, message: Message, bytes: number): void {
+  #receive(from: MemberId, message: Message, bytes: number): void {
     this.#options.traffic.received(bytes, from);
     this.#handlers.received(from, message);
   }
@@ -329,7 +329,7 @@ export class Sessions {
       if (isGuest && !fromGuests.has(message.type)) return undefined;
       if (!isGuest && message.type !== 'hello' && !gate.admits(from))
         return this.#turnAway(connection);
-      if (this.isOpen(from)) this.#hear(from, message, bytes);
+      if (this.isOpen(from)) this.#receive(from, message, bytes);
       if (gate.admits(from) || gate.isGuest(from)) return undefined;
       return gate.awaits(from).then((is) => (is ? undefined : this.#turnAway(connection)));
     };

@@ -72,17 +72,17 @@ export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFac
       protocol: factory.protocol,
       createStreamMuxer(connection) {
         const muxer = factory.createStreamMuxer(connection);
-        let heardMs = performance.now();
+        let lastReceivedMs = performance.now();
         connection.addEventListener('message', () => {
-          heardMs = performance.now();
+          lastReceivedMs = performance.now();
         });
         const ask = async (): Promise<void> => {
           const askedMs = performance.now();
-          if (askedMs - heardMs < everyMs / 2) return;
+          if (askedMs - lastReceivedMs < everyMs / 2) return;
           muxer.ping().catch((error: Error) => connection.abort(error));
           await new Promise<void>((resolve) => afterStretched(everyMs / 2, resolve));
           // Any data counts as an answer.
-          if (heardMs >= askedMs) return;
+          if (lastReceivedMs >= askedMs) return;
           clearInterval(timer);
           for (const stream of muxer.streams) unanswered.add(stream);
           connection.abort(new DOMException('the peer did not answer a ping', 'TimeoutError'));

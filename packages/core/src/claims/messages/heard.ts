@@ -64,13 +64,13 @@ export function usableBlocksOf(
   clock: Clock,
   agent: AgentFile | undefined,
 ): Result<readonly Prefix[] | undefined, HostRefusal> {
-  const heard = checkHeard(clock, agent);
-  if (heard.ok || heard.error.code !== 'silent') return heard;
+  const confirmed = checkHeard(clock, agent);
+  if (confirmed.ok || confirmed.error.code !== 'silent') return confirmed;
   const pinned = (agent?.pinned ?? []).flatMap((text) => {
     const prefix = parsePrefix(text);
     return prefix.ok ? [prefix.value] : [];
   });
-  return pinned.length > 0 ? ok(pinned) : heard;
+  return pinned.length > 0 ? ok(pinned) : confirmed;
 }
 
 /** The refusal for a machine on which no agent has been ready since it booted. */

@@ -15,7 +15,7 @@ function asked(node: TestNode, from: string, ...orders: readonly GiveUpOrder[]):
   node.meets(from);
   const owners = orders.map(({ member }) => member);
   const question: Message = { type: 'census', owners, stuck: [], orders };
-  return node.hears(from, question);
+  return node.receive(from, question);
 }
 
 describe('a census', () => {
@@ -50,7 +50,7 @@ describe('a census', () => {
     const node = running();
     const before = node.estate;
     node.meets('b');
-    const said = node.hears('b', { type: 'census', owners: ['x'], stuck: [], orders });
+    const said = node.receive('b', { type: 'census', owners: ['x'], stuck: [], orders });
     expect(said).toEqual([]);
     expect(node.estate).toBe(before);
   });
@@ -60,6 +60,6 @@ it('a node ignores a census with a forged statement that a member has lost its q
   const node = running();
   node.meets('b');
   const stuck = [{ member: 'y', epoch: 9, store: 'sy', signature: order.signature }];
-  expect(node.hears('b', { type: 'census', owners: ['x'], stuck, orders: [order] })).toEqual([]);
+  expect(node.receive('b', { type: 'census', owners: ['x'], stuck, orders: [order] })).toEqual([]);
   expect(node.estate.shut).toBeUndefined();
 });

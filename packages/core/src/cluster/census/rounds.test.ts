@@ -50,7 +50,7 @@ it('a guardian with a full disk pauses before it retries the write that a census
   cluster.down('x');
   const node = cluster.of('b');
   node.isDiskSlow = true;
-  expect(node.hears('a', { type: 'census', owners, stuck: [], orders })).toContain(
+  expect(node.receive('a', { type: 'census', owners, stuck: [], orders })).toContain(
     'persistAcceptor',
   );
   expect([...node.fail(), ...node.waits(1)]).not.toContain('persistAcceptor');

@@ -60,11 +60,11 @@ export function onCensus(
   if (state.quarantined || state.hasLeft) return undefined;
   const of = { owners, stuck };
   const isNew = (each: MemberId): boolean => !env.replica.registers.isOverridden(each);
-  const heard = owners.find((each) => isNew(each) && isReachable(state, each));
-  if (heard !== undefined) {
+  const reachableOwner = owners.find((each) => isNew(each) && isReachable(state, each));
+  if (reachableOwner !== undefined) {
     return answer(turn, from, {
       ...refusal(of),
-      problem: `${state.member} is connected to ${heard}`,
+      problem: `${state.member} is connected to ${reachableOwner}`,
     });
   }
   const counting = state.censuses.answered;
@@ -114,8 +114,8 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
 function ownWord(turn: Turn, stuck: CensusOf['stuck']): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;
   const own = ownStuck(turn);
-  const isHeard = stuck.some(({ member, epoch }) => member === own.member && epoch === own.epoch);
-  return isHeard ? { own, consent: signConsent(state.network, env.signer, own) } : { own };
+  const isListed = stuck.some(({ member, epoch }) => member === own.member && epoch === own.epoch);
+  return isListed ? { own, consent: signConsent(state.network, env.signer, own) } : { own };
 }
 
 /**

@@ -17,14 +17,14 @@ const request: Message = {
 function writing(): TestNode {
   const node = running();
   node.isDiskSlow = true;
-  expect(node.hears('b', request)).toEqual(['persist']);
+  expect(node.receive('b', request)).toEqual(['persist']);
   return node;
 }
 
 describe('a register without guardians', () => {
   it('runs one write at a time, and batches the changes that arrive meanwhile into the next', () => {
     const node = writing();
-    expect([...node.hears('c', request), ...node.hears('d', request)]).toEqual([]);
+    expect([...node.receive('c', request), ...node.receive('d', request)]).toEqual([]);
     expect(node.store()).toEqual(['b: grant 1 of 10.0.0.64/26', 'persist']);
     expect(node.store()).toEqual(['c: grant 1 of 10.0.0.192/26', 'd: grant 1 of 10.0.0.128/26']);
   });
@@ -72,7 +72,7 @@ it('a node publishes entries only once they are stored, and gossips them before 
   node.meets('a');
   node.isDiskSlow = true;
   const record = granted('10.0.1.0/26', 'b');
-  node.hears('a', { type: 'grant', counter: 1, record });
+  node.receive('a', { type: 'grant', counter: 1, record });
   expect(node.replica.members.size + node.replica.size).toBe(0);
   expect(node.store().slice(0, 2)).toEqual(['gossip', 'a: ack 1']);
   expect(node.replica.size).toBe(1);

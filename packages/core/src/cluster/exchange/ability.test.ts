@@ -43,7 +43,7 @@ it('a node requests space only once it has stopped waiting for guardians', () =>
 it('a node that stops waiting for guardians accepts a deferred grant, and warns', () => {
   const node = thirdMember();
   node.meets('a');
-  expect(node.hears('a', grant)).not.toContain('a: ack 1');
+  expect(node.receive('a', grant)).not.toContain('a: ack 1');
   expect(node.waits(3_000)).toContain('a: ack 1');
   expect(node.waiting).toContainEqual(
     expect.objectContaining({ code: 'guardians', args: { members: ['b'] } }),
@@ -52,7 +52,7 @@ it('a node that stops waiting for guardians accepts a deferred grant, and warns'
 
 it('a node keeps waiting for guardians while two other members are connected', () => {
   const node = thirdMember();
-  const said = [...node.meets('a', 'b'), ...node.waits(10_000), ...node.hears('a', grant)];
+  const said = [...node.meets('a', 'b'), ...node.waits(10_000), ...node.receive('a', grant)];
   expect(requests(said)).toEqual([]);
   expect(node.holds).toEqual([]);
 });
@@ -68,7 +68,7 @@ it('a node requests nothing until a failed write has succeeded', () => {
   const node = running({ member: 'new' });
   node.meets('a');
   node.isDiskSlow = true;
-  node.hears('a', grant);
+  node.receive('a', grant);
   node.fail();
   expect(requestsBlock(node)).toBe(false);
   node.waits(1_000);
@@ -80,7 +80,7 @@ it('a node requests nothing until a failed write has succeeded', () => {
 it('a node requests nothing while its register is full', () => {
   const node = running({ member: 'new' });
   node.meets('a');
-  node.hears('a', grant);
+  node.receive('a', grant);
   expect(requestsBlock(node)).toBe(true);
   Object.assign(node.estate, { holdings: new Array(mostHoldings).fill(node.estate.holdings[0]) });
   expect(requestsBlock(node)).toBe(false);
@@ -91,7 +91,7 @@ it('a donor grants a burst of blocks, and then no more until the recipient accep
   donor.meets('b');
   const request = { type: 'request', pool: pool.name, length: 26, needed: true } as const;
   const ask = (index: number, inCounter = 0): readonly string[] =>
-    donor.hears('b', { ...request, inCounter, block: `10.0.${index}.0/26` });
+    donor.receive('b', { ...request, inCounter, block: `10.0.${index}.0/26` });
   ask(1);
   ask(2);
   donor.waits(1_000);
@@ -113,6 +113,6 @@ it("a node explains the owner's refusal of a fixed address in plain words", () =
   obstacleOf(node);
   const why = { reason: 'quota', cause: 'published', message: 'the donor …' } as const;
   const hint = { left: 0, better: [] };
-  node.hears('a', { type: 'refusal', pool: pool.name, block: '10.0.0.0/26', hint, ...why });
+  node.receive('a', { type: 'refusal', pool: pool.name, block: '10.0.0.0/26', hint, ...why });
   expect(obstacleOf(node)).toBe('that host has moved too many addresses recently');
 });

@@ -76,7 +76,7 @@ describe('the owner of the keystone', () => {
     expect(poolNames(heir)).toEqual(['default']);
     heir.meets('a');
     const grant = granted('10.0.0.0/17', 'b', root);
-    heir.hears('a', { type: 'grant', record: grant, counter: 1 });
+    heir.receive('a', { type: 'grant', record: grant, counter: 1 });
     expect(poolNames(heir)).toEqual(['default', 'more']);
   });
 });

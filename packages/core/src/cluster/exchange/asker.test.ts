@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FreeHint, Message, Tuning } from '../contract/index.ts';
-import { hear } from '../reducer/happenings.ts';
+import { dispatchEvent } from '../reducer/happenings.ts';
 import { phaseOf } from '../reducer/report.ts';
 import { announced, granted, network, pieceOf, pool } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
@@ -27,7 +27,7 @@ function newcomer(peers: readonly string[], tuning: Partial<Tuning> = {}): TestN
 function inStock(peers: readonly string[]): { readonly node: TestNode; readonly said: string[] } {
   const node = newcomer(['a']);
   const message = { type: 'grant', counter: 1 } as const;
-  const said = [...node.hears('a', { ...message, record: granted('10.0.0.0/26', 'new') })];
+  const said = [...node.receive('a', { ...message, record: granted('10.0.0.0/26', 'new') })];
   said.push(...peers.flatMap((peer) => node.meets(peer)));
   return { node, said };
 }
@@ -46,7 +46,7 @@ it('a joining node requests no space of a pool whose new zones it has not applie
     });
     const turn = { ...node.turn(), env: { ...env, replica } };
     sliceOf(state, 'exchange').demands.clear();
-    hear(turn, { type: 'joined' });
+    dispatchEvent(turn, { type: 'joined' });
     return requests(textsOf(turn.effects));
   };
   expect(requested({})).toHaveLength(1);
@@ -63,7 +63,7 @@ describe('a node without space', () => {
   it('asks one donor at a time, and the next after a refusal', () => {
     const node = running({ member: 'new' });
     expect(requests(node.meets('a', 'c'))).toEqual(['a: request /17 needed']);
-    expect(node.hears('a', refusal())).toEqual(['c: request /17 needed']);
+    expect(node.receive('a', refusal())).toEqual(['c: request /17 needed']);
   });
 
   it('asks the next donor when one does not answer in time', () => {
@@ -81,14 +81,14 @@ describe('a node without space', () => {
 
   it('asks no donor twice in one round', () => {
     const node = newcomer(['a', 'c']);
-    node.hears('a', refusal());
-    expect(node.hears('c', refusal({ hint: { left: 0, better: ['a'] } }))).toEqual([]);
+    node.receive('a', refusal());
+    expect(node.receive('c', refusal({ hint: { left: 0, better: ['a'] } }))).toEqual([]);
   });
 
   it('next asks the member that a refusal names as having more space', () => {
     const node = newcomer(['a', 'c', 'd', 'e']);
     const hint = { left: 0, better: ['unknown', 'e'] };
-    expect(node.hears('a', refusal({ hint }))).toEqual(['e: request /17 needed']);
+    expect(node.receive('a', refusal({ hint }))).toEqual(['e: request /17 needed']);
   });
 
   it('picks donors at random, weighted by the space that they own', () => {
@@ -98,8 +98,8 @@ describe('a node without space', () => {
       node.clock.nowMs += 1;
       node.random = () => 0;
       for (const peer of ['a', 'c']) node.take({ type: 'connected', peer });
-      node.hears('a', refusal());
-      node.hears('c', refusal());
+      node.receive('a', refusal());
+      node.receive('c', refusal());
       node.random = () => chance;
       return requests(node.does({ type: 'wanted', pool: pool.name }));
     };
@@ -109,7 +109,7 @@ describe('a node without space', () => {
   });
 
   it('ignores a refusal from a member that it has not asked', () => {
-    expect(newcomer(['a', 'c']).hears('c', refusal())).toEqual([]);
+    expect(newcomer(['a', 'c']).receive('c', refusal())).toEqual([]);
   });
 });
 
@@ -118,7 +118,7 @@ describe('an unsuccessful round of requests', () => {
     const node = newcomer(['a']);
     expect(phaseOf(node.turn().state, 2)).toBe('joining');
     for (let round = 0; round < 30; round += 1) {
-      node.hears('a', refusal());
+      node.receive('a', refusal());
       node.waits(500);
     }
     expect(phaseOf(node.turn().state, 2)).toBe('ready');
@@ -128,7 +128,7 @@ describe('an unsuccessful round of requests', () => {
     const node = newcomer(['a'], { roundPauseMs: 1_000, roundPauseMaxMs: 4_000 });
     const pauses: number[] = [];
     for (let round = 0; round < 4; round += 1) {
-      node.hears('a', refusal());
+      node.receive('a', refusal());
       const sinceMs = node.clock.nowMs;
       while (requests(node.waits(500)).length === 0) expect(node.clock.nowMs).toBeLessThan(60_000);
       pauses.push(node.clock.nowMs - sinceMs);
@@ -138,13 +138,13 @@ describe('an unsuccessful round of requests', () => {
 
   it('is repeated at once when a container waits for an address', () => {
     const node = newcomer(['a']);
-    node.hears('a', refusal());
+    node.receive('a', refusal());
     expect(node.does({ type: 'wanted', pool: pool.name })).toEqual(['a: request /128 needed']);
   });
 
   it("makes status report the donors' answers", () => {
     const node = newcomer(['a']);
-    node.hears('a', refusal({ hint: { left: 3, better: [] } }));
+    node.receive('a', refusal({ hint: { left: 3, better: [] } }));
     expect(node.waiting).toMatchObject([{ args: { answers: [{ member: 'a', freeBlocks: 3 }] } }]);
   });
 });
@@ -156,7 +156,7 @@ describe('a node that is only refilling its reserve', () => {
 
   it('asks at most three donors in a round', () => {
     const { node } = inStock(['c', 'd', 'e']);
-    const asked = ['a', 'c', 'd', 'e'].flatMap((peer) => node.hears(peer, refusal()));
+    const asked = ['a', 'c', 'd', 'e'].flatMap((peer) => node.receive(peer, refusal()));
     expect(requests(asked)).toHaveLength(2);
   });
 
@@ -180,7 +180,7 @@ describe('a joining node with its first peer', () => {
   };
   const asking = (): TestNode => {
     const node = met();
-    expect(requests(node.hears('a', hello))).toEqual([]);
+    expect(requests(node.receive('a', hello))).toEqual([]);
     return node;
   };
 
@@ -194,10 +194,10 @@ describe('a joining node with its first peer', () => {
   });
 
   it('requests space at once if that peer reports a small cluster', () => {
-    expect(requests(met().hears('a', { ...hello, isSmall: true }))).toHaveLength(1);
+    expect(requests(met().receive('a', { ...hello, isSmall: true }))).toHaveLength(1);
     const node = asking();
     node.meets('b');
-    expect(requests(node.hears('b', { ...hello, isSmall: true }))).toEqual([]);
+    expect(requests(node.receive('b', { ...hello, isSmall: true }))).toEqual([]);
   });
 
   it('waits at most a second for the replicated set', () => {
@@ -235,7 +235,7 @@ describe('a refusal that says "rolled-back"', () => {
 
   it('is ignored as stale if the requester knows of as many grants as the donor', () => {
     const { node } = inStock([]);
-    expect(node.hears('a', rolledBack(1))).toEqual([]);
+    expect(node.receive('a', rolledBack(1))).toEqual([]);
     expect(node.alarms).toEqual([]);
   });
 

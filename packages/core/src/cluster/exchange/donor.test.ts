@@ -16,8 +16,8 @@ function givenTwo(): TestNode {
   const donor = running();
   donor.meets('b');
   for (const inCounter of [0, 1]) {
-    donor.hears('b', { type: 'ack', counter: inCounter });
-    donor.hears('b', request({ inCounter }));
+    donor.receive('b', { type: 'ack', counter: inCounter });
+    donor.receive('b', request({ inCounter }));
   }
   expect(donor.estate).toMatchObject({ out: { b: 2 } });
   expect(acknowledgedCounter(donor.estate, 'b')).toBe(1);
@@ -26,45 +26,45 @@ function givenTwo(): TestNode {
 
 describe('a donor refuses', () => {
   it('"unknown-pool": it has no pool of that name', () => {
-    const said = running().hears('b', request({ pool: 'other' }));
+    const said = running().receive('b', request({ pool: 'other' }));
     expect(said).toEqual(['b: refusal unknown-pool']);
   });
 
   it('"not-ready": it has not booted', () => {
-    expect(new TestNode().hears('b', request())).toEqual(['b: refusal not-ready']);
+    expect(new TestNode().receive('b', request())).toEqual(['b: refusal not-ready']);
   });
 
   it('"not-ready": it is in quarantine', () => {
     const donor = running();
     donor.take({ type: 'wiped', pool: pool.name, prefix: '10.0.0.0/26', lost: 'notes' });
     expect(donor.isQuarantined).toBe(true);
-    expect(donor.hears('b', request())).toEqual(['b: refusal not-ready']);
+    expect(donor.receive('b', request())).toEqual(['b: refusal not-ready']);
   });
 
   it('"not-ready": it is leaving', () => {
     const donor = running();
     donor.take({ type: 'leave' });
-    expect(donor.hears('b', request())).toEqual(['b: refusal not-ready']);
+    expect(donor.receive('b', request())).toEqual(['b: refusal not-ready']);
   });
 
   it('"not-ready": its disk has just refused a write', () => {
     const donor = running();
     donor.isDiskSlow = true;
-    donor.hears('b', request());
+    donor.receive('b', request());
     donor.fail();
-    expect(donor.hears('c', request())).toEqual(['c: refusal not-ready']);
+    expect(donor.receive('c', request())).toEqual(['c: refusal not-ready']);
   });
 
   it('"not-ready": the requester has departed', () => {
     const donor = running();
     donor.learns(ended('b'));
-    expect(donor.hears('b', request())).toEqual(['b: refusal not-ready']);
+    expect(donor.receive('b', request())).toEqual(['b: refusal not-ready']);
     expect(donor.estate.out).toEqual({});
   });
 
   it('"rolled-back", with an alarm: the requester has accepted more grants than the donor has sent', () => {
     const donor = givenTwo();
-    const said = donor.hears('b', request({ inCounter: 3 }));
+    const said = donor.receive('b', request({ inCounter: 3 }));
     expect(said).toEqual(['alarm rolled-back', 'b: refusal rolled-back']);
   });
 
@@ -76,7 +76,7 @@ describe('a donor refuses', () => {
   });
 
   it('"rolled-back", with an alarm: the requester denies a grant that it had acknowledged', () => {
-    const said = givenTwo().hears('b', request({ inCounter: 0, denies: 1 }));
+    const said = givenTwo().receive('b', request({ inCounter: 0, denies: 1 }));
     expect(said).toEqual(['alarm rolled-back', 'b: refusal rolled-back']);
   });
 
@@ -84,20 +84,20 @@ describe('a donor refuses', () => {
     const holdings = [{ ...pieceOf({ body: root }), prefix: '10.0.0.0/17' }];
     const donor = running({ past: { holdings }, tuning: { quota: 0.25 } });
     donor.learns(granted('10.0.128.0/19', 'b'), granted('10.0.192.0/18', 'c'));
-    expect(donor.hears('c', request())).toEqual(['c: refusal quota']);
-    expect(donor.hears('b', request()).join()).toMatch(/b: grant 1 of/);
+    expect(donor.receive('c', request())).toEqual(['c: refusal quota']);
+    expect(donor.receive('b', request()).join()).toMatch(/b: grant 1 of/);
   });
 
   it('"too-fast": the requester has exceeded its rate limit, which recovers with time', () => {
     const donor = running({ tuning: { grantBurst: 2, grantsPerMinute: 60 } });
     const ask = (inCounter: number): string | undefined => {
-      donor.hears('b', { type: 'ack', counter: inCounter });
-      return donor.hears('b', request({ inCounter })).at(-1);
+      donor.receive('b', { type: 'ack', counter: inCounter });
+      return donor.receive('b', request({ inCounter })).at(-1);
     };
     expect(ask(0)).toContain('grant 1');
     expect(ask(1)).toContain('grant 2');
     expect(ask(2)).toBe('b: refusal too-fast');
-    expect(donor.hears('c', request()).at(-1)).toContain('grant 1');
+    expect(donor.receive('c', request()).at(-1)).toContain('grant 1');
     donor.clock.nowMs += 1_000;
     expect(ask(2)).toContain('grant 3');
   });
@@ -106,8 +106,8 @@ describe('a donor refuses', () => {
     const ask = (out: number, ms: number): string | undefined => {
       const donor = running({ past: { out: { b: out } } });
       const next = (inCounter: number): string | undefined => {
-        donor.hears('b', { type: 'ack', counter: inCounter });
-        return donor.hears('b', request({ inCounter })).at(-1);
+        donor.receive('b', { type: 'ack', counter: inCounter });
+        return donor.receive('b', request({ inCounter })).at(-1);
       };
       for (let at = 0; at < 20; at += 1) expect(next(out + at)).toContain('grant');
       donor.clock.nowMs += ms;
@@ -123,14 +123,14 @@ describe('a donor refuses', () => {
     const donor = running();
     const published = vi.spyOn(donor.replica, 'published');
     published.mockReturnValue({ entries: 131_071, bytes: 0 });
-    expect(donor.hears('b', request()).join()).toContain('grant');
+    expect(donor.receive('b', request()).join()).toContain('grant');
     published.mockReturnValue({ entries: 131_072, bytes: 0 });
-    expect(donor.hears('c', request())).toEqual(['c: refusal quota']);
+    expect(donor.receive('c', request())).toEqual(['c: refusal quota']);
   });
 
   it('"no-reserve": nothing is left', () => {
     const donor = running({ past: { holdings: [] } });
-    expect(donor.hears('b', request())).toEqual(['b: refusal no-reserve']);
+    expect(donor.receive('b', request())).toEqual(['b: refusal no-reserve']);
   });
 });
 
@@ -138,12 +138,12 @@ describe('a donor with its last blocks in reserve', () => {
   const tuning = { reserveBlocks: 2_000 };
 
   it('refuses a requester that is only refilling its reserve', () => {
-    const said = running({ tuning }).hears('b', request({ needed: false }));
+    const said = running({ tuning }).receive('b', request({ needed: false }));
     expect(said).toEqual(['b: refusal no-reserve']);
   });
 
   it('grants one to a requester that urgently needs a block', () => {
-    expect(running({ tuning }).hears('b', request())).toContain('b: grant 1 of 10.0.0.64/26');
+    expect(running({ tuning }).receive('b', request())).toContain('b: grant 1 of 10.0.0.64/26');
   });
 });
 
@@ -151,14 +151,14 @@ describe('a grant', () => {
   it('is stored, then sent', () => {
     const donor = running();
     donor.isDiskSlow = true;
-    expect(donor.hears('b', request())).toEqual(['persist']);
+    expect(donor.receive('b', request())).toEqual(['persist']);
     expect(donor.store()).toEqual(['b: grant 1 of 10.0.0.64/26']);
   });
 
   it('is not sent until its failed write has been retried successfully', () => {
     const donor = running();
     donor.isDiskSlow = true;
-    donor.hears('b', request());
+    donor.receive('b', request());
     expect(donor.fail()).toEqual(['alarm storage']);
     expect(donor.estate.out).toEqual({});
     expect(donor.waits(1_000)).toEqual(['persist']);
@@ -167,22 +167,22 @@ describe('a grant', () => {
 
   it('is sent again in reply to a repeated request, instead of a second grant', () => {
     const donor = running();
-    const [, first] = donor.hears('b', request());
-    expect(donor.hears('b', request())).toEqual([first]);
+    const [, first] = donor.receive('b', request());
+    expect(donor.receive('b', request())).toEqual([first]);
     expect(donor.estate.out).toEqual({ b: 1 });
   });
 
   it('counts as acknowledged when the counter in the next request includes it', () => {
     const donor = running();
-    donor.hears('b', request());
-    donor.hears('b', request({ inCounter: 1 }));
+    donor.receive('b', request());
+    donor.receive('b', request({ inCounter: 1 }));
     expect(donor.estate.outbox).toEqual([]);
   });
 
   it('is sent again while it is not acknowledged, in pauses that double', () => {
     const donor = running({ tuning: { resendMs: 1_000, resendMaxMs: 4_000 } });
     donor.meets('b');
-    const [, grant] = donor.hears('b', request());
+    const [, grant] = donor.receive('b', request());
     const sentAt: number[] = [];
     for (let second = 1; second <= 12; second += 1) {
       if (donor.waits(1_000).includes(grant as string)) sentAt.push(second);
@@ -192,7 +192,7 @@ describe('a grant', () => {
 
   it('is sent again when its recipient connects, and not while it is disconnected', () => {
     const donor = running();
-    const [, grant] = donor.hears('b', request());
+    const [, grant] = donor.receive('b', request());
     expect(donor.waits(10_000)).not.toContain(grant);
     expect(donor.meets('b')).toEqual(['b: hello', grant]);
   });
@@ -201,17 +201,17 @@ describe('a grant', () => {
 describe('an acknowledgement', () => {
   it("makes the donor publish the grant's record and remove the grant from its outbox", () => {
     const donor = running();
-    donor.hears('b', request());
+    donor.receive('b', request());
     expect(donor.replica.view.shares(pool.name).get('b')).toBe(undefined);
-    donor.hears('b', { type: 'ack', counter: 1 });
+    donor.receive('b', { type: 'ack', counter: 1 });
     expect(donor.estate.outbox).toEqual([]);
     expect(donor.replica.view.shares(pool.name).get('b')).toBe(64n);
   });
 
   it('of a grant that was never sent changes nothing', () => {
     const donor = running();
-    donor.hears('b', request());
-    expect(donor.hears('b', { type: 'ack', counter: 2 })).toEqual([]);
+    donor.receive('b', request());
+    expect(donor.receive('b', { type: 'ack', counter: 2 })).toEqual([]);
     expect(donor.estate.outbox).toHaveLength(1);
   });
 });
@@ -220,8 +220,8 @@ it("each grant counts as one entry against the donor's publishing limit", () => 
   const donor = running();
   const before = donor.replica.published(founder).entries;
   for (let inCounter = 0; inCounter < 20; inCounter += 1) {
-    donor.hears('b', request({ inCounter }));
-    donor.hears('b', { type: 'ack', counter: inCounter + 1 });
+    donor.receive('b', request({ inCounter }));
+    donor.receive('b', { type: 'ack', counter: inCounter + 1 });
   }
   expect(donor.replica.published(founder).entries - before).toBe(20);
 });
@@ -246,9 +246,9 @@ it('a donor grants space only once its record is in the set', () => {
     needed: true,
     inCounter: 0,
   };
-  expect(node.hears('c', message)).toEqual(['c: refusal no-reserve']);
+  expect(node.receive('c', message)).toEqual(['c: refusal no-reserve']);
   node.learns(record);
-  expect(node.hears('c', message).join()).toContain('c: grant 1');
+  expect(node.receive('c', message).join()).toContain('c: grant 1');
 });
 
 it('a donor refuses a member that a census has barred, and does not suspect a rollback', () => {
@@ -260,5 +260,5 @@ it('a donor refuses a member that a census has barred, and does not suspect a ro
     needed: true,
     inCounter: 0,
   };
-  expect(node.hears('b', message)).toEqual(['b: refusal not-ready']);
+  expect(node.receive('b', message)).toEqual(['b: refusal not-ready']);
 });

@@ -10,7 +10,7 @@ function request(inCounter: number): Message {
 
 it('a donor that knows of fewer grants than the requester rereads its register, and raises no alarm', () => {
   const donor = new TestCluster(['a', 'b', 'c']).of('a');
-  const said = donor.hears('b', request((donor.estate.out.b ?? 0) + 1));
+  const said = donor.receive('b', request((donor.estate.out.b ?? 0) + 1));
   expect(said.slice(0, 3)).toEqual(['b: prepare', 'c: prepare', 'b: refusal not-ready']);
   expect(donor.alarms).toEqual([]);
 });
@@ -25,7 +25,7 @@ it('a donor that returns after a reclaim grants space to the reclaiming member o
     (member) => takenBy(member) > (donor.estate.out[member] ?? 0),
   );
   const message = request(takenBy(heir));
-  expect(donor.hears(heir, message)).toContain(`${heir}: refusal not-ready`);
+  expect(donor.receive(heir, message)).toContain(`${heir}: refusal not-ready`);
   cluster.up('a');
   cluster.pass(20_000);
   const said = cluster.does('a', { type: 'message', from: heir, message });

@@ -15,5 +15,5 @@ it('a requester reads its register again before it reports a rollback', () => {
   };
   cluster.does('b', { type: 'message', from: 'a', message });
   expect(node.alarms).toEqual([]);
-  expect(node.hears('a', message)).toContain('alarm rolled-back');
+  expect(node.receive('a', message)).toContain('alarm rolled-back');
 });

@@ -45,7 +45,7 @@ describe('a donor', () => {
   it("grants nothing while it is behind the requester's floor", () => {
     const node = running();
     atGeneration(node.replica, 3);
-    expect(node.hears('b', { ...request, floor: 4 })).toEqual(['b: refusal not-ready']);
+    expect(node.receive('b', { ...request, floor: 4 })).toEqual(['b: refusal not-ready']);
     expect(answers(node, { ...request, floor: 3 })).toMatchObject([{ type: 'grant' }]);
   });
 
@@ -54,8 +54,8 @@ describe('a donor', () => {
       const node = running({ past: { out: { b: 100_000 } }, tuning: { grantBurst: 1 } });
       if (generation > 0) atGeneration(node.replica, generation);
       for (let count = 0; count < 3; count += 1) {
-        node.hears('b', { ...request, inCounter: node.estate.out.b ?? 0 });
-        node.hears('b', { type: 'ack', counter: node.estate.out.b ?? 0 });
+        node.receive('b', { ...request, inCounter: node.estate.out.b ?? 0 });
+        node.receive('b', { type: 'ack', counter: node.estate.out.b ?? 0 });
         node.clock.nowMs += 1_000;
       }
       return (node.estate.out.b ?? 0) - 100_000;
@@ -88,16 +88,16 @@ describe('a recipient', () => {
   it('accepts a grant of a later generation than its own', () => {
     const node = running({ member: 'b' });
     atGeneration(node.replica, 1);
-    node.hears('a', grant(9));
+    node.receive('a', grant(9));
     expect(node.estate.generations).toEqual({ a: { floor: 0, last: 9 } });
   });
 
   it('stores no generation while a member may be unable to read it', () => {
     const node = running({ member: 'b' });
     node.learns(...announced('a'));
-    expect(node.hears('a', grant(1))).toEqual([]);
+    expect(node.receive('a', grant(1))).toEqual([]);
     vi.spyOn(node.replica.levels as { of(member: string): number }, 'of').mockReturnValue(2);
-    node.hears('a', grant(1));
+    node.receive('a', grant(1));
     expect(node.estate.in).toEqual({ a: 1 });
   });
 

@@ -37,26 +37,26 @@ describe('a donor without reserve', () => {
   it('closes its longest-empty block for a node that found no reserve anywhere, and grants it once it is withdrawn', () => {
     const node = donor();
     const closed = ['withdrawBlock 10.0.0.128/26', 'b: refusal no-reserve'];
-    expect(node.hears('b', starved)).toEqual(closed);
+    expect(node.receive('b', starved)).toEqual(closed);
     node.does({ type: 'withdrawn', pool: pool.name, prefix: '10.0.0.128/26' });
     // The donor is short of addresses itself, but keeps the block for the requester.
     expect(node.holds).toContain('10.0.0.128/26 reserve');
-    expect(node.hears('b', request())).toEqual(['b: refusal no-reserve']);
-    expect(node.hears('b', starved).join()).toContain('b: grant 1 of 10.0.0.128/26');
+    expect(node.receive('b', request())).toEqual(['b: refusal no-reserve']);
+    expect(node.receive('b', starved).join()).toContain('b: grant 1 of 10.0.0.128/26');
   });
 
   it('closes only empty blocks, and none for an ordinary request', () => {
     const node = donor();
-    expect(node.hears('b', request())).toEqual(['b: refusal no-reserve']);
+    expect(node.receive('b', request())).toEqual(['b: refusal no-reserve']);
     for (const block of ['10.0.0.128/26', '10.0.0.64/26']) {
-      expect(node.hears('b', starved)).toContain(`withdrawBlock ${block}`);
+      expect(node.receive('b', starved)).toContain(`withdrawBlock ${block}`);
     }
-    expect(node.hears('b', starved)).toEqual(['b: refusal no-reserve']);
+    expect(node.receive('b', starved)).toEqual(['b: refusal no-reserve']);
   });
 
   it('opens spare blocks again once no node has asked for an open block for a while', () => {
     const node = donor();
-    node.hears('b', starved);
+    node.receive('b', starved);
     node.does({ type: 'withdrawn', pool: pool.name, prefix: '10.0.0.128/26' });
     node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix: '10.0.0.0/26', used: 60 }] });
     node.does({ type: 'withdrawn', pool: pool.name, prefix: '10.0.0.64/26' });
@@ -76,11 +76,11 @@ it('a node with a waiting container asks donors for their empty open blocks afte
   };
   node.meets('a');
   // No container waits yet, so the node still requests its fair share.
-  node.hears('a', dry);
+  node.receive('a', dry);
   expect(node.waits(60_000)).toContain('a: request /17 needed');
-  node.hears('a', { ...dry, reason: 'not-ready' });
+  node.receive('a', { ...dry, reason: 'not-ready' });
   expect(node.does({ type: 'wanted', pool: pool.name })).toEqual(['a: request /17 needed']);
-  node.hears('a', dry);
+  node.receive('a', dry);
   expect(node.waits(60_000)).toContain(`a: request /${oneAddress} needed`);
 });
 
@@ -91,7 +91,7 @@ it('a node without any block asks donors for their empty open blocks after sever
   const asked: string[] = [];
   for (let rounds = 0; rounds < 8; rounds += 1) {
     const refusal = { reason: 'no-reserve', message: 'nothing left', hint } as const;
-    node.hears('a', { type: 'refusal', pool: pool.name, ...refusal });
+    node.receive('a', { type: 'refusal', pool: pool.name, ...refusal });
     asked.push(...node.waits(60_000).filter((each) => each.startsWith('a: request')));
   }
   expect(asked.slice(0, 3)).not.toContain(`a: request /${oneAddress} needed`);

@@ -17,7 +17,7 @@ function grant(counter: number, record = granted(blocks[counter - 1] as Cidr, 'b
 /** A member that has accepted the founder's first block. */
 function recipient(): TestNode {
   const node = running({ member: 'b' });
-  node.hears('a', grant(1));
+  node.receive('a', grant(1));
   expect(node.estate.in).toEqual({ a: 1 });
   return node;
 }
@@ -38,42 +38,42 @@ describe('case 1: a recipient ignores a grant if', () => {
     ['its signature is wrong', { ...signed({}), signature: new Uint8Array(64) }],
   ])('%s', (_why, record) => {
     const node = recipient();
-    expect(node.hears('a', grant(2, record))).toEqual([]);
+    expect(node.receive('a', grant(2, record))).toEqual([]);
     expect(node.estate.in).toEqual({ a: 1 });
   });
 });
 
 describe('case 2: a grant whose counter was already accepted (k <= in)', () => {
   it('is acknowledged again, and nothing is written', () => {
-    expect(recipient().hears('a', grant(1))).toEqual(['a: ack 1']);
+    expect(recipient().receive('a', grant(1))).toEqual(['a: ack 1']);
   });
 
   it('is published if the replicated set lacks its record', () => {
     const node = running({ member: 'b', past: { in: { a: 1 } } });
     node.meets('a');
-    expect(node.hears('a', grant(1))).toEqual(['a: ack 1', 'persist', 'gossip']);
+    expect(node.receive('a', grant(1))).toEqual(['a: ack 1', 'persist', 'gossip']);
   });
 
   it('proves a rollback of the donor if its record is new and contradicts the set', () => {
     const node = recipient();
     node.learns(granted(blocks[1], 'c'));
-    expect(node.hears('a', grant(1, granted(blocks[1], 'b')))).toEqual(['alarm rolled-back']);
+    expect(node.receive('a', grant(1, granted(blocks[1], 'b')))).toEqual(['alarm rolled-back']);
   });
 });
 
 describe('case 3: a grant that skips a counter (k > in + 1)', () => {
   it('is not accepted, and the recipient requests the missing grants', () => {
     const node = recipient();
-    expect(node.hears('a', grant(3))).toEqual(['a: resend after 1']);
+    expect(node.receive('a', grant(3))).toEqual(['a: resend after 1']);
     expect(node.estate.in).toEqual({ a: 1 });
   });
 
   it('triggers at most one resend request per second', () => {
     const node = recipient();
-    node.hears('a', grant(3));
-    expect(node.hears('a', grant(3))).toEqual([]);
+    node.receive('a', grant(3));
+    expect(node.receive('a', grant(3))).toEqual([]);
     node.clock.nowMs += 1_000;
-    expect(node.hears('a', grant(3))).toEqual(['a: resend after 1']);
+    expect(node.receive('a', grant(3))).toEqual(['a: resend after 1']);
   });
 });
 
@@ -82,7 +82,7 @@ describe('case 4: the next grant (k = in + 1)', () => {
     const node = recipient();
     node.meets('a');
     node.isDiskSlow = true;
-    expect(node.hears('a', grant(2))).toEqual(['persist']);
+    expect(node.receive('a', grant(2))).toEqual(['persist']);
     expect(node.estate.in).toEqual({ a: 1 });
     expect(node.store().slice(0, 2)).toEqual(['gossip', 'a: ack 2']);
     expect(node.estate.in).toEqual({ a: 2 });
@@ -91,15 +91,15 @@ describe('case 4: the next grant (k = in + 1)', () => {
   it('is written once, even if it arrives again during the write', () => {
     const node = recipient();
     node.isDiskSlow = true;
-    node.hears('a', grant(2));
-    expect(node.hears('a', grant(2))).toEqual([]);
+    node.receive('a', grant(2));
+    expect(node.receive('a', grant(2))).toEqual([]);
   });
 
   it('shares one write and one acknowledgement with others that arrive during an earlier write', () => {
     const node = running({ member: 'b' });
     node.isDiskSlow = true;
-    expect(node.hears('a', grant(1))).toEqual(['persist']);
-    for (const counter of [2, 3, 2]) expect(node.hears('a', grant(counter))).toEqual([]);
+    expect(node.receive('a', grant(1))).toEqual(['persist']);
+    for (const counter of [2, 3, 2]) expect(node.receive('a', grant(counter))).toEqual([]);
     expect(node.store()).toContain('persist');
     expect(node.estate.in).toEqual({ a: 1 });
     expect(node.store().filter((did) => did.includes('ack'))).toEqual(['a: ack 3']);
@@ -109,7 +109,7 @@ describe('case 4: the next grant (k = in + 1)', () => {
   it('is not acknowledged when it could not be stored', () => {
     const node = recipient();
     node.isDiskSlow = true;
-    node.hears('a', grant(2));
+    node.receive('a', grant(2));
     expect(node.fail()).toEqual(['alarm storage']);
     expect(node.estate.in).toEqual({ a: 1 });
   });
@@ -117,12 +117,12 @@ describe('case 4: the next grant (k = in + 1)', () => {
   it('is accepted even if its donor has departed since sending it', () => {
     const node = recipient();
     node.learns(ended('a'));
-    expect(node.hears('a', grant(2))).toContain('a: ack 2');
+    expect(node.receive('a', grant(2))).toContain('a: ack 2');
   });
 
   it('is not accepted from a force-forgotten donor', () => {
     const node = running({ member: 'b', past: { shut: ['a'] } });
-    expect(node.hears('a', grant(1))).toEqual([]);
+    expect(node.receive('a', grant(1))).toEqual([]);
     expect(node.estate.in).toEqual({});
   });
 });
@@ -133,7 +133,7 @@ describe('case 5: a recipient defers a grant', () => {
     const before = granted('10.0.1.0/24', 'c');
     const message = grant(1, granted('10.0.1.0/26', 'b', before.body));
     node.meets('c');
-    expect(node.hears('c', message)).toEqual(['c: syncVector']);
+    expect(node.receive('c', message)).toEqual(['c: syncVector']);
     expect(node.estate.in).toEqual({});
     expect(node.learns(before)).toContain('c: ack 1');
   });
@@ -141,7 +141,7 @@ describe('case 5: a recipient defers a grant', () => {
   it('while it knows three members but has no guardians yet', () => {
     const node = recipient();
     node.learns(...announced('a', 'b', 'c'));
-    expect(node.hears('a', grant(2))).toEqual([]);
+    expect(node.receive('a', grant(2))).toEqual([]);
     expect(node.learns(ended('c'))).toContain('a: ack 2');
   });
 });
@@ -151,18 +151,18 @@ describe('case 6: a recipient refuses a grant permanently, with an alarm, if', (
     const node = recipient();
     node.learns(granted('10.0.1.0/24', 'c'));
     const stolen = signRecord(fakeSigner('a'), granted('10.0.1.0/26', 'b').body);
-    expect(node.hears('a', grant(2, stolen))).toEqual(['alarm dispute']);
+    expect(node.receive('a', grant(2, stolen))).toEqual(['alarm dispute']);
     expect(node.estate.in).toEqual({ a: 1 });
   });
 
   it('the record was accepted before', () => {
-    expect(recipient().hears('a', grant(2, granted(blocks[0], 'b')))).toEqual(['alarm dispute']);
+    expect(recipient().receive('a', grant(2, granted(blocks[0], 'b')))).toEqual(['alarm dispute']);
   });
 });
 
 it('a donor treats its grant as acknowledged when the recipient grants the same space back', () => {
   const donor = running();
-  donor.hears('b', {
+  donor.receive('b', {
     type: 'request',
     pool: 'default',
     length: 26,
@@ -173,7 +173,7 @@ it('a donor treats its grant as acknowledged when the recipient grants the same 
   const { record } = given as NonNullable<typeof given>;
   donor.learns(record);
   const back = granted(record.body.prefix, 'a', record.body);
-  expect(donor.hears('b', grant(1, back))).toContain('b: ack 1');
+  expect(donor.receive('b', grant(1, back))).toContain('b: ack 1');
   expect(donor.estate.outbox).toEqual([]);
 });
 
@@ -182,36 +182,36 @@ it('a recipient accepts a grant although another member has published a forgery 
   const { body } = granted(blocks[1], 'b');
   node.learns(signRecord(fakeSigner('c'), body));
   expect(node.replica.view.status(recordId(body))).toBe('pending');
-  expect(node.hears('a', grant(2))).toContain('a: ack 2');
+  expect(node.receive('a', grant(2))).toContain('a: ack 2');
 });
 
 it('a recipient refuses a replayed grant whose space was reclaimed, before the view shows the reclaim', () => {
   const node = running({ member: 'b', past: { in: { a: 1 } } });
   const record = granted(blocks[0], 'b');
   node.learns(record);
-  node.hears('a', grant(2, record));
+  node.receive('a', grant(2, record));
   expect([node.holds, node.alarms]).toEqual([[], ['dispute']]);
 });
 
 it('a recipient drops an invalid grant of a departed donor without an alarm', () => {
   const node = recipient();
   node.learns(ended('a'), granted(blocks[1], 'c'));
-  expect(node.hears('a', grant(2))).toEqual([]);
+  expect(node.receive('a', grant(2))).toEqual([]);
   expect(node.estate.in).toEqual({ a: 1 });
 });
 
 it('a recipient accepts a grant while it is leaving', () => {
   const node = recipient();
   node.take({ type: 'leave' });
-  expect(node.hears('a', grant(2))).toContain('a: ack 2');
+  expect(node.receive('a', grant(2))).toContain('a: ack 2');
 });
 
 it('a recipient with a wiped run directory accepts a grant, unless it ends a handover', () => {
   const node = recipient();
   node.take({ type: 'wiped', pool: 'default', prefix: '10.0.0.0/26', lost: 'notes' });
   const handover = { ...grant(2), promisedTo: { member: node.estate.member, id: 'vm' } };
-  expect(node.hears('a', handover)).not.toContain('a: ack 2');
-  expect(node.hears('a', grant(2))).toContain('a: ack 2');
+  expect(node.receive('a', handover)).not.toContain('a: ack 2');
+  expect(node.receive('a', grant(2))).toContain('a: ack 2');
 });
 
 it('a recipient does not acknowledge a repeated grant that only its guardians have stored', () => {
@@ -232,6 +232,6 @@ it('a recipient does not acknowledge a repeated grant that only its guardians ha
   const { outbox } = cluster.of('a').estate;
   expect(outbox).toHaveLength(1);
   for (const { counter, record } of outbox)
-    expect(node.hears('a', grant(counter, record))).not.toContain(ack);
+    expect(node.receive('a', grant(counter, record))).not.toContain(ack);
   expect(node.store()).toContain(ack);
 });

@@ -18,7 +18,7 @@ function enlist(set: GuardianSet, previous: GuardianSet = setOf(1, 'x')): AskOf<
 
 /** Sends the guardian a request about the register of `x`, and returns its effects. */
 function asked(node: TestNode, ask: Ask<Estate, Change>, from = 'x'): readonly string[] {
-  return node.hears(from, { type: 'register', ask });
+  return node.receive(from, { type: 'register', ask });
 }
 
 describe('a guardian', () => {

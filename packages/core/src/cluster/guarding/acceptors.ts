@@ -25,7 +25,7 @@ import {
 import { isRetired } from '../../replica/checkpoints.ts';
 import { askForDiff } from '../replication/index.ts';
 import { deliver, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { endsHeard, withHeard } from './endsHeard.ts';
+import { sealsReachableOwner, withOwnerContact } from './endsHeard.ts';
 import { isOutOfPlace } from './othersChanges.ts';
 import { rulesOf, watchSeed } from './proofs.ts';
 
@@ -93,7 +93,7 @@ export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): voi
   if (kept === undefined && !enlist(turn, from, ask)) return refuse(turn, from, ask, 'unseeded');
   if (kept && !isProposer(turn, from, ask, kept)) return refuse(turn, from, ask, 'invalid');
   if (kept && isOutOfPlace(turn, from, ask, kept)) return;
-  if (kept && endsHeard(turn, from, ask, kept)) return refuse(turn, from, ask, 'heard');
+  if (kept && sealsReachableOwner(turn, from, ask, kept)) return refuse(turn, from, ask, 'heard');
   feed(turn, key, { type: 'ask', from, ask });
   if (from === ask.owner && from !== turn.state.member && 'ballot' in ask) {
     feed(turn, key, { type: 'heard', bootNonce: ask.ballot.bootNonce });
@@ -123,7 +123,7 @@ export function feed(turn: Turn, key: string, input: AcceptorInput<Estate, Chang
     if (effect.type === 'persist') {
       turn.effects.push({ type: 'persistAcceptor', record: effect.record });
     } else {
-      const answer = withHeard(turn, effect.to, effect.message, kept);
+      const answer = withOwnerContact(turn, effect.to, effect.message, kept);
       deliver(turn, effect.to, { type: 'registerAnswer', answer });
     }
   }
@@ -220,7 +220,7 @@ function refuse(
   const kept = latestKept(turn.state, owner);
   deliver(turn, from, {
     type: 'registerAnswer',
-    answer: withHeard(turn, from, answer, kept),
+    answer: withOwnerContact(turn, from, answer, kept),
   });
 }
 

@@ -12,7 +12,7 @@ import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { connected, disconnected } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 import { createNode, stateOf } from '../state/index.ts';
-import { endsHeard, saysHeard, withHeard } from './endsHeard.ts';
+import { reportedContact, sealsReachableOwner, withOwnerContact } from './endsHeard.ts';
 
 const [owner, guardian, heir] = ['x', 'g', 'h'];
 const heartbeatMs = 1_000;
@@ -47,7 +47,7 @@ function whole(value: Estate): Body {
 function isRefused(body: Body, { from = heir, kept = keptWith(alive) } = {}): boolean {
   const signature = new Uint8Array(64);
   const ask = { owner, epoch: 2, type: 'accept' as const, ballot, digest: 'd', signature, body };
-  return endsHeard(turn, from, ask, kept);
+  return sealsReachableOwner(turn, from, ask, kept);
 }
 
 beforeEach(() => {
@@ -150,29 +150,31 @@ describe('a proposer', () => {
   const refusal = { ...about, type: 'refused' as const, of: 'accept' as const, ballot };
 
   it('learns from a promise whether the guardian is in contact with the owner, or is unsure', () => {
-    const told = withHeard(turn, heir, promise, keptWith(alive));
+    const told = withOwnerContact(turn, heir, promise, keptWith(alive));
     expect(told).toEqual({ ...promise, heard: 'yes' });
-    expect(saysHeard(guardian, told)).toBe('yes');
+    expect(reportedContact(guardian, told)).toBe('yes');
     disconnected(turn, owner);
     connected(turn, heir);
-    const cutOff = withHeard(turn, heir, promise, keptWith(alive));
-    expect(saysHeard(guardian, cutOff)).toBe('unsure');
+    const cutOff = withOwnerContact(turn, heir, promise, keptWith(alive));
+    expect(reportedContact(guardian, cutOff)).toBe('unsure');
     nowMs += heartbeatMs;
-    const silent = withHeard(turn, heir, promise, keptWith(alive));
+    const silent = withOwnerContact(turn, heir, promise, keptWith(alive));
     expect(silent).toEqual(promise);
-    expect(saysHeard(guardian, silent)).toBe('no');
+    expect(reportedContact(guardian, silent)).toBe('no');
   });
 
   it('gets no report of contact with the owner if it is the owner', () => {
-    expect(withHeard(turn, owner, promise, keptWith(alive))).toEqual(promise);
+    expect(withOwnerContact(turn, owner, promise, keptWith(alive))).toEqual(promise);
   });
 
   it('learns of contact with the owner from any refusal, but only if the guardian itself sent it', () => {
     const heard: Answer<Estate> = { ...refusal, because: 'heard', promised: seedBallot };
-    expect(saysHeard(guardian, heard)).toBe('yes');
-    expect(saysHeard('z', heard)).toBe(undefined);
+    expect(reportedContact(guardian, heard)).toBe('yes');
+    expect(reportedContact('z', heard)).toBe(undefined);
     const outdone: Answer<Estate> = { ...heard, because: 'promised' };
-    expect(saysHeard(guardian, outdone)).toBe('no');
-    expect(saysHeard(guardian, withHeard(turn, heir, outdone, keptWith(alive)))).toBe('yes');
+    expect(reportedContact(guardian, outdone)).toBe('no');
+    expect(reportedContact(guardian, withOwnerContact(turn, heir, outdone, keptWith(alive)))).toBe(
+      'yes',
+    );
   });
 });

@@ -28,7 +28,7 @@ type Kept = AcceptorState<Estate, Change>;
  * could finish the remaining transfers. A seal that only other guardians accepted waits until the owner completes it,
  * or until contact with the owner is lost.
  */
-export function endsHeard(
+export function sealsReachableOwner(
   turn: Turn,
   from: MemberId,
   ask: Ask<Estate, Change>,
@@ -36,7 +36,7 @@ export function endsHeard(
 ): boolean {
   if (ask.type !== 'accept' || from === ask.owner || !isEnd(ask.body)) return false;
   if (turn.env.replica.registers.isGone(ask.owner)) return false;
-  return kept.record.accepted?.cell.value.sealed !== true && isHeard(turn, ask.owner, kept);
+  return kept.record.accepted?.cell.value.sealed !== true && isInContact(turn, ask.owner, kept);
 }
 
 function isEnd(body: Body<Estate, Change>): boolean {
@@ -53,16 +53,16 @@ export function changesOf(body: Body<Estate, Change>): readonly Change[] {
  * True if this node is in contact with the owner, lost it only a moment ago, or has missed fewer than three of its
  * heartbeats.
  */
-function isHeard(turn: Turn, owner: MemberId, kept: Kept | undefined): boolean {
-  const heard = kept?.heard;
+function isInContact(turn: Turn, owner: MemberId, kept: Kept | undefined): boolean {
+  const contact = kept?.heard;
   if (isTalking(turn, owner) || mayLive(turn, owner)) return true;
-  return heard !== undefined && heard.silent < silentHeartbeats;
+  return contact !== undefined && contact.silent < silentHeartbeats;
 }
 
 /**
  * Adds to a promise or a refusal whether this guardian is in contact with the owner, unless the owner is the proposer.
  */
-export function withHeard(
+export function withOwnerContact(
   turn: Turn,
   to: MemberId,
   answer: Answer<Estate>,
@@ -70,12 +70,12 @@ export function withHeard(
 ): Answer<Estate> {
   if (answer.type !== 'promise' && answer.type !== 'refused') return answer;
   if (to === answer.owner) return answer;
-  if (isHeard(turn, answer.owner, kept)) return { ...answer, heard: 'yes' };
+  if (isInContact(turn, answer.owner, kept)) return { ...answer, heard: 'yes' };
   return wasCutOff(turn) ? { ...answer, heard: 'unsure' } : answer;
 }
 
 /** Whether the guardian that sent this answer is in contact with the owner; undefined if the answer does not say. */
-export function saysHeard(from: MemberId, answer: Answer<Estate>): Heard | 'no' | undefined {
+export function reportedContact(from: MemberId, answer: Answer<Estate>): Heard | 'no' | undefined {
   if (answer.guardian.member !== from) return undefined;
   if (answer.type !== 'promise' && answer.type !== 'refused') return undefined;
   if (answer.type === 'refused' && answer.because === 'heard') return 'yes';

@@ -17,7 +17,7 @@ export {
 } from './acceptors.ts';
 export { isVacated, mayMoveForDrain } from './drained.ts';
 export { endangeredDurable, knownDurable } from './durable.ts';
-export { saysHeard } from './endsHeard.ts';
+export { reportedContact } from './endsHeard.ts';
 export {
   dropHoldDowns,
   inheritHoldDown,
@@ -29,4 +29,9 @@ export { maxPartialReclaim, readsPartialReclaims } from './othersChanges.ts';
 export { dropOver } from './over.ts';
 export { isPublishing, publishProof, publishSeed, rulesOf, seedsDue } from './proofs.ts';
 export { onHeartbeat, onOwnerLost, onSign } from './signs.ts';
-export { onStillHeard, onStillUsed, tellStillHeard, tellStillUsed } from './stillHeard.ts';
+export {
+  onDepartedContact,
+  onStillUsed,
+  reportDepartedContact,
+  tellStillUsed,
+} from './stillHeard.ts';

@@ -33,7 +33,7 @@ describe("a guardian's copy of a register epoch", () => {
 
   function enlist(set: GuardianSet, previous: GuardianSet): readonly string[] {
     const ask = { type: 'enlist', owner: 'x', epoch: set.epoch, set, previous } as const;
-    return node.hears('x', { type: 'register', ask });
+    return node.receive('x', { type: 'register', ask });
   }
 
   function kept(): readonly string[] {
@@ -115,7 +115,7 @@ describe('the registers of departed members', () => {
   const hourMs = 3_600_000;
   const setsOf = (owner: string) => ({ previous: setOf(1, owner), set: setOf(2, 'g', 'h', 'i') });
   const enlist = (node: TestNode, owner: string): readonly string[] =>
-    node.hears(owner, {
+    node.receive(owner, {
       type: 'register',
       ask: { type: 'enlist', owner, epoch: 2, ...setsOf(owner) },
     });

@@ -12,27 +12,27 @@ function beat(bootNonce: string, isLast = false) {
 describe('a guardian that gets heartbeats from two starts of one owner', () => {
   it('reports both starts, because it cannot tell which one the connection reaches', () => {
     const guardian = new TestCluster(members).of('b');
-    expect(guardian.hears('a', beat('start1'))).toEqual([]);
-    expect(guardian.hears('a', beat('copy'))).toEqual(['a: heard start1', 'a: heard copy']);
+    expect(guardian.receive('a', beat('start1'))).toEqual([]);
+    expect(guardian.receive('a', beat('copy'))).toEqual(['a: heard start1', 'a: heard copy']);
   });
 
   it('accepts the second at once if the first announced that it was stopping', () => {
     const guardian = new TestCluster(members).of('b');
-    guardian.hears('a', beat('start1', true));
-    expect(guardian.hears('a', beat('start2'))).toEqual([]);
+    guardian.receive('a', beat('start1', true));
+    expect(guardian.receive('a', beat('start2'))).toEqual([]);
   });
 
   it('accepts the second at once if the first has disconnected', () => {
     const guardian = new TestCluster(members).of('b');
     guardian.take({ type: 'disconnected', peer: 'a' });
-    expect(guardian.hears('a', beat('start2'))).toEqual([]);
+    expect(guardian.receive('a', beat('start2'))).toEqual([]);
   });
 });
 
 it('a node that is not a guardian of a member ignores the start ids in its heartbeats', () => {
   const other = new TestCluster(['a', 'b']).of('b');
-  other.hears('a', beat('start1'));
-  expect(other.hears('a', beat('copy'))).toEqual([]);
+  other.receive('a', beat('start1'));
+  expect(other.receive('a', beat('copy'))).toEqual([]);
 });
 
 it("a guardian that has stopped voting says so in reply to the owner's heartbeat", () => {

@@ -43,9 +43,10 @@ export function onSign(
   if (kept === undefined) return;
   const { bootNonce } = sign;
   feed(turn, keptKey(from, kept.record.set.epoch), { type: sign.type, bootNonce });
-  const heard = latestKept(turn.state, from)?.heard;
-  if (sign.type === 'left' || heard === undefined || heard.bootNonce === bootNonce) return;
-  for (const each of [heard.bootNonce, bootNonce]) {
+  const lastContact = latestKept(turn.state, from)?.heard;
+  if (sign.type === 'left' || lastContact === undefined || lastContact.bootNonce === bootNonce)
+    return;
+  for (const each of [lastContact.bootNonce, bootNonce]) {
     send(turn, from, { type: 'heartbeatReply', bootNonce: each });
   }
 }

@@ -7,7 +7,12 @@ import { minHoldDownMs } from '../blocks/index.ts';
 import { connected, disconnected, estranged } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 import { createNode, sliceOf, stateOf } from '../state/index.ts';
-import { onStillHeard, onStillUsed, tellStillHeard, tellStillUsed } from './stillHeard.ts';
+import {
+  onDepartedContact,
+  onStillUsed,
+  reportDepartedContact,
+  tellStillUsed,
+} from './stillHeard.ts';
 
 const [owner, here, other, early, late] = ['x', 'h', 'z', 'early', 'late'];
 const key = 'default 10.0.0.0/26';
@@ -43,7 +48,7 @@ describe("the hold-down of a departed member's block", () => {
     ['of the latest epoch', late],
     ['of an earlier epoch', early],
   ])('is extended when a guardian %s reports contact with that member', (_which, from) => {
-    onStillHeard(turn, from, owner);
+    onDepartedContact(turn, from, owner);
     expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 
@@ -51,22 +56,22 @@ describe("the hold-down of a departed member's block", () => {
     ['a node that was never its guardian', 'stranger', owner],
     ['a guardian about a member that has not departed', late, other],
   ])('is not extended by a report from %s', (_whose, from, about) => {
-    onStillHeard(turn, from, about);
+    onDepartedContact(turn, from, about);
     expect(turn.state.rests.get(key)).toBe(nowMs + 1);
   });
 
   it('is never shortened by a report of contact', () => {
     sliceOf(turn.state, 'blocks').rests.set(key, nowMs + 1e9);
-    onStillHeard(turn, late, owner);
+    onDepartedContact(turn, late, owner);
     expect(turn.state.rests.get(key)).toBe(nowMs + 1e9);
   });
 
   it('is extended while the heir itself is connected to that member', () => {
     connect(other);
-    tellStillHeard(turn);
+    reportDepartedContact(turn);
     expect(turn.state.rests.get(key)).toBe(nowMs + 1);
     connect(owner);
-    tellStillHeard(turn);
+    reportDepartedContact(turn);
     expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 });
@@ -75,7 +80,7 @@ describe('a guardian of a departed member', () => {
   it('tells all its other peers while it is connected to that member', () => {
     kept.add(here);
     connect(owner, other, late);
-    tellStillHeard(turn);
+    reportDepartedContact(turn);
     const message = { type: 'stillHeard', owner };
     expect(turn.effects).toEqual([
       { type: 'send', to: other, message },
@@ -86,14 +91,14 @@ describe('a guardian of a departed member', () => {
   it('sends nothing while it is not connected to that member', () => {
     kept.add(here);
     connect(other, late);
-    tellStillHeard(turn);
+    reportDepartedContact(turn);
     expect(turn.effects).toEqual([]);
   });
 });
 
 it('a node that was never a guardian of a departed member does not report contact with it', () => {
   connect(owner, other);
-  tellStillHeard(turn);
+  reportDepartedContact(turn);
   expect(turn.effects).toEqual([]);
 });
 
@@ -107,14 +112,14 @@ describe('a revoked and forgotten member', () => {
   it('extends the hold-down of its blocks by trying to connect', () => {
     estranged(turn, owner);
     disconnected(turn, owner);
-    tellStillHeard(turn);
+    reportDepartedContact(turn);
     expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 
   it('no longer extends the hold-down some minutes after its last connection attempt', () => {
     estranged(turn, owner);
     disconnected(turn, owner);
-    tellStillHeard({ ...turn, env: { ...turn.env, nowMs: nowMs + 300_000 } });
+    reportDepartedContact({ ...turn, env: { ...turn.env, nowMs: nowMs + 300_000 } });
     expect(turn.state.rests.get(key)).toBe(nowMs + 1);
   });
 });

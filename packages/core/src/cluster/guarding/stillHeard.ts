@@ -16,7 +16,7 @@ import { send, type Turn } from '../state/index.ts';
  * Once per heartbeat: if this node is in contact with a departed member, extends its own hold-downs. If it was that
  * member's guardian, tells its peers to extend theirs.
  */
-export function tellStillHeard(turn: Turn): void {
+export function reportDepartedContact(turn: Turn): void {
   const { state, env } = turn;
   const { registers } = env.replica;
   const connected = connectedPeers(turn);
@@ -60,7 +60,7 @@ export function onStillUsed(turn: Turn, { pool, prefix }: Piece): void {
  * Extends hold-downs if the sender, which must have been a guardian of the departed `owner`, is still in contact with
  * it.
  */
-export function onStillHeard(turn: Turn, from: MemberId, owner: MemberId): void {
+export function onDepartedContact(turn: Turn, from: MemberId, owner: MemberId): void {
   const { registers, admissions } = turn.env.replica;
   // Ignore an owner that was never admitted. Any member could invent an id, and forge proofs that its register is
   // sealed and that this member guarded it.

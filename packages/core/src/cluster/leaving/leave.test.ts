@@ -78,9 +78,9 @@ it('a leaving node grants nothing to a member whose acknowledgement says that it
   node.learns(...announced('b'));
   node.meets('b');
   const heirs = (): readonly string[] => node.estate.outbox.map(({ to }) => to);
-  node.hears('b', { type: 'request', pool: pool.name, length: 24, needed: true, inCounter: 0 });
+  node.receive('b', { type: 'request', pool: pool.name, length: 24, needed: true, inCounter: 0 });
   expect(heirs()).toEqual(['b']);
-  node.hears('b', { type: 'ack', counter: 1, isLeaving: true });
+  node.receive('b', { type: 'ack', counter: 1, isLeaving: true });
   node.take({ type: 'leave' });
   node.waits(60_000);
   expect(heirs()).toEqual([]);
@@ -152,8 +152,8 @@ it.each([
     const node = running({ tuning: { meshUpTo: 4, neighbours: 2 } });
     node.learns(...announced('a', 'b', 'c', 'd', 'e', 'f'));
     node.meets('b', 'f');
-    node.hears('f', { type: 'request', pool: pool.name, length: 17, needed: true, inCounter: 0 });
-    node.hears('f', { type: 'ack', counter: 1 });
+    node.receive('f', { type: 'request', pool: pool.name, length: 17, needed: true, inCounter: 0 });
+    node.receive('f', { type: 'ack', counter: 1 });
     node.take({ type: 'disconnected', peer: 'f' });
     const receivers = (): readonly string[] => node.estate.outbox.map(({ to }) => to);
     node.take({ type: 'leave' });

@@ -26,7 +26,7 @@ describe("a member's silence is measured", () => {
   it('from its last message', () => {
     const node = among('b');
     node.clock.nowMs += 500;
-    node.hears('b', collect);
+    node.receive('b', collect);
     node.clock.nowMs += 700;
     expect(silentMs(node.turn(), 'b')).toBe(700);
   });

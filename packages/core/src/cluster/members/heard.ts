@@ -26,8 +26,8 @@ export type Moment = { readonly state: NodeState; readonly env: Pick<Env, 'nowMs
 
 /** Milliseconds since the last contact with a member, or since this node started if there was none. */
 export function silentMs({ state, env }: Moment, member: MemberId): number {
-  const heardMs = state.peers.get(member)?.lastHeardMs;
-  return env.nowMs - Math.max(state.startedAtMs, heardMs ?? Number.NEGATIVE_INFINITY);
+  const lastContactMs = state.peers.get(member)?.lastHeardMs;
+  return env.nowMs - Math.max(state.startedAtMs, lastContactMs ?? Number.NEGATIVE_INFINITY);
 }
 
 /**
@@ -149,18 +149,18 @@ export function wasCutOff({ state, env }: Moment): boolean {
  * connected. A node with fewer is more likely to be cut off itself.
  */
 export function isSilent(turn: Turn, member: MemberId): boolean {
-  return silentMs(turn, member) >= turn.state.tuning.reclaimMs && hearsMost(turn, member);
+  return silentMs(turn, member) >= turn.state.tuning.reclaimMs && reachesHalfOfPeers(turn, member);
 }
 
-function hearsMost({ state, env }: Turn, but: MemberId): boolean {
+function reachesHalfOfPeers({ state, env }: Turn, but: MemberId): boolean {
   let others = 0;
-  let heard = 0;
+  let connectedCount = 0;
   for (const member of state.stayConnectedTo?.keys() ?? livingMembers({ state, env })) {
     if (member === but || member === state.member || state.drains?.deleted.has(member)) continue;
     others += 1;
-    if (state.peers.get(member)?.connected === true) heard += 1;
+    if (state.peers.get(member)?.connected === true) connectedCount += 1;
   }
-  return heard * 2 >= others;
+  return connectedCount * 2 >= others;
 }
 
 /** True if this node's register is sealed: it accepts no more space, and only acts as a guardian. */

@@ -46,11 +46,11 @@ export {
   disconnected,
   dropPastPeers,
   estranged,
-  heard,
   inCompanySinceMs,
   leaves,
   meet,
   noteAwaitsOperator,
+  recordContact,
   turnedAway,
 } from './meet.ts';
 export { hasSynchronized } from './synchronized.ts';

@@ -11,7 +11,7 @@ export function meet(turn: Turn, member: MemberId): void {
 }
 
 /** Records that a message from this member has just arrived. */
-export function heard(turn: Turn, member: MemberId): void {
+export function recordContact(turn: Turn, member: MemberId): void {
   peerOf(turn, member).lastHeardMs = turn.env.nowMs;
 }
 
@@ -53,7 +53,7 @@ export function connected(turn: Turn, member: MemberId, roundTripMs?: number): v
   peer.metAtMs ??= turn.env.nowMs;
   if (roundTripMs !== undefined) peer.roundTripMs = roundTripMs;
   endCall(turn, member);
-  heard(turn, member);
+  recordContact(turn, member);
 }
 
 /** Records that the last connection to a member has ended. `isSilent` means that it timed out instead of closing. */

@@ -105,7 +105,7 @@ describe('in a large cluster, a member', () => {
     const [stranger] = many.filter((each) => !peersOf(node).includes(each)) as [string];
     node.clock.nowMs += 50_000;
     expect(missedMs(node.turn(), stranger)).toBe(0);
-    node.hears(stranger, {
+    node.receive(stranger, {
       type: 'request',
       pool: 'default',
       length: 26,

@@ -30,7 +30,7 @@ it('a donor does not grant a requester space that is entirely excluded', () => {
   node.learns(word({ exclude: ['10.0.128.0/17'] }));
   node.meets('b');
   const [answer = ''] = node
-    .hears('b', { type: 'request', pool: pool.name, length: 17, needed: true, inCounter: 0 })
+    .receive('b', { type: 'request', pool: pool.name, length: 17, needed: true, inCounter: 0 })
     .filter((text) => text.startsWith('b: '));
   const [, given] = /^b: grant 1 of 10\.0\.(\d+)\./.exec(answer) ?? [];
   expect(Number(given)).toBeLessThan(128);

@@ -6,7 +6,7 @@ import { type Estate, firstEstate, type OutboxEntry } from '../../estate/index.t
 import { networkIdOf } from '../../membership/genesis.ts';
 import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
-import { hear } from '../reducer/index.ts';
+import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
 import { createNode, sliceOf, stateOf } from '../state/index.ts';
 import { canEndGrant, endGrantToGone } from './endGrants.ts';
@@ -49,7 +49,7 @@ function turnWith(told: readonly OutboxEntry[], accepted: number): Turn {
     certificate: Uint8Array.of(1),
   });
   const env = { nowMs: 0, random: () => 0.5, signer: fakeSigner(donor), verify, replica };
-  return { state, env, effects: [], local: [], happens: hear };
+  return { state, env, effects: [], local: [], happens: dispatchEvent };
 }
 
 const as = (record: SignedRecord): SignedRecord => record;

@@ -121,7 +121,7 @@ describe('a node that is not a guardian of a register', () => {
       const { errands, failedForgets } = node.turn().state;
       expect(errands.has('e')).toBe(true);
       const result = { outcome: 'refused', ...refusal } as const;
-      node.hears(errands.get('e')?.asked ?? '', { type: 'errandDone', owner: 'e', result });
+      node.receive(errands.get('e')?.asked ?? '', { type: 'errandDone', owner: 'e', result });
       expect([errands.has('e'), failedForgets.has('e')]).toEqual([false, mayFollow]);
     },
   );
@@ -162,7 +162,7 @@ it('a node pauses before it repeats a forwarded read whose answer has not change
     votes: [{ guardian, signature }],
   } as const;
   const asksAfter = (message: Message): boolean =>
-    [...node.hears('g', message), ...node.waits(1)].includes('g: errand');
+    [...node.receive('g', message), ...node.waits(1)].includes('g: errand');
   const answer: Message = { type: 'errandDone', owner: 'x', result };
   expect(asksAfter({ type: 'collect', owner: 'x' })).toBe(true);
   expect([asksAfter(answer), asksAfter(answer)]).toEqual([true, false]);

@@ -84,7 +84,7 @@ export function sealProblem(turn: Turn, recovery: RecoveryCase): ForgetRefusal |
   if (isReachable(turn.state, recovery.owner)) {
     return forgetRefusal('connected', { member: recovery.owner });
   }
-  return hearers(recovery).length > 0 ? heardReason(recovery) : undefined;
+  return hearers(recovery).length > 0 ? stillRunningRefusal(recovery) : undefined;
 }
 
 /**
@@ -132,7 +132,7 @@ export function hearers({ hearing }: Pick<ReadOnly<RecoveryCase>, 'hearing'>): r
 }
 
 /** The refusal that names the guardians in contact with the owner, and says what the operator can do. */
-export function heardReason(
+export function stillRunningRefusal(
   recovery: Pick<ReadOnly<RecoveryCase>, 'owner' | 'hearing'>,
 ): ForgetRefusal {
   return forgetRefusal('still-running', { member: recovery.owner, seenBy: hearers(recovery) });

@@ -114,7 +114,7 @@ describe('a reclaim', () => {
 
   it('takes nothing if the owner is in contact again', () => {
     const node = heir();
-    node.hears(owner, { type: 'collect', owner: 'nobody' });
+    node.receive(owner, { type: 'collect', owner: 'nobody' });
     expect(nextFor(node.turn(), 'reclaim', told({ holdings: [reserve] }))).toBe('done');
   });
 });
@@ -157,7 +157,7 @@ describe("a grant to this node in a silent owner's outbox", () => {
 
   it('is left for the owner to deliver if the owner returns', () => {
     const node = heir();
-    node.hears(owner, { type: 'collect', owner: 'nobody' });
+    node.receive(owner, { type: 'collect', owner: 'nobody' });
     expect(nextFor(node.turn(), 'collect', held)).toBe('done');
   });
 });
@@ -219,7 +219,7 @@ it('an heir publishes its own grant that the silent owner had accepted', () => {
 it('a guardian stops settling grants when the owner returns', () => {
   const node = heir();
   node.learns(ended('z'));
-  node.hears(owner, { type: 'collect', owner: 'nobody' });
+  node.receive(owner, { type: 'collect', owner: 'nobody' });
   expect(nextFor(node.turn(), 'settle', told({ outbox: [onItsWay('z')] }))).toBe('done');
 });
 

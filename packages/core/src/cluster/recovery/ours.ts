@@ -34,8 +34,8 @@ export interface Read {
  */
 export function isBack(turn: Turn, owner: MemberId): boolean {
   const { heartbeatMs } = turn.state.tuning;
-  const isHeard = silentMs(turn, owner) < silentHeartbeats * heartbeatMs;
-  return isHeard && !isAway(turn, owner) && !turn.env.replica.registers.isGone(owner);
+  const isInContact = silentMs(turn, owner) < silentHeartbeats * heartbeatMs;
+  return isInContact && !isAway(turn, owner) && !turn.env.replica.registers.isGone(owner);
 }
 
 /** Records which grants the owner has accepted. Those from this node are published, and dropped from its outbox. */

@@ -16,8 +16,8 @@ import {
   type ForgetRefusal,
   forgetProblem,
   hasValidOrder,
-  heardReason,
   isObjection,
+  stillRunningRefusal,
   whyNoHeir,
 } from './forgetProblems.ts';
 import { certified, type Read } from './ours.ts';
@@ -44,7 +44,7 @@ export function onForwardedRequest(
   const isEnded = env.replica.registers.isGone(owner);
   if (!isEnded && isReachable(state, owner)) {
     const hearing = new Map([[state.member, { isHeard: true, atMs: env.nowMs }]]);
-    return answer({ outcome: 'refused', ...heardReason({ owner, hearing }) });
+    return answer({ outcome: 'refused', ...stillRunningRefusal({ owner, hearing }) });
   }
   const problem = forgetProblem(turn, owner);
   if (problem !== undefined) {

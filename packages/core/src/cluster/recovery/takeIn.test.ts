@@ -6,7 +6,7 @@ import { firstEstate } from '../../estate/index.ts';
 import { networkIdOf } from '../../membership/genesis.ts';
 import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
-import { hear } from '../reducer/index.ts';
+import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
 import { createNode, stateOf } from '../state/index.ts';
 import { ensureInSet } from './takeIn.ts';
@@ -54,7 +54,7 @@ beforeEach(() => {
     env,
     effects: [],
     local: [],
-    happens: hear,
+    happens: dispatchEvent,
   };
 });
 

@@ -99,7 +99,7 @@ describe("a guardian's report of contact with the owner during a forget", () => 
     const about = { owner: 'b', epoch: 2, guardian: { member: 'c', store: 'sc' }, ballot };
     const refused = { type: 'refused', of: 'accept', because: 'heard', promised: ballot } as const;
     const answer = { ...about, ...refused, ...more } as Answer<Estate>;
-    cluster.of('a').hears('c', { type: 'registerAnswer', answer });
+    cluster.of('a').receive('c', { type: 'registerAnswer', answer });
     expect(caseOf(cluster)?.hearing.get('c')?.isHeard).toBe(expected);
   });
 });
@@ -117,7 +117,7 @@ it('a forget of a frozen register is refused, which permits a census', () => {
   const proof = { ballot, digests, signatures: [one, two] } as const;
   const guardian = { member: 'c', store: 'sc' };
   const answer: Answer<Estate> = { owner: 'b', epoch: 2, guardian, type: 'frozen', proof };
-  const did = cluster.of('a').hears('c', { type: 'registerAnswer', answer });
+  const did = cluster.of('a').receive('c', { type: 'registerAnswer', answer });
   expect(did).toContain('forgotten b: refused');
   expect(hasFailed(cluster.of('a'))).toBe(true);
 });

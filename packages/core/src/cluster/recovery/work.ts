@@ -15,7 +15,7 @@ import {
   patience,
   type Seen,
 } from '../../register/index.ts';
-import { publishSeed, saysHeard } from '../guarding/index.ts';
+import { publishSeed, reportedContact } from '../guarding/index.ts';
 import {
   answered,
   begin,
@@ -26,7 +26,12 @@ import {
 } from '../proposing/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { beginAnew, isKeptHere, longestPauseMs, startRecovery } from './cases.ts';
-import { type ForgetRefusal, forgetRefusal, heardReason, hearers } from './forgetProblems.ts';
+import {
+  type ForgetRefusal,
+  forgetRefusal,
+  hearers,
+  stillRunningRefusal,
+} from './forgetProblems.ts';
 import { heirOf, nextStep } from './nextStep.ts';
 import { noteEnd } from './ours.ts';
 import { failReadRequests, serve, tellOperators } from './serving.ts';
@@ -61,7 +66,7 @@ function noteHearing(
 ): void {
   const { set } = recovery.proposing.proposer;
   if (answer.epoch !== set.epoch || !isGuardian(set, answer.guardian)) return;
-  const said = saysHeard(from, answer);
+  const said = reportedContact(from, answer);
   if (said === 'unsure') recovery.hearing.delete(from);
   else if (said !== undefined)
     recovery.hearing.set(from, { isHeard: said === 'yes', atMs: env.nowMs });
@@ -149,10 +154,10 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
     case 'uncertain':
       return tryLater(turn, recovery, 'other hosts keep writing to its register');
     case 'unreachable': {
-      const isHeard =
+      const isOwnerInContact =
         recovery.kind === 'forget' && hearers(recovery).length > 0 && !isEndRead(recovery);
-      return isHeard
-        ? closeCase(turn, recovery, heardReason(recovery))
+      return isOwnerInContact
+        ? closeCase(turn, recovery, stillRunningRefusal(recovery))
         : tryLater(turn, recovery, outcome.reason);
     }
     case 'frozen':

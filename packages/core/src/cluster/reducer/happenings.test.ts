@@ -5,7 +5,7 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { Estate } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import type { InternalEvent } from '../state/index.ts';
-import { hear } from './happenings.ts';
+import { dispatchEvent } from './happenings.ts';
 import { TestCluster } from './testCluster.ts';
 import { founder, granted, guarded, network, pieceOf, pool } from './testEntries.ts';
 import { running, type TestNode } from './testNode.ts';
@@ -19,7 +19,7 @@ const guardians: InternalEvent = { type: 'guardians' };
 /** Returns the node's immediate effects for this internal event. */
 function after(node: TestNode, happening: InternalEvent): readonly string[] {
   const turn = node.turn();
-  hear(turn, happening);
+  dispatchEvent(turn, happening);
   return textsOf(turn.effects);
 }
 
@@ -28,7 +28,7 @@ function waiting(past: Partial<Estate> = {}): TestNode {
   const before = granted('10.0.0.0/17', founder);
   const node = running({ member: 'b', past });
   const record = granted(block, 'b', before.body);
-  node.hears(founder, { type: 'grant', counter: 1, record });
+  node.receive(founder, { type: 'grant', counter: 1, record });
   node.knows(before);
   expect(node.queue).toEqual([]);
   return node;

@@ -35,19 +35,19 @@ function onCheckpoint(turn: Turn, isChecked: boolean): void {
   const { state } = turn;
   peersChanged(turn);
   if (!isChecked) {
-    hear(turn, { type: 'proof', owner: state.member });
+    dispatchEvent(turn, { type: 'proof', owner: state.member });
     // Reread this node's register. The checkpoint may have replaced records that reclaimed its reserve, and this node
     // will never receive them.
     if (state.booted && state.register.proposing !== undefined) readOwn(turn);
   }
-  hear(turn, { type: 'members' });
-  hear(turn, { type: 'records', records: [] });
+  dispatchEvent(turn, { type: 'members' });
+  dispatchEvent(turn, { type: 'records', records: [] });
   closeContradicted(turn);
   if (!isChecked) greetAll(turn);
 }
 
 /** Runs the handlers of an internal event, synchronously. */
-export function hear(turn: Turn, event: InternalEvent): void {
+export function dispatchEvent(turn: Turn, event: InternalEvent): void {
   if (mayChangePeers(turn, event)) peersChanged(turn);
   switch (event.type) {
     case 'proof':

@@ -37,14 +37,14 @@ import {
   feed,
   keptKey,
   onAsk,
+  onDepartedContact,
   onHeartbeat,
   onHoldDown,
-  onStillHeard,
   onStillUsed,
 } from '../guarding/index.ts';
 import { onHandover } from '../handover/index.ts';
 import { beginLeaving, drainsDue, onDrains, orderDrains } from '../leaving/index.ts';
-import { heard, onAnnounce, onMembership } from '../members/index.ts';
+import { onAnnounce, onMembership, recordContact } from '../members/index.ts';
 import { onFindVm, onKeptRefused, onNames, onVmFound } from '../names/index.ts';
 import {
   onCollect,
@@ -219,7 +219,7 @@ function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void
   const isDropped = hasOtherCheckpoint(turn, from, message);
   if (!turn.env.replica.admissions.isAdmitted(from)) return;
   if (!passesCloneCheck(turn, from, message) || message.type === 'disowned') return;
-  heard(turn, from);
+  recordContact(turn, from);
   if (!isDropped) onMemberMessage(turn, input, message);
 }
 
@@ -266,7 +266,7 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'holdDown':
       return onHoldDown(turn, from, message);
     case 'stillHeard':
-      return onStillHeard(turn, from, message.owner);
+      return onDepartedContact(turn, from, message.owner);
     case 'stillUsed':
       return onStillUsed(turn, message);
     case 'census':
@@ -386,7 +386,7 @@ function judge(
   const { admissions } = turn.env.replica;
   if (admissions.isRevoked(from)) return { type: 'reject' };
   if (!admissions.isAdmitted(from)) return { type: 'ignore' };
-  heard(turn, from);
+  recordContact(turn, from);
   const { refused, update: news } = receiveUpdate(turn, from, update);
   if (news !== undefined) noteNews(turn, 'gossip');
   if (refused?.code === 'invalid') return { type: 'reject' };

@@ -39,7 +39,7 @@ const half: Message = { type: 'grant', counter: 1, record: granted('10.0.0.0/17'
 function getsHalf(node: TestNode, ...entries: readonly ClusterEntry[]): readonly string[] {
   node.isDiskSlow = true;
   node.does({ type: 'announce', body: called('other') });
-  node.hears(founder, half);
+  node.receive(founder, half);
   node.does({ type: 'membership', entries });
   node.store();
   node.isDiskSlow = false;
@@ -82,7 +82,7 @@ describe('the order of the stages in a step ensures that', () => {
   it('a node that is no longer booted queues no further write', () => {
     const node = running({ member: 'b' });
     node.isDiskSlow = true;
-    node.hears(founder, half);
+    node.receive(founder, half);
     // The register turns out to have guardians, so the boot on its own store does not count.
     node.learns(guarded('b', setOf(2, 'g', 'h', 'i')));
     node.store();
@@ -104,7 +104,7 @@ describe('the order of the stages in a step ensures that', () => {
     const node = running({ member: 'b' });
     node.learns(wanted('more', '10.9.0.0/20'));
     node.isDiskSlow = true;
-    node.hears(founder, half);
+    node.receive(founder, half);
     node.store();
     expect(node.store()).toContain('publishBlock 10.0.0.0/26');
     expect(node.estate.unpublished).toHaveLength(1);
@@ -154,7 +154,7 @@ describe('the order of the stages in a step ensures that', () => {
     node.meets('b');
     node.isDiskSlow = true;
     const orders = [signGiveUp(network, authority, { member: 'x', heir: 'b' })];
-    node.hears('b', { type: 'census', owners: ['x'], stuck: [], orders });
+    node.receive('b', { type: 'census', owners: ['x'], stuck: [], orders });
     // An earlier start of this node announced another name, which the next write corrects.
     const earlier = { network, member: 'a', sequence: 9, ...called('earlier') };
     node.learns(signMember(authority, earlier));

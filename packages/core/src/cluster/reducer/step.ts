@@ -45,7 +45,7 @@ import {
   smallPoolsDue,
 } from '../supply/index.ts';
 import { copyDue } from './connections.ts';
-import { hear } from './happenings.ts';
+import { dispatchEvent } from './happenings.ts';
 import { route, workOff } from './routes.ts';
 import { nextWakeMs } from './timetable.ts';
 
@@ -57,7 +57,7 @@ export interface StepResult {
 
 /** Processes one input. Never throws for bad input, only for a bug in Hedgerow. */
 export function step(state: NodeState, input: Input, env: Env): StepResult {
-  const turn: Turn = { state: stateOf(state), env, effects: [], local: [], happens: hear };
+  const turn: Turn = { state: stateOf(state), env, effects: [], local: [], happens: dispatchEvent };
   if (isStaleAnswer(turn.state, input)) return { state, effects: [] };
   route(turn, input);
   workOff(turn);

@@ -31,7 +31,7 @@ describe('a non-member', () => {
   it('is sent a hello, but its requests and gossip are ignored', () => {
     const node = running();
     expect(node.meets('N')).toEqual(['N: hello']);
-    expect(node.hears('N', request)).toEqual([]);
+    expect(node.receive('N', request)).toEqual([]);
     expect(node.does({ type: 'gossip', from: 'N', update: { places: [] } })).toEqual(['ignore']);
     node.does({ type: 'disconnected', peer: 'N' });
     expect(node.turn().state.peers.has('N')).toBe(false);
@@ -41,9 +41,9 @@ describe('a non-member', () => {
     const node = running();
     node.meets('N');
     node.learns(admission, ...announced('N'));
-    expect(node.hears('N', request)).toEqual(['persist', 'N: grant 1 of 10.0.0.64/26']);
+    expect(node.receive('N', request)).toEqual(['persist', 'N: grant 1 of 10.0.0.64/26']);
     node.learns(revocation);
-    expect(node.hears('N', request)).toEqual([]);
+    expect(node.receive('N', request)).toEqual([]);
     expect(node.does({ type: 'gossip', from: 'N', update: { places: [] } })).toEqual(['reject']);
     expect(node.turn().state.peers.get('N')?.connected).toBe(false);
   });
@@ -54,8 +54,8 @@ it('a joining node is served at once if its hello proves its admission', () => {
   newcomer.replica.receive(newcomer.replica.prepare([admission]) ?? { places: [] });
   const node = running();
   node.meets('N');
-  expect(node.hears('N', helloOf(newcomer))).toContain('storeLater');
-  expect(node.hears('N', request)).toContain('N: grant 1 of 10.0.0.64/26');
+  expect(node.receive('N', helloOf(newcomer))).toContain('storeLater');
+  expect(node.receive('N', request)).toContain('N: grant 1 of 10.0.0.64/26');
 });
 
 it("a hello with another node's proof of membership is ignored", () => {
@@ -64,7 +64,7 @@ it("a hello with another node's proof of membership is ignored", () => {
   const node = running();
   const size = node.replica.size;
   node.meets('eve');
-  expect(node.hears('eve', helloOf(newcomer))).toEqual([]);
+  expect(node.receive('eve', helloOf(newcomer))).toEqual([]);
   expect(node.replica.size).toBe(size);
 });
 

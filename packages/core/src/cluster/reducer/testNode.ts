@@ -22,7 +22,7 @@ import {
   stateOf,
   type Turn,
 } from '../state/index.ts';
-import { hear } from './happenings.ts';
+import { dispatchEvent } from './happenings.ts';
 import { alarmsOf, waitingOf } from './report.ts';
 import { step } from './step.ts';
 import { TestDisk, type Write } from './testDisk.ts';
@@ -107,7 +107,7 @@ export class TestNode {
   }
 
   /** Delivers a member's message, and returns the effects. */
-  hears(from: MemberId, message: Message): readonly string[] {
+  receive(from: MemberId, message: Message): readonly string[] {
     return this.does({ type: 'message', from, message });
   }
 
@@ -123,7 +123,7 @@ export class TestNode {
 
   /** Delivers one part of a member's sync answer, and returns the effects. `more` says that further parts follow. */
   gets(from: MemberId, entries: readonly SignedEntry[], more: boolean): readonly string[] {
-    return this.hears(from, { type: 'syncUpdate', update: this.#published(entries), more });
+    return this.receive(from, { type: 'syncUpdate', update: this.#published(entries), more });
   }
 
   /** Puts entries into the node's replica before it starts, as if they were on its disk. */
@@ -149,7 +149,13 @@ export class TestNode {
 
   /** Creates the context of a reducer step, for tests that call a module's functions directly. */
   turn(): Turn {
-    return { state: stateOf(this.#state), env: this.#env(), effects: [], local: [], happens: hear };
+    return {
+      state: stateOf(this.#state),
+      env: this.#env(),
+      effects: [],
+      local: [],
+      happens: dispatchEvent,
+    };
   }
 
   get register(): Versioned {

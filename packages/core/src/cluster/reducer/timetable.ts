@@ -14,8 +14,8 @@ import {
 import {
   dropHoldDowns,
   dropOver,
+  reportDepartedContact,
   seedsDue,
-  tellStillHeard,
   tellStillUsed,
 } from '../guarding/index.ts';
 import { handoversWakeMs } from '../handover/index.ts';
@@ -73,7 +73,7 @@ export function registersDue(turn: Turn): void {
     dropPastDiffs(turn);
     dropPastRivals(turn);
     dropPastPartners(turn);
-    tellStillHeard(turn);
+    reportDepartedContact(turn);
     tellStillUsed(turn);
   }
   leavingGrantsDue(turn);

@@ -3,7 +3,7 @@ import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import { type Estate, firstEstate, type GuardianSet } from '../../estate/index.ts';
 import { type Answer, seedBallot, silentHeartbeats } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
-import { hear } from '../reducer/index.ts';
+import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
 import { createNode, stateOf } from '../state/index.ts';
 import { hasAbstaining, noteAbstaining } from './abstaining.ts';
@@ -62,7 +62,7 @@ beforeEach(() => {
   };
   const tuning = { heartbeatMs };
   const state = stateOf(createNode({ member: owner, genesis, register, store: 's', tuning }));
-  turn = { state, env, effects: [], local: [], happens: hear };
+  turn = { state, env, effects: [], local: [], happens: dispatchEvent };
 });
 
 describe.each(['abstains', 'unseeded'] as const)('a guardian that says "%s"', (because) => {

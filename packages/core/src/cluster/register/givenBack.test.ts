@@ -101,7 +101,7 @@ describe('a register that a census returns to its owner', () => {
   it('completes the write that was waiting for a quorum', () => {
     const node = left();
     const ask = { type: 'request', pool: pool.name, length: 26, needed: true } as const;
-    expect(node.hears('d', { ...ask, inCounter: 0 })).not.toContain('persist');
+    expect(node.receive('d', { ...ask, inCounter: 0 })).not.toContain('persist');
     expect(node.learns(givenBack('a', 2, 'b')).join()).toContain('d: grant 1');
   });
 

@@ -106,7 +106,7 @@ describe('the guardians of a register', () => {
       silent ??= asked[0];
       did = asked
         .filter((each) => each !== silent)
-        .flatMap((each) => node.hears(each, ready(each)));
+        .flatMap((each) => node.receive(each, ready(each)));
       did = [...did, ...node.waits(3_000)];
     }
     const next = new Set(did.filter((text) => text.endsWith('seed')));

@@ -59,7 +59,7 @@ describe('a report of another start of this node', () => {
   it('from a guardian makes the node raise the clone alarm and disown that start', () => {
     const { cluster, guardians } = six();
     const reply = { type: 'heartbeatReply', bootNonce: 'other' } as const;
-    expect(cluster.of('a').hears(guardians[0] as string, reply)).toEqual([
+    expect(cluster.of('a').receive(guardians[0] as string, reply)).toEqual([
       'alarm clone',
       ...['b', 'c', 'd', 'e', 'f'].map((peer) => `${peer}: disowned`),
     ]);
@@ -70,11 +70,11 @@ describe('a report of another start of this node', () => {
     cluster.down('a');
     cluster.restart('a');
     const reply = { type: 'heartbeatReply', bootNonce: 'start1' } as const;
-    expect(cluster.of('a').hears(guardians[0] as string, reply)).toEqual([]);
+    expect(cluster.of('a').receive(guardians[0] as string, reply)).toEqual([]);
   });
 
   it('is ignored if the sender is not a guardian of the node', () => {
     const { cluster, other } = six();
-    expect(cluster.of('a').hears(other, { type: 'heartbeatReply', bootNonce: 'x' })).toEqual([]);
+    expect(cluster.of('a').receive(other, { type: 'heartbeatReply', bootNonce: 'x' })).toEqual([]);
   });
 });

@@ -27,10 +27,10 @@ it("after a suspension, a node's blocks are unconfirmed until a peer's hello sho
   const { state, env } = node.turn();
   expect(waitingOf(state, env)[0]).toMatchObject({ code: 'start', cause: 'suspended' });
   // A peer that has force-forgotten the node also sends `hello`, before the proof arrives.
-  node.hears('b', hello('another set'));
+  node.receive('b', hello('another set'));
   expect(isSure(node)).toBe(false);
   expect(node.waits(60_000)).toContain('b: hello');
-  node.hears('b', hello(node.replica.mark()));
+  node.receive('b', hello(node.replica.mark()));
   expect(isSure(node)).toBe(true);
 });
 

@@ -69,7 +69,7 @@ describe('a reclaim that happened while the owner was partitioned', () => {
     const ask = { type: 'request', pool: pool.name, length: 26, needed: true } as const;
     // `b` may be the one that took the reserve: it knows of more grants than `a` does then.
     const inCounter = cluster.of('a').estate.out.b ?? 0;
-    const lost = cluster.of('a').hears('b', { ...ask, inCounter });
+    const lost = cluster.of('a').receive('b', { ...ask, inCounter });
     expect(lost).toEqual(asks('accept'));
     cluster.up('a');
     expect(cluster.pass(20_000).join()).toMatch(/b: (grant|refusal no-reserve)/);
@@ -98,7 +98,7 @@ it('a register in which one proposer signed two values under one ballot stops it
   const answer: Answer<Estate> = { owner: 'a', epoch, guardian, type: 'frozen', proof };
   cluster.down('c', 'd');
   cluster.does('a', wanted);
-  const did = cluster.of('a').hears(guardian.member, { type: 'registerAnswer', answer });
+  const did = cluster.of('a').receive(guardian.member, { type: 'registerAnswer', answer });
   expect(did).toContain('closeBlock 10.0.0.0/26');
   expect(did.at(-1)).toBe('alarm frozen');
   expect(cluster.of('a').isQuarantined).toBe(true);

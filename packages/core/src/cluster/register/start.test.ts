@@ -52,7 +52,7 @@ describe('a starting node without guardians', () => {
     node.start();
     expect(node.waits(3_600_000)).toEqual([]);
     expect(node.isBooted).toBe(false);
-    node.hears('b', hello({ taken: 2 }));
+    node.receive('b', hello({ taken: 2 }));
     expect(node.isBooted).toBe(true);
   });
 
@@ -62,7 +62,7 @@ describe('a starting node without guardians', () => {
     node.meets('b');
     expect(node.waits(defaultTuning.heartbeatMs)).toContain('b: hello');
     expect(node.waits(defaultTuning.heartbeatMs)).toContain('b: hello');
-    node.hears('b', hello({ taken: 2 }));
+    node.receive('b', hello({ taken: 2 }));
     expect(node.isBooted).toBe(true);
     expect(node.waits(3 * defaultTuning.heartbeatMs)).not.toContain('b: hello');
   });
@@ -72,9 +72,9 @@ describe('a starting node without guardians', () => {
     node.knows(...announced('b'));
     node.start();
     node.meets('b');
-    expect(node.hears('b', hello())).not.toContain('b: hello');
+    expect(node.receive('b', hello())).not.toContain('b: hello');
     const asks = { ...hello(), asks: true } as Message;
-    expect(node.hears('b', asks).filter((each) => each === 'b: hello')).toHaveLength(1);
+    expect(node.receive('b', asks).filter((each) => each === 'b: hello')).toHaveLength(1);
   });
 
   it('closes its blocks when a proof shows that its register has guardians, which means a rollback', () => {
@@ -92,12 +92,12 @@ describe('a starting node without guardians', () => {
   ])('waits, and says why, if a peer reports %s than it knows of', (_what, about) => {
     const node = before('b', 'c');
     node.start();
-    node.hears('b', hello(about));
-    node.hears('c', hello());
+    node.receive('b', hello(about));
+    node.receive('c', hello());
     expect([node.isBooted, node.isQuarantined, node.alarms]).toEqual([false, false, []]);
     const [waiting] = waitingOf(node.turn().state, node.turn().env);
     expect(waiting).toMatchObject({ code: 'start', cause: 'doubted', args: { members: ['b'] } });
-    node.hears('b', hello({ taken: 2 }));
+    node.receive('b', hello({ taken: 2 }));
     expect(node.isBooted).toBe(false);
     node.waits(2_000);
     expect(node.isBooted).toBe(true);
@@ -106,7 +106,7 @@ describe('a starting node without guardians', () => {
   it('enters quarantine once the set shows that it granted space that its disk still lists', () => {
     const node = before('b');
     node.start();
-    node.hears('b', hello({ taken: 3 }));
+    node.receive('b', hello({ taken: 3 }));
     expect(node.learns(granted('10.0.4.0/26', 'b'))).toContain('alarm rolled-back');
     expect([node.isBooted, node.isQuarantined]).toEqual([false, true]);
   });
@@ -123,14 +123,14 @@ describe('a starting node without guardians', () => {
     expect(told()).not.toMatch(/clone/);
     for (let beats = 0; beats < 5; beats += 1) node.waits(defaultTuning.heartbeatMs * 1.1);
     expect(told()).toBe('clone: no-hello,start: no-hello');
-    node.hears('b', hello({ taken: 2 }));
+    node.receive('b', hello({ taken: 2 }));
     expect(told()).not.toMatch(/no-hello|confirmation/);
   });
 
   it('keeps waiting if a peer reports that it has guardians, and reads from them once they are proven', () => {
     const node = before('b');
     node.start();
-    node.hears('b', hello({ epoch: 2 }));
+    node.receive('b', hello({ epoch: 2 }));
     expect(node.isBooted).toBe(false);
     const asked = node.learns(guarded('a', setOf(2, 'b', 'c', 'd')));
     expect(asked.slice(0, 3)).toEqual(['b: prepare', 'c: prepare', 'd: prepare']);
@@ -148,9 +148,9 @@ describe('a starting node without guardians', () => {
     const node = new TestNode({ past: { bootNonce: 'start0', out: { b: 1 }, outbox } });
     node.knows(...announced('a', 'b'));
     node.start();
-    node.hears('b', { type: 'ack', counter: 1 });
+    node.receive('b', { type: 'ack', counter: 1 });
     expect(node.estate.outbox).toEqual(outbox);
-    node.hears('b', hello({ taken: 1 }));
+    node.receive('b', hello({ taken: 1 }));
     expect(node.estate.outbox).toEqual([]);
   });
 });
@@ -160,7 +160,7 @@ describe('a starting node with guardians', () => {
     const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
     node.knows(...announced('a', 'b', 'c', 'd', 'e'));
     expect(node.start()).toEqual(['b: prepare', 'c: prepare', 'd: prepare']);
-    node.hears('e', hello());
+    node.receive('e', hello());
     expect(node.isBooted).toBe(false);
   });
 });
@@ -214,7 +214,7 @@ it('a disk from just before the first reconfiguration needs confirmation by anot
   });
   node.waits(60_000);
   expect([node.isBooted, node.blocks]).toEqual([false, []]);
-  node.hears('b', hello({ taken: 2 }));
+  node.receive('b', hello({ taken: 2 }));
   expect(node.isBooted).toBe(true);
 });
 

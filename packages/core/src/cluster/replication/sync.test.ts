@@ -77,10 +77,10 @@ test('a peer that keeps sending new hashes delays synchronization with another p
   const node = running();
   node.learns(...announced('a', 'b', 'c'));
   node.meets('b', 'c');
-  const did = ['b', 'c'].flatMap((peer) => node.hears(peer, { type: 'syncHash', hash: peer }));
+  const did = ['b', 'c'].flatMap((peer) => node.receive(peer, { type: 'syncHash', hash: peer }));
   expect(did).toEqual(['b: syncVector']);
   for (let round = 0; round < 20; round += 1) {
-    did.push(...node.waits(600), ...node.hears('b', { type: 'syncHash', hash: `${round}` }));
+    did.push(...node.waits(600), ...node.receive('b', { type: 'syncHash', hash: `${round}` }));
   }
   expect(did).toContain('c: syncVector');
 });

@@ -28,13 +28,13 @@ describe('a donor whose last block is requested for a waiting container', () => 
   }
 
   it('refuses while the block has only just opened', () => {
-    expect(donor().hears('b', request)).toEqual(['b: refusal no-reserve']);
+    expect(donor().receive('b', request)).toEqual(['b: refusal no-reserve']);
   });
 
   it('closes it, and grants it without another request', () => {
     const node = donor();
     node.waits(1_000);
-    expect(node.hears('b', request)).toEqual([`withdrawBlock ${block.prefix}`]);
+    expect(node.receive('b', request)).toEqual([`withdrawBlock ${block.prefix}`]);
     expect(node.does({ type: 'withdrawn', ...block })).toContain(`b: grant 1 of ${block.prefix}`);
   });
 
@@ -57,7 +57,7 @@ describe('a donor whose last block is requested for a waiting container', () => 
   it('refuses if a container took an address first', () => {
     const node = donor();
     node.waits(1_000);
-    node.hears('b', request);
+    node.receive('b', request);
     expect(node.does({ type: 'published', ...block })).toContain('b: refusal no-reserve');
     expect(node.holds).toEqual([`${block.prefix} committed`]);
   });
@@ -102,7 +102,7 @@ it.each<[string, Partial<Stock>, string]>([
   const node = running({ member: 'new' });
   node.meets(founder);
   const id = beginSurvey(node);
-  node.hears(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
+  node.receive(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
   expect(node.waiting.find(({ code }) => code === 'space')?.cause).toBe(cause);
 });
 
@@ -113,16 +113,16 @@ it('a node skips an offered block that another node has taken meanwhile', () => 
   const id = beginSurvey(node);
   const [first, taken, last] = ['10.0.1.0/26', '10.0.2.0/26', '10.0.3.0/26'] as const;
   const stock = { ...none, owned: 65_536, reserve: [first], idle: [taken, last] };
-  node.hears(founder, { type: 'stock', pool: pool.name, id, ...stock });
+  node.receive(founder, { type: 'stock', pool: pool.name, id, ...stock });
   const requested = () => [...node.turn().state.sought.values()].map((each) => each.block);
   expect(requested()).toEqual([first]);
 
   node.learns(granted(taken, 'b'));
   const why = { reason: 'no-reserve', message: '', hint: { left: 0, better: [] } } as const;
   const refusal = { type: 'refusal', pool: pool.name, ...why } as const;
-  node.hears(founder, { ...refusal, block: first });
+  node.receive(founder, { ...refusal, block: first });
   expect(requested()).toEqual([last]);
-  node.hears(founder, { ...refusal, block: last });
+  node.receive(founder, { ...refusal, block: last });
   expect(requested()).toEqual([]);
 });
 
@@ -135,7 +135,7 @@ it.each([
     const prefix = '10.0.0.64/26';
     const node = running({ member: 'b' });
     node.meets(founder);
-    node.hears(founder, { type: 'grant', counter: 1, record: granted(prefix, 'b') });
+    node.receive(founder, { type: 'grant', counter: 1, record: granted(prefix, 'b') });
     node.does({ type: 'withheld', pool: pool.name, prefixes: ['10.0.0.66/31'] });
     node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix, used }] });
     node.waits(2_000);

@@ -66,7 +66,7 @@ it('a donor refuses a request for a specific prefix that is larger than a block'
   const { length, value, family } = prefixOf(block);
   const wide = formatPrefix({ family, value, length: length - 1 });
   const request = { type: 'request', pool: pool.name, length, needed: true, inCounter: 0 } as const;
-  const given = cluster.of(founder).hears('c', { ...request, block: wide });
+  const given = cluster.of(founder).receive('c', { ...request, block: wide });
   expect(given.join()).toContain('refusal');
 });
 
@@ -91,7 +91,7 @@ it("refused requests for a block in use do not count against the requester's rat
     const inCounter = cluster.of('c').estate.in[founder] ?? 0;
     return cluster
       .of(founder)
-      .hears('c', { ...request, inCounter, ...more })
+      .receive('c', { ...request, inCounter, ...more })
       .join();
   };
   for (let at = 0; at < 50; at += 1) expect(asks({ block })).toContain('refusal no-reserve');

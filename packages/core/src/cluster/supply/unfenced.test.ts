@@ -6,7 +6,7 @@ import { running } from '../reducer/testNode.ts';
 it('a node requests unfenced blocks only while an ADD waits', () => {
   const node = running({ member: 'b' });
   node.meets('a');
-  node.hears('a', { type: 'grant', counter: 1, record: granted('10.0.0.0/26', 'b') });
+  node.receive('a', { type: 'grant', counter: 1, record: granted('10.0.0.0/26', 'b') });
   const step = { step: 'begin', range: [prefixOf('10.0.0.0/26')] } as const;
   node.does({ type: 'migration', pool: pool.name, step });
   const isRequestingAfter = (ms: number): boolean => {

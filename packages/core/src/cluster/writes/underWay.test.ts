@@ -67,11 +67,11 @@ it('a grant is outstanding from the request on until it is acknowledged', () => 
   const is = (to = 'b'): boolean => isOutstanding(node.turn().state, to, pool.name);
   expect(is()).toBe(false);
   node.isDiskSlow = true;
-  node.hears('b', request);
+  node.receive('b', request);
   expect([is(), is('c')]).toEqual([true, false]);
   node.store();
   expect(is()).toBe(true);
-  node.hears('b', { type: 'ack', counter: 1 });
+  node.receive('b', { type: 'ack', counter: 1 });
   node.store();
   expect(is()).toBe(false);
 });

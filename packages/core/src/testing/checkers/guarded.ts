@@ -18,7 +18,7 @@ const slackMs = 120_000;
 export function guarded(): Checker {
   let since = new Map<string, number>();
   let nextMs = 0;
-  const heardMs = new Map<string, number>();
+  const lastContactMs = new Map<string, number>();
   return {
     invariant: 'L6',
     says: 'a dead guardian is replaced while a quorum remains',
@@ -27,7 +27,7 @@ export function guarded(): Checker {
       if (healedAtMs === undefined || state === undefined) return undefined;
       const isParcel = input.type === 'message' || input.type === 'gossip';
       if (isParcel && state.peers.get(input.from)?.connected !== true)
-        heardMs.set(input.from, nowMs);
+        lastContactMs.set(input.from, nowMs);
       if (nowMs < nextMs) return undefined;
       const { heartbeatMs } = state.tuning;
       nextMs = nowMs + heartbeatMs;
@@ -38,8 +38,10 @@ export function guarded(): Checker {
         const all = replaceable(cluster, owner, fit);
         for (const dead of all) {
           const what = `${dead} is dead and still a guardian of ${owner.name}`;
-          const heard = [...all, owner.member].map((member) => heardMs.get(member) ?? 0);
-          const sinceMs = Math.max(before.get(what) ?? nowMs, ...heard);
+          const contactTimesMs = [...all, owner.member].map(
+            (member) => lastContactMs.get(member) ?? 0,
+          );
+          const sinceMs = Math.max(before.get(what) ?? nowMs, ...contactTimesMs);
           since.set(what, sinceMs);
           const isLate = nowMs - sinceMs > mostHeartbeats * heartbeatMs + slackMs;
           if (isLate && !hasNoQuorum(cluster, owner.member))

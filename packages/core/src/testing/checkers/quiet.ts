@@ -71,10 +71,10 @@ function idleOf({ state, replica, cluster }: Machine, lastedMs: number): number 
   );
   if (isHeir || state.rests.size > 0) most += guardians * beats;
   const connected = [...state.peers].flatMap(([peer, each]) => (each.connected ? [peer] : []));
-  const heard = connected.filter(
+  const connectedDeparted = connected.filter(
     (peer) => state.keptEpochs.has(peer) && replica?.registers.isGone(peer),
   );
-  most += heard.length * connected.length * (beats + 1);
+  most += connectedDeparted.length * connected.length * (beats + 1);
   const rounds = lastedMs / (state.tuning.roundPauseMaxMs * 0.75);
   for (const { answers, pausesAll } of state.demands.values()) {
     if (answers.size > 0) most += rounds * 2 * (pausesAll ? nodes.length - 1 : 3);

@@ -66,8 +66,10 @@ function isStopKept({ nodes }: World, member: string, epoch: number): boolean {
 export function hearsTooFew(cluster: World): boolean {
   const { unforgotten, living } = known(cluster);
   // Count neither the reclaiming node nor the dead owner.
-  const [heard, others] = [living - 1, unforgotten - 2];
-  return heard * 2 < others && counted(cluster, 'more dead, unforgotten members than running ones');
+  const [reachable, others] = [living - 1, unforgotten - 2];
+  return (
+    reachable * 2 < others && counted(cluster, 'more dead, unforgotten members than running ones')
+  );
 }
 
 /**

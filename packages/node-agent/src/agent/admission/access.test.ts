@@ -13,7 +13,7 @@ function setUp() {
   const env = { nowMs: 0, replica: { admissions, checkpoint } };
   const guests = new Guests(env as never, { checkpoints: { reports } } as never);
   const greet = (peer: string, id?: string): void =>
-    guests.hear(peer, { type: 'hello', checkpoint: id } as Message);
+    guests.onMessage(peer, { type: 'hello', checkpoint: id } as Message);
   return { guests, greet, env, members, reports };
 }
 

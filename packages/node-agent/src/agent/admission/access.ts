@@ -41,7 +41,7 @@ export class Guests {
   }
 
   /** Call it for every message. A non-member becomes a guest when its `hello` names another checkpoint. */
-  hear(from: MemberId, message: Message): void {
+  onMessage(from: MemberId, message: Message): void {
     if (message.type !== 'hello' || message.checkpoint === undefined) return;
     const { replica, nowMs } = this.#env;
     if (message.checkpoint === replica.checkpoint?.id || replica.admissions.isAdmitted(from))

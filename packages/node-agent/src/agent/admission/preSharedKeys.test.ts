@@ -43,13 +43,13 @@ function node(self = operator): Node {
 /** Whether the node accepts a key ring of this generation. */
 function hears(at: PreSharedKeys, generation: number, by = operator): boolean {
   const ring = { generation, keys: [new Uint8Array(32).fill(generation % 251)] };
-  return at.hear('somebody', signKeyRing(signerOf(by), network, ring));
+  return at.receiveKeyRing('somebody', signKeyRing(signerOf(by), network, ring));
 }
 
 /** The two nodes exchange their key rings. */
 function meet(one: PreSharedKeys, two: PreSharedKeys): void {
-  if (one.told !== undefined) two.hear('one', one.told);
-  if (two.told !== undefined) one.hear('two', two.told);
+  if (one.told !== undefined) two.receiveKeyRing('one', one.told);
+  if (two.told !== undefined) one.receiveKeyRing('two', two.told);
 }
 
 it('a node accepts new pre-shared keys only from an operator, and rejects an old or far too high generation', () => {
@@ -137,6 +137,6 @@ it('a node replies with its pre-shared keys only to a member that sends an earli
   must(first.change(true));
   const ended = first.laterThan(open) as Uint8Array;
   expect(second.laterThan(ended)).toBe(undefined);
-  second.hear(operator.member, ended);
+  second.receiveKeyRing(operator.member, ended);
   expect(second.keys).toHaveLength(1);
 });

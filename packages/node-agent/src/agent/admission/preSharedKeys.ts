@@ -49,7 +49,7 @@ export class PreSharedKeys {
   #signed: Signed | undefined;
   #renewed: Uint8Array | undefined;
   /** The highest generation of keys received, whether or not its signer may still rotate keys. */
-  #heard = 0;
+  #highestGeneration = 0;
   /** Members that have confirmed the current keys. */
   #having = new Set<MemberId>();
 
@@ -83,14 +83,14 @@ export class PreSharedKeys {
   }
 
   /** Handles the signed keys that a member sent. True if this node adopted them; the caller then forwards them. */
-  hear(from: MemberId, told: Uint8Array): boolean {
+  receiveKeyRing(from: MemberId, told: Uint8Array): boolean {
     const { state, env, log } = this.#parts;
     const read = readKeyRing(told, state.store.identity.network, verify);
     if (read === undefined) return false;
     const { ring, by } = read;
     const generation = this.#signed?.ring.generation ?? 0;
     if (ring.generation < generation + mostMissed)
-      this.#heard = Math.max(this.#heard, ring.generation);
+      this.#highestGeneration = Math.max(this.#highestGeneration, ring.generation);
     // Identical keys count as a confirmation, even if their signer has since been revoked.
     if (this.told !== undefined && compareBytes(told, this.told) === 0) {
       this.#having.add(from);
@@ -120,7 +120,7 @@ export class PreSharedKeys {
     if (why !== undefined) return why;
     // A restarted rotation keeps both earlier keys: a member that was off during the first attempt has only the oldest.
     const next = isEnd ? keys.slice(0, 1) : [new Uint8Array(randomBytes(32)), ...keys.slice(0, 2)];
-    const generation = Math.max(this.#signed?.ring.generation ?? 0, this.#heard) + 1;
+    const generation = Math.max(this.#signed?.ring.generation ?? 0, this.#highestGeneration) + 1;
     const ring = { generation, keys: next };
     const told = signKeyRing(signer, state.store.identity.network, ring);
     return this.#keep({ ring, by: signer.member, told });

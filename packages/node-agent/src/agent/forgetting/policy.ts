@@ -159,11 +159,11 @@ function judge(
 ): readonly Judged[] {
   if (evidence === 'untracked') return [];
   const key = keyOf(peer.member);
-  const isHeard = isInContact(peer, afterMs);
+  const isReachable = isInContact(peer, afterMs);
   const before = memory.gone[key];
-  const isGone = evidence === 'absent' && before !== undefined && !isHeard;
+  const isGone = evidence === 'absent' && before !== undefined && !isReachable;
   const gone = isGone ? before + passedMs / 1000 : 0;
-  const isDue = !isHeard && (evidence === 'off' || (isGone && gone * 1000 >= afterMs));
+  const isDue = !isReachable && (evidence === 'off' || (isGone && gone * 1000 >= afterMs));
   return [{ peer, key, gone, isDue }];
 }
 

@@ -99,28 +99,28 @@ function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
  * Handles this node's revocation, which stops it, or one of the votes for authorities that precede it: the authorities
  * may have changed while this node was off. Returns false if the bytes are neither.
  */
-export function hearRevocation(parts: Parts, told: Uint8Array): boolean {
+export function handleRevocation(parts: Parts, told: Uint8Array): boolean {
   const entry = readClusterEntry(told, verify);
   const isAboutUs = entry?.type === 'revocation' && entry.body.member === parts.state.key.member;
   if (entry === undefined || !(isAboutUs || entry.type === 'authorities')) return false;
-  const heard = publish(parts, [told]);
+  const published = publish(parts, [told]);
   // Warn only of a refused revocation. A refused vote for authorities is harmless: if its signer is no longer an
   // authority, this node already has the vote.
-  if (!heard.ok && isAboutUs)
-    parts.log.warn({ by: entry.writer }, `this host keeps running: ${heard.error.message}`);
+  if (!published.ok && isAboutUs)
+    parts.log.warn({ by: entry.writer }, `this host keeps running: ${published.error.message}`);
   return true;
 }
 
 /** The refusal message if this node is revoked, so that members would ignore what it publishes. */
-export function whyUnheard({ env, state }: Parts): string | undefined {
+export function revokedSelfMessage({ env, state }: Parts): string | undefined {
   if (!env.replica.admissions.isRevoked(state.key.member)) return undefined;
   return 'This host was revoked, and the other hosts ignore it: run this command on another host. Nothing was changed.';
 }
 
 /** See `Agent.publishMembership`. */
 function publishMembership(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
-  const unheard = whyUnheard(parts);
-  if (unheard !== undefined) return refuse('revoked', unheard);
+  const revokedMessage = revokedSelfMessage(parts);
+  if (revokedMessage !== undefined) return refuse('revoked', revokedMessage);
   const published = publish(parts, encoded);
   const full = [...parts.shell.state.alarms.values()].find(({ code }) => code === 'storage');
   if (!published.ok || full === undefined) return published;

@@ -38,8 +38,8 @@ export async function checkMembers(
   const others = members().filter(
     (member) => member !== self && !(isFenced && hasConfirmed(fence, member)),
   );
-  const unheard = others.filter((member) => fence?.statements.has(member) !== true);
-  const old = tooOld(parts).filter((member) => unheard.includes(member));
+  const withoutStatement = others.filter((member) => fence?.statements.has(member) !== true);
+  const old = tooOld(parts).filter((member) => withoutStatement.includes(member));
   if (old.length > 0) {
     return refuse(
       'too-old',
@@ -47,8 +47,8 @@ export async function checkMembers(
     );
   }
   if (isFenced || isOperator(self)) return ok(undefined);
-  const uses = await Promise.all(unheard.map((member) => isUsing(parts, pool, member)));
-  const busy = unheard.filter((_, at) => uses[at]);
+  const uses = await Promise.all(withoutStatement.map((member) => isUsing(parts, pool, member)));
+  const busy = withoutStatement.filter((_, at) => uses[at]);
   if (busy.length > 0) {
     return refuse(
       'not-operator',

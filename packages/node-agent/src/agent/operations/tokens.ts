@@ -20,7 +20,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { containerPools } from '../runtime/poolKinds.ts';
 import { namedIn } from '../status/peers.ts';
 import type { Binding } from './guard.ts';
-import { whyUnheard } from './members.ts';
+import { revokedSelfMessage } from './members.ts';
 
 /** Creates the agent's methods for join tokens. */
 export function tokenMethods({ guard }: Binding): TokenMethods {
@@ -44,7 +44,7 @@ export function createToken(
   warnOfUnknown('createToken', options, ['ttlMs', 'uses', 'role', 'member']);
   const invited = prepared && decodeInvitation(prepared.signed)?.invitation;
   const useless =
-    whyUnheard(parts) ??
+    revokedSelfMessage(parts) ??
     takenOut(parts, invited?.member ?? options.member) ??
     demoted(parts, invited ?? options) ??
     (prepared === undefined ? notAllowed(parts, options.role) : takenByNobody(parts, prepared));

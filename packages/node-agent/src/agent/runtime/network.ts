@@ -64,14 +64,14 @@ export async function openTransport(
       onDialFault: (fault) => reportDialFault(parts(), fault),
       whyNot: (peer) => whyNot(node, peer),
       onKeys: (from, told) => {
-        if (preSharedKeys.hear(from, told)) transport.tellKeys(told);
+        if (preSharedKeys.receiveKeyRing(from, told)) transport.tellKeys(told);
         const later = preSharedKeys.laterThan(told);
         if (later !== undefined) transport.tellKeys(later, from);
       },
       ...requestHandlers(requests),
       onJoin: (peer, question, seenAt) => answerJoin(parts(), peer, question, seenAt),
       onMessage: (from, message) => {
-        guests.hear(from, message);
+        guests.onMessage(from, message);
         // Grants are subject to the sender's publishing limit too, because this node would publish their records.
         if (('update' in message || message.type === 'grant') && !mayPublish(from)) return;
         const input = { type: 'message', from, message } as const;

@@ -39,7 +39,7 @@ const shape = z.tuple([
 ]);
 
 /** A member's report, with the time of its wall clock when it answered. */
-export type Heard = Omit<NodeTold, 'clockAheadMs'> & { readonly wallMs: number };
+export type NodeSummary = Omit<NodeTold, 'clockAheadMs'> & { readonly wallMs: number };
 
 /** Encodes this node's report of its version, uptime, clock and block usage for another member. */
 export function aboutOf(parts: Parts, wallMs: number = Date.now()): Uint8Array {
@@ -47,7 +47,7 @@ export function aboutOf(parts: Parts, wallMs: number = Date.now()): Uint8Array {
 }
 
 /** Encodes a report. If there are too many blocks, those in reserve are omitted first. */
-export function encodeAbout({ version: own, upMs, wallMs, pools }: Heard): Uint8Array {
+export function encodeAbout({ version: own, upMs, wallMs, pools }: NodeSummary): Uint8Array {
   const all = pools.flatMap(({ blocks }) => blocks);
   const isReserve = ({ use }: BlockUse): boolean => use === 'reserve';
   const byWorth = [...all.filter((each) => !isReserve(each)), ...all.filter(isReserve)];
@@ -93,7 +93,7 @@ function usableIn(pool: Pool | undefined, prefix: string, size: number): number 
 }
 
 /** Decodes a member's report. Undefined if it is malformed. */
-export function readAbout(bytes: Uint8Array): Heard | undefined {
+export function readAbout(bytes: Uint8Array): NodeSummary | undefined {
   const answer = decodeAnswer(shape, bytes);
   if (answer === undefined) return undefined;
   const [told, upMs, wallMs, pools] = answer;

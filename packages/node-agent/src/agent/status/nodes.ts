@@ -66,9 +66,9 @@ export async function askNode(
   if (shell.state.peers.get(member)?.connected !== true) return undefined;
   const askedMs = Date.now();
   const answer = await transport.ask(member);
-  const heard = answer && readAbout(answer);
-  if (heard === undefined) return undefined;
-  const { wallMs, pools, ...told } = heard;
+  const reply = answer && readAbout(answer);
+  if (reply === undefined) return undefined;
+  const { wallMs, pools, ...told } = reply;
   const { view } = env.replica;
   const own = pools.map(({ blocks, ...use }) => ({
     ...use,

@@ -2,7 +2,7 @@
 
 import { answerQuery } from '../operations/addressQueries.ts';
 import { type LeaveCallees, obeyLeave } from '../operations/departures.ts';
-import { hearRevocation } from '../operations/members.ts';
+import { handleRevocation } from '../operations/members.ts';
 import { answerLook } from '../operations/migratingMembers.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
@@ -29,7 +29,7 @@ export function answerRequests(
         query: async (question, from) =>
           tasks.dns.answer(question, from) ?? answerQuery(parts, question),
         look: () => answerLook(parts),
-        obey: (order) => void (hearRevocation(parts, order) || obeyLeave(parts, tasks, order)),
+        obey: (order) => void (handleRevocation(parts, order) || obeyLeave(parts, tasks, order)),
       };
     },
   };

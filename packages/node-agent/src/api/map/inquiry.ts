@@ -24,15 +24,15 @@ interface Known {
 /** Polls members for their block usage while a reader follows, and passes each reply to all readers. */
 export class Inquiry {
   readonly #agent: Pick<AgentHandle, 'askNode'>;
-  readonly #heard: () => readonly MemberId[];
+  readonly #reachableMembers: () => readonly MemberId[];
   readonly #readers = new Set<Reader>();
   readonly #known = new Map<MemberId, Known>();
   #isAsking = false;
 
-  /** `heard` returns the members that are reachable now. */
-  constructor(agent: Pick<AgentHandle, 'askNode'>, heard: () => readonly MemberId[]) {
+  /** `reachable` returns the members that are reachable now. */
+  constructor(agent: Pick<AgentHandle, 'askNode'>, reachable: () => readonly MemberId[]) {
     this.#agent = agent;
-    this.#heard = heard;
+    this.#reachableMembers = reachable;
   }
 
   /** Passes the cached reports to `reader`, and then each new one. Returns the function that unsubscribes. */
@@ -62,15 +62,15 @@ export class Inquiry {
 
   /** The member that was polled longest ago, if it is due. Also drops the reports of unreachable members. */
   #next(): MemberId | undefined {
-    const heard = new Set(this.#heard());
+    const reachable = new Set(this.#reachableMembers());
     for (const [member, { pools }] of this.#known) {
-      if (heard.has(member)) continue;
+      if (reachable.has(member)) continue;
       this.#known.delete(member);
       if (pools.length > 0) this.#tell({ member, ageMs: 0, pools: [] });
     }
     let next: MemberId | undefined;
     let earliestMs = performance.now() - everyMs;
-    for (const member of heard) {
+    for (const member of reachable) {
       const askedMs = this.#known.get(member)?.askedMs;
       if (askedMs === undefined) return member;
       if (askedMs > earliestMs) continue;

@@ -55,7 +55,7 @@ export class Recorder {
   }
 
   /** The members that were reachable in the last sample. */
-  get heard(): readonly MemberId[] {
+  get reachableMembers(): readonly MemberId[] {
     const members = Object.entries(this.#history.now.members);
     return members.flatMap(([member, { health }]) => (health === 'heard' ? [member] : []));
   }

@@ -61,7 +61,7 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
     operations.filter(({ id }) => shown.has(id)),
   );
   const recorder = new Recorder(agent, options.isKeyStored);
-  const inquiry = new Inquiry(agent, () => recorder.heard);
+  const inquiry = new Inquiry(agent, () => recorder.reachableMembers);
   addHistory(app, agent, recorder, inquiry);
   const server = guarded(app.listener, token, names);
   const port = await listenOn(server, place, 'the live map');

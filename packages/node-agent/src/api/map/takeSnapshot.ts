@@ -66,11 +66,11 @@ function memberRows(
 ): Rows<MemberRow> {
   const hasNoQuorum = phase === 'ready' && waiting.some(({ code }) => code === 'quorum');
   const state = hasNoQuorum ? 'no quorum' : phase;
-  const heard = new Map(peers.map((peer) => [peer.member, peer]));
+  const peersById = new Map(peers.map((peer) => [peer.member, peer]));
   const listed = members.flatMap((each): readonly (readonly [MemberId, MemberRow])[] => {
     const { member, role, guardians, dial = [] } = each;
-    const peer = heard.get(member);
-    heard.delete(member);
+    const peer = peersById.get(member);
+    peersById.delete(member);
     const about = {
       role,
       address: hostAddress(dial),
@@ -80,7 +80,7 @@ function memberRows(
     if (each.isGone && !each.connected) return [];
     return [[member, { name: each.name, ...healthOf(peer, each.isGone, nowMs), ...about }]];
   });
-  const others = [...heard.values()].map(
+  const others = [...peersById.values()].map(
     (peer) => [peer.member, { name: peer.name, ...healthOf(peer, peer.gone, nowMs) }] as const,
   );
   return Object.fromEntries([...listed, ...others]);

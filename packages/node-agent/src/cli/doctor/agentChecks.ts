@@ -146,17 +146,17 @@ function refusalOf({ status, nodes = [] }: Facts['agent'], name: string): string
 
 /** Compares the members' clocks, which decide when tokens expire. */
 export function checkClocks({ agent }: Facts): readonly Finding[] {
-  const heard = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
-  if (heard.length === 0) return [skipped('no other host has reported its time')];
-  const wrong = heard.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > mostSkewMs);
+  const reporting = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
+  if (reporting.length === 0) return [skipped('no other host has reported its time')];
+  const wrong = reporting.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > mostSkewMs);
   if (wrong.length === 0)
-    return [fine(`the clock agrees with that of ${plural(heard.length, 'other host')}`)];
+    return [fine(`the clock agrees with that of ${plural(reporting.length, 'other host')}`)];
   const offsets = wrong.map(({ name, told }) => {
     const ahead = told?.clockAheadMs ?? 0;
     return `${name} is ${timeText(Math.abs(ahead))} ${ahead > 0 ? 'ahead' : 'behind'}`;
   });
   // The majority decides which clock is wrong. This node's own clock counts too, so two hosts always tie.
-  const agreeing = heard.length - wrong.length + 1;
+  const agreeing = reporting.length - wrong.length + 1;
   if (wrong.length === agreeing) return [fault('clock', 'undecided', { offsets })];
   return [fault('clock', 'skewed', { offsets, isOwn: wrong.length > agreeing })];
 }

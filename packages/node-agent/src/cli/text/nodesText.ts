@@ -44,8 +44,8 @@ export function nodesText(
 function plainNodes({ peers, member, name }: Known): readonly NodeReport[] {
   const plain = { zone: '', dial: [], owned: [] };
   const others = peers.map((peer): NodeReport => {
-    const unheard = peer.apart === true ? 'apart' : 'silent';
-    const state = peer.gone === true ? 'gone' : peer.connected ? 'connected' : unheard;
+    const unconnectedState = peer.apart === true ? 'apart' : 'silent';
+    const state = peer.gone === true ? 'gone' : peer.connected ? 'connected' : unconnectedState;
     return { ...plain, member: peer.member, name: peer.name, state };
   });
   return [{ ...plain, member, name, state: 'here' }, ...others];
@@ -60,11 +60,12 @@ function totalText(nodes: readonly NodeReport[]): string {
 }
 
 function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: boolean): string {
-  const heard = peer?.lastHeardMs ?? null;
+  const lastContactMs = peer?.lastHeardMs ?? null;
   if (peer?.revoked === true && state !== 'gone') {
     return tint('revoked: forget it once it is off', 'bad', colour);
   }
-  const ago = heard === null ? 'no contact yet' : `last contact ${timeText(heard)} ago`;
+  const ago =
+    lastContactMs === null ? 'no contact yet' : `last contact ${timeText(lastContactMs)} ago`;
   switch (state) {
     case 'here':
       return 'this host';

@@ -38,9 +38,9 @@ export async function readView(
 /** The members, also departed ones, that have had time to reconnect and have not. */
 export function silentIn({ status, members }: Observation): ReadonlySet<MemberId> {
   const answering = answeringIn(status);
-  const lastHeard = new Map(status.peers.map((peer) => [peer.member, peer.lastHeardMs]));
+  const lastContactMs = new Map(status.peers.map((peer) => [peer.member, peer.lastHeardMs]));
   const isSilent = (member: MemberId): boolean =>
-    !answering.has(member) && (lastHeard.get(member) ?? status.upMs) >= settleMs;
+    !answering.has(member) && (lastContactMs.get(member) ?? status.upMs) >= settleMs;
   return new Set(members.map(({ member }) => member).filter(isSilent));
 }
 

@@ -109,15 +109,15 @@ function checkComplete(
   exports: readonly NodeExport[],
   gone: readonly string[],
 ): Result<never> | undefined {
-  const heard = exports.flatMap(({ members }) => members);
-  const ended = new Set(heard.filter(({ isGone }) => isGone).map(({ member }) => member));
+  const knownMembers = exports.flatMap(({ members }) => members);
+  const ended = new Set(knownMembers.filter(({ isGone }) => isGone).map(({ member }) => member));
   const forgotten = exports.find(({ member }) => ended.has(member));
   if (forgotten !== undefined) {
     const why = `${called(forgotten)} was forgotten, and other hosts own its space.`;
     return unchanged('exports-conflict', `${why} Stop its containers, and leave out its export.`);
   }
   const missing = new Map<string, Member>();
-  for (const { member, name } of heard) {
+  for (const { member, name } of knownMembers) {
     if (ended.has(member) || exports.some((each) => each.member === member)) continue;
     missing.set(member, { member, name: name || (missing.get(member)?.name ?? '') });
   }

@@ -86,8 +86,8 @@ export function desiredRoutes(
       else if (via !== undefined)
         routes.push(tunnel?.route(text, owner, via) ?? { prefix: text, via });
       else if (isMember(owner)) {
-        const unheard = `${owner} has not announced its host address yet`;
-        const reason = addresses === undefined ? unheard : noHop(owner, family, told);
+        const unannouncedText = `${owner} has not announced its host address yet`;
+        const reason = addresses === undefined ? unannouncedText : noHop(owner, family, told);
         const unannounced = addresses === undefined ? { isUnannounced: true as const } : {};
         const taken = told.length > 0 && { isAddressTaken: true as const };
         unroutable.push({ prefix: text, owner, reason, ...unannounced, ...taken });
