@@ -44,9 +44,9 @@ try {
   const node = await createNode(cleanup, home, 'n1');
   await node.init(`default=${subnet}`);
   await node.start('--leak-collection', 'off').untilReady();
-  const words = ['docker', '--socket', socket, '--engine', join(home, 'none.sock')];
+  const args = ['docker', '--socket', socket, '--engine', join(home, 'none.sock')];
   const places = ['--state', node.place.stateDir, '--run', node.place.runDir];
-  const driver = spawn(hedgerow, [...words, ...places], { stdio: 'ignore' });
+  const driver = spawn(hedgerow, [...args, ...places], { stdio: 'ignore' });
   cleanup.add('driver', () => void driver.kill());
   await until('the driver listens', () => existsSync(socket));
   const { PoolID = '' } = await callDriver(socket, 'RequestPool', bodies.pool(subnet));

@@ -29,8 +29,8 @@ interface Part {
 }
 
 function partsOf(device: string): Readonly<Record<string, Part>> {
-  const ip = (words: string): string => `ip -4 ${words}; ip -6 ${words}`;
-  const iptables = (words: string): string => `iptables -w ${words}; ip6tables -w ${words}`;
+  const ip = (args: string): string => `ip -4 ${args}; ip -6 ${args}`;
+  const iptables = (args: string): string => `iptables -w ${args}; ip6tables -w ${args}`;
   const flushed = (object: string, selector: string): Part => ({
     remove: ip(`${object} flush ${selector}`),
     show: ip(`-brief ${object} show ${selector}`),

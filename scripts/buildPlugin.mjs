@@ -48,11 +48,11 @@ for (const directory of [work, join(dist, 'bin'), join(dist, 'lib')])
 
 const stamp = join(dist, '.stamps', 'plugin');
 let builtAsRequested = true;
-const words = [process.execPath, String(onNode), describeTools(), buildMetadata()];
+const buildSettings = [process.execPath, String(onNode), describeTools(), buildMetadata()];
 await whenChanged(
   {
     stamp,
-    print: fingerprint(filesBelow(SOURCES), words),
+    print: fingerprint(filesBelow(SOURCES), buildSettings),
     outputs: [...PROGRAMS.map(({ name }) => placeOf(name)), PLUGIN_PACKAGES],
   },
   () => step('building the plugin', () => (onNode ? makeScripts() : makeEither())),

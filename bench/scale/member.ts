@@ -31,8 +31,8 @@ export class Member {
   /** Makes one attempt, so that the caller can count retries. */
   async join(token: string): Promise<void> {
     const { stateDir, runDir } = this.node.place;
-    const [command = hedgerow, ...words] = [...isolated, hedgerow, 'join', token, '--if-needed'];
-    await mustRun(command, [...words, '--state', stateDir, '--run', runDir]);
+    const [command = hedgerow, ...args] = [...isolated, hedgerow, 'join', token, '--if-needed'];
+    await mustRun(command, [...args, '--state', stateDir, '--run', runDir]);
   }
 
   /** Starts the agent, and waits until its log says that it is ready. */

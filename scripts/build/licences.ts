@@ -54,9 +54,9 @@ export function licenceTexts(parts: readonly Part[]): string {
   return parts
     .map(({ name, version, licence, licences }) => {
       const texts = licences.map((path) => readFileSync(path, 'utf8').trim());
-      const word = licence ?? 'see below';
-      if (texts.length === 0) texts.push(textless(word));
-      return `${rule}\n${name} ${version}\nLicence: ${word}\n${rule}\n\n${texts.join('\n\n')}\n`;
+      const licenceName = licence ?? 'see below';
+      if (texts.length === 0) texts.push(textless(licenceName));
+      return `${rule}\n${name} ${version}\nLicence: ${licenceName}\n${rule}\n\n${texts.join('\n\n')}\n`;
     })
     .join('\n');
 }

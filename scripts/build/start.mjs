@@ -4,9 +4,9 @@
 // written afterwards, one file for each command, into the directory that the launcher names. The program runs without it if a file is
 // missing, damaged, stale, made by another Node, or writable by another user.
 
-const [word = ''] = process.argv.slice(2);
+const [firstArgument = ''] = process.argv.slice(2);
 // The launcher sets this flag for an agent, and V8 has sized its heap by now. While it is set, V8 rejects the code cache of Node's own modules.
-if (word === 'agent')
+if (firstArgument === 'agent')
   process.getBuiltinModule('node:v8').setFlagsFromString('--initial-old-space-size=0');
 
 const fs = process.getBuiltinModule('node:fs');
@@ -20,7 +20,7 @@ const headerBytes = 8;
 const folder = process.env.NODE_HEDGEROW_CACHE;
 // A file is written once. Help runs none of the command's code, so it must not write that command's file.
 const isHelp = process.argv.includes('--help') || process.argv.includes('-h');
-const command = /^[a-z][a-z-]*$/.test(word) && !isHelp ? word : 'other';
+const command = /^[a-z][a-z-]*$/.test(firstArgument) && !isHelp ? firstArgument : 'other';
 
 const filename = `${import.meta.dirname}/hedgerow.bundle.js`;
 let origin;

@@ -27,8 +27,8 @@ export async function compile({ qjsc, cc, include, library, isMusl }, bundle, ou
   const source = join(dirname(out), 'plugin.c');
   const without = WITHOUT.map((part) => `-fno-${part}`);
   // The bytecode keeps the name that the bundle is given by, so that name has no directory.
-  const words = ['-e', '-m', '-s', ...without, '-o', source, basename(bundle)];
-  await quiet(qjsc, words, { cwd: dirname(bundle) });
+  const args = ['-e', '-m', '-s', ...without, '-o', source, basename(bundle)];
+  await quiet(qjsc, args, { cwd: dirname(bundle) });
   tune(source);
   const own = ['addresses.c', 'allocator.c', 'events.c', 'freeze.c', 'prefault.c', 'system.c'];
   const sources = own.map((name) => join(root, 'packages/cni/native', name));

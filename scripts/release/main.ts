@@ -69,9 +69,9 @@ function removeBuilds(): void {
     rmSync(join(root, folder), { recursive: true, force: true });
 }
 
-async function runTask(words: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
-  const code = await loud(process.execPath, ['scripts/run.mjs', ...words], { cwd: root, env });
-  if (code !== 0) throw new Failure(`\`npm run ${words[0]}\` failed; the reason is above.`);
+async function runTask(args: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
+  const code = await loud(process.execPath, ['scripts/run.mjs', ...args], { cwd: root, env });
+  if (code !== 0) throw new Failure(`\`npm run ${args[0]}\` failed; the reason is above.`);
 }
 
 function git(args: readonly string[], env = process.env): Promise<string> {

@@ -14,9 +14,9 @@ export function filesBelow(paths) {
 }
 
 /** SHA-256 over names and contents of files, and over further words such as versions. */
-export function fingerprint(files, words = []) {
+export function fingerprint(files, extraInputs = []) {
   const hash = createHash('sha256');
-  for (const word of words) hash.update(`${word}\0`);
+  for (const input of extraInputs) hash.update(`${input}\0`);
   for (const file of files) {
     const content = readFileSync(file);
     hash.update(`${relative(root, file)}\0${content.length}\0`).update(content);

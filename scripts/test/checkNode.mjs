@@ -9,12 +9,12 @@ import { isNodeNewEnough } from '../setup/tools.mjs';
  */
 export function exitOnOldNode() {
   if (isNodeNewEnough(process.version)) return;
-  const words = process.argv
+  const args = process.argv
     .slice(2)
-    .map((word) => (/^[\w./=:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
+    .map((arg) => (/^[\w./=:@-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", "'\\''")}'`));
   process.stderr.write(`The tests need Node 22.18 or later, except 23, and this is ${process.version}. This command fetches one:
 
-  npm run vitest -- ${words.join(' ')}
+  npm run vitest -- ${args.join(' ')}
 `);
   process.exit(1);
 }

@@ -82,16 +82,16 @@ function allPhases(): readonly Phase[] {
   ];
 }
 
-const words = process.argv.slice(2).filter((word) => word !== '--fresh');
+const filters = process.argv.slice(2).filter((word) => word !== '--fresh');
 const phases = allPhases().map(({ width, parts }) => ({
   width,
   parts: parts.filter(
-    ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+    ({ name }) => filters.length === 0 || filters.some((word) => name.includes(word)),
   ),
 }));
 if (phases.every(({ parts }) => parts.length === 0)) {
   say(
-    `No part of the soak tier matches ${words.join(' ')}. Name a test file, "properties", "mutants" or "redteam".`,
+    `No part of the soak tier matches ${filters.join(' ')}. Name a test file, "properties", "mutants" or "redteam".`,
   );
   process.exit(2);
 }

@@ -14,7 +14,7 @@ type Json = Readonly<Record<string, unknown>>;
 export interface Netavark extends Caller {
   /** The driver's words, what it reads and its environment. */
   call(
-    words: readonly string[],
+    args: readonly string[],
     said: unknown,
     env?: Readonly<Record<string, string>>,
   ): Promise<{ readonly code: number; readonly answer: Json | undefined }>;
@@ -48,9 +48,9 @@ export async function createNetavark({ host }: Setting, cleanup: Cleanup): Promi
   cleanup.add('driver', () => host.run('rm', ['-r', driverDir]));
   const places = ['--bin-dir', '/opt/cni/bin', '--netavark-dir', driverDir];
   await host.must(hedgerow, ['install', ...places]);
-  const call: Netavark['call'] = async (words, said, env = {}) => {
+  const call: Netavark['call'] = async (args, said, env = {}) => {
     const input = JSON.stringify(said);
-    const { code, stdout } = await host.run(`${driverDir}/hedgerow`, words, { input, env });
+    const { code, stdout } = await host.run(`${driverDir}/hedgerow`, args, { input, env });
     return { code, answer: stdout === '' ? undefined : JSON.parse(stdout) };
   };
   const must = async (verb: string, name: string): Promise<void> => {

@@ -136,8 +136,8 @@ async function createHost({ cleanup, bin, home, lan }: Lab, at: number): Promise
       await until('Nomad has ended', () => made.type('test ! -e /proc/$(cat /run/nomad.pid)'));
     },
     async type(script) {
-      const words = ['-ec', `cd ${host.scratch}\n${script}`];
-      return (await host.must('sh', words, { env, timeoutMs: 240_000 })).stdout;
+      const args = ['-ec', `cd ${host.scratch}\n${script}`];
+      return (await host.must('sh', args, { env, timeoutMs: 240_000 })).stdout;
     },
     writeJob: (file, text) => host.write(`${host.scratch}/${file}`, text),
     get: async (path) =>

@@ -65,8 +65,8 @@ async function addMachine(cluster: Cluster, machine: Machine): Promise<void> {
     await node.init(...pools.map(({ name, spec }) => `${name}=${spec},${onDemand}`), key);
   } else {
     const { member } = await node.json<{ member: string }>('key');
-    const words = ['token', 'create', '--role', 'operator', '--for', member, key];
-    await node.join((await sponsor.node.json<{ token: string }>(...words)).token);
+    const args = ['token', 'create', '--role', 'operator', '--for', member, key];
+    await node.join((await sponsor.node.json<{ token: string }>(...args)).token);
   }
   await machine.powerOn();
   machine.id = (await machine.agent.untilReady(cluster.patienceMs)).member;

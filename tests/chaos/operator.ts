@@ -59,7 +59,7 @@ async function takeStep(
 async function type(cluster: Cluster, { name, node }: Machine, command: string): Promise<void> {
   const { stdout } = await node.cli('status', '--verbose');
   if (!stdout.includes(`${command}\n`)) return;
-  const [, ...words] = command
+  const [, ...args] = command
     .split(' ')
     .map((word) => (word === 'FILE' ? cluster.authorityKey : word));
   const flags = [
@@ -72,7 +72,7 @@ async function type(cluster: Cluster, { name, node }: Machine, command: string):
     node.place.runDir,
   ];
   // With `--wait`, a command can outlast the minute that `cli` allows.
-  const { code, stderr } = await run(thisBuild.hedgerow, [...words, ...flags], {
+  const { code, stderr } = await run(thisBuild.hedgerow, [...args, ...flags], {
     timeoutMs: 300_000,
   });
   cluster.note(`${name}$ ${command}: ${code === 0 ? 'done' : stderr.trim().split('\n').at(-1)}`);

@@ -91,7 +91,7 @@ function leaves(command: Command): readonly Command[] {
 
 function entry(command: Command, rows: readonly Row[], shared: readonly Row[]): string {
   const name = nameOf(command).replace(/^hedgerow /, '');
-  const words = command.registeredArguments.map((each) => {
+  const argumentNames = command.registeredArguments.map((each) => {
     const dots = each.variadic ? '...' : '';
     return each.required ? `<${each.name()}${dots}>` : `[${each.name()}${dots}]`;
   });
@@ -101,7 +101,7 @@ function entry(command: Command, rows: readonly Row[], shared: readonly Row[]): 
   const isOfAgent = (row: Row): boolean =>
     !isShared(row) && agentRows.some((other) => isSame(row, other));
   const own = rows.filter((row) => !isShared(row) && !isOfAgent(row));
-  const usage = code([name, ...words].join(' '));
+  const usage = code([name, ...argumentNames].join(' '));
   const takes =
     flagSentence('[Takes](#shared-options)', rows.filter(isShared)) +
     flagSentence('[As for `agent`](#hedgerow-agent):', rows.filter(isOfAgent));

@@ -154,12 +154,12 @@ The [actions](causes.md#recovery-steps) are ${Object.keys(recoveryActions)
   .join(', ')}.`;
 
 function recoveryTable(): string {
-  const rows = Object.entries(recoveryActions).map(([action, word]) => {
+  const rows = Object.entries(recoveryActions).map(([action, describe]) => {
     const {
       summary,
       commands,
       risk = 'None.',
-    } = word(['birch', 'cedar'], { isOperator: true, holdDownMs: 86_400_000 });
+    } = describe(['birch', 'cedar'], { isOperator: true, holdDownMs: 86_400_000 });
     const quoted = commands.map((command) => `\`${command}\``).join(', ');
     return `| \`${action}\` | ${summary} | ${quoted} | ${risk} |`;
   });

@@ -40,7 +40,7 @@ export interface ShippedHost {
 export async function createShippedHosts(
   cleanup: Cleanup,
   sandboxes: readonly ('unit' | 'pod')[],
-  ...words: readonly string[]
+  ...args: readonly string[]
 ): Promise<readonly ShippedHost[]> {
   const [home, lan] = [createHome(cleanup), await createLan(cleanup)];
   const hosts: ShippedHost[] = [];
@@ -50,7 +50,7 @@ export async function createShippedHosts(
     const { host, node } = await createShippedNode(cleanup, home, name, on, sandbox);
     hosts.push(shipped(host, node));
   }
-  await formCluster(hosts, words, (host) => host.start());
+  await formCluster(hosts, args, (host) => host.start());
   return hosts;
 }
 

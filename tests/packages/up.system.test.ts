@@ -3,7 +3,7 @@
 // and check the sample output of `up`, `status` and `doctor` in the docs. The last test has a host of its own.
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { shellWord } from '../../packages/node-agent/src/support/text.ts';
+import { shellQuote } from '../../packages/node-agent/src/support/text.ts';
 import { openPage } from '../callers/docPage.ts';
 import { onUpHost, upFlags } from '../compat/upHost.ts';
 import { createCleanup } from '../support/cleanup.ts';
@@ -90,7 +90,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     const declined = await run('sh', [
       '-c',
       'echo no | script -qec "$0" /dev/null',
-      [...alder.enter(), 'hedgerow', 'up'].map(shellWord).join(' '),
+      [...alder.enter(), 'hedgerow', 'up'].map(shellQuote).join(' '),
     ]);
     expect(declined.stdout).toMatch(/Plan:.*Type yes.*Not confirmed/s);
     expect(await refusal(alder, 'hedgerow up --pool default=10.244.0.0/16')).toMatch(
@@ -271,8 +271,8 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       [birch, 'wiki'],
     ] as const;
     for (const [host, name] of parts) {
-      const stock = shellWord(guide.file('compose.yaml'));
-      const override = shellWord(guide.file(`${name}/compose.override.yaml`));
+      const stock = shellQuote(guide.file('compose.yaml'));
+      const override = shellQuote(guide.file(`${name}/compose.override.yaml`));
       await host.sh(`mkdir ${name}; cd ${name}; echo ${stock} >compose.yaml; echo ${override} >compose.override.yaml
         docker compose up -d; sync *.yaml`);
     }
@@ -287,7 +287,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
   it('carries a second network between hosts, and separates it from the first', async () => {
     await alder.sh(openPage('how-to/pools.md').after('a pool with `isolated=true`:'));
     await alder.sh('hedgerow pool set back rest=0s');
-    const compose = shellWord(openPage('how-to/docker.md').file('back/compose.yaml'));
+    const compose = shellQuote(openPage('how-to/docker.md').file('back/compose.yaml'));
     await alder.sh(`mkdir back; cd back; echo ${compose} >compose.yaml; docker compose up -d
       docker run -d --name front --network hedgerow busybox httpd -f -h /etc`);
     await until('the other host knows the pool', () =>
@@ -297,7 +297,7 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     const store = await alder.sh('docker exec back-store-1 hostname -i');
     const front = await alder.sh('docker exec front hostname -i');
     const from = (host: BareHost, runtime: string, network: string, script: string) =>
-      host.sh(`${runtime} run --rm --network ${network} busybox sh -c ${shellWord(script)}`);
+      host.sh(`${runtime} run --rm --network ${network} busybox sh -c ${shellQuote(script)}`);
     const fetch = (to: string): string => `timeout 2 wget -qO- http://${to}/hostname`;
     for (const runtime of ['docker', 'podman'])
       await until(

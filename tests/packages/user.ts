@@ -110,7 +110,7 @@ export async function expectMainJob(
   const folder = mkdtempSync(join(home, 'job-'));
   const [stateDir, runDir] = [join(folder, 'state'), join(folder, 'run')];
   const program = join(bin, 'hedgerow');
-  const hedgerow = (...words: string[]) => runAsUser(folder, [program, ...words], variables);
+  const hedgerow = (...args: string[]) => runAsUser(folder, [program, ...args], variables);
   const listen = ['--listen', `/ip4/127.0.0.1/tcp/${await freePort()}`];
   const places = ['--state', stateDir, '--run', runDir];
   await hedgerow('init', '--pool', 'default=10.50.0.0/24', ...places, ...listen);

@@ -21,9 +21,9 @@ const trials = [
   ...Object.keys(withKey).map((name) => ['member', name] as const),
 ];
 const isCheck = process.argv.includes('--check');
-const words = process.argv.slice(2).filter((word) => word !== '--check');
-const chosen = trials.filter((trial) => words.includes(trial.join('/')));
-const [asked = '10', ...unknown] = words.filter(
+const args = process.argv.slice(2).filter((word) => word !== '--check');
+const chosen = trials.filter((trial) => args.includes(trial.join('/')));
+const [asked = '10', ...unknown] = args.filter(
   (word) => !chosen.some((trial) => trial.join('/') === word),
 );
 if (!/^[1-9]\d*$/.test(asked) || unknown.length > 0) {

@@ -21,18 +21,18 @@ interface Formed<Hosts extends readonly unknown[], Started> {
 const nodeOf = (host: Host): TestNode => ('node' in host ? host.node : host);
 
 /**
- * Founds a cluster on the first host with `words` for `init`, and adds the others. `start` resolves when the host's
+ * Founds a cluster on the first host with `args` for `init`, and adds the others. `start` resolves when the host's
  * agent is ready. With `at once`, the others all join before any of them starts, so they compete for space.
  */
 export async function formCluster<const Hosts extends readonly Host[], Started>(
   hosts: Hosts,
-  words: readonly string[],
+  args: readonly string[],
   start: (host: Hosts[number]) => Promise<Started>,
   order: 'one by one' | 'at once' = 'one by one',
 ): Promise<Formed<Hosts, Started>> {
   const [first, ...others] = hosts;
   if (first === undefined) throw new Error('a cluster needs a host');
-  const token = await nodeOf(first).init(...words);
+  const token = await nodeOf(first).init(...args);
   const started = [await start(first)];
   for (const group of order === 'at once' ? [others] : others.map((host) => [host])) {
     for (const host of group) await nodeOf(host).join(token);

@@ -17,11 +17,11 @@ export interface Remote<F extends Functions> {
 
 /** Starts the command, and appends its output to `logFile`. */
 export function startRemote<F extends Functions>(
-  [program = '', ...words]: readonly string[],
+  [program = '', ...args]: readonly string[],
   logFile: string,
 ): Remote<F> {
   const log = openSync(logFile, 'a');
-  const child = spawn(program, words, {
+  const child = spawn(program, args, {
     stdio: ['ignore', log, log, 'ipc'],
     serialization: 'advanced',
   });

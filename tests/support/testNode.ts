@@ -57,13 +57,13 @@ export interface TestNode {
   /** Replaces the programs for all later calls, as a package manager does: a running agent stays what it is. */
   install(programs: Partial<Programs>): void;
   /** Runs `hedgerow` with these arguments and the node's directories, and resolves whatever its exit code. */
-  cli(...words: readonly string[]): Promise<Ran>;
+  cli(...args: readonly string[]): Promise<Ran>;
   /** Like `cli` with `--json`; rejects when it fails. */
-  json<T>(...words: readonly string[]): Promise<T>;
+  json<T>(...args: readonly string[]): Promise<T>;
   /** A GET of the running agent's local API. Poll with this: it starts no program. */
   ask<T>(path: string): Promise<T>;
-  /** Founds a cluster, and resolves to the join token. `words` are pools, and options as `--name=value`. */
-  init(...words: readonly string[]): Promise<string>;
+  /** Founds a cluster, and resolves to the join token. `args` are pools, and options as `--name=value`. */
+  init(...args: readonly string[]): Promise<string>;
   join(token: string): Promise<void>;
   start(...args: readonly string[]): AgentProcess;
   cni(verb: 'ADD' | 'DEL' | 'CHECK', container: string, options?: CniOptions): Promise<CniAnswer>;
@@ -87,7 +87,7 @@ export async function createNode(
   const where = ['--state', stateDir, '--run', runDir];
   const reached = address === '' ? [] : ['--listen', address, '--advertise', address];
   let { hedgerow, hedgerowIpam } = thisBuild;
-  const cli = (...words: readonly string[]): Promise<Ran> => run(hedgerow, [...words, ...where]);
+  const cli = (...args: readonly string[]): Promise<Ran> => run(hedgerow, [...args, ...where]);
   return {
     place,
     address,
@@ -96,12 +96,12 @@ export async function createNode(
       hedgerowIpam = programs.hedgerowIpam ?? hedgerowIpam;
     },
     cli,
-    async json(...words) {
-      return JSON.parse((await mustRun(hedgerow, [...words, ...where, '--json'])).stdout);
+    async json(...args) {
+      return JSON.parse((await mustRun(hedgerow, [...args, ...where, '--json'])).stdout);
     },
     ask: (path) => askSocket(place, path, undefined),
-    async init(...words) {
-      const flags = words.flatMap((word) => (word.startsWith('--') ? [word] : ['--pool', word]));
+    async init(...args) {
+      const flags = args.flatMap((word) => (word.startsWith('--') ? [word] : ['--pool', word]));
       const [command = hedgerow, ...rest] = [...prefix, hedgerow, 'init'];
       const made = await mustRun(command, [...rest, ...flags, ...where, ...reached]);
       return made.stdout.trim().split('\n').at(-1) ?? '';

@@ -49,10 +49,10 @@ export function checkOptions<T extends object>(
   expected: OptionKinds<T>,
 ): Result<T, Refusal<'bad-option'>> {
   if (!isObject(options)) return refuse('bad-option', wrongKind('options', 'an object', options));
-  for (const [name, words] of Object.entries<string>(expected)) {
+  for (const [name, kindSpec] of Object.entries<string>(expected)) {
     const value: unknown = options[name as keyof T];
-    const kind = words.replace('?', '') as OptionKind;
-    if (isOfKind[kind](value) || (value === undefined && kind !== words)) continue;
+    const kind = kindSpec.replace('?', '') as OptionKind;
+    if (isOfKind[kind](value) || (value === undefined && kind !== kindSpec)) continue;
     return refuse('bad-option', wrongKind(name, kind, value));
   }
   return ok(options);

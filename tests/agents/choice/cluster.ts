@@ -39,8 +39,8 @@ export async function startCluster(cleanup: Cleanup): Promise<Cluster> {
 }
 
 /** Runs a command on the founder, and waits until every node reports the pool as the founder does. */
-export async function changePool(cluster: Cluster, name: string, ...words: readonly string[]) {
-  await cluster[0]?.node.json('pool', ...words);
+export async function changePool(cluster: Cluster, name: string, ...args: readonly string[]) {
+  await cluster[0]?.node.json('pool', ...args);
   await until(`all nodes have the same pool ${name}`, async () => {
     const lists = await Promise.all(
       cluster.map(({ agent }) => agent.ask<PoolReport[]>('/v1/pools')),
@@ -79,8 +79,8 @@ async function importNetwork(cluster: Cluster, name: string, pools: readonly Tes
     conf = join(node.place.stateDir, '..', `${name}.conf`);
     writeFileSync(conf, JSON.stringify({ cniVersion: '1.0.0', name, type: 'macvlan', ipam }));
     writeFileSync(`${conf}.ippools`, '{"items":[]}');
-    const words = ['import', 'whereabouts', '--conf', conf, '--ippools', `${conf}.ippools`];
-    await until(`${node.place.name} has imported`, () => node.json(...words, '--yes'));
+    const args = ['import', 'whereabouts', '--conf', conf, '--ippools', `${conf}.ippools`];
+    await until(`${node.place.name} has imported`, () => node.json(...args, '--yes'));
   }
   for (const pool of pools)
     await until('the migration has ended', () =>

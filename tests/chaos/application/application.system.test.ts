@@ -6,7 +6,7 @@
 //   birch   tracker, photos again                   both projects' application, and the wiki's Redis
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { shellWord } from '../../../packages/node-agent/src/support/text.ts';
+import { shellQuote } from '../../../packages/node-agent/src/support/text.ts';
 import { openPage } from '../../callers/docPage.ts';
 import { createCleanup } from '../../support/cleanup.ts';
 import { requires } from '../../support/requires.ts';
@@ -216,7 +216,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
     const guide = openPage('how-to/docker.md');
     const inNotes = (server: Server, script: string) => server.sh(`cd notes; ${script}`);
     const write = (server: Server, file: string, text: string) =>
-      server.sh(`mkdir -p notes; echo ${shellWord(text)} >notes/${file}`);
+      server.sh(`mkdir -p notes; echo ${shellQuote(text)} >notes/${file}`);
     const overrideOf = ({ name }: Server) => guide.file(`${name}:notes/compose.override.yaml`);
     const containers = (server: Server) =>
       inNotes(server, 'docker compose ps -a --format {{.Name}}');

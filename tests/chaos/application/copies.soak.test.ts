@@ -2,7 +2,7 @@
 // database is removed. birch begins on 0.5.0. The tests share the hosts, in order.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { shellWord } from '../../../packages/node-agent/src/support/text.ts';
+import { shellQuote } from '../../../packages/node-agent/src/support/text.ts';
 import { openPage } from '../../callers/docPage.ts';
 import { builtPackage, releasePackage } from '../../packages/builtPackage.ts';
 import { createCleanup } from '../../support/cleanup.ts';
@@ -26,8 +26,8 @@ describe.skipIf(requires({ ...needs, release: oldRelease }))('a client on a thir
     const guide = openPage('how-to/docker.md');
     const settings = `stop_signal: SIGKILL\n    hostname: on-${server.name}\n    volumes: [`;
     await server.sh(`mkdir shop; cd shop
-      echo ${shellWord(guide.file('compose.yaml').replace('volumes: [', settings))} >compose.yaml
-      echo ${shellWord(guide.file('shop/compose.override.yaml'))} >compose.override.yaml
+      echo ${shellQuote(guide.file('compose.yaml').replace('volumes: [', settings))} >compose.yaml
+      echo ${shellQuote(guide.file('shop/compose.override.yaml'))} >compose.override.yaml
       docker compose up -d db; sync -f .`);
   };
 

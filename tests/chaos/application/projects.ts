@@ -113,9 +113,9 @@ export async function installProjects(server: Server): Promise<void> {
 export async function compose(
   server: Server,
   project: Project | Stock,
-  words: string,
+  args: string,
 ): Promise<void> {
-  await server.sh(`cd ${project}; docker compose ${words}`);
+  await server.sh(`cd ${project}; docker compose ${args}`);
 }
 
 /** Kills the process of a service's first container, and waits until Docker has restarted it. */

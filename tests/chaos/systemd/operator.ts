@@ -39,9 +39,9 @@ export async function createCluster(site: Site, hosts: number): Promise<void> {
   for (const server of others) await up(site, server, token);
 }
 
-async function up(site: Site, server: Server, words: string): Promise<string> {
+async function up(site: Site, server: Server, args: string): Promise<string> {
   const flags = site.settings === 'no offline blocks' ? '--offline-blocks 0' : '';
-  const printed = await server.sh(`hedgerow up ${words} ${flags}`);
+  const printed = await server.sh(`hedgerow up ${args} ${flags}`);
   note(site, `${server.name} is up`);
   return printed;
 }

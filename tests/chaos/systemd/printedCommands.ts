@@ -24,8 +24,8 @@ export function commandInError(text: string, known: Knowledge): string | undefin
 
 function applies(command: string, { running, isOnlyHost }: Knowledge): boolean {
   if (onlyLooks.test(command)) return false;
-  const [, verb, ...words] = command.split(' ');
-  if (verb === 'forget') return !words.some((word) => running.includes(word));
+  const [, verb, ...args] = command.split(' ');
+  if (verb === 'forget') return !args.some((word) => running.includes(word));
   if (verb === 'init') return isOnlyHost;
-  return !(words.includes('TOKEN') && isOnlyHost);
+  return !(args.includes('TOKEN') && isOnlyHost);
 }

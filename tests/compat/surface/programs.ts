@@ -49,11 +49,11 @@ export function commandItems(command: Command): readonly NamedItem[] {
     const names = [option.long, option.short].filter((name) => name !== undefined);
     return names.map((name, at) => [option.mandatory && at === 0 ? name : `${name}?`, shape]);
   });
-  const words = command.registeredArguments.map(({ required, variadic, argChoices }, at) => [
+  const positionals = command.registeredArguments.map(({ required, variadic, argChoices }, at) => [
     `argument ${at + 1}${required ? '' : '?'}`,
     unionOf([text(argChoices), ...(variadic ? ['list'] : [])]),
   ]);
-  const fields = Object.fromEntries([...words, ...flags]);
+  const fields = Object.fromEntries([...positionals, ...flags]);
   return [
     written(`command ${nameOf(command)}`, { fields }),
     ...command.commands.flatMap(commandItems),

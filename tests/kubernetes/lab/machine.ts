@@ -83,8 +83,8 @@ export async function boot(options: MachineOptions): Promise<Machine> {
       const ran = await mustRun(shell, [...bash, text], { timeoutMs: patienceMs });
       return ran.stdout.trim();
     },
-    start: (program, words) =>
-      startService([...enter, program, ...words], join(disk, `${program}.log`)),
+    start: (program, args) =>
+      startService([...enter, program, ...args], join(disk, `${program}.log`)),
   };
 }
 

@@ -51,8 +51,8 @@ function writeCommands({ home, control, node }: Lab): string {
   const bin = join(home, 'bin');
   mkdirSync(bin);
   const write = (name: string, enter: readonly string[], program = ''): void => {
-    const words = enter.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
-    const script = `#!/bin/sh\nexec ${words} env --chdir="$PWD" ${program} "$@"\n`;
+    const args = enter.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ');
+    const script = `#!/bin/sh\nexec ${args} env --chdir="$PWD" ${program} "$@"\n`;
     writeFileSync(join(bin, name), script, { mode: 0o755 });
   };
   for (const program of ['kubectl', 'helm']) write(program, control.enter, program);

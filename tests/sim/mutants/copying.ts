@@ -10,10 +10,10 @@ function verdict(cluster: Cluster, ...faults: readonly (string | false)[]): stri
   return cluster.violation?.message ?? faults.find((each) => each !== false);
 }
 
-function restart(node: SimNode, words?: Parameters<SimNode['start']>[0]): void {
+function restart(node: SimNode, startOptions?: Parameters<SimNode['start']>[0]): void {
   node.crash('crash', false);
   wait(node.cluster, 5_000);
-  node.start(words);
+  node.start(startOptions);
   wait(node.cluster, minute);
 }
 

@@ -38,12 +38,16 @@ function isolate(node: SimNode): void {
 }
 
 /** Cuts the machine off and reboots it. Returns when its agent has run for 20 s. */
-function reboot(node: SimNode, downMs: number, words: Parameters<SimNode['start']>[0] = {}): void {
+function reboot(
+  node: SimNode,
+  downMs: number,
+  startOptions: Parameters<SimNode['start']>[0] = {},
+): void {
   isolate(node);
   node.crash('reboot', true);
   node.containers.reboot();
   wait(node.cluster, downMs);
-  node.start(words);
+  node.start(startOptions);
   wait(node.cluster, 20_000);
 }
 

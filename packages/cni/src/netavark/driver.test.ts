@@ -50,7 +50,7 @@ function call(
     answer: (text) => answers.push(text) > 0,
     log: () => undefined,
     uid: () => uid,
-    words: () => words,
+    args: () => words,
     exists: () => hasDns,
     readText: () => 'search old.test\nsearch a.test . b.test # note\nnameserver 192.0.2.1\n',
     isProgram: (path) =>

@@ -27,7 +27,7 @@ export function drive(port: DriverPort): number {
 }
 
 function answer(port: DriverPort): Result<object | undefined> {
-  const [verb = 'info', netns = ''] = port.words();
+  const [verb = 'info', netns = ''] = port.args();
   if (verb === 'info') return ok({ version, api_version: '1.0.0' });
   if (verb !== 'create' && verb !== 'setup' && verb !== 'teardown')
     return refuse(

@@ -92,7 +92,7 @@ function change(port: DriverPort, lines: readonly string[]): Result<undefined> {
 
 const programs = ['/usr/sbin/nft', '/sbin/nft', '/usr/bin/nft', '/usr/local/sbin/nft'];
 
-function nft(port: DriverPort, words: readonly string[], input: string): Ended | undefined {
+function nft(port: DriverPort, args: readonly string[], input: string): Ended | undefined {
   const path = programs.find((each) => port.isProgram(each));
-  return path === undefined ? undefined : port.run([path, ...words], {}, input);
+  return path === undefined ? undefined : port.run([path, ...args], {}, input);
 }

@@ -12,10 +12,10 @@ export interface Ended {
 export interface DriverPort
   extends Pick<Port, 'env' | 'readInput' | 'answer' | 'log' | 'uid' | 'readText'> {
   /** The command-line arguments, without the program's name. */
-  words(): readonly string[];
+  args(): readonly string[];
   exists(path: string): boolean;
   /** True for a file that may be run. */
   isProgram(path: string): boolean;
-  /** Runs the command `words`, with `variables` added to the environment. It inherits standard error. */
-  run(words: readonly string[], variables: Readonly<Record<string, string>>, input: string): Ended;
+  /** Runs the command `argv`, with `variables` added to the environment. It inherits standard error. */
+  run(argv: readonly string[], variables: Readonly<Record<string, string>>, input: string): Ended;
 }

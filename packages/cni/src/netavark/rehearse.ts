@@ -21,7 +21,7 @@ export function rehearse(): void {
       answer: () => true,
       log: () => undefined,
       uid: () => 0,
-      words: () => [verb, '/n'],
+      args: () => [verb, '/n'],
       exists: () => false,
       readText: () => '',
       isProgram: () => true,

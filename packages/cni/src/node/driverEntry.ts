@@ -6,15 +6,15 @@ import { nodePort } from './port.ts';
 
 process.exitCode = drive({
   ...nodePort,
-  words: () => process.argv.slice(2),
+  args: () => process.argv.slice(2),
   exists: existsSync,
   isProgram(path) {
     const stat = statSync(path, { throwIfNoEntry: false });
     return stat?.isFile() === true && (stat.mode & 0o111) !== 0;
   },
-  run([path = '', ...words], variables, input) {
+  run([path = '', ...args], variables, input) {
     const env = { ...process.env, ...variables };
-    const { status, stdout } = spawnSync(path, words, {
+    const { status, stdout } = spawnSync(path, args, {
       env,
       input,
       stdio: ['pipe', 'pipe', 'inherit'],

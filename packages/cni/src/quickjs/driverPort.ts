@@ -7,17 +7,17 @@ import { quickjsPort, readText } from './port.ts';
 export const quickjsDriverPort: DriverPort = {
   ...quickjsPort,
   // Read the arguments from /proc, because those that QuickJS reports date from when the executable was built.
-  words: () => readText('/proc/self/cmdline').split('\0').slice(1, -1),
+  args: () => readText('/proc/self/cmdline').split('\0').slice(1, -1),
   exists: (path) => os.stat(path)[0] !== null,
   isProgram(path) {
     const [stat] = os.stat(path);
     return stat !== null && (stat.mode & os.S_IFMT) === os.S_IFREG && (stat.mode & 0o111) !== 0;
   },
-  run(words, variables, input) {
+  run(argv, variables, input) {
     const [forIt, toIt] = pipe();
     const [fromIt, byIt] = pipe();
     const env = { ...std.getenviron(), ...variables };
-    const pid = os.exec(words, { block: false, usePath: false, env, stdin: forIt, stdout: byIt });
+    const pid = os.exec(argv, { block: false, usePath: false, env, stdin: forIt, stdout: byIt });
     os.close(forIt);
     os.close(byIt);
     // Ignore SIGPIPE, in case the child exits before it has read its input.

@@ -79,7 +79,7 @@ declare module 'quickjs:os' {
   export function pipe(): readonly [number, number] | null;
   /** Starts a process and returns its id. The child inherits only the three standard descriptors. */
   export function exec(
-    words: readonly string[],
+    argv: readonly string[],
     options: {
       readonly block: false;
       readonly usePath: false;

@@ -91,8 +91,8 @@ function plainOf(message: Message): unknown {
   }
 }
 
-function cut(words: string): string {
-  return words.slice(0, maxTextLength);
+function cut(text: string): string {
+  return text.slice(0, maxTextLength);
 }
 
 function hashBytes(id: string): Uint8Array {

@@ -155,7 +155,7 @@ const forwardedRequests: Record<Errand['want'], fc.Arbitrary<Errand>> = {
     { requiredKeys: ['want', 'now'] },
   ),
 };
-const words = fc.string({ maxLength: 50 });
+const messageText = fc.string({ maxLength: 50 });
 const results: Record<ErrandResult['outcome'], fc.Arbitrary<ErrandResult>> = {
   read: fc.record({
     outcome: fc.constant('read'),
@@ -168,8 +168,8 @@ const results: Record<ErrandResult['outcome'], fc.Arbitrary<ErrandResult>> = {
     { outcome: fc.constant('forgotten' as const), heir: member },
     { requiredKeys: ['outcome'] },
   ),
-  refused: fc.record({ outcome: fc.constant('refused'), message: words }),
-  failed: fc.record({ outcome: fc.constant('failed'), message: words }),
+  refused: fc.record({ outcome: fc.constant('refused'), message: messageText }),
+  failed: fc.record({ outcome: fc.constant('failed'), message: messageText }),
 };
 export const messages: readonly (readonly [string, fc.Arbitrary<Message>])[] = [
   ...Object.entries(asks).map(([type, each]) => [`request ${type}`, asked(each)] as const),

@@ -105,16 +105,16 @@ const forwardedRequest: z.ZodType<Errand> = z.discriminatedUnion('want', [
     anyway: z.exactOptional(z.literal(true)),
   }),
 ]);
-const words = z.string().max(maxTextLength);
+const messageText = z.string().max(maxTextLength);
 const result: z.ZodType<ErrandResult> = z.union([
   decided,
   z.strictObject({ outcome: z.literal('forgotten'), heir: z.exactOptional(member) }),
   z.strictObject({
     outcome: z.literal('refused'),
-    message: words,
+    message: messageText,
     cause: z.exactOptional(z.string().max(64)),
   }),
-  z.strictObject({ outcome: z.literal('failed'), message: words }),
+  z.strictObject({ outcome: z.literal('failed'), message: messageText }),
 ]);
 
 const nameKey = z.string().regex(/^[0-9a-f]{0,8}$/, 'up to 8 hex digits');

@@ -8,7 +8,7 @@ export { type AlarmArguments, alarms } from './alarms.ts';
 export { causesAndEffects, effectText } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
-export { aloneIfCurrent, endPinsCommand, memberWord, replaceHost } from './phrases.ts';
+export { aloneIfCurrent, endPinsCommand, replaceHost, shellSafeName } from './phrases.ts';
 export {
   forgetCommand,
   formerNamesake,

@@ -42,7 +42,7 @@ export function stillRunning(
  * The word for a member in a message or a command: its name, or its id if the name could mean something to a shell, look like a
  * flag, or end a quotation. Members choose their own names.
  */
-export function memberWord(name: string | undefined, id: string): string {
+export function shellSafeName(name: string | undefined, id: string): string {
   return name !== undefined && /^\w[\w.:-]*$/.test(name) ? name : id;
 }
 

@@ -13,31 +13,31 @@ export function keepLatest<E extends ClusterEntry>(
   matter: string,
   entry: E,
 ): void {
-  const words = all.get(matter);
-  if (words === undefined) return void all.set(matter, entry);
-  if (hasSeveral(words)) {
-    const known = words.get(entry.writer);
-    if (known === undefined || isBefore(entry, known)) words.set(entry.writer, entry);
-  } else if (words.writer !== entry.writer) {
-    const both = [words, entry].map((each) => [each.writer, each] as const);
+  const entries = all.get(matter);
+  if (entries === undefined) return void all.set(matter, entry);
+  if (hasSeveral(entries)) {
+    const known = entries.get(entry.writer);
+    if (known === undefined || isBefore(entry, known)) entries.set(entry.writer, entry);
+  } else if (entries.writer !== entry.writer) {
+    const both = [entries, entry].map((each) => [each.writer, each] as const);
     all.set(matter, new Map(both));
-  } else if (isBefore(entry, words)) all.set(matter, entry);
+  } else if (isBefore(entry, entries)) all.set(matter, entry);
 }
 
-function hasSeveral<E extends ClusterEntry>(words: Words<E>): words is Map<MemberId, E> {
-  return words instanceof Map;
+function hasSeveral<E extends ClusterEntry>(entries: Words<E>): entries is Map<MemberId, E> {
+  return entries instanceof Map;
 }
 
 /** The winning entry among the writers that `may` allows. By default, the highest sequence wins. */
 export function latest<E extends ClusterEntry>(
-  words: Words<E> | undefined,
+  entries: Words<E> | undefined,
   may: (writer: MemberId) => boolean,
   wins: (one: E, other: E) => boolean = isBefore,
 ): E | undefined {
-  if (words === undefined) return undefined;
-  if (!hasSeveral(words)) return may(words.writer) ? words : undefined;
+  if (entries === undefined) return undefined;
+  if (!hasSeveral(entries)) return may(entries.writer) ? entries : undefined;
   let best: E | undefined;
-  for (const entry of words.values()) {
+  for (const entry of entries.values()) {
     if (may(entry.writer) && (best === undefined || wins(entry, best))) best = entry;
   }
   return best;

@@ -48,7 +48,7 @@ export class Pools {
    * Each writer's latest valid property change, by pool and property. A change may arrive before its pool, so this map
    * is rebuilt from the list of all changes (`#allChanges`) when a pool is added or grows.
    */
-  readonly #words: ByMatter<SignedProperties> = new Map();
+  readonly #latestChanges: ByMatter<SignedProperties> = new Map();
   readonly #allChanges: SignedProperties[] = [];
   /** Requests to add or grow a pool, by pool name. */
   readonly #poolRequests: ByMatter<SignedAddition> = new Map();
@@ -153,9 +153,9 @@ export class Pools {
     this.#look();
     return [...this.#born.values()].flatMap((pool) =>
       propertyNames.flatMap((name) => {
-        const word = this.#decisive(pool, name);
-        if (word?.writer !== writer) return [];
-        return [{ ...word.body, properties: only(word.body.properties, name) }];
+        const change = this.#decisive(pool, name);
+        if (change?.writer !== writer) return [];
+        return [{ ...change.body, properties: only(change.body.properties, name) }];
       }),
     );
   }
@@ -191,7 +191,7 @@ export class Pools {
     const born = byName(all);
     if (textOf(born) === textOf(this.#born)) return;
     this.#born = born;
-    this.#words.clear();
+    this.#latestChanges.clear();
     for (const entry of this.#allChanges) this.#keep(entry);
   }
 
@@ -200,21 +200,21 @@ export class Pools {
     if (pool === undefined) return;
     for (const name of propertyNames) {
       if (fits(pool, only(entry.body.properties, name)))
-        keepLatest(this.#words, keyOf(pool, name), entry);
+        keepLatest(this.#latestChanges, keyOf(pool, name), entry);
     }
   }
 
   #changed(pool: Pool): Pool {
     return propertyNames.reduce((changed, name) => {
-      const word = this.#decisive(pool, name);
-      return word === undefined
+      const change = this.#decisive(pool, name);
+      return change === undefined
         ? changed
-        : withProperties(changed, only(word.body.properties, name));
+        : withProperties(changed, only(change.body.properties, name));
     }, pool);
   }
 
   #decisive(pool: Pick<Pool, 'name'>, name: PropertyName): SignedProperties | undefined {
-    return latest(this.#words.get(keyOf(pool, name)), (writer) => this.#mayNow(writer));
+    return latest(this.#latestChanges.get(keyOf(pool, name)), (writer) => this.#mayNow(writer));
   }
 
   #latestRequest(name: string): SignedAddition | undefined {

@@ -103,7 +103,7 @@ export class Partition {
 
   /** Finds the tree node of this prefix, or else the leaf that contains it. Also returns that node's prefix length. */
   private towards(prefix: Prefix): { node: PieceNode; length: number } {
-    const words = wordsOf(prefix);
+    const words = addressWords(prefix);
     let node = this.root;
     let length = this.base.length;
     while (node.zero !== undefined && length < prefix.length) {
@@ -194,7 +194,7 @@ export function lead(waiters: readonly RecordState[], predecessor: RecordState):
 }
 
 /** Splits the prefix's address into 32-bit words, the highest first. Reading bits from a bigint would be slower. */
-export function wordsOf(prefix: Prefix): readonly number[] {
+export function addressWords(prefix: Prefix): readonly number[] {
   const { family, value } = prefix;
   if (family === 4) return [Number(value)];
   const high = value >> 64n;

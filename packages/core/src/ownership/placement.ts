@@ -6,13 +6,13 @@
 import { bitsOf, sizeOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import {
+  addressWords,
   beats,
   bitAt,
   newLeaf,
   type Partition,
   type PieceNode,
   type RecordState,
-  wordsOf,
 } from './partition.ts';
 
 export class Placement {
@@ -27,7 +27,7 @@ export class Placement {
   private readonly record: RecordState;
   private readonly parent: RecordState | undefined;
   private readonly region: Prefix;
-  private readonly words: readonly number[];
+  private readonly addressWords: readonly number[];
 
   /**
    * Assigns `region`, which must be inside the prefix of the tree's root, to `record`. A root record has no `parent`.
@@ -37,7 +37,7 @@ export class Placement {
     this.record = record;
     this.parent = parent;
     this.region = region;
-    this.words = wordsOf(region);
+    this.addressWords = addressWords(region);
     this.descend(this.partition.root, this.partition.base.length);
   }
 
@@ -48,7 +48,7 @@ export class Placement {
       return;
     }
     if (node.zero === undefined) split(node);
-    const next = bitAt(this.words, length) === 0 ? node.zero : node.one;
+    const next = bitAt(this.addressWords, length) === 0 ? node.zero : node.one;
     this.descend(next as PieceNode, length + 1);
     join(node);
   }

@@ -32,7 +32,7 @@ export function Events({ entries, untilMs = Number.POSITIVE_INFINITY, snapshot, 
           <li key={entry.number} class={entry.isOver === true ? 'over' : entry.level}>
             <time dateTime={entry.time}>{clockText(entry.time, true)}</time>
             <span aria-hidden="true">{entry.isOver === true ? '✓' : signs[entry.level]}</span>
-            <Words entry={entry} snapshot={snapshot} onGo={onGo} />
+            <EventMessage entry={entry} snapshot={snapshot} onGo={onGo} />
           </li>
         ))}
       </ol>
@@ -49,7 +49,7 @@ function withRisk({ code, diagnostic = '', cause = '', message }: JournalEntry):
 }
 
 /** An event's message. If it concerns a prefix, a click shows that prefix on the map. */
-function Words({
+function EventMessage({
   entry,
   snapshot,
   onGo,

@@ -14,10 +14,10 @@ const signs = [
 export function Legend() {
   return (
     <ul class="legend">
-      {signs.map(([sign, words]) => (
+      {signs.map(([sign, label]) => (
         <li key={sign}>
           <i class={`sign ${sign}`} />
-          {words}
+          {label}
         </li>
       ))}
     </ul>

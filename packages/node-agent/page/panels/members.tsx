@@ -81,10 +81,10 @@ function InUse({ count }: { readonly count: number | undefined }) {
 }
 
 function Health({ member }: { readonly member: MemberRow | undefined }) {
-  const [sign, words] = healths[member?.health ?? 'gone'];
+  const [sign, label] = healths[member?.health ?? 'gone'];
   return (
     <td class={`health ${member?.health ?? 'gone'}`}>
-      <span aria-hidden="true">{sign}</span> {words}
+      <span aria-hidden="true">{sign}</span> {label}
       {member?.health === 'gone' && ', still running'}
     </td>
   );

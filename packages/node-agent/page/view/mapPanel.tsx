@@ -20,7 +20,7 @@ export function MapPanel(props: MapProps) {
     return isUsed;
   });
   const place = pointed ?? choice.place;
-  const words = place === undefined ? '' : describe(scene, snapshot, place);
+  const statusText = place === undefined ? '' : describe(scene, snapshot, place);
   return (
     <main class="map">
       <div
@@ -49,7 +49,7 @@ export function MapPanel(props: MapProps) {
       </div>
       <footer>
         <output aria-live="polite">
-          {words || `${scene.name}  /${scene.pool.length} in blocks of /${scene.blockLength}`}
+          {statusText || `${scene.name}  /${scene.pool.length} in blocks of /${scene.blockLength}`}
           {/* Hidden from screen readers, which would announce the age every second. */}
           <span aria-hidden="true">
             <Age told={place && blockAt(scene, place)?.told} />

@@ -27,42 +27,42 @@ export function find(
   snapshot: Searched,
   held: readonly ClusterAddress[],
 ): readonly Found[] {
-  const words = text.trim().toLowerCase();
-  if (words === '') return [];
+  const query = text.trim().toLowerCase();
+  if (query === '') return [];
   return [
-    ...findPlace(words, snapshot),
-    ...findMembers(words, snapshot),
-    ...findHeld(words, held),
+    ...findPlace(query, snapshot),
+    ...findMembers(query, snapshot),
+    ...findHeld(query, held),
   ].slice(0, most);
 }
 
-function findPlace(words: string, { pools }: Searched): readonly Found[] {
-  const parsed = parsePrefix(withLength(words));
+function findPlace(query: string, { pools }: Searched): readonly Found[] {
+  const parsed = parsePrefix(withLength(query));
   if (!parsed.ok) return [];
   const { family, value, length } = parsed.value;
   const pool = Object.entries(pools).find(([, { prefix }]) =>
     contains(prefixOf(prefix), parsed.value),
   );
-  if (pool === undefined) return [{ title: words, about: 'not in any pool' }];
+  if (pool === undefined) return [{ title: query, about: 'not in any pool' }];
   const [name, { prefix }] = pool;
   const place = {
     pool: name,
     prefix: { family, value, length: Math.max(length, prefixOf(prefix).length) },
   };
-  return [{ title: words, about: `pool ${name}`, place }];
+  return [{ title: query, about: `pool ${name}`, place }];
 }
 
-function findMembers(words: string, { members }: Pick<Snapshot, 'members'>): readonly Found[] {
+function findMembers(query: string, { members }: Pick<Snapshot, 'members'>): readonly Found[] {
   return Object.entries(members)
     .filter(([member, { name }]) =>
-      [name, member].some((each) => each.toLowerCase().includes(words)),
+      [name, member].some((each) => each.toLowerCase().includes(query)),
     )
     .map(([member, { name }]) => ({ title: name || member, about: 'host', member }));
 }
 
-function findHeld(words: string, held: readonly ClusterAddress[]): readonly Found[] {
+function findHeld(query: string, held: readonly ClusterAddress[]): readonly Found[] {
   return held
-    .filter((report) => matchesName(report, words))
+    .filter((report) => matchesName(report, query))
     .map(({ address, pool, container, pod, network, node, durable }) => {
       const prefix = prefixOf(withLength(address));
       return {

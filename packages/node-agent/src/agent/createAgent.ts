@@ -12,7 +12,7 @@ import { openState, type State } from '../store/index.ts';
 import { nextTurn } from '../support/turns.ts';
 import { agentHandle } from './operations/handle.ts';
 import { assemble, placeOf } from './runtime/assemble.ts';
-import { checkNotLeft, lastWords } from './runtime/memberEnd.ts';
+import { checkNotLeft, stopReason } from './runtime/memberEnd.ts';
 import { createOutlet } from './runtime/outlet.ts';
 import { checkStateKind } from './runtime/ownRanges.ts';
 import type { Parts } from './runtime/parts.ts';
@@ -92,7 +92,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   return ok(
     agentHandle(parts, outlet, async () => {
       stopTasks();
-      await stopParts(parts, lastWords(parts));
+      await stopParts(parts, stopReason(parts));
     }),
   );
 }

@@ -14,7 +14,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true }));
 
-function given(word?: string, file?: string, input = '') {
+function given(argument?: string, file?: string, input = '') {
   const io: Io = {
     env: {},
     colour: false,
@@ -23,7 +23,7 @@ function given(word?: string, file?: string, input = '') {
     input: async () => input,
     untilStopped: async () => '',
   };
-  return tokenFrom({ word, file }, io);
+  return tokenFrom({ argument, file }, io);
 }
 
 const token = { ok: true, value: 'hedgerow2-token' };

@@ -90,7 +90,7 @@ export function waitMsOf(command: Command): Result<number> {
  */
 interface Given {
   /** The token, or `-` for standard input. */
-  readonly word: string | undefined;
+  readonly argument: string | undefined;
   readonly file: string | undefined;
 }
 
@@ -113,7 +113,7 @@ export function givenToken(command: Command, io: Io): Promise<Result<string>> {
   if (command.args.length > 0) io.setTitle?.(`hedgerow ${command.name()}`);
   const { tokenFile: file } = command.opts<{ tokenFile?: string }>();
   const variable = file === undefined ? tokenInEnvironment(io) : undefined;
-  return tokenFrom({ word: command.args[0] ?? variable, file }, io);
+  return tokenFrom({ argument: command.args[0] ?? variable, file }, io);
 }
 
 /** Reads the token from the given source. Refusals: `usage`, `token-file`. */
@@ -124,15 +124,15 @@ export async function tokenFrom(given: Given, io: Io): Promise<Result<string>> {
   return ok(findToken(text.value));
 }
 
-async function textFrom({ word, file }: Given, io: Io): Promise<Result<string>> {
-  if ((word === undefined) === (file === undefined)) {
+async function textFrom({ argument, file }: Given, io: Io): Promise<Result<string>> {
+  if ((argument === undefined) === (file === undefined)) {
     return refuse(
       'usage',
       'Pass exactly one token: as an argument, as - for standard input, or with --token-file. Without these, HEDGEROW_TOKEN is read.',
     );
   }
   if (file !== undefined) return tokenIn(file, io);
-  if (word !== '-') return ok(word ?? '');
+  if (argument !== '-') return ok(argument ?? '');
   try {
     return ok(await io.input());
   } catch (error) {
@@ -178,7 +178,7 @@ export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise
   if (there.value !== undefined) return ok(undefined);
   const { checkBeforeJoin } = await import('./earlierCluster.ts');
   return untilJoined({
-    token: () => tokenFrom({ word: undefined, file: rejoin }, io),
+    token: () => tokenFrom({ argument: undefined, file: rejoin }, io),
     isFile: true,
     join: async (token) => {
       const clear = checkBeforeJoin({ config: { run, state } }, token);

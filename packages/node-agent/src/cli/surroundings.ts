@@ -1,7 +1,7 @@
 /** What kind of system a command runs in, and how to start the agent there. */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { shellWord } from '../support/text.ts';
+import { shellQuote } from '../support/text.ts';
 import { commonOptions, nodeOptions } from './config/index.ts';
 import { camelCase, valuesOf } from './options.ts';
 
@@ -44,20 +44,20 @@ export function startAdvice(
     const start = "Kubernetes starts the agent, in the DaemonSet's pod on this host";
     return { start, routes: '(it takes its options, such as routes, from its ConfigMap)' };
   }
-  const words = agentWords(command);
+  const words = agentCommandLine(command);
   const hasUnit = units.some((folder) => exists(`${folder}/hedgerow.service`));
   if (surroundings === 'systemd' && hasUnit && words.length === 2) {
     const routes = hint('routes: host-gw in /etc/hedgerow/config.yaml');
     return { start: 'systemctl start hedgerow', routes };
   }
-  return { start: words.map(shellWord).join(' '), routes: hint('--routes host-gw') };
+  return { start: words.map(shellQuote).join(' '), routes: hint('--routes host-gw') };
 }
 
 /**
  * Returns the `hedgerow agent` command line that repeats the applicable flags of `init` or `join`. The agent stores
  * none of them, and other members dial the addresses that they named.
  */
-function agentWords(command: Command): readonly string[] {
+function agentCommandLine(command: Command): readonly string[] {
   const words = ['hedgerow', 'agent'];
   const values = valuesOf(command);
   const file = values['config'];

@@ -1,6 +1,6 @@
 /** Explains a failed file operation in plain words, because an errno says little to most users. */
 
-const words: Readonly<Record<string, string>> = {
+const errnoMessages: Readonly<Record<string, string>> = {
   ENOENT: 'it does not exist',
   EACCES: 'permission denied; try as root',
   EPERM: 'the operation is not permitted',
@@ -17,6 +17,6 @@ const words: Readonly<Record<string, string>> = {
 /** Describes the error, followed by its errno: `it does not exist (ENOENT)`. */
 export function fileErrorText(error: unknown): string {
   const { code = '', message } = error as { readonly code?: string; readonly message?: string };
-  const known = words[code];
+  const known = errnoMessages[code];
   return known === undefined ? (message ?? String(error)) : `${known} (${code})`;
 }

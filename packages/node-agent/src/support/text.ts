@@ -39,7 +39,7 @@ export function timeText(ms: number): string {
 }
 
 /** The word as a shell takes it: in single quotes if it has a character that a shell would interpret. */
-export function shellWord(word: string): string {
+export function shellQuote(word: string): string {
   return /^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 

@@ -30,11 +30,11 @@ interface MemberRefusal extends Refusal {
   readonly place?: string;
 }
 
-/** The outcome at one address. `isWord` marks a definite refusal, as opposed to a failure to communicate. */
+/** The outcome at one address. `isDefinite` marks a definite refusal, as opposed to a failure to communicate. */
 type Answered =
   | { readonly welcome: Welcome }
   | { readonly elsewhere: readonly string[] }
-  | { readonly refusal: MemberRefusal; readonly isWord: boolean };
+  | { readonly refusal: MemberRefusal; readonly isDefinite: boolean };
 
 /**
  * Asks members until one admits this node. If none does, the refusal lists the members' refusals, and has the code of
@@ -55,7 +55,7 @@ export async function askToJoin(
   });
   const places = [...options.dial];
   const asked = new Set<string>();
-  const words: MemberRefusal[] = [];
+  const refusals: MemberRefusal[] = [];
   const failures: MemberRefusal[] = [];
   let isSentOn = false;
   try {
@@ -65,7 +65,7 @@ export async function askToJoin(
       if (options.signal?.aborted) break;
       if (answered === undefined) continue;
       if ('welcome' in answered) return ok(answered.welcome);
-      if ('refusal' in answered) (answered.isWord ? words : failures).push(answered.refusal);
+      if ('refusal' in answered) (answered.isDefinite ? refusals : failures).push(answered.refusal);
       else {
         isSentOn = true;
         places.push(...newOf(answered.elsewhere, places));
@@ -75,8 +75,8 @@ export async function askToJoin(
     await node.stop();
   }
   if (options.signal?.aborted) return { ok: false, error: { ...givenUp, isUnheard: true } };
-  const why = summary(words, failures, isSentOn);
-  return { ok: false, error: { ...why, isUnheard: words.length === 0 } };
+  const why = summary(refusals, failures, isSentOn);
+  return { ok: false, error: { ...why, isUnheard: refusals.length === 0 } };
 }
 
 /** The refusal for a cancelled join. A member may already have admitted this node, so the prepared state is kept. */
@@ -103,20 +103,20 @@ function messagesOf(told: readonly MemberRefusal[]): string {
 }
 
 /**
- * Builds the refusal of a join from the members' refusals (`words`) or, if there are none, from the failed connections.
+ * Builds the refusal of a join from the members' refusals (`refusals`) or, if there are none, from the failed connections.
  * `isSentOn` is true if a member that may not admit nodes referred this node to other members.
  */
 function summary(
-  words: readonly MemberRefusal[],
+  refusals: readonly MemberRefusal[],
   failures: readonly MemberRefusal[],
   isSentOn: boolean,
 ): Refusal {
-  const told = words.length > 0 ? words : failures;
+  const told = refusals.length > 0 ? refusals : failures;
   const messages = messagesOf(told);
-  if (words.length > 0 || !isSentOn) {
+  if (refusals.length > 0 || !isSentOn) {
     const code = told.at(-1)?.code ?? 'bad-address';
     const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
-    if (words.length > 0 || told.length === 0) return { code, message };
+    if (refusals.length > 0 || told.length === 0) return { code, message };
     const advice =
       'If the hosts in the token are permanently off, create a new token on a running operator.';
     return { code, message: `${message.replace(/\.?$/, '.')} ${advice}` };
@@ -139,28 +139,28 @@ async function ask(
   asked: Set<string>,
 ): Promise<Answered | undefined> {
   const parsed = parseDialAddress(place);
-  if (!parsed.ok) return { refusal: parsed.error, isWord: false };
+  if (!parsed.ok) return { refusal: parsed.error, isDefinite: false };
   const given = signal === undefined ? {} : { signal };
   try {
     const connection = await node.dial(parsed.value.address, given);
     const member = connection.remotePeer.toString();
     if (asked.has(member)) return undefined;
     const able = beforeAsking();
-    if (!able.ok) return { refusal: able.error, isWord: true };
+    if (!able.ok) return { refusal: able.error, isDefinite: true };
     const stream = await connection.newStream([joinWithLevelProtocol, joinProtocol], given);
     const answer = await askJoin(stream, question);
     await connection.close();
     if (!answer.ok) {
       const { code, message } = answer.error;
-      const isWord = code === 'other-network';
-      return { refusal: { code, message: `${place}: ${message}` }, isWord };
+      const isDefinite = code === 'other-network';
+      return { refusal: { code, message: `${place}: ${message}` }, isDefinite };
     }
     asked.add(member);
     if (answer.value.kind === 'welcome') return { welcome: answer.value };
     if (answer.value.kind === 'elsewhere') return { elsewhere: answer.value.dial };
     const { code, message } = answer.value;
-    return { refusal: { code, message, place }, isWord: true };
+    return { refusal: { code, message, place }, isDefinite: true };
   } catch (error) {
-    return { refusal: explainDial(error, place), isWord: false };
+    return { refusal: explainDial(error, place), isDefinite: false };
   }
 }

@@ -22,7 +22,7 @@ export interface Outbox {
 }
 
 /** The size limit, in bytes, of the reason that a peer sends when it rejects this node. */
-const maxWords = 2048;
+const maxReasonBytes = 2048;
 /** Urgent frames may fill the send queue to this multiple of its usual size limit. */
 const urgentLimitFactor = 1.25;
 
@@ -52,7 +52,7 @@ export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
 
   return {
     refusal: frames.read().then(
-      (words) => Buffer.from(words.subarray()).toString('utf8', 0, maxWords),
+      (reason) => Buffer.from(reason.subarray()).toString('utf8', 0, maxReasonBytes),
       () => undefined,
     ),
     push: (frame, isUrgent = false) => {

@@ -43,7 +43,7 @@ const reopenPauseMs = 500;
 const maxReopens = 4;
 const partingMs = 1000;
 /** How long queued messages may delay a stop. */
-const lastWordsMs = 500;
+const flushTimeoutMs = 500;
 /** The limit on a peer's streams in each direction. It is two, so that a new stream can replace an old one. */
 const maxStreams = 2;
 
@@ -144,7 +144,7 @@ export class Sessions {
   /** Stops reopening streams, and flushes queued messages. The libp2p node closes the connections. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    const signal = AbortSignal.timeout(lastWordsMs);
+    const signal = AbortSignal.timeout(flushTimeoutMs);
     await Promise.all([...this.#sessions.values()].map(({ outbox }) => outbox?.close(signal)));
   }
 

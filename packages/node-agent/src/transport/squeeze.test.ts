@@ -4,7 +4,7 @@ import { encodeEntry } from '@hedgerow/core/entries';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { directProtocol, gossipTopic } from './protocols.ts';
-import { commonWords, Squeezer } from './squeeze.ts';
+import { buildDictionary, Squeezer } from './squeeze.ts';
 
 const network = `sha256:${'7e'.repeat(32)}`;
 const squeezer = new Squeezer(network);
@@ -67,7 +67,7 @@ describe('message compression', () => {
   });
 
   it('has a dictionary that cannot change without new protocol versions', () => {
-    const sum = createHash('sha256').update(commonWords(network)).digest('hex').slice(0, 16);
+    const sum = createHash('sha256').update(buildDictionary(network)).digest('hex').slice(0, 16);
     const versions = [directProtocol(network).slice(27), gossipTopic];
     expect([sum, ...versions]).toEqual(['99616b78b721d2f5', 'direct/15', 'e5']);
   });

@@ -42,7 +42,7 @@ export class Squeezer {
   readonly #dictionary: Uint8Array;
 
   constructor(network: NetworkId) {
-    this.#dictionary = commonWords(network);
+    this.#dictionary = buildDictionary(network);
   }
 
   /** Returns the frame for a message, which is compressed if that is worthwhile. */
@@ -89,7 +89,7 @@ function framed(kind: number, bytes: Uint8Array): Uint8Array {
  * The compression dictionary: typical encoded messages, the most frequent last. It is part of the protocol, so a change
  * needs new numbers in `directVersions` and `gossipTopic`.
  */
-export function commonWords(network: NetworkId): Uint8Array {
+export function buildDictionary(network: NetworkId): Uint8Array {
   const key = '12D3KooW';
   const signature = new Uint8Array(0);
   const signed = { writer: key, signature };
@@ -98,7 +98,7 @@ export function commonWords(network: NetworkId): Uint8Array {
   const digest = '';
   const ballot = { counter: 6, proposer: key, bootNonce: '' };
   const head = { mark: '', next: set, estate: digest, sealed: false, records: digest, version: 6 };
-  const words = [
+  const samples = [
     {
       type: 'registerAnswer',
       answer: { type: 'accepted', of: 'accept', owner: key, epoch: 2, guardian },
@@ -141,5 +141,5 @@ export function commonWords(network: NetworkId): Uint8Array {
       ...signed,
     },
   ];
-  return Buffer.concat(words.map((each) => encode(each)));
+  return Buffer.concat(samples.map((each) => encode(each)));
 }

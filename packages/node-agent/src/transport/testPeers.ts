@@ -17,7 +17,7 @@ export function networkOf(bytes: Uint8Array): string {
 
 export const keyOf = (n: number): AgentKey => keyFromSeed(new Uint8Array(32).fill(n));
 const text = (update: Uint8Array): string => new TextDecoder().decode(update);
-export const bytes = (words: string): Uint8Array => new TextEncoder().encode(words);
+export const bytes = (content: string): Uint8Array => new TextEncoder().encode(content);
 
 /** A transport that records its events. */
 export interface Peer {

@@ -13,7 +13,7 @@ import {
   mostHosts,
   namesakeNotes,
   type Roster,
-  wordFor,
+  uniqueNameOrId,
 } from './removals.ts';
 
 /** What the steps depend on, apart from the state of the cluster. */
@@ -81,7 +81,7 @@ export function outageRoster(status: Status, all: readonly MemberReport[]): Rost
 }
 
 function hostsOf({ members, unreachable }: Roster): string {
-  return listed(unreachable.map(({ member }) => wordFor(members, member)));
+  return listed(unreachable.map(({ member }) => uniqueNameOrId(members, member)));
 }
 
 function startStep(roster: Roster): RecoveryStatus {

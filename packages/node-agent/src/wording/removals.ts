@@ -1,5 +1,5 @@
 /** Formats the steps of a removal plan as commands. */
-import { forgetCommand, memberWord } from '@hedgerow/core/internal/diagnostics';
+import { forgetCommand, shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { RemovalReport, RemovalStep } from '../contract/departures.ts';
 import type { MemberReport } from '../contract/members.ts';
 import type { Status } from '../contract/status.ts';
@@ -53,10 +53,10 @@ export function removalSentence(
 }
 
 /** The member's name if no other of these members has it, and otherwise its id. */
-export function wordFor(members: readonly MemberReport[], member: string): string {
+export function uniqueNameOrId(members: readonly MemberReport[], member: string): string {
   const name = members.find((each) => each.member === member)?.name;
   const isShared = members.some((each) => each.name === name && each.member !== member);
-  return isShared ? member : memberWord(name, member);
+  return isShared ? member : shellSafeName(name, member);
 }
 
 /** Explains each unreachable member whose name a running one has, so that the operator does not try to start it. */

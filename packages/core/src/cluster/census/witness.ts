@@ -104,14 +104,21 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
   if (!isLost && (!state.booted || !barMembers(turn, owners))) return undefined;
   sliceOf(state, 'census').censuses.answered = { ...counting, isAnswered: true };
   const counted = count(turn, counting.of, !isLost);
-  return answer(turn, counting.from, isLost ? { ...counted, ...ownWord(turn, stuck) } : counted);
+  return answer(
+    turn,
+    counting.from,
+    isLost ? { ...counted, ...lostQuorumFields(turn, stuck) } : counted,
+  );
 }
 
 /**
  * Builds this node's signed statement, for a census, that it has lost its quorum. If the heir already lists this node
  * in `stuck`, adds this node's consent to become its own only guardian.
  */
-function ownWord(turn: Turn, stuck: CensusOf['stuck']): Pick<CensusAnswer, 'own' | 'consent'> {
+function lostQuorumFields(
+  turn: Turn,
+  stuck: CensusOf['stuck'],
+): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;
   const own = ownStuck(turn);
   const isListed = stuck.some(({ member, epoch }) => member === own.member && epoch === own.epoch);

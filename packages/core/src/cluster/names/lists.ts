@@ -5,7 +5,7 @@
 import { prefixOf } from '../../address/index.ts';
 import type { NameLine, NameList } from '../../claims/messages/namesFile.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { memberWord } from '../../diagnostics/index.ts';
+import { shellSafeName } from '../../diagnostics/index.ts';
 import type { Env, NameBinding } from '../contract/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
 import { type NodeState, stateOf } from '../state/index.ts';
@@ -54,7 +54,7 @@ function lineOf(moment: Moment, binding: NameBinding): NameLine {
     key: binding.key,
     untilMs: isUsed ? 0 : untilOf(moment.state, binding),
     state: isHeldDown ? 'hold-down' : silent,
-    node: memberWord(members.get(owner)?.name, owner),
+    node: shellSafeName(members.get(owner)?.name, owner),
     ...(refusal && { refusal }),
   };
 }

@@ -12,7 +12,7 @@ import {
   type VmReport,
 } from '../../claims/messages/vmLookups.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { memberWord } from '../../diagnostics/index.ts';
+import { shellSafeName } from '../../diagnostics/index.ts';
 import type { Message } from '../contract/index.ts';
 import { contactWith, isReachable, livingMembers, seemsAlive } from '../members/index.ts';
 import {
@@ -168,7 +168,7 @@ function finish(turn: Turn, names: Names, lookup: VmLookup): void {
   const here = addressesHere(names, lookup.question.vm);
   lookup.answers = new Map(lookup.answers).set(state.member, here);
   const all = [...lookup.answers].flatMap(([member, found]) => {
-    const node = memberWord(env.replica.members.get(member)?.name, member);
+    const node = shellSafeName(env.replica.members.get(member)?.name, member);
     return found.map((address) => ({ ...address, node }));
   });
   const addresses = all.slice(0, maxVmAddresses);

@@ -142,7 +142,7 @@ export function waitingOf(
     all.push(waiting('start', 'suspended', {}));
   all.push(...waitingForRegister(state, env));
   if (env !== undefined && !isSetOutdated(state))
-    all.push(...waitingForGuardians({ state, env }), ...waitingForWords(state, env));
+    all.push(...waitingForGuardians({ state, env }), ...waitingForAnnouncements(state, env));
   for (const { to: member, counter, record } of estateOf(state).outbox) {
     const { pool, prefix } = record.body;
     const isConnected = state.peers.get(member)?.connected === true;
@@ -206,7 +206,7 @@ const silentAfterMs = 30_000;
  * Reports connected members whose announcement has not arrived, which suggests that only short messages do. Example: a
  * tunnel silently drops large packets.
  */
-function waitingForWords(
+function waitingForAnnouncements(
   { peers }: NodeState,
   { replica, nowMs }: Pick<Env, 'replica' | 'nowMs'>,
 ): readonly Waiting[] {

@@ -23,7 +23,7 @@ function subjectOf(entry: SignedRegister | MembershipEntry): MemberId {
 }
 
 /** True for an authority's entry about addresses: a pool change, a pool addition or a dispute resolution. */
-function isWordOnSpace(
+function isAuthoritySpaceEntry(
   entry: SignedEntry,
 ): entry is SignedProperties | SignedAddition | SignedRuling {
   return entry.type === 'properties' || entry.type === 'addition' || entry.type === 'ruling';
@@ -45,7 +45,7 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
   // changes need no event, because every step checks for them.
   const isRuled = received.added.some(({ type }) => type === 'ruling' || type === 'authorities');
   const added = received.added
-    .filter((entry) => !isWordOnSpace(entry))
+    .filter((entry) => !isAuthoritySpaceEntry(entry))
     .filter((entry) => !isVote(entry));
   for (const entry of added) {
     if (entry.type === 'ownership') records.push(entry);

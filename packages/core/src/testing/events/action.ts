@@ -50,11 +50,11 @@ export function actionText(
   events: readonly FaultEvent[] = allFaultEvents,
 ): string {
   const known = events.find((each) => each.name === name)?.args;
-  const words = args.flatMap((value, at) => {
+  const argTexts = args.flatMap((value, at) => {
     const argument = known?.[at];
     if (known !== undefined && !argument?.name) return [];
     if (name === 'partition' && argument?.name === 'apart') return [`apart=${listText(value)}`];
     return [argument === undefined ? `${value}` : `${argument.name}=${value}`];
   });
-  return [`${(atMs / 1_000).toFixed(3)}s`, name, ...words].join(' ');
+  return [`${(atMs / 1_000).toFixed(3)}s`, name, ...argTexts].join(' ');
 }

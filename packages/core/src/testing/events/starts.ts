@@ -5,7 +5,7 @@ import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** The time that a stopping agent gets to send its last messages, in milliseconds. */
-const lastWordsMs = 5;
+const shutdownGraceMs = 5;
 
 /** An agent stops cleanly, and starts again. */
 export const stop: FaultEvent = fault('stop', (cluster, [pick, downMs = 0]) => {
@@ -13,7 +13,7 @@ export const stop: FaultEvent = fault('stop', (cluster, [pick, downMs = 0]) => {
   if (!node.isUp) return undefined;
   const { life } = node;
   node.take({ type: 'stopping' });
-  cluster.after(lastWordsMs, () => {
+  cluster.after(shutdownGraceMs, () => {
     if (life !== node.life) return;
     node.crash('stop', false);
     cluster.after(downMs, () => node.start());

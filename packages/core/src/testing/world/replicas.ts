@@ -131,7 +131,7 @@ export class SimReplicas implements Replicas {
   /** The cache of shared replicas, with `areReplicasShared`. */
   readonly shelf: Shelf | undefined;
   /** The sequence number of the authority's latest entry about pools. */
-  private words = 0;
+  private poolSequence = 0;
   /** The cluster's admissions and revocations. */
   readonly admissions: SimAdmissions;
   /** Creates the register rules of the node with a given signer. */
@@ -171,14 +171,19 @@ export class SimReplicas implements Replicas {
   }
 
   change(pool: string, properties: Properties): ClusterEntry {
-    this.words += 1;
-    const body = { network: this.network, pool, sequence: this.words, properties };
+    this.poolSequence += 1;
+    const body = { network: this.network, pool, sequence: this.poolSequence, properties };
     return signProperties(fakeSigner(authorityName), body);
   }
 
   want(pool: Pool, grows?: string): ClusterEntry {
-    this.words += 1;
-    const body = { network: this.network, sequence: this.words, pool, ...(grows && { grows }) };
+    this.poolSequence += 1;
+    const body = {
+      network: this.network,
+      sequence: this.poolSequence,
+      pool,
+      ...(grows && { grows }),
+    };
     return signAddition(fakeSigner(authorityName), body);
   }
 

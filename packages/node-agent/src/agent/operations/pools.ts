@@ -18,7 +18,7 @@ import {
 import { blockOf, bookPool, gatewayOf, reservedReason, usableCount } from '@hedgerow/core/book';
 import { watermarksOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { growthLevel, levelOfPool } from '@hedgerow/core/internal/levels';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import {
@@ -379,7 +379,7 @@ function waitsFor({ genesis, env, shell, state, options }: Needs): string {
   if (disputed) {
     return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see ${steps.status}`;
   }
-  const name = memberWord(members.get(owner)?.name, owner);
+  const name = shellSafeName(members.get(owner)?.name, owner);
   if (owner === state.key.member) return `for this host: see ${steps.status}`;
   const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
   if (shell.state.peers.get(owner)?.connected === true) return whose;

@@ -15,7 +15,7 @@ const endNote = 'ended';
 const leftText = refusal('left', 'start', {}).error.message;
 
 /** The reason that plugins report after the agent has stopped, if this member has left. See `checkNotLeft`. */
-export function lastWords({ departures }: Pick<Parts, 'departures'>): string | undefined {
+export function stopReason({ departures }: Pick<Parts, 'departures'>): string | undefined {
   return departures.own === 'left' ? leftText : undefined;
 }
 

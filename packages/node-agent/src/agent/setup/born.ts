@@ -60,7 +60,7 @@ export function beBorn(
     bootstrap: dial,
     storeId,
     register,
-    updates: proof.length === 0 ? [] : [firstWords(genesis, key, storeId, proof)],
+    updates: proof.length === 0 ? [] : [initialUpdate(genesis, key, storeId, proof)],
   };
   const created = createState(stateDir, key, contents);
   if (!created.ok) return created;
@@ -80,7 +80,7 @@ export function bornIn(stateDir: string): Result<Born | undefined> {
 }
 
 /** The first update of a member's log. It carries the proof of membership, without which others reject the rest. */
-function firstWords(
+function initialUpdate(
   genesis: Genesis,
   key: AgentKey,
   storeId: string,

@@ -1,6 +1,6 @@
 /** The reason that a refused container gets while this node waits for hosts that do not answer. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import { followsFromOutage, hostText, isUnanswered, lacksDonors } from '../../support/outage.ts';
 import { listed, printable } from '../../support/text.ts';
@@ -32,7 +32,7 @@ export function missingHostsText(
   if (first === undefined) return undefined;
   const hosts = missing.map((member) => {
     const { name, dial } = members.get(member) ?? {};
-    return printable(hostText(memberWord(name, member), dial));
+    return printable(hostText(shellSafeName(name, member), dial));
   });
   const cause = `this host cannot reach ${listed(hosts, mostHosts)}`;
   const whom = missing.length > 1 ? 'them' : commandLineName(members, first);

@@ -1,7 +1,7 @@
 /** The recovery plan of this node, with commands that an operator can paste. */
 import { existsSync } from 'node:fs';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { memberWord, type Remedy, recoveryStep } from '@hedgerow/core/internal/diagnostics';
+import { type Remedy, recoveryStep, shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { isServing, planRemoval, remediesOf, seemsAlive } from '@hedgerow/core/internal/recovery';
 import type { RemovalReport, RemovalRequest } from '../../contract/departures.ts';
 import type { Status } from '../../contract/status.ts';
@@ -95,7 +95,7 @@ export function commandLineName(
   members: ReadonlyMap<MemberId, { readonly name: string }>,
   member: MemberId,
 ): string {
-  const name = memberWord(members.get(member)?.name, member);
+  const name = shellSafeName(members.get(member)?.name, member);
   for (const [id, other] of members) {
     if (id !== member && (other.name === name || id === name)) return member;
   }

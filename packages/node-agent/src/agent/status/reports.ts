@@ -12,7 +12,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import {
   adviceFor,
   adviceForUp,
-  memberWord,
+  shellSafeName,
   type WaitingArguments,
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
@@ -260,7 +260,7 @@ export function withNames(
     // Keep the whole id in a command if the member's name is also its successor's, or no longer known.
     const isInCommand = worded.includes(`hedgerow forget ${word}`);
     if (isInCommand || isPinning(env, word)) return commandLineName(env.replica.members, word);
-    if (name) return memberWord(name, word);
+    if (name) return shellSafeName(name, word);
     return idShape.test(word) ? shortId(word) : word;
   });
 }

@@ -7,7 +7,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import type { OwnerHint } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
-import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { departedPins } from '@hedgerow/core/internal/offline';
 import { stateOf } from '@hedgerow/core/internal/state';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
@@ -80,7 +80,7 @@ export function ownerHints(
     .slice(0, maxHints)
     .map(({ prefix, owner }) => ({
       prefix: prefixOf(prefix),
-      name: memberWord(members.get(owner)?.name, owner),
+      name: shellSafeName(members.get(owner)?.name, owner),
     }));
 }
 
@@ -127,7 +127,7 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
       requests().flatMap(({ pool, block, owner, obstacle }) => {
         if (pool !== name || owner === undefined || obstacle === undefined) return [];
         const { kind, ...detail } = pinObstacle(env, pool, block) ?? obstacle;
-        const node = memberWord(env.replica.members.get(owner)?.name, owner);
+        const node = shellSafeName(env.replica.members.get(owner)?.name, owner);
         return [{ prefix: prefixOf(block), name: node, obstacle: kind, ...detail }];
       }),
     stop() {

@@ -340,8 +340,8 @@ function droppedNameText({ address, pool, wasInUse }: DroppedName): string {
 /** Text of `addr gc`. */
 function gcText({ dryRun, leaks, swept }: GcReport): string {
   const freed = leaks.filter(({ state }) => state === (dryRun ? 'due' : 'freed')).length;
-  const words = `${plural(freed, 'address')} of containers that are gone`;
-  const head = dryRun ? `would release ${words}` : `released ${words}`;
+  const countText = `${plural(freed, 'address')} of containers that are gone`;
+  const head = dryRun ? `would release ${countText}` : `released ${countText}`;
   const sweptText = dryRun
     ? ''
     : `, and ${swept.entries + swept.leftovers} files left by interrupted plugin calls`;

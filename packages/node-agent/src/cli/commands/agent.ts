@@ -19,7 +19,7 @@ const tellLeftMs = 2000;
  * The operator's confirmations for a single start of the agent. They exist only as command-line flags, so that no
  * configuration can make them permanent.
  */
-interface Words {
+interface DiskOverrides {
   readonly adopt?: boolean;
   readonly alone?: boolean;
 }
@@ -51,7 +51,7 @@ export const agent: CommandSpec = {
       import('../../api/socket.ts'),
       import('../createLog.ts'),
     ]);
-    const { adopt = false, alone = false } = command.opts<Words>();
+    const { adopt = false, alone = false } = command.opts<DiskOverrides>();
     const socket = apiSocketPath(config.run);
     // Check for a running agent before writing anything: two agents in one run directory would undo each other's work.
     const free = await clearSocket(socket, adopt || alone ? stopServiceFirst(socket) : undefined);
@@ -66,18 +66,18 @@ export const agent: CommandSpec = {
       if (!accepted.ok) return accepted;
     }
     await nextTurn();
-    let words: Words = { adopt, alone };
+    let overrides: DiskOverrides = { adopt, alone };
     let stopped: Promise<string> | undefined;
     // Listen for signals only once, so that none is lost while the node restarts.
     const untilStopped = (): Promise<string> => (stopped ??= io.untilStopped());
     for (;;) {
-      const created = await createAgent({ ...agentOptions(config, log), ...words });
+      const created = await createAgent({ ...agentOptions(config, log), ...overrides });
       if (!created.ok) return created;
       const ended = await runUntilEnd(config, untilStopped, created.value, log);
       if (!ended.ok || ended.value === undefined) return ended;
       const cleared = await clearOverrides(config.state);
       if (!cleared.ok) return cleared;
-      words = { [ended.value]: true };
+      overrides = { [ended.value]: true };
     }
   },
 };

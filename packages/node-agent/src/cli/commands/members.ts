@@ -1,7 +1,7 @@
 /** `hedgerow member` and `key`: the members and their keys. */
 import { existsSync } from 'node:fs';
 import { ok } from '@hedgerow/core';
-import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import type { KeyChangeReport, MemberReport, RevocationPlan } from '../../contract/members.ts';
 import type { PeerStatus } from '../../contract/status.ts';
@@ -169,7 +169,7 @@ export function revocationPlanText({ member, name, admitted }: RevocationPlan): 
 /** The message that `member revoke` prints on success. */
 export function revokedText({ member, name }: RevocationPlan): string {
   if (name === '') return `${shortId(member)} is revoked. It never started, so it owned nothing.`;
-  return `${name} is revoked. Power it off, then reclaim its address space with: hedgerow forget ${memberWord(name, member)}`;
+  return `${name} is revoked. Power it off, then reclaim its address space with: hedgerow forget ${shellSafeName(name, member)}`;
 }
 
 /** Text of `key rotate`. */

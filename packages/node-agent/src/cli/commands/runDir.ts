@@ -6,7 +6,7 @@ import { plural } from '../../support/text.ts';
 import { confirm, say } from '../answer.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-const word = 'accept-loss';
+const confirmationWord = 'accept-loss';
 
 /**
  * Access to the report on blocks that a wipe lost: through the agent or, while that is stopped, its state directory.
@@ -51,7 +51,7 @@ async function accept(context: CommandContext, source: Source): Promise<Result<u
   const { lost, inUse, unseen } = plan.value;
   if (lost.length > 0 && inUse === undefined && (unseen === undefined || ignoreBlind)) {
     io.err(lossPlanText(plan.value));
-    const meant = yes ? ok(undefined) : await confirm(io, word);
+    const meant = yes ? ok(undefined) : await confirm(io, confirmationWord);
     if (!meant.ok) return meant;
   }
   const accepted = await source.accept(ignoreBlind);

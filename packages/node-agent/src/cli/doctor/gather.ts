@@ -219,7 +219,7 @@ async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise
 
 const timeoutMs = 1500;
 
-const words: Readonly<Record<string, string>> = {
+const connectErrorTexts: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nothing listens there',
   EHOSTUNREACH: 'no host answers there',
   ENETUNREACH: 'there is no route to it',
@@ -249,7 +249,7 @@ function tryConnect(host: string, port: number): Promise<Refusal | undefined> {
       end({ code: 'ETIMEDOUT', message: 'no answer; a firewall may be dropping the port' }),
     );
     socket.once('error', ({ code = '', message }: NodeJS.ErrnoException) =>
-      end({ code, message: words[code] ?? message }),
+      end({ code, message: connectErrorTexts[code] ?? message }),
     );
   });
 }

@@ -9,7 +9,7 @@ import { forwardingSwitches } from '../../host/machine/forwarding.ts';
 import { routeModeOf } from '../../host/network/index.ts';
 import { carrierOf, innerPort } from '../../host/network/tunnel/carrier.ts';
 import { familyOf } from '../../support/addresses.ts';
-import { plural, shellWord } from '../../support/text.ts';
+import { plural, shellQuote } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fault, fine, reported, skipped } from './findings.ts';
 import { type ForwardChain, fateOf, firewalldCommand } from './firewall/chains.ts';
@@ -142,11 +142,11 @@ export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[
       return [...findings, skipped(`the bridge ${bridge} is created with its first container`)];
     }
     if (switches[arp] === '0') {
-      const command = `sysctl -w ${shellWord(arp)}=1${isSlow ? ` ${shellWord(delay)}=0` : ''}`;
+      const command = `sysctl -w ${shellQuote(arp)}=1${isSlow ? ` ${shellQuote(delay)}=0` : ''}`;
       return [...findings, fault('bridge', 'no-proxy', { bridge, command })];
     }
     if (isSlow) {
-      const command = `sysctl -w ${shellWord(delay)}=0`;
+      const command = `sysctl -w ${shellQuote(delay)}=0`;
       return [...findings, fault('bridge', 'slow-proxy', { bridge, command })];
     }
     return [...findings, fine(`${bridge} answers ARP for containers of other hosts`)];

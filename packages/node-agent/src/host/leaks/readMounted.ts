@@ -36,8 +36,8 @@ export async function readLinks(
   path: string,
 ): Promise<readonly { readonly mac: string; readonly kind: string }[] | undefined> {
   const [line = ''] = await netlinkLines('list-links', [path]);
-  const [word, ...links] = line.split(' ');
-  if (word !== 'ok') return undefined;
+  const [status, ...links] = line.split(' ');
+  if (status !== 'ok') return undefined;
   return links.map((link) => {
     const [mac = '', kind = ''] = link.split('/');
     return { mac, kind };
@@ -51,9 +51,9 @@ export async function readLinks(
 async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> {
   const lines = await netlinkLines('list-addresses', paths);
   return paths.map((_, at) => {
-    const [word, ...rest] = (lines[at] ?? '').split(' ');
-    if (word === 'ok') return rest;
-    const reason = word === 'error' ? rest.join(' ') : 'the static hedgerow-ipam did not answer';
+    const [status, ...rest] = (lines[at] ?? '').split(' ');
+    if (status === 'ok') return rest;
+    const reason = status === 'error' ? rest.join(' ') : 'the static hedgerow-ipam did not answer';
     return { problem: `${reason}; that needs CAP_NET_ADMIN and Linux 4.20, or CAP_SYS_ADMIN` };
   });
 }

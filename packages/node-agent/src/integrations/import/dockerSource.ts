@@ -12,7 +12,7 @@ import type { Allocator } from '../../allocator/index.ts';
 import { addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
 import { single } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { shellWord } from '../../support/text.ts';
+import { shellQuote } from '../../support/text.ts';
 import { type DockerNetwork, readAllNetworks, readNetwork } from '../docker/index.ts';
 import { duplicatesHere } from './duplicates.ts';
 import { type ClusterState, heldHere, placeOf, rangesIn, readCluster } from './fence.ts';
@@ -181,7 +181,7 @@ function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known)
       ),
     ],
     isSwitched: false,
-    manualStep: `Move the containers off network ${name} and remove it with "docker network rm ${shellWord(name)}"`,
+    manualStep: `Move the containers off network ${name} and remove it with "docker network rm ${shellQuote(name)}"`,
   };
 }
 

@@ -121,14 +121,14 @@ function checkComplete(
     if (ended.has(member) || exports.some((each) => each.member === member)) continue;
     missing.set(member, { member, name: name || (missing.get(member)?.name ?? '') });
   }
-  for (const word of new Set(gone)) {
+  for (const nameOrId of new Set(gone)) {
     const [meant, other] = [...missing.values()].filter(
-      ({ member, name }) => word === member || word === name,
+      ({ member, name }) => nameOrId === member || nameOrId === name,
     );
     if (meant === undefined || other !== undefined) {
       const why =
         meant === undefined ? 'no host that lacks an export' : 'several hosts: use the member id';
-      return unchanged('unknown-member', `--gone ${word} names ${why}.`);
+      return unchanged('unknown-member', `--gone ${nameOrId} names ${why}.`);
     }
     missing.delete(meant.member);
   }

@@ -74,11 +74,11 @@ function* candidates(start: string, columns: Columns): Generator<Header> {
 function positionsOf(field: Field, titles: readonly string[], columns: Columns): number[] {
   const chosen = columns[field];
   if (chosen === '') return [];
-  const taken = Object.values(columns).map((title) => wordOf(title ?? ''));
+  const taken = Object.values(columns).map((title) => normalizeTitle(title ?? ''));
   const matches = (title: string): boolean =>
     chosen === undefined
-      ? fieldOf(title) === wordOf(field) && !taken.includes(wordOf(title))
-      : wordOf(title) === wordOf(chosen);
+      ? fieldOf(title) === normalizeTitle(field) && !taken.includes(normalizeTitle(title))
+      : normalizeTitle(title) === normalizeTitle(chosen);
   return titles.flatMap((title, at) => (matches(title) ? at : []));
 }
 
@@ -94,12 +94,12 @@ export function isHeader({ titles, at }: Header, cells: readonly string[]): bool
   );
 }
 
-function wordOf(title: string): string {
+function normalizeTitle(title: string): string {
   return title.toLowerCase().replace(/[\s_#-]/g, '');
 }
 
 function fieldOf(title: string): string {
-  const word = wordOf(title);
+  const word = normalizeTitle(title);
   return word === 'ip' || word === 'ipaddress' ? 'address' : word;
 }
 

@@ -4,7 +4,7 @@
  */
 import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
 import { unloadableRule } from '../../../host/network/index.ts';
-import { shellWord } from '../../../support/text.ts';
+import { shellQuote } from '../../../support/text.ts';
 import type { Host } from '../../system/host.ts';
 import type { Facts } from '../facts.ts';
 import { type Finding, fault } from '../findings.ts';
@@ -72,7 +72,7 @@ export function checkSavedRulesets({
       `/${unloadableRule.source}/d`,
       `s/${unloadableMasquerade.source}/\\1masquerade/`,
     ];
-    const command = `sed -Ei '${edits.join('; ')}' ${shellWord(path)}`;
+    const command = `sed -Ei '${edits.join('; ')}' ${shellQuote(path)}`;
     return fault('saved-ruleset', 'unloadable', { path, command });
   });
 }

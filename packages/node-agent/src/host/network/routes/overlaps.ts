@@ -14,7 +14,7 @@ import {
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
-import { shellWord } from '../../../support/text.ts';
+import { shellQuote } from '../../../support/text.ts';
 import { type HostsOfMembers, isGiven, whyKept } from '../../machine/poolAddresses.ts';
 import type { Neighbourhood } from './neighbourhood.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
@@ -110,7 +110,7 @@ function inPool({ name, prefix }: Pool): { pool: string; prefix: string } {
 }
 
 function removalOf(bridge: string): string {
-  return `ip link delete ${shellWord(bridge)}`;
+  return `ip link delete ${shellQuote(bridge)}`;
 }
 
 function networkOverlap(pool: Pool, found: HostNetwork, routers: readonly Address[]): Condition {

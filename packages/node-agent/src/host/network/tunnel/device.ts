@@ -225,12 +225,12 @@ function entryChanges(
   object: string,
   present: ReadonlyMap<string, string>,
   wanted: ReadonlyMap<string, string>,
-  wordsOf: (value: string) => string,
+  formatArgs: (value: string) => string,
 ): readonly string[] {
   const lines: string[] = [];
   for (const [key, value] of wanted)
-    if (present.get(key) !== value) lines.push(`${object} replace ${key} ${wordsOf(value)}`);
+    if (present.get(key) !== value) lines.push(`${object} replace ${key} ${formatArgs(value)}`);
   for (const [key, value] of present)
-    if (!wanted.has(key)) lines.push(`${object} delete ${key} ${wordsOf(value)}`);
+    if (!wanted.has(key)) lines.push(`${object} delete ${key} ${formatArgs(value)}`);
   return lines;
 }

@@ -1,5 +1,5 @@
 /** Turns calls of firewalld's programs into repairs. */
-import { shellWord } from '../../../../support/text.ts';
+import { shellQuote } from '../../../../support/text.ts';
 import { type KernelAccess, outputOf } from '../../kernel/access.ts';
 import type { Repair } from '../../kernel/repair.ts';
 
@@ -10,7 +10,7 @@ export function command(
   options: readonly string[],
 ): readonly Repair[] {
   const args = [...target, ...options];
-  const change = [program, ...args.map(shellWord)].join(' ');
+  const change = [program, ...args.map(shellQuote)].join(' ');
   const apply = async (): Promise<undefined> => {
     outputOf(change, await kernel.run(program, args));
   };
