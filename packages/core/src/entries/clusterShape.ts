@@ -47,7 +47,7 @@ export function membershipProblem(type: unknown, body: unknown): Problem {
   if (isGrowth && !isCanonicalPrefix(body.grows)) return 'the former prefix is not canonical';
   if (type === 'addition') return wholePoolProblem(body.pool);
   if (type === 'properties') return propertiesProblem(body.pool, body.properties);
-  if (type === 'ruling') return rulingProblem(body.stands, body.yields);
+  if (type === 'ruling') return resolutionProblem(body.stands, body.yields);
   if (!matches(body.member, memberShape)) return 'the member is not a member id';
   if (type === 'revocation') return undefined;
   if (!roles.includes(body.role)) return 'the role is none of member, sponsor and operator';
@@ -66,7 +66,7 @@ function authoritiesProblem(authorities: unknown): Problem {
   return isSorted(authorities) ? undefined : 'the authorities are not sorted or repeat';
 }
 
-function rulingProblem(stands: unknown, yields: unknown): Problem {
+function resolutionProblem(stands: unknown, yields: unknown): Problem {
   const isRecords = isListOf(stands, maxUpheld, (id) => idShape.test(id)) && stands.length > 0;
   if (!isRecords) return `a dispute resolution must uphold 1 to ${maxUpheld} valid records`;
   if (!isListOf(yields, maxYielding, (member) => memberShape.test(member))) {

@@ -17,7 +17,7 @@ export interface WaitingRuling {
   readonly missing: readonly MemberId[];
 }
 
-interface Ruling {
+interface Resolution {
   readonly name: string;
   readonly body: RulingBody;
   readonly signers: Set<MemberId>;
@@ -28,7 +28,7 @@ const none: readonly never[] = [];
 /** The dispute resolutions in the replicated set, with their signers. */
 export class Rulings {
   readonly #authorities: Pick<Authorities, 'current'>;
-  readonly #all = new Map<string, Ruling>();
+  readonly #all = new Map<string, Resolution>();
   #standing: readonly string[] = none;
   #waiting: readonly WaitingRuling[] = none;
   /** The authorities for which `#standing` and `#waiting` were computed. Undefined if they must be recomputed. */
@@ -54,11 +54,11 @@ export class Rulings {
   /** Adds one signer's copy of a resolution. Its signature must have been verified. */
   add({ body, writer }: SignedRuling): void {
     const name = JSON.stringify([body.sequence, body.stands, body.yields]);
-    const ruling = this.#all.get(name) ?? { name, body, signers: new Set() };
-    this.#all.set(name, ruling);
-    ruling.signers.add(writer);
+    const resolution = this.#all.get(name) ?? { name, body, signers: new Set() };
+    this.#all.set(name, resolution);
+    resolution.signers.add(writer);
     // Any member can publish many resolutions, so one that no authority signed must not cause a recomputation.
-    if (this.#isSigned(ruling)) this.#spoken = undefined;
+    if (this.#isSigned(resolution)) this.#spoken = undefined;
   }
 
   /** The sequence number for the next resolution. */
@@ -95,13 +95,13 @@ export class Rulings {
   }
 
   /** The resolutions that a current authority signed, oldest first, in the same order on every node. */
-  #signed(): readonly Ruling[] {
+  #signed(): readonly Resolution[] {
     return [...this.#all.values()]
-      .filter((ruling) => this.#isSigned(ruling))
+      .filter((resolution) => this.#isSigned(resolution))
       .sort((a, b) => a.body.sequence - b.body.sequence || (a.name < b.name ? -1 : 1));
   }
 
-  #isSigned({ signers }: Ruling): boolean {
+  #isSigned({ signers }: Resolution): boolean {
     return this.#authorities.current.some((authority) => signers.has(authority));
   }
 }

@@ -50,7 +50,7 @@ export function settlementOf(replica: Replica, settling: Settling): Settlement {
     ({ rank, record }) => rank !== 'nobody' && stands.has(record) && !known.has(record),
   );
   return {
-    rulings: rulingsOn(replica, settling, named, lost),
+    rulings: buildResolutions(replica, settling, named, lost),
     undecided: lost.flatMap((loser) => {
       if (loser.rank !== 'taken') return [];
       const winner = all.find((each) => stands.has(each.record) && isAgainst(each, loser));
@@ -102,7 +102,7 @@ function isLiving({ admissions, registers }: Replica, member: MemberId): boolean
 }
 
 /** Groups the upheld records into resolutions by who must yield, so that no record waits for an unrelated member. */
-function rulingsOn(
+function buildResolutions(
   replica: Replica,
   { network, isInReach }: Settling,
   named: readonly Ranked[],

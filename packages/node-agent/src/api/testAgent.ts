@@ -99,7 +99,7 @@ const change = {
   properties: { routes: 'none', exclude: null },
 } as const;
 
-const ruling = { network: 'sha256:00', sequence: 1, stands: ['ab'], yields: ['12D3b'] };
+const resolution = { network: 'sha256:00', sequence: 1, stands: ['ab'], yields: ['12D3b'] };
 
 /**
  * A fake agent with fixed answers. It refuses the member `self`, the address 10.0.0.66, and tokens that last less than
@@ -221,7 +221,7 @@ export const testAgent: AgentHandle = {
           admissions: [],
           revocations: [{ network: 'sha256:00', member: '12D3b', sequence: 2 }],
           properties: [change],
-          rulings: [ruling],
+          rulings: [resolution],
         }),
   pools: () => [lan],
   migrations: () => [],
@@ -275,7 +275,7 @@ export const testAgent: AgentHandle = {
   planRuling: (against) =>
     against.includes('self')
       ? refuse('undecided', 'both have them')
-      : ok({ rulings: [ruling], disputes: 1, waitsFor: [] }),
+      : ok({ rulings: [resolution], disputes: 1, waitsFor: [] }),
   changeKey: (isEnd = false) => ok({ keys: isEnd ? 1 : 2, lacking: [birch] }),
   publishMembership: (entries) =>
     entries.some(({ length }) => length === 0) ? refuse('entry', 'that is none') : ok(undefined),

@@ -53,7 +53,7 @@ export {
   startHoldDowns,
   valueChanged,
 } from './rests.ts';
-export { rulingsDue } from './rulings.ts';
+export { applyResolutions } from './rulings.ts';
 export { borrow, giveBack, keepBorrowed, lend, reopenShared } from './shared.ts';
 export {
   closeAllBlocks,

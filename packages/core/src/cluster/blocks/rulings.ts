@@ -21,7 +21,7 @@ import { closeBlock } from './shut.ts';
  * Yields the space that dispute resolutions assign to others, and reopens what this node keeps. Called in every step;
  * returns at once if there is no resolution.
  */
-export function rulingsDue(turn: Turn): void {
+export function applyResolutions(turn: Turn): void {
   const { state, env } = turn;
   const { standing, waiting } = env.replica.rulings;
   if (standing.length + waiting.length === 0 || !state.booted || state.quarantined) return;

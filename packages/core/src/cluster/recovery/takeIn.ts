@@ -36,7 +36,7 @@ export function ensureInSet(turn: Turn, record: SignedRecord): boolean {
  * True for space reclaimed from a revoked member, which is accepted even if disputed. That member may have granted it
  * to others too, and refusing would leave it without an owner. It stays unused until an authority resolves the dispute.
  */
-function isRuledLater({ env }: Turn, owner: MemberId, { body }: SignedRecord): boolean {
+function isReclaimFromRevoked({ env }: Turn, owner: MemberId, { body }: SignedRecord): boolean {
   return body.kind === 'reclaim' && env.replica.admissions.isRevoked(owner);
 }
 
@@ -92,7 +92,10 @@ export function collect(
     const status = isTakeable(turn, record) ? env.replica.view.assess(record) : 'void';
     if (isPoolUnknown || status === 'pending')
       return `the predecessor record of ${record.body.prefix} has not arrived`;
-    if (status !== 'active' && !(status === 'disputed' && isRuledLater(turn, owner, record))) {
+    if (
+      status !== 'active' &&
+      !(status === 'disputed' && isReclaimFromRevoked(turn, owner, record))
+    ) {
       const args = { member: owner, pool: record.body.pool, prefix: record.body.prefix };
       raise(turn, `${owner} ${counter}`, alarm('dispute', 'invalid-recovered-grant', args));
       return 'it is disputed';

@@ -11,7 +11,13 @@
  */
 
 import { alarm } from '../../diagnostics/index.ts';
-import { heldDue, isStaleAnswer, quarantine, rulingsDue, waiversDue } from '../blocks/index.ts';
+import {
+  applyResolutions,
+  heldDue,
+  isStaleAnswer,
+  quarantine,
+  waiversDue,
+} from '../blocks/index.ts';
 import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts';
 import { checkpointsDue } from '../checkpoints/index.ts';
 import { flush } from '../commit/index.ts';
@@ -116,7 +122,7 @@ const stages: readonly Stage[] = [
   },
   { does: rewriteDue, because: 'it waits for no write that the stages below queue' },
   {
-    does: rulingsDue,
+    does: applyResolutions,
     because:
       "blocks that are this node's again are counted by the stages that open and ask for others",
   },

@@ -43,7 +43,9 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
   const members: MemberBody[] = [];
   // Treat dispute resolutions as changes of ownership, and likewise changes of the authorities that sign them. Pool
   // changes need no event, because every step checks for them.
-  const isRuled = received.added.some(({ type }) => type === 'ruling' || type === 'authorities');
+  const affectsResolutions = received.added.some(
+    ({ type }) => type === 'ruling' || type === 'authorities',
+  );
   const added = received.added
     .filter((entry) => !isAuthoritySpaceEntry(entry))
     .filter((entry) => !isVote(entry));
@@ -60,7 +62,7 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
   if (records.length < added.length) {
     turn.happens(turn, { type: 'members' });
   }
-  if (records.length > 0 || isRuled) {
+  if (records.length > 0 || affectsResolutions) {
     turn.effects.push({ type: 'event', event: { type: 'ownership', records } });
     turn.happens(turn, { type: 'records', records });
   }

@@ -21,7 +21,7 @@ import { checkAuthority } from './members.ts';
 export function disputeMethods({ parts, guard }: Binding): DisputeMethods {
   return {
     disputes: () => listDisputes(parts),
-    planRuling: guard(planRuling, { against: 'a list of texts', writer: 'a text' }),
+    planRuling: guard(planResolution, { against: 'a list of texts', writer: 'a text' }),
   };
 }
 
@@ -73,8 +73,8 @@ function namesOf(parts: Parts, members: readonly MemberId[]): readonly NamedMemb
   return [...new Set(members)].map((member) => namedIn(parts.env, member));
 }
 
-/** See `Agent.planRuling`. */
-function planRuling(
+/** See `Agent.planResolution`. */
+function planResolution(
   parts: Parts,
   yielding: readonly string[],
   writer: MemberId,

@@ -200,9 +200,9 @@ function planAuthorities(
   const ending = current.filter((key) => !authorities.includes(key));
   const said = ending.flatMap((key) => admissions.signedBy(key));
   const ofPools = ending.flatMap((key) => pools.saidBy(key));
-  const ruled = ending.flatMap((key) => rulings.saidBy(key));
+  const resolutions = ending.flatMap((key) => rulings.saidBy(key));
   const staying = current.filter((key) => authorities.includes(key));
-  if (said.length + ofPools.length + ruled.length > 0 && !authorities.includes(voter)) {
+  if (said.length + ofPools.length + resolutions.length > 0 && !authorities.includes(voter)) {
     return refuse(
       'last-word',
       `Some admissions, pool changes or dispute resolutions are signed only by ${ending.join(' and ')}, and would become invalid without it. ` +
@@ -225,7 +225,7 @@ function planAuthorities(
     ),
     properties: ofPools.map((body) => ({ ...body, sequence: body.sequence + 1 })),
     // Dispute resolutions must stay unchanged, because the members that yielded have signed them too.
-    rulings: ruled,
+    rulings: resolutions,
   });
 }
 

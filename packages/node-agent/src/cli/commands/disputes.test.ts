@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { disputesText, ruledText } from './disputes.ts';
+import { disputesText, resolvedText } from './disputes.ts';
 
 const named = (name: string) => ({ member: `12D3KooW${name}`, name });
 const dispute = {
@@ -26,7 +26,7 @@ it('the dispute list shows who granted the addresses, who accepted them, and who
 });
 
 it('the output of a dispute resolution names the members that must yield', () => {
-  expect(ruledText({ rulings: [], disputes: 1, waitsFor: [] })).toMatch(/^1 dispute [^\n]*$/);
-  const text = ruledText({ rulings: [], disputes: 2, waitsFor: [named('cedar')] });
+  expect(resolvedText({ rulings: [], disputes: 1, waitsFor: [] })).toMatch(/^1 dispute [^\n]*$/);
+  const text = resolvedText({ rulings: [], disputes: 2, waitsFor: [named('cedar')] });
   expect(text).toMatch(/^2 disputes .*\n.*: cedar\./);
 });

@@ -30,7 +30,7 @@ export function disputesText({ disputes, total, waitsFor }: DisputesReport): str
 }
 
 /** The message that `dispute end` prints on success. */
-export function ruledText({ disputes, waitsFor }: RulingPlan): string {
+export function resolvedText({ disputes, waitsFor }: RulingPlan): string {
   const what = `${plural(disputes, 'dispute')} resolved: the hosts that accepted the addresses keep them, and the donor cannot grant them again.`;
   return waitsFor.length === 0 ? what : `${what}\n${waitsText(waitsFor)}`;
 }
@@ -79,9 +79,9 @@ const disputeEnd: CommandSpec = {
     const plan = await callAgent(config.run, 'GET /v1/disputes/ruling', query);
     if (!plan.ok) return plan;
     const { signRuling } = await import('@hedgerow/core/entries');
-    const rulings = plan.value.rulings.map((body) => signRuling(signer.value, body));
-    const published = await publish(config, rulings);
-    return published.ok ? say(context, plan.value, ruledText) : published;
+    const resolutions = plan.value.rulings.map((body) => signRuling(signer.value, body));
+    const published = await publish(config, resolutions);
+    return published.ok ? say(context, plan.value, resolvedText) : published;
   },
 };
 
