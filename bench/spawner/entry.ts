@@ -37,15 +37,15 @@ function burst(plan: Plan & Burst): void {
   const bytes = Uint8Array.from(input, (character) => character.charCodeAt(0));
   const running = new Map<number, number>();
   const gates = Array.from({ length: plan.count }, (_, container) => {
-    const [stdin, gate] = os.pipe() ?? [-1, -1];
-    os.write(gate, bytes.buffer, 0, bytes.length);
+    const [stdin, stdinWriter] = os.pipe() ?? [-1, -1];
+    os.write(stdinWriter, bytes.buffer, 0, bytes.length);
     running.set(start(plan, 0, plan.verb, container, stdin).pid, container);
-    return gate;
+    return stdinWriter;
   });
   for (const pid of running.keys()) while (isBusy(pid)) os.sleep(5);
   const timer = os.exec(['/bin/sleep', `${plan.limitMs / 1000}`], { block: false });
   const startMs = os.now();
-  for (const gate of gates) os.close(gate);
+  for (const stdinWriter of gates) os.close(stdinWriter);
   const ended = new Map<number, { ms: number; status: number | null }>();
   while (running.size > 0) {
     const [pid, status] = os.waitpid(-1, 0);

@@ -16,7 +16,10 @@ type Build = typeof today;
 async function gossiper(build: Build, n: number) {
   const where = { listen: peers.anywhere, advertise: [], limits: build.defaultLimits };
   const options = { key: peers.keyOf(n), keys: () => [peers.psk], onWrongKey: () => {}, ...where };
-  const node = await build.createNode(options, build.gossipService(new build.Gate(() => true)));
+  const node = await build.createNode(
+    options,
+    build.gossipService(new build.MembershipCheck(() => true)),
+  );
   peers.closeLater(async () => node.stop());
   await node.start();
   const heard: string[] = [];

@@ -13,7 +13,7 @@ import {
   signerOf,
 } from '../../../packages/node-agent/src/identity/keys/index.ts';
 import { decodeToken } from '../../../packages/node-agent/src/identity/token/index.ts';
-import { Gate } from '../../../packages/node-agent/src/transport/gate.ts';
+import { MembershipCheck } from '../../../packages/node-agent/src/transport/gate.ts';
 import { gossipService } from '../../../packages/node-agent/src/transport/gossip.ts';
 import { readMessages } from '../../../packages/node-agent/src/transport/inbox.ts';
 import { parseDialAddress } from '../../../packages/node-agent/src/transport/multiaddrs.ts';
@@ -63,7 +63,7 @@ export async function createThief({
       limits: defaultLimits,
       onWrongKey: () => {},
     },
-    gossipService(new Gate(() => true)),
+    gossipService(new MembershipCheck(() => true)),
   );
   const direct = directProtocol(network);
   const updates: Uint8Array[] = [];

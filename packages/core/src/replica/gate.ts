@@ -18,7 +18,7 @@ import type { Place } from './types.ts';
 import { decodeUpdate, type Struct } from './wire.ts';
 
 /** The cluster id and the signature check that validation uses. */
-export interface GateRules {
+export interface ValidationRules {
   readonly network: NetworkId;
   readonly verify: Verify;
 }
@@ -34,7 +34,7 @@ type Checked = Map<RecordId, Uint8Array>;
 /** Validates an update's limits, structure and signatures. Returns all its positions in order, or refuses it whole. */
 export function openUpdate(
   update: Uint8Array,
-  rules: GateRules,
+  rules: ValidationRules,
 ): Result<readonly Place[], Refused> {
   const structs = decodeUpdate(update);
   return structs.ok ? openStructs(structs.value, rules) : structs;
@@ -43,7 +43,7 @@ export function openUpdate(
 /** Like `openUpdate`, for an update that is already decoded. */
 export function openStructs(
   structs: readonly Struct[],
-  rules: GateRules,
+  rules: ValidationRules,
 ): Result<readonly Place[], Refused> {
   const places: Place[] = [];
   const checked: Checked = new Map();
@@ -72,7 +72,7 @@ export function openTrusted({ client, clock, key, value }: Struct): Result<Place
 /** Returns an entry's id, or refuses the entry if it belongs to another cluster or its writer did not sign it. */
 export function checkSigned(
   entry: SignedEntry,
-  rules: GateRules,
+  rules: ValidationRules,
   id: RecordId = entryId(entry),
 ): Result<RecordId, Refused> {
   if (entry.body.network !== rules.network) return invalid(id, 'belongs to another cluster');
@@ -83,7 +83,11 @@ export function checkSigned(
 /**
  * Validates one Yjs item of an update. A peer may omit the key, which can be computed from the entry and its position.
  */
-function openStruct(struct: Struct, rules: GateRules, checked: Checked): Result<Place, Refused> {
+function openStruct(
+  struct: Struct,
+  rules: ValidationRules,
+  checked: Checked,
+): Result<Place, Refused> {
   const { client, clock, value } = struct;
   const name = struct.key === '' ? `at ${client}/${clock}` : idOfKey(struct.key);
   const envelope = decodeEnvelope(value);

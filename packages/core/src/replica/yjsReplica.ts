@@ -12,7 +12,7 @@ import { Bodies, DocPlace, inDoc, type ReadAgain, readOr } from './bodies.ts';
 import { ReplicaCore } from './core.ts';
 import { CoreReplica, receivedOf, refusedWhole } from './coreReplica.ts';
 import { clientIdOf, keyOf, sealEnvelope } from './envelope.ts';
-import { checkSigned, type GateRules, openStructs, openTrusted } from './gate.ts';
+import { checkSigned, openStructs, openTrusted, type ValidationRules } from './gate.ts';
 import type { Ledger } from './ledger.ts';
 import { defaultDiffBytes, maxKeyBytes, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
 import {
@@ -113,7 +113,7 @@ export function createYjsReplica(options: YjsReplicaOptions): YjsReplica {
 export class YjsReplica extends CoreReplica {
   readonly doc: Doc;
   readonly #bodies: Bodies;
-  readonly #rules: GateRules;
+  readonly #rules: ValidationRules;
   #proof: Update | undefined;
 
   /** @internal */

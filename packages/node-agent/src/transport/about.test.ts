@@ -3,7 +3,7 @@ import { lpStream } from '@libp2p/utils';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, expect, it } from 'vitest';
 import { Exchanges } from './exchanges.ts';
-import { Gate } from './gate.ts';
+import { MembershipCheck } from './gate.ts';
 import { gossipService } from './gossip.ts';
 import { createNode, defaultLimits } from './node.ts';
 import { exchangeProtocol } from './protocols.ts';
@@ -76,7 +76,7 @@ async function bareNode(n: number): ReturnType<typeof createNode> {
   const places = { listen: ['/ip4/127.0.0.1/tcp/0'], advertise: [] };
   const node = await createNode(
     { key: keyOf(n), keys: () => [psk], ...places, limits: defaultLimits, onWrongKey: () => {} },
-    gossipService(new Gate(() => true)),
+    gossipService(new MembershipCheck(() => true)),
   );
   closeLater(async () => node.stop());
   await node.start();

@@ -4,7 +4,7 @@
 import { lpStream, RateLimiter } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { aboutRules } from './exchanges.ts';
-import type { Gate } from './gate.ts';
+import type { MembershipCheck } from './gate.ts';
 
 const { streams, rate, timeoutMs } = aboutRules;
 
@@ -12,7 +12,7 @@ const { streams, rate, timeoutMs } = aboutRules;
 export async function handleAbout(
   node: Libp2p,
   protocol: string,
-  gate: Gate,
+  membership: MembershipCheck,
   answer: () => Uint8Array | undefined | Promise<Uint8Array | undefined>,
 ): Promise<void> {
   const answers = new RateLimiter(rate);
@@ -21,7 +21,7 @@ export async function handleAbout(
     async (stream, { remotePeer }) => {
       try {
         const requester = remotePeer.toString();
-        if (!gate.admits(requester)) throw new Error('the peer is not a member');
+        if (!membership.admits(requester)) throw new Error('the peer is not a member');
         answers.consume(requester);
         const told = await answer();
         if (told === undefined) throw new Error('there is no report to send');

@@ -3,7 +3,7 @@ import type { Libp2p } from 'libp2p';
 import { reportBug } from '../support/bugs.ts';
 import { handleAbout } from './aboutExchange.ts';
 import { hostOf } from './dial.ts';
-import type { Gate } from './gate.ts';
+import type { MembershipCheck } from './gate.ts';
 import { answerJoin } from './joinExchange.ts';
 import { takeNotices } from './notices.ts';
 import {
@@ -20,7 +20,7 @@ import type { TransportOptions } from './types.ts';
 export async function answerStreams(
   node: Libp2p,
   { network, handlers, polls }: Pick<TransportOptions, 'network' | 'handlers' | 'polls'>,
-  gate: Gate,
+  membership: MembershipCheck,
 ): Promise<void> {
   await node.handle([joinWithLevelProtocol, joinProtocol], (stream, { remotePeer, remoteAddr }) => {
     answerJoin(stream, (question) =>
@@ -29,12 +29,12 @@ export async function answerStreams(
   });
   if (polls) await handlePolls(node, polls);
   const protocol = (exchange: Exchange): string => exchangeProtocol(network, exchange);
-  await takeNotices(node, protocol('keys'), gate, handlers.onKeys);
-  await takeNotices(node, protocol('leave'), gate, (_, order) => handlers.onOrdered?.(order));
-  await handleAbout(node, protocol('about'), gate, () => handlers.onAsked?.());
-  await handleAbout(node, protocol('alarms'), gate, () => handlers.onAskedAlarms?.());
-  await handleAbout(node, protocol('routes'), gate, () => handlers.onAskedRoutes?.());
-  await handleAbout(node, protocol('health'), gate, () => handlers.onAskedHealth?.());
-  await handleAbout(node, protocol('look'), gate, () => handlers.onAskedToLook?.());
-  await handleQueries(node, protocol('addresses'), gate, handlers);
+  await takeNotices(node, protocol('keys'), membership, handlers.onKeys);
+  await takeNotices(node, protocol('leave'), membership, (_, order) => handlers.onOrdered?.(order));
+  await handleAbout(node, protocol('about'), membership, () => handlers.onAsked?.());
+  await handleAbout(node, protocol('alarms'), membership, () => handlers.onAskedAlarms?.());
+  await handleAbout(node, protocol('routes'), membership, () => handlers.onAskedRoutes?.());
+  await handleAbout(node, protocol('health'), membership, () => handlers.onAskedHealth?.());
+  await handleAbout(node, protocol('look'), membership, () => handlers.onAskedToLook?.());
+  await handleQueries(node, protocol('addresses'), membership, handlers);
 }

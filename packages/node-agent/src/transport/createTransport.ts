@@ -3,7 +3,7 @@
 import { RateLimiter } from '@libp2p/utils';
 import { nextTurn } from '../support/turns.ts';
 import { Doorkeeper } from './doorkeeper.ts';
-import { Gate } from './gate.ts';
+import { MembershipCheck } from './gate.ts';
 import { gossipService } from './gossip.ts';
 import { Libp2pTransport } from './libp2pTransport.ts';
 import { sparingLog } from './sparingLog.ts';
@@ -29,8 +29,8 @@ export async function createTransport(options: TransportOptions): Promise<Transp
   const log = sparingLog(options.log ?? (() => {}));
   const limits = { ...defaultLimits, ...options.limits };
   const strangers = new RateLimiter({ points: 1, duration: toldSeconds });
-  const gate = new Gate(options.admits ?? (() => true), options.isGuest);
-  const doorkeeper = new Doorkeeper(limits, gate);
+  const membership = new MembershipCheck(options.admits ?? (() => true), options.isGuest);
+  const doorkeeper = new Doorkeeper(limits, membership);
   const node = await createNode(
     {
       gater: doorkeeper.gater(),
@@ -46,7 +46,7 @@ export async function createTransport(options: TransportOptions): Promise<Transp
         log('warn', `wrong key: rejected ${host}, which has another pre-shared key`);
       },
     },
-    gossipService(gate),
+    gossipService(membership),
   );
   return new Libp2pTransport(options, node, limits, log, doorkeeper);
 }

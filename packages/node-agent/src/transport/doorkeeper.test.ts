@@ -3,7 +3,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
 import { keyFromSeed } from '../identity/keys/index.ts';
 import { Doorkeeper } from './doorkeeper.ts';
-import { Gate } from './gate.ts';
+import { MembershipCheck } from './gate.ts';
 
 const limits = { maxPending: 4, maxConnections: 16 };
 
@@ -21,7 +21,7 @@ function from(host: string): MultiaddrConnection & { readonly aborted: boolean }
 }
 
 function door(members: ReadonlySet<string> = new Set()) {
-  const gate = new Gate((member) => members.has(member));
+  const gate = new MembershipCheck((member) => members.has(member));
   const gater = new Doorkeeper(limits, gate).gater();
   const knocks = (connection: MultiaddrConnection) => gater.denyInboundConnection?.(connection);
   const isTurnedAway = (n: number, connection: MultiaddrConnection) => {

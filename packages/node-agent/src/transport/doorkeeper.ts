@@ -6,7 +6,7 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { ConnectionGater, MultiaddrConnection, PeerId } from '@libp2p/interface';
-import type { Gate } from './gate.ts';
+import type { MembershipCheck } from './gate.ts';
 import type { Limits } from './types.ts';
 
 const firstPauseMs = 1000;
@@ -63,7 +63,7 @@ const maxPerMember = 4;
 export class Doorkeeper {
   readonly #limits: Pick<Limits, 'maxPending' | 'maxConnections'>;
   readonly #standing = new Standing();
-  readonly gate: Gate;
+  readonly membership: MembershipCheck;
   /**
    * The members that this node stays connected to, including its guardians and those that it guards. They are exempt
    * from the total limit.
@@ -76,9 +76,9 @@ export class Doorkeeper {
   #pendingCount = 0;
   #openCount = 0;
 
-  constructor(limits: Pick<Limits, 'maxPending' | 'maxConnections'>, gate: Gate) {
+  constructor(limits: Pick<Limits, 'maxPending' | 'maxConnections'>, membership: MembershipCheck) {
     this.#limits = limits;
-    this.gate = gate;
+    this.membership = membership;
   }
 
   /** The hooks for libp2p, which accept a connection if it is within the limits and its peer is not blocked. */
@@ -138,7 +138,8 @@ export class Doorkeeper {
     const half = this.#limits.maxConnections / 2;
     if (ofMember >= maxPerMember) return true;
     if (this.#openCount >= this.#limits.maxConnections && !this.kept.has(member)) return true;
-    if (!this.gate.admits(member) && (this.#openCount >= half || ofHost >= half / 2)) return true;
+    if (!this.membership.admits(member) && (this.#openCount >= half || ofHost >= half / 2))
+      return true;
     this.#count(keys, 1);
     connection.addEventListener('close', () => this.#count(keys, -1));
     return false;

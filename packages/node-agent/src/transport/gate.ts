@@ -23,13 +23,16 @@ export interface Components {
 }
 
 /** Tells whether a peer is a member, and can wait for it to prove that. */
-export class Gate {
+export class MembershipCheck {
   /** True if the peer is known to be a member. */
   readonly admits: (peer: MemberId) => boolean;
   /** True for a guest: a non-member that may stay connected, but only to exchange a checkpoint. */
   readonly isGuest: (peer: MemberId) => boolean;
 
-  constructor(admits: Gate['admits'], isGuest: Gate['isGuest'] = () => false) {
+  constructor(
+    admits: MembershipCheck['admits'],
+    isGuest: MembershipCheck['isGuest'] = () => false,
+  ) {
     this.admits = admits;
     this.isGuest = isGuest;
   }
@@ -50,10 +53,13 @@ export class Gate {
  * of membership, and are dropped without it. All members speak the same protocols, so the service learns of each as
  * soon as it connects. That saves libp2p's identify exchange, which costs two streams and a signature.
  */
-export function forMembers({ registrar, events }: Components, gate: Gate): Registrar {
+export function forMembers(
+  { registrar, events }: Components,
+  membership: MembershipCheck,
+): Registrar {
   const topologies = new Set<Topology>();
   events.addEventListener('connection:open', async ({ detail: connection }) => {
-    if (!(await gate.awaits(connection.remotePeer.toString(), strangerMs))) return;
+    if (!(await membership.awaits(connection.remotePeer.toString(), strangerMs))) return;
     for (const each of topologies) each.onConnect?.(connection.remotePeer, connection);
   });
   events.addEventListener('peer:disconnect', ({ detail: peer }) => {
@@ -64,7 +70,7 @@ export function forMembers({ registrar, events }: Components, gate: Gate): Regis
       registrar.handle(
         protocol,
         async (stream, connection) => {
-          if (await gate.awaits(connection.remotePeer.toString())) {
+          if (await membership.awaits(connection.remotePeer.toString())) {
             return handler(stream, connection);
           }
           stream.abort(new Error('the peer is not a member'));

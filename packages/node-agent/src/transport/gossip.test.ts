@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@libp2p/interface';
 import { afterEach, expect, it, vi } from 'vitest';
-import { Gate } from './gate.ts';
+import { MembershipCheck } from './gate.ts';
 import { gossipService, startGossip } from './gossip.ts';
 import { createNode, defaultLimits } from './node.ts';
 import { Squeezer } from './squeeze.ts';
@@ -14,7 +14,7 @@ afterEach(closeAll);
 async function gossiper(n: number, admits: () => boolean = () => true) {
   const where = { listen: anywhere, advertise: [], limits: defaultLimits, onWrongKey: () => {} };
   const options = { key: keyOf(n), keys: () => [psk], ...where };
-  const node = await createNode(options, gossipService(new Gate(admits)));
+  const node = await createNode(options, gossipService(new MembershipCheck(admits)));
   closeLater(async () => node.stop());
   await node.start();
   const heard: string[] = [];

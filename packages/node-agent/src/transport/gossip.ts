@@ -13,7 +13,7 @@ import {
   TopicValidatorResult,
 } from '@libp2p/gossipsub';
 import { type Stream, serviceDependencies } from '@libp2p/interface';
-import { type Components, forMembers, type Gate } from './gate.ts';
+import { type Components, forMembers, type MembershipCheck } from './gate.ts';
 import { gossipTopic } from './protocols.ts';
 import type { Squeezer } from './squeeze.ts';
 import type { Verdict } from './types.ts';
@@ -60,7 +60,7 @@ type Check = (from: MemberId, update: Uint8Array | undefined) => Verdict;
  * service tracks only Hedgerow's topic, and caps the lists in control messages. Tracking unlimited topics was
  * CVE-2026-46679 in the predecessor of this library.
  */
-export function gossipService(gate: Gate): GossipService {
+export function gossipService(membership: MembershipCheck): GossipService {
   const create = gossipsub({
     globalSignaturePolicy: 'StrictNoSign',
     msgIdFn: ({ data }) => createHash('sha256').update(data).digest().subarray(0, messageIdBytes),
@@ -88,7 +88,7 @@ export function gossipService(gate: Gate): GossipService {
     },
   });
   return (components) => {
-    const registrar = { value: forMembers(components, gate) };
+    const registrar = { value: forMembers(components, membership) };
     const service = create(Object.create(components, { registrar }));
     keepOpenStreams(service);
     forwardInBatches(service);

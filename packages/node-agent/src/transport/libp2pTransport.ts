@@ -66,7 +66,16 @@ export class Libp2pTransport implements Transport {
     const [squeezer, traffic] = [new Squeezer(network), this.#traffic];
     this.#squeezer = squeezer;
     this.#sessions = new Sessions(
-      { node, network, versions, maxQueuedBytes, log, gate: doorkeeper.gate, traffic, squeezer },
+      {
+        node,
+        network,
+        versions,
+        maxQueuedBytes,
+        log,
+        membership: doorkeeper.membership,
+        traffic,
+        squeezer,
+      },
       {
         opened: (peer) => {
           this.#redialer.connected(peer);
@@ -108,7 +117,7 @@ export class Libp2pTransport implements Transport {
     return new NameLogStreams({
       node: this.#node,
       protocol: nameLogProtocol(network),
-      gate: this.#doorkeeper.gate,
+      membership: this.#doorkeeper.membership,
       traffic: this.#traffic,
       maxQueuedBytes,
       reach: (member) => this.#visits.reach(member, () => this.#sessions.isOpen(member)),
@@ -124,7 +133,7 @@ export class Libp2pTransport implements Transport {
     }
     await this.#sessions.start();
     await this.#nameLog.start();
-    await answerStreams(this.#node, this.#options, this.#doorkeeper.gate);
+    await answerStreams(this.#node, this.#options, this.#doorkeeper.membership);
     try {
       await this.#node.start();
     } catch (error) {
@@ -186,7 +195,7 @@ export class Libp2pTransport implements Transport {
     const members = to === undefined ? this.connected() : [to];
     for (const member of members) {
       // Send the keys only to members. A revoked node can connect with the old key, and must not learn the new one.
-      this.#doorkeeper.gate
+      this.#doorkeeper.membership
         .awaits(member)
         .then((isMember) => (isMember ? this.#exchanges.send('keys', member, told) : undefined))
         .catch(reportBug);

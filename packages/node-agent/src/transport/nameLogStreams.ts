@@ -7,7 +7,7 @@ import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { call, detach } from '../support/bugs.ts';
-import type { Gate } from './gate.ts';
+import type { MembershipCheck } from './gate.ts';
 import { turnSharer } from './inbox.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
 import { allowedMs } from './protocols.ts';
@@ -16,7 +16,7 @@ import type { Traffic } from './traffic.ts';
 interface Options {
   readonly node: Libp2p;
   readonly protocol: string;
-  readonly gate: Gate;
+  readonly membership: MembershipCheck;
   readonly traffic: Traffic;
   readonly maxQueuedBytes: number;
   /** Dials a member, if this node does not stay connected to it. */
@@ -49,8 +49,8 @@ export class NameLogStreams {
   }
 
   send(to: MemberId, frame: Uint8Array): void {
-    const { gate, traffic } = this.#options;
-    if (!gate.admits(to)) return;
+    const { membership, traffic } = this.#options;
+    if (!membership.admits(to)) return;
     const queue = this.#outgoing.get(to);
     if (queue === undefined) detach(this.#open(to, [frame]));
     else if (Array.isArray(queue)) {
@@ -80,16 +80,16 @@ export class NameLogStreams {
   }
 
   async #read(from: MemberId, stream: Stream): Promise<void> {
-    const { gate, traffic, receive } = this.#options;
+    const { membership, traffic, receive } = this.#options;
     const frames = lpStream(stream, {
       maxDataLength: maxFrameBytes,
       maxBufferSize: 4 * maxFrameBytes,
     });
     const shareTurn = turnSharer(stream);
     try {
-      while (gate.admits(from)) {
+      while (membership.admits(from)) {
         const frame = (await frames.read()).subarray();
-        if (!gate.admits(from)) break;
+        if (!membership.admits(from)) break;
         traffic.received(frame.length, from);
         call(() => receive(from, frame));
         await shareTurn(frame.length);

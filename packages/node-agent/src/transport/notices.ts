@@ -5,7 +5,7 @@ import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { call } from '../support/bugs.ts';
 import { noticeRules } from './exchanges.ts';
-import type { Gate } from './gate.ts';
+import type { MembershipCheck } from './gate.ts';
 
 const maxBytes = 1024;
 const { streams, timeoutMs } = noticeRules;
@@ -14,7 +14,7 @@ const { streams, timeoutMs } = noticeRules;
 export async function takeNotices(
   node: Libp2p,
   protocol: string,
-  gate: Gate,
+  membership: MembershipCheck,
   onNotice: (from: MemberId, told: Uint8Array) => void,
 ): Promise<void> {
   await node.handle(
@@ -22,7 +22,7 @@ export async function takeNotices(
     async (stream, { remotePeer }) => {
       const from = remotePeer.toString();
       try {
-        if (!(await gate.awaits(from))) throw new Error('the peer is not a member');
+        if (!(await membership.awaits(from))) throw new Error('the peer is not a member');
         const signal = AbortSignal.timeout(timeoutMs);
         const told = (
           await lpStream(stream, { maxDataLength: maxBytes }).read({ signal })

@@ -3,7 +3,7 @@
 import { lpStream, RateLimiter } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { queryRules } from './exchanges.ts';
-import type { Gate } from './gate.ts';
+import type { MembershipCheck } from './gate.ts';
 import type { TransportOptions } from './types.ts';
 
 const maxQuestionBytes = 4096;
@@ -13,13 +13,13 @@ const { streams, rate, timeoutMs } = queryRules;
 export async function handleQueries(
   node: Libp2p,
   protocol: string,
-  gate: Gate,
+  membership: MembershipCheck,
   handlers: TransportOptions['handlers'],
 ): Promise<void> {
   const replies = new RateLimiter(rate);
   const handle: Parameters<Libp2p['handle']>[1] = async (stream, { remotePeer }) => {
     try {
-      if (!gate.admits(remotePeer.toString())) throw new Error('the peer is not a member');
+      if (!membership.admits(remotePeer.toString())) throw new Error('the peer is not a member');
       replies.consume(remotePeer.toString());
       const signal = AbortSignal.timeout(timeoutMs);
       const frames = lpStream(stream, { maxDataLength: maxQuestionBytes });

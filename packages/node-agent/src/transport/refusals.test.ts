@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:net';
 import { encodeMessage } from '@hedgerow/core/codec';
 import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, describe, expect, it } from 'vitest';
-import { Gate } from './gate.ts';
+import { MembershipCheck } from './gate.ts';
 import { gossipService } from './gossip.ts';
 import { answerJoin } from './joinExchange.ts';
 import { createNode, defaultLimits } from './node.ts';
@@ -178,7 +178,7 @@ async function rawNode(
       limits: defaultLimits,
       onWrongKey: () => {},
     },
-    gossipService(new Gate(() => true)),
+    gossipService(new MembershipCheck(() => true)),
   );
   closeLater(async () => node.stop());
   await node.handle(directProtocol(network, version), () => {});

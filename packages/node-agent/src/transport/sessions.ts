@@ -13,7 +13,7 @@ import type { DirectVersion, DirectVersions } from './directVersions.ts';
 import { explainDial, otherVersion } from './failures.ts';
 import { FairPace } from './fairPace.ts';
 import { createFramer, type Framer } from './framer.ts';
-import { type Gate, strangerMs } from './gate.ts';
+import { type MembershipCheck, strangerMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
 import { askJoin } from './joinExchange.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
@@ -77,7 +77,7 @@ interface SessionOptions {
   readonly versions: DirectVersions;
   readonly maxQueuedBytes: number;
   readonly log: Log;
-  readonly gate: Gate;
+  readonly membership: MembershipCheck;
   readonly traffic: Traffic;
   readonly squeezer: Squeezer;
 }
@@ -223,7 +223,7 @@ export class Sessions {
   /** Members with a session. */
   open(): readonly MemberId[] {
     const peers = [...this.#sessions.keys()];
-    return peers.filter((peer) => this.isOpen(peer) && this.#options.gate.admits(peer));
+    return peers.filter((peer) => this.isOpen(peer) && this.#options.membership.admits(peer));
   }
 
   /** Opens a session with a connected peer if there is none, and resolves to the outcome. */
@@ -324,14 +324,14 @@ export class Sessions {
     const { established } = this.#open(connection.remotePeer, 0);
     const ready = established.then((opened) => opened.ok);
     const deliver: Parameters<typeof readMessages>[3] = (message, bytes) => {
-      const { gate } = this.#options;
-      const isGuest = gate.isGuest(from);
+      const { membership } = this.#options;
+      const isGuest = membership.isGuest(from);
       if (isGuest && !fromGuests.has(message.type)) return undefined;
-      if (!isGuest && message.type !== 'hello' && !gate.admits(from))
+      if (!isGuest && message.type !== 'hello' && !membership.admits(from))
         return this.#turnAway(connection);
       if (this.isOpen(from)) this.#receive(from, message, bytes);
-      if (gate.admits(from) || gate.isGuest(from)) return undefined;
-      return gate.awaits(from).then((is) => (is ? undefined : this.#turnAway(connection)));
+      if (membership.admits(from) || membership.isGuest(from)) return undefined;
+      return membership.awaits(from).then((is) => (is ? undefined : this.#turnAway(connection)));
     };
     const spoken = this.#spokenOn(stream);
     const { squeezer } = this.#options;
@@ -357,9 +357,9 @@ export class Sessions {
    */
   #part(connection: Connection, afterMs: number): void {
     afterStretched(afterMs, () => {
-      const [{ gate }, peer] = [this.#options, connection.remotePeer.toString()];
-      if (gate.admits(peer) || connection.status !== 'open') return;
-      if (gate.isGuest(peer)) return this.#part(connection, afterMs);
+      const [{ membership }, peer] = [this.#options, connection.remotePeer.toString()];
+      if (membership.admits(peer) || connection.status !== 'open') return;
+      if (membership.isGuest(peer)) return this.#part(connection, afterMs);
       connection.close().catch((error: Error) => connection.abort(error));
     });
   }
