@@ -15,7 +15,7 @@ export interface Knowledge {
 }
 
 /** The knowledge after an outcome, and what is wrong with it. */
-export function judgeOutcome(
+export function checkOutcome(
   model: Model,
   knowledge: Knowledge,
   life: Life,

@@ -1,6 +1,6 @@
 // All that can happen next in a state, and what the checkers say to it.
 import { Lists } from './canon.ts';
-import { judgeOutcome, type Knowledge } from './checks.ts';
+import { checkOutcome, type Knowledge } from './checks.ts';
 import {
   firstKeeper,
   type Keeper,
@@ -183,13 +183,13 @@ export class Moves {
       return;
     }
     const knowledge = this.knowledge.of(state[this.places.knowledge] as number);
-    const judged = judgeOutcome(this.model, knowledge, life, outcome);
+    const checked = checkOutcome(this.model, knowledge, life, outcome);
     const after = this.settled(
-      changed.with(this.places.knowledge, this.knowledge.id(judged.knowledge)),
+      changed.with(this.places.knowledge, this.knowledge.id(checked.knowledge)),
       posts,
     );
     const what = (): string => `${tell()}\n${life.state.member} ${describeOutcome(outcome)}`;
-    const { violation } = judged;
+    const { violation } = checked;
     moves.push(
       violation === undefined ? { state: after, what } : { state: after, what, violation },
     );

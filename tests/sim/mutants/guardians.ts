@@ -1,7 +1,7 @@
 // Breakages of the change of guardians: Stop, seed, and what is no end.
 import { type Mutant, mutant, shownIn } from './types.ts';
 
-const judge = 'register/judge.ts';
+const handlerFile = 'register/judge.ts';
 const decideFrom = 'register/decideFrom.ts';
 
 export const guardians: readonly Mutant[] = [
@@ -70,7 +70,7 @@ export const guardians: readonly Mutant[] = [
   mutant(
     'seedAgain',
     'a second seed replaces what a guardian has accepted since the first',
-    judge,
+    handlerFile,
     'if (record.accepted !== undefined)',
     'if (record.accepted === null)',
   ),
@@ -79,7 +79,7 @@ export const guardians: readonly Mutant[] = [
     says: 'a guardian stores its first value under the ballot of the reconfiguration, not the lowest',
     patches: [
       {
-        file: judge,
+        file: handlerFile,
         search: 'const accepted = { ballot: seedBallot, digest,',
         replace: 'const accepted = { ballot: seed.ballot, digest,',
       },

@@ -1,7 +1,7 @@
 // Breakages of a register: what a guardian promises, accepts and keeps, and what a proposer takes for decided.
 import { type Mutant, mutant } from './types.ts';
 
-const judge = 'register/judge.ts';
+const handlerFile = 'register/judge.ts';
 const proposer = 'register/proposer.ts';
 const promisesFile = 'register/promises.ts';
 const decideFrom = 'register/decideFrom.ts';
@@ -10,21 +10,21 @@ export const registers: readonly Mutant[] = [
   mutant(
     'forgetPromise',
     'a guardian does not store its promise',
-    judge,
+    handlerFile,
     'record: order === 0 ? record : { ...record, promised: ballot },',
     'record,',
   ),
   mutant(
     'promiseBackwards',
     'a guardian promises a ballot below the one that it promised before',
-    judge,
+    handlerFile,
     "  if (order < 0) return refused(record, type, 'promised', ballot);",
     '',
   ),
   mutant(
     'acceptStale',
     'a guardian accepts under a ballot below the promised one',
-    judge,
+    handlerFile,
     "  if (compareBallots(ballot, record.promised) < 0) return refused(record, type, 'promised', ballot);",
     '',
   ),
@@ -32,7 +32,7 @@ export const registers: readonly Mutant[] = [
     ...mutant(
       'nextNotPromised',
       "an acceptance does not promise its proposer's next ballot",
-      judge,
+      handlerFile,
       'promised: nextBallot(ballot), accepted',
       'promised: ballot, accepted',
     ),

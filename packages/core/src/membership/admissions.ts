@@ -74,9 +74,9 @@ export class Admissions {
     const { member } = entry.body;
     if (entry.type === 'admission') {
       keepLatest(this.#admissions, member, entry);
-      this.#former.#judgeAgain(entry);
+      this.#former.#invalidateCache(entry);
     } else keepLatest(this.#revocations, member, entry);
-    this.#judgeAgain(entry);
+    this.#invalidateCache(entry);
     return true;
   }
 
@@ -84,7 +84,7 @@ export class Admissions {
   standing(member: MemberId): Standing | undefined {
     const known = this.#known.get(member);
     if (known !== undefined || this.#known.has(member)) return known;
-    const standing = this.#judge(member);
+    const standing = this.#computeStanding(member);
     this.#known.set(member, standing);
     return standing;
   }
@@ -174,13 +174,13 @@ export class Admissions {
    * Clears the cached role and admission of the entry's member. If that member has admitted others, clears the whole
    * cache.
    */
-  #judgeAgain({ body: { member }, writer }: OfMember): void {
+  #invalidateCache({ body: { member }, writer }: OfMember): void {
     if (this.#writers.has(member)) this.#known.clear();
     else this.#known.delete(member);
     this.#writers.add(writer);
   }
 
-  #judge(member: MemberId): Standing | undefined {
+  #computeStanding(member: MemberId): Standing | undefined {
     if (this.isRevoked(member)) return undefined;
     const admission = this.#decisive(member);
     if (admission === undefined) {

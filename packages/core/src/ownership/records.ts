@@ -125,7 +125,7 @@ export class Records {
     if (known === undefined) this.settle(this.admit(id, record), activate);
     else if (known.standing === 'pending') {
       this.witness(known, record);
-      this.settle(judged(known), activate);
+      this.settle(verdictItems(known), activate);
     }
   }
 
@@ -140,7 +140,7 @@ export class Records {
         : this.uncertified.take(owner);
     const waiting = taken.filter(([state]) => state.standing === 'pending');
     for (const [state, record] of waiting) this.witness(state, record);
-    for (const [state] of waiting) this.settle(judged(state), activate);
+    for (const [state] of waiting) this.settle(verdictItems(state), activate);
   }
 
   /** True if this record is already pending, and an earlier copy had the same signer or certifying register. */
@@ -210,7 +210,7 @@ export class Records {
     for (const predecessor of record.body.predecessors) this.link(state, predecessor);
     this.witness(state, record);
     lead(waiters, state);
-    return [...waiters, state].flatMap(judged);
+    return [...waiters, state].flatMap(verdictItems);
   }
 
   /** Creates the root records of the pool that a newly active record adds or grows. They become active with it. */
@@ -255,7 +255,7 @@ export class Records {
       for (const follower of state.followers) {
         follower.inactive -= 1;
         if (verdict === 'void') work.push([follower, 'void']);
-        else work.push(...judged(follower));
+        else work.push(...verdictItems(follower));
       }
       const added = verdict === 'active' ? this.adding.get(state) : undefined;
       if (added !== undefined) work.push(...this.foundedBy(added));
@@ -329,7 +329,7 @@ export class Records {
  * Classifies a record, and returns its verdict as an item for the work list. Returns no item while the record is
  * pending.
  */
-function judged(state: RecordState): Work[] {
+function verdictItems(state: RecordState): Work[] {
   const verdict = verdictOf(state);
   return verdict === 'pending' ? [] : [[state, verdict]];
 }

@@ -1,5 +1,5 @@
 /**
- * One guardian's acceptor for one register and epoch, as a state machine around `judge`.
+ * One guardian's acceptor for one register and epoch, as a state machine around `handleRequest`.
  *
  * Guarantees: an answer is sent only after the record that it depends on is durable. One disk write is in flight at a
  * time, and requests queue behind it. A failed write changes nothing and produces no answer. Queued writes of the owner
@@ -11,8 +11,8 @@ import type { Change } from '../estate/changes.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
 import { seedBallot } from './ballot.ts';
 import type { Cell, Rules } from './cell.ts';
-import { judge } from './judge.ts';
-import type { AcceptorRecord, Judgement } from './judgement.ts';
+import { handleRequest } from './judge.ts';
+import type { AcceptorDecision, AcceptorRecord } from './judgement.ts';
 import type { Answer, Ask } from './messages.ts';
 import type { Ballot } from './types.ts';
 
@@ -173,7 +173,7 @@ function work<V, C>(
     if (state.suspected !== undefined) return suspect(state, state.suspected, effects);
     const [first] = state.waiting;
     if (first === undefined) break;
-    const { record, answer, waiting } = judgeQueue(rules, state, first);
+    const { record, answer, waiting } = decideQueued(rules, state, first);
     const answers = answer === undefined ? [] : [{ to: first.from, message: answer }];
     state = { ...state, waiting };
     if (record === state.record) {
@@ -192,23 +192,23 @@ type Request<V, C> = AcceptorState<V, C>['waiting'][number];
  * Decides on the first queued request. If that is a write of the owner, each acceptable write that follows supersedes
  * it. Only the last gets a vote, as if the earlier ones had been lost and the owner had sent the last cell whole.
  */
-function judgeQueue<V, C>(
+function decideQueued<V, C>(
   rules: Rules<V, C>,
   state: AcceptorState<V, C>,
   first: Request<V, C>,
-): Judgement<V, C> & Pick<AcceptorState<V, C>, 'waiting'> {
+): AcceptorDecision<V, C> & Pick<AcceptorState<V, C>, 'waiting'> {
   const isBusy = (ballot: Ballot): boolean => isOwnerBusy(state, ballot);
-  let judgement = judge(rules, state.record, first.from, first.ask, isBusy);
+  let decision = handleRequest(rules, state.record, first.from, first.ask, isBusy);
   let handled = 1;
-  const start = judgement.answer?.type === 'accepted' ? writingStart(first) : undefined;
+  const start = decision.answer?.type === 'accepted' ? writingStart(first) : undefined;
   for (const next of state.waiting.slice(1)) {
     if (start === undefined || writingStart(next) !== start) break;
-    const later = judge(rules, judgement.record, next.from, next.ask, isBusy);
+    const later = handleRequest(rules, decision.record, next.from, next.ask, isBusy);
     if (later.answer?.type !== 'accepted') break;
-    judgement = later;
+    decision = later;
     handled += 1;
   }
-  return { ...judgement, waiting: state.waiting.slice(handled) };
+  return { ...decision, waiting: state.waiting.slice(handled) };
 }
 
 /** The boot nonce of the owner's start, if the request is a write of the owner. */

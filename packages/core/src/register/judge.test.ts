@@ -1,7 +1,7 @@
 // The numbered cases of judge.ts, and that each is tried before the next one.
 import { describe, expect, it } from 'vitest';
 import { type AcceptorRecord, type Ask, longestLeap, nextBallot } from './index.ts';
-import { judge } from './judge.ts';
+import { handleRequest } from './judge.ts';
 import { accept, ballot, basis, born, type Letter, prepare, rules } from './testAcceptor.ts';
 
 type Message = Ask<string, Letter>;
@@ -13,7 +13,7 @@ function judged(
   message: Message,
   { from = 'x', isBusy = false } = {},
 ): readonly [Kept, string | undefined] {
-  const judgement = judge(rules, record, from, message, () => isBusy);
+  const judgement = handleRequest(rules, record, from, message, () => isBusy);
   const { answer } = judgement;
   const because = answer?.type === 'refused' ? ` ${answer.because}` : '';
   return [judgement.record, answer && `${answer.type}${because}`];

@@ -25,10 +25,10 @@ import { type Rules, seededCell, successor } from './cell.ts';
 import { promiseStatement } from './choice.ts';
 import { grounded } from './grounds.ts';
 import {
+  type AcceptorDecision,
   type AcceptorRecord,
   about,
   isEquivocation,
-  type Judgement,
   proposalOf,
   refused,
   voteOf,
@@ -41,13 +41,13 @@ import type { Ballot } from './types.ts';
 type AskOf<V, C, T> = Extract<Ask<V, C>, { type: T }>;
 
 /** Decides on one request from `from`. `isBusy` is true while another start of the owner is in recent contact. */
-export function judge<V, C>(
+export function handleRequest<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   from: MemberId,
   ask: Ask<V, C>,
   isBusy: (ballot: Ballot) => boolean,
-): Judgement<V, C> {
+): AcceptorDecision<V, C> {
   if (record.frozen !== undefined) {
     return { record, answer: { ...about(record), type: 'frozen', proof: record.frozen } };
   }
@@ -60,9 +60,9 @@ export function judge<V, C>(
         answer: { ...about(record), type: 'ready' },
       };
     case 'seed':
-      return judgeSeed(rules, record, ask.seed);
+      return handleSeed(rules, record, ask.seed);
     case 'freeze':
-      return judgeFreeze(rules, record, ask.proof);
+      return handleFreeze(rules, record, ask.proof);
     default: {
       const { accepted } = record;
       if (record.abstains !== undefined) return refused(record, ask.type, 'abstains', ask.ballot);
@@ -72,8 +72,8 @@ export function judge<V, C>(
         return refused(record, ask.type, 'invalid', ask.ballot);
       if (ask.ballot.counter > record.promised.counter + longestLeap)
         return refused(afterLeap(record), ask.type, 'invalid', ask.ballot);
-      if (ask.type === 'prepare') return judgePrepare(rules, record, accepted, ask, isBusy);
-      return judgeAccept(rules, record, accepted, ask, isBusy);
+      if (ask.type === 'prepare') return handlePrepare(rules, record, accepted, ask, isBusy);
+      return handleAccept(rules, record, accepted, ask, isBusy);
     }
   }
 }
@@ -84,13 +84,13 @@ function afterLeap<V, C>(record: AcceptorRecord<V, C>): AcceptorRecord<V, C> {
   return { ...record, promised: { ...seedBallot, counter } };
 }
 
-function judgePrepare<V, C>(
+function handlePrepare<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   accepted: Accepted<V, C>,
   { ballot, has, type }: AskOf<V, C, 'prepare'>,
   isBusy: (ballot: Ballot) => boolean,
-): Judgement<V, C> {
+): AcceptorDecision<V, C> {
   const order = compareBallots(ballot, record.promised);
   if (order < 0) return refused(record, type, 'promised', ballot);
   if (isBusy(ballot)) return refused(record, type, 'nonce', ballot);
@@ -105,13 +105,13 @@ function judgePrepare<V, C>(
   };
 }
 
-function judgeAccept<V, C>(
+function handleAccept<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   accepted: Accepted<V, C>,
   ask: AskOf<V, C, 'accept'>,
   isBusy: (ballot: Ballot) => boolean,
-): Judgement<V, C> {
+): AcceptorDecision<V, C> {
   const { ballot, digest, signature, type } = ask;
   const statement = proposalOf(record, ballot, digest);
   if (!rules.verify(ballot.proposer, statement, signature)) {
@@ -180,11 +180,11 @@ function isSuccession<V, C>(
 /**
  * Stores the epoch's first cell, given proof of the previous epoch's reconfiguration. A second seed changes nothing.
  */
-function judgeSeed<V, C>(
+function handleSeed<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   seed: Seed<V>,
-): Judgement<V, C> {
+): AcceptorDecision<V, C> {
   const { owner, guardian, previous } = record;
   if (record.abstains !== undefined) return refused(record, 'seed', 'abstains');
   if (record.accepted !== undefined)
@@ -207,18 +207,18 @@ function judgeSeed<V, C>(
   };
 }
 
-function judgeFreeze<V, C>(
+function handleFreeze<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   proof: Equivocation,
-): Judgement<V, C> {
+): AcceptorDecision<V, C> {
   if (!isEquivocation(rules, record.owner, record.set.epoch, proof)) {
     return { record, answer: undefined };
   }
   return freeze(record, proof);
 }
 
-function freeze<V, C>(record: AcceptorRecord<V, C>, proof: Equivocation): Judgement<V, C> {
+function freeze<V, C>(record: AcceptorRecord<V, C>, proof: Equivocation): AcceptorDecision<V, C> {
   return {
     record: { ...record, frozen: proof },
     answer: { ...about(record), type: 'frozen', proof },

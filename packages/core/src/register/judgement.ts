@@ -27,7 +27,7 @@ export interface AcceptorRecord<V, C = Change> {
 }
 
 /** The record to store (the same one when nothing changed) and the answer, if there is one. */
-export interface Judgement<V, C> {
+export interface AcceptorDecision<V, C> {
   readonly record: AcceptorRecord<V, C>;
   readonly answer: Answer<V, C> | undefined;
 }
@@ -70,7 +70,7 @@ export function refused<V, C>(
   of: 'prepare' | 'accept' | 'enlist' | 'seed',
   because: RefusedBecause,
   ballot: Ballot = seedBallot,
-): Judgement<V, C> {
+): AcceptorDecision<V, C> {
   const { promised } = record;
   return {
     record,

@@ -28,14 +28,14 @@ export function afterStretched(
 ): () => void {
   let periods = 0;
   let verdict: NodeJS.Immediate | undefined;
-  const judge = (): void => {
+  const checkExpiry = (): void => {
     periods += 1;
     if (periods < multiplier()) timer.refresh();
     else expire();
   };
   // Let the event loop sample its delay and read the sockets first: after a stall, the answer may be unread.
   const timer = setTimeout(() => {
-    verdict = setImmediate(judge);
+    verdict = setImmediate(checkExpiry);
   }, ms).unref();
   return () => {
     clearTimeout(timer);

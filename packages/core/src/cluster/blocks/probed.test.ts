@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { formatPrefix } from '../../address/index.ts';
 import type { Earmarked } from '../../estate/types.ts';
-import { judgeRequested } from '../exchange/certain.ts';
+import { checkRequestedBlock } from '../exchange/certain.ts';
 import { dueForProbe, waitingForHoldDowns } from '../reducer/report.ts';
 import { granted, pieceOf } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
@@ -76,8 +76,8 @@ describe('an expired hold-down', () => {
   it('gives priority to probing a block that another node has requested', () => {
     const turn = heir().turn();
     const wanted = [...turn.state.pools.values()].flatMap((pool) => {
-      judgeRequested(turn, pool, '10.0.1.128/26');
-      judgeRequested(turn, pool, '10.0.1.128/26');
+      checkRequestedBlock(turn, pool, '10.0.1.128/26');
+      checkRequestedBlock(turn, pool, '10.0.1.128/26');
       return wantedForProbe(turn.state, pool).map(formatPrefix);
     });
     expect(wanted).toEqual(['10.0.1.128/26']);

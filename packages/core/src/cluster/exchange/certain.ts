@@ -130,7 +130,12 @@ interface Verdict {
  * Decides whether this node can grant a block in which another node's container has requested an address. `seen` is the
  * block's current state in the run directory.
  */
-export function judgeRequested(turn: Turn, pool: Pool, block: Cidr, seen?: BlockStock): Verdict {
+export function checkRequestedBlock(
+  turn: Turn,
+  pool: Pool,
+  block: Cidr,
+  seen?: BlockStock,
+): Verdict {
   const { state } = turn;
   const estate = estateOf(state);
   const prefix = prefixOf(block);
@@ -145,14 +150,14 @@ export function judgeRequested(turn: Turn, pool: Pool, block: Cidr, seen?: Block
     return stays('hold-down');
   }
   const usable = estateFor(turn, 'grantNamed');
-  const verdict = use === 'committed' ? judgeOpen(turn, pool, block, seen) : {};
+  const verdict = use === 'committed' ? checkOpenBlock(turn, pool, block, seen) : {};
   if (verdict.why?.cause === 'in-use') return verdict;
   if (containing(usable.holdings, pool.name, prefix) === undefined) return stays('withheld');
   const why = whyNoFragment(turn, pool);
   return why === undefined ? verdict : { why };
 }
 
-function judgeOpen(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock): Verdict {
+function checkOpenBlock(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock): Verdict {
   const { state } = turn;
   const block = state.blocks.get(blockKey(name, prefix));
   const { used = 0, cooldownMs = 0 } = seen ?? { used: block?.used };

@@ -53,7 +53,7 @@ import {
 } from '../state/index.ts';
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 import { acknowledgedDueMs, noteBatch } from './batches.ts';
-import { isContended, isIdleKept, judgeRequested, whyNotThis } from './certain.ts';
+import { checkRequestedBlock, isContended, isIdleKept, whyNotThis } from './certain.ts';
 import { ownStamp } from './generations.ts';
 import { onAck, resendSoon, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
@@ -161,7 +161,7 @@ function grantRequested(
     intent.prefix === block;
   if (isOnItsWay(state, isQueued)) return undefined;
   if (!mayHaveRequested(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
-  const { why, closes } = judgeRequested(turn, pool, block, seen);
+  const { why, closes } = checkRequestedBlock(turn, pool, block, seen);
   if (why !== undefined && !closes) return why;
   const isRenewal = closes && state.promised.get(blockKey(pool.name, block))?.to === to;
   const cost = isKept(state, pool.name, block) ? keptCost : waitingCost;

@@ -63,7 +63,7 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
     renumber(turn, from, message, last + 1);
   else if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
   else if (message.counter > last + 1) askForMissing(turn, from, last);
-  else if (message.counter === last + 1) judge(turn, from, message);
+  else if (message.counter === last + 1) processNextGrant(turn, from, message);
   // The remaining grant counters need no action, because this node is already writing those grants' acceptance.
 }
 
@@ -90,7 +90,7 @@ function endsHandover(turn: Turn, from: MemberId, { record, promisedTo }: Grant)
 function renumber(turn: Turn, from: MemberId, message: Grant, counter: number): void {
   if (isAccepting(turn.state, message.record, from)) return;
   partnerOf(turn, from).hasReusedCounter = true;
-  judge(turn, from, { ...message, counter });
+  processNextGrant(turn, from, { ...message, counter });
 }
 
 /**
@@ -156,7 +156,7 @@ function hasReusedCounter({ state }: Turn, from: MemberId): boolean {
 }
 
 /** Accepts, defers or refuses the grant that is next in the order of its donor's grant counter. */
-function judge(turn: Turn, from: MemberId, message: Grant): void {
+function processNextGrant(turn: Turn, from: MemberId, message: Grant): void {
   const { state, env } = turn;
   const { record, counter } = message;
   // A node with a wiped run directory accepts grants too, or a leaving donor would wait for its operator.

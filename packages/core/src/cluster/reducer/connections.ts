@@ -134,7 +134,7 @@ function mayHelp({ state }: Turn, member: MemberId, isCalled: boolean): boolean 
 }
 
 /** Reclassifies connected peers as members or non-members, after the membership may have changed. */
-export function judgeConnections(turn: Turn): void {
+export function reclassifyPeers(turn: Turn): void {
   const { peers, strangers } = turn.state;
   const { admissions } = turn.env.replica;
   for (const member of [...strangers].filter((each) => admissions.isAdmitted(each))) {

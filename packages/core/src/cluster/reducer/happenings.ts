@@ -14,7 +14,7 @@ import {
 } from '../register/index.ts';
 import type { InternalEvent, Turn } from '../state/index.ts';
 import { ensureAll, pollPinsSoon, zonesDue } from '../supply/index.ts';
-import { greetAll, judgeConnections } from './connections.ts';
+import { greetAll, reclassifyPeers } from './connections.ts';
 
 /**
  * True if the event may change which members this node stays connected to. In a large cluster a new member alone does
@@ -54,7 +54,7 @@ export function dispatchEvent(turn: Turn, event: InternalEvent): void {
       learnProof(turn, event.owner);
       return answerEarly(turn, event.owner);
     case 'members':
-      judgeConnections(turn);
+      reclassifyPeers(turn);
       reviewDrains(turn);
       // The best choice of guardians may have changed, and deferred grants may be acceptable now.
       membersChanged(turn);

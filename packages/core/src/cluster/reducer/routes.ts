@@ -370,7 +370,7 @@ function onTick(turn: Turn): void {
 
 /** Handles a gossiped update. One that a non-member forwarded is not read. */
 function onGossip(turn: Turn, input: Extract<Input, { type: 'gossip' }>): void {
-  const verdict = judge(turn, input);
+  const verdict = applyGossip(turn, input);
   if (verdict !== undefined) turn.effects.push(verdict);
 }
 
@@ -379,7 +379,7 @@ function onGossip(turn: Turn, input: Extract<Input, { type: 'gossip' }>): void {
  * penalized. Other senders are penalized only for a malformed update, because an honest peer may learn of an admission
  * before this node does.
  */
-function judge(
+function applyGossip(
   turn: Turn,
   { from, update }: Extract<Input, { type: 'gossip' }>,
 ): Effect | undefined {

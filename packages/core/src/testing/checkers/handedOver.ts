@@ -33,7 +33,7 @@ interface Pod {
  */
 export function handedOver(): Checker {
   let pods: readonly Pod[] = [];
-  const judge = (): string | undefined => pods.map(whyUnprotected).find(Boolean);
+  const checkPods = (): string | undefined => pods.map(whyUnprotected).find(Boolean);
   return {
     invariant: 'S19',
     says: 'an address is live twice only in two pods of one VM, during a handover',
@@ -42,12 +42,12 @@ export function handedOver(): Checker {
       pods = [...pods, { node, address }];
       const { cluster } = node;
       const live = pods.filter((pod) => pod.address === address && !isExcused(pod.node));
-      return live.length > 2 ? `${cluster.space.textOf(address)} is in three pods` : judge();
+      return live.length > 2 ? `${cluster.space.textOf(address)} is in three pods` : checkPods();
     },
     freed(node, address) {
       pods = pods.filter((pod) => pod.node !== node || pod.address !== address);
     },
-    stepped: (_, { type }) => (type.endsWith('ersisted') ? judge() : undefined),
+    stepped: (_, { type }) => (type.endsWith('ersisted') ? checkPods() : undefined),
     settled(cluster) {
       for (const node of cluster.nodes) {
         const problem = leftOver(node, pods);

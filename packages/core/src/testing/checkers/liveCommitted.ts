@@ -40,7 +40,7 @@ export function liveCommitted(): Checker {
       add(live, block, 1);
       if (committed.get(block) || isVm(name)) return undefined;
       const what = `${node.name} has ${node.cluster.space.textOf(address)} on a container, and its block is not committed there`;
-      return judged(node, what);
+      return violationUnlessExcused(node, what);
     },
     freed(node, address) {
       add(blocksOf(node).live, address >> 8, -1);
@@ -59,7 +59,7 @@ export function liveCommitted(): Checker {
         const block = space.range(pool, prefix).from;
         if (use !== 'committed' || committed.get(block) || !live.get(block)) continue;
         const what = `${node.name} closed ${prefix} with ${live.get(block)} live addresses in it`;
-        const problem = judged(node, what);
+        const problem = violationUnlessExcused(node, what);
         if (problem !== undefined) return problem;
       }
       return undefined;
@@ -67,7 +67,7 @@ export function liveCommitted(): Checker {
   };
 }
 
-function judged(node: Machine, what: string): string | undefined {
+function violationUnlessExcused(node: Machine, what: string): string | undefined {
   const { cluster, member } = node;
   if (!wasGivenUp(cluster, member) && !isTwofold(node)) return what;
   cluster.excuse('S4', what);

@@ -38,7 +38,7 @@ interface Spare {
  */
 export function notStarved(): Checker {
   const waits = new Map<Machine, Map<string, Wait>>();
-  const judged = new WeakSet<object>();
+  const checkedShortages = new WeakSet<object>();
   let freedMs = Number.NEGATIVE_INFINITY;
   return {
     invariant: 'L8',
@@ -52,7 +52,7 @@ export function notStarved(): Checker {
       const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = cluster;
       if (nowMs - healedAtMs < calmMs || state === undefined) return undefined;
       if (input.type === 'message' && input.message.type === 'stock')
-        return nowMs - freedMs < gapMs ? undefined : falselyFull(node, state, judged);
+        return nowMs - freedMs < gapMs ? undefined : falselyFull(node, state, checkedShortages);
       if (input.type !== 'wanted' || input.requested !== undefined) return undefined;
       const ofNode = waits.get(node) ?? new Map<string, Wait>();
       waits.set(node, ofNode);
@@ -136,13 +136,13 @@ function idleOf(
 function falselyFull(
   { cluster, name }: Machine,
   state: NodeState,
-  judged: WeakSet<object>,
+  checkedShortages: WeakSet<object>,
 ): string | undefined {
   if (cluster.liars.size > 0) return undefined;
   for (const { pool: named, excluded, shortage } of state.searches?.values() ?? []) {
     const pool = state.pools.get(named);
-    if (shortage?.kind !== 'full' || judged.has(shortage) || pool === undefined) continue;
-    judged.add(shortage);
+    if (shortage?.kind !== 'full' || checkedShortages.has(shortage) || pool === undefined) continue;
+    checkedShortages.add(shortage);
     const other = cluster.nodes
       .filter(isHealthy)
       .find(

@@ -17,8 +17,8 @@ import { loadAuthorityKey, seedOf, signerOf, verify } from '../../identity/keys/
 import {
   type Invitation,
   isVoucherFor,
-  judgeInvitation,
   revoked,
+  validateInvitation,
 } from '../../identity/token/index.ts';
 import { authorityKeyPath, type State } from '../../store/index.ts';
 import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
@@ -69,10 +69,10 @@ export function answerJoin(
     return { kind: 'refused', code: 'not-admitted', message: whyNot(entrance, peer) };
   }
   const shown = { member: peer, signed, proof };
-  const judged = judgeInvitation(shown, { network, nowMs, admissions, verify });
-  if (!judged.ok) return refused(judged.error);
+  const validated = validateInvitation(shown, { network, nowMs, admissions, verify });
+  if (!validated.ok) return refused(validated.error);
   if (!able.ok) return refused(able.error);
-  const invitation = judged.value;
+  const invitation = validated.value;
   const { counter = entrance.state.key.member } = invitation.uses ?? {};
   const mayAdmit = admissions.mayAdmit(entrance.state.key.member, invitation.role);
   if (counter !== entrance.state.key.member || !mayAdmit) return elsewhere(entrance, invitation);

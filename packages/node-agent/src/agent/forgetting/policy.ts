@@ -71,7 +71,7 @@ export function dueToForget(
   evidenceOf: (peer: PeerStatus) => Evidence,
 ): Verdict {
   const { peers, shared, memberCount } = uniquelyNamed(seen.status);
-  const tracked = peers.flatMap((peer) => judge(memory, seen, peer, evidenceOf(peer)));
+  const tracked = peers.flatMap((peer) => assessMember(memory, seen, peer, evidenceOf(peer)));
   const aged = Object.entries(memory.forgotten).map(
     ([key, ago]) => [key, ago + seen.passedMs / 1000] as const,
   );
@@ -99,7 +99,7 @@ export function dueToForget(
   };
 }
 
-function durableProblem({ isDue, peer: { name, durable } }: Judged): readonly string[] {
+function durableProblem({ isDue, peer: { name, durable } }: TrackedMember): readonly string[] {
   if (!isDue || !durable) return [];
   return [
     `${name} has durable addresses (${durable}), so it is not forgotten automatically; if it is permanently off, run "hedgerow forget ${name}"`,
@@ -143,7 +143,7 @@ export function wasTracked(memory: Memory, member: MemberId): boolean {
   return memory.gone[keyOf(member)] !== undefined;
 }
 
-interface Judged {
+interface TrackedMember {
   readonly peer: PeerStatus;
   readonly key: string;
   /** For how many seconds the member has been both absent and unreachable. */
@@ -151,12 +151,12 @@ interface Judged {
   readonly isDue: boolean;
 }
 
-function judge(
+function assessMember(
   memory: Memory,
   { passedMs, afterMs }: Observation,
   peer: PeerStatus,
   evidence: Evidence,
-): readonly Judged[] {
+): readonly TrackedMember[] {
   if (evidence === 'untracked') return [];
   const key = keyOf(peer.member);
   const isReachable = isInContact(peer, afterMs);

@@ -8,11 +8,11 @@ export function checkNames(
   facts: Pick<Facts, 'lookup' | 'names' | 'overlaps' | 'packets'>,
 ): readonly Finding[] {
   const warnings = facts.overlaps.filter(({ code }) => code?.startsWith('dns-'));
-  return [...warnings.map((each) => reported('warning', each)), ...judgeLookups(facts)];
+  return [...warnings.map((each) => reported('warning', each)), ...checkLookups(facts)];
 }
 
 /** Reports the test DNS lookup from the host and, if that succeeded, those from each network and from running containers. */
-function judgeLookups({
+function checkLookups({
   lookup,
   names,
   packets = [],
@@ -31,7 +31,7 @@ function judgeLookups({
   });
   // A network's failure already explains those of its containers.
   const isExplained = ofNetworks.some(({ level }) => level !== 'ok');
-  const ofContainers = isExplained ? [] : judgeContainers(names?.containers ?? []);
+  const ofContainers = isExplained ? [] : checkContainerLookups(names?.containers ?? []);
   // The probe of a network asks the gateway, which the containers of an internal network do not.
   if (!isExplained && names?.containers.some(({ outcome }) => outcome === 'internal'))
     return [resolves('this host'), ...ofContainers];
@@ -46,7 +46,7 @@ function failed(origin: string, detail: string): Finding {
   return fault('dns-lookup', 'failed', { origin, detail });
 }
 
-function judgeContainers(lookups: readonly ContainerLookup[]): readonly Finding[] {
+function checkContainerLookups(lookups: readonly ContainerLookup[]): readonly Finding[] {
   const faults = lookups.flatMap((each) => {
     if (each.outcome === 'resolves') return [];
     if (each.outcome === 'unnamed')

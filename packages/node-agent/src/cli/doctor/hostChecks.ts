@@ -54,8 +54,8 @@ export function checkRoutes({
   const paths = packets.flatMap((network) => network.paths);
   const found = [
     ...missing.map((entry) => reported('problem', entry)),
-    ...judgeFilter(agent),
-    ...(status ? probes.flatMap((probe) => judgeProbe(status, probe, paths, firewall)) : []),
+    ...checkTunnelFilter(agent),
+    ...(status ? probes.flatMap((probe) => checkProbe(status, probe, paths, firewall)) : []),
   ];
   if (found.length > 0) return found;
   if (others?.length !== 0 && (routeModeOf(status ?? config).writesRoutes || routes.count > 0)) {
@@ -70,7 +70,7 @@ export function checkRoutes({
 }
 
 /** Suggests a firewall rule that limits the tunnel to members, if the agent cannot write its own. */
-function judgeFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
+function checkTunnelFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
   if (status?.tunnel?.warning === undefined) return [];
   const barred = new Set(
     status.peers.flatMap((peer) => (peer.gone || peer.revoked ? peer.member : [])),
@@ -86,7 +86,7 @@ function judgeFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
 }
 
 /** One finding for each address family in which the member has a live address. */
-function judgeProbe(
+function checkProbe(
   { routes, tunnel, waiting }: Status,
   probe: Facts['probes'][number],
   paths: readonly Paths[],
@@ -162,11 +162,11 @@ export function checkFirewall({ firewall, pools }: Facts): readonly Finding[] {
   if (routed.length === 0) return [];
   if (firewall === undefined)
     return [skipped('reading the firewall needs root, and iptables or nft')];
-  const findings = routed.flatMap((pool) => firewall.flatMap((chain) => judgeChain(chain, pool)));
+  const findings = routed.flatMap((pool) => firewall.flatMap((chain) => checkChain(chain, pool)));
   return findings.length > 0 ? findings : [fine('the firewall forwards packets within the pools')];
 }
 
-function judgeChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly Finding[] {
+function checkChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly Finding[] {
   const prefix = prefixOf(text);
   const fate = chain.families.includes(prefix.family) ? fateOf(chain, prefix) : 'accepted';
   if (fate === 'accepted') return [];

@@ -83,15 +83,15 @@ function dockerRestart(host: Host): string {
 /** Checks that each container runtime has a usable Hedgerow network. Returns at least one finding for each. */
 export function checkRuntimes({ runtimes = [], firewall, pools }: Facts): readonly Finding[] {
   return runtimes.flatMap((runtime) => [
-    judgeNetwork(runtime),
-    ...(runtime.networks ?? []).flatMap((network) => judgeBridge(network, pools)),
-    ...judgeContainers(runtime),
-    ...judgeRules(runtime, firewall),
+    checkRuntimeNetwork(runtime),
+    ...(runtime.networks ?? []).flatMap((network) => checkBridge(network, pools)),
+    ...checkStoppedContainers(runtime),
+    ...checkDockerRules(runtime, firewall),
   ]);
 }
 
 /** Reports what keeps a bridge network from reaching other hosts, and what the agent cannot repair. */
-function judgeBridge(facts: RuntimeNetwork, pools: readonly Pool[]): readonly Finding[] {
+function checkBridge(facts: RuntimeNetwork, pools: readonly Pool[]): readonly Finding[] {
   const { label: network, link, missingOption: option } = facts;
   if (link?.type !== 'bridge') return [];
   const routed = pools.filter(
@@ -104,7 +104,7 @@ function judgeBridge(facts: RuntimeNetwork, pools: readonly Pool[]): readonly Fi
   return [...findings, fault('runtime', 'filtered-bridge', { network, option })];
 }
 
-function judgeContainers(runtime: RuntimeFacts): readonly Finding[] {
+function checkStoppedContainers(runtime: RuntimeFacts): readonly Finding[] {
   const { disconnected: containers = [], removedNetworks = [] } = runtime;
   return [
     ...(containers.length > 0 ? [fault('runtime', 'disconnected-containers', { containers })] : []),
@@ -112,7 +112,7 @@ function judgeContainers(runtime: RuntimeFacts): readonly Finding[] {
   ];
 }
 
-function judgeNetwork(runtime: RuntimeFacts): Finding {
+function checkRuntimeNetwork(runtime: RuntimeFacts): Finding {
   const { id, name, obstacle, isUnreachable = false, hasNetwork, wasConfigured } = runtime;
   const isSetUp = isUnreachable && wasConfigured;
   if (obstacle !== undefined)
@@ -122,7 +122,10 @@ function judgeNetwork(runtime: RuntimeFacts): Finding {
   return fault('runtime', 'no-network', { name, id });
 }
 
-function judgeRules({ iptables }: RuntimeFacts, firewall: Facts['firewall']): readonly Finding[] {
+function checkDockerRules(
+  { iptables }: RuntimeFacts,
+  firewall: Facts['firewall'],
+): readonly Finding[] {
   if (iptables === undefined) return [];
   const forwardsAll = firewall
     ?.filter(({ families }) => families.includes(4))

@@ -136,7 +136,7 @@ class HostSurvey implements Survey {
     await this.#ask([...questions, ...probes], this.#controls(probes));
     if (this.#asked.size > 0) {
       this.#setEntries(await this.#ports.kernel.table());
-      this.#judge();
+      this.#evaluateAnswers();
     }
     this.#report();
   }
@@ -268,7 +268,7 @@ class HostSurvey implements Survey {
     await sleep(answerMs);
   }
 
-  #judge(): void {
+  #evaluateAnswers(): void {
     const [standingOf, nowMs] = [this.#ports.standings(), this.#ports.nowMs()];
     for (const [key, asked] of this.#asked) {
       const { text, pool, address, isFresh } = asked;

@@ -36,7 +36,7 @@ import type { LeakReport } from '../../contract/addresses.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
 import { addressesHere } from './addressesHere.ts';
 import type { ClaimList, NamedClaim } from './claimList.ts';
-import { judge, type Look } from './judge.ts';
+import { classifyNamespace, type Look } from './judge.ts';
 import { type NamespaceObservation, readObservations, writeObservations } from './sights.ts';
 import {
   indexNamesakes,
@@ -106,7 +106,7 @@ interface Ended {
 }
 
 /** The claims in one leak check, grouped by whether their namespace is still at its path. */
-interface Judged {
+interface ClassifiedClaims {
   /** The claims that have a namespace at their path. Some may also be in `replaced`. */
   readonly seen: readonly NamedClaim[];
   readonly gone: readonly NamedClaim[];
@@ -141,7 +141,7 @@ class Collector {
     const claims = await this.#options.claims();
     // Take the time before reading any path, so that one slow leak check never counts as two.
     const lookedMs = nowMs();
-    const { seen, gone, replaced } = await this.#judge(claims, (named, reason) =>
+    const { seen, gone, replaced } = await this.#classifyClaims(claims, (named, reason) =>
       tell(named, 'kept', reason),
     );
     const absent = [...gone, ...replaced];
@@ -166,10 +166,10 @@ class Collector {
   }
 
   /** Checks whether each claim's network namespace is still at its path, and stores where each namespace was seen. */
-  async #judge(
+  async #classifyClaims(
     claims: readonly NamedClaim[],
     onUnknown: (named: NamedClaim, reason: string) => void,
-  ): Promise<Judged> {
+  ): Promise<ClassifiedClaims> {
     const { namespaces, files, place } = this.#options;
     const known = this.#observations ?? (await readObservations(files, place));
     const look: Look = { namespaces, directories: new Map() };
@@ -181,7 +181,7 @@ class Collector {
       if (named.sight !== undefined && !known.has(named.claim))
         known.set(named.claim, { ...named.sight, isDoubtful: false });
       const before = known.get(named.claim);
-      const verdict = judge(look, named.netns, before);
+      const verdict = classifyNamespace(look, named.netns, before);
       const observation = verdict.kind === 'present' ? verdict.observation : before;
       if (observation !== undefined) observations.set(named.claim, observation);
       if (verdict.kind === 'unknown') onUnknown(named, verdict.reason);

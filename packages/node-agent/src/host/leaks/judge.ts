@@ -24,7 +24,7 @@ export interface Look {
 }
 
 /** Checks the path `netns` against `observation`, the last observation of its namespace. */
-export function judge(
+export function classifyNamespace(
   look: Look,
   netns: string,
   observation: NamespaceObservation | undefined,
@@ -36,7 +36,7 @@ export function judge(
   look.directories.set(path, directory);
   if ('problem' in directory) return { kind: 'unknown', reason: directory.problem };
   if (directory.names.has(posix.basename(netns)))
-    return judgePresent(look, netns, directory, observation);
+    return classifyExistingPath(look, netns, directory, observation);
   if (observation === undefined) {
     return {
       kind: 'unknown',
@@ -46,7 +46,7 @@ export function judge(
   return observation.directory === directory.id ? { kind: 'gone' } : otherDirectory(path);
 }
 
-function judgePresent(
+function classifyExistingPath(
   { namespaces }: Look,
   netns: string,
   { id }: NamespaceDirectory,

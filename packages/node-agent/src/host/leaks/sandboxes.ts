@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { RunPlace } from '@hedgerow/core/claims';
-import { judge, type Look } from './judge.ts';
+import { classifyNamespace, type Look } from './judge.ts';
 import { machineNamespaces, mountedNamespaces } from './namespaces.ts';
 
 /** A container's network namespace. `path` is '' if it is not mounted, and only its processes keep it alive. */
@@ -70,7 +70,8 @@ export async function inSandboxes(
   const look: Look = { namespaces: machineNamespaces, directories: new Map() };
   const isUnnamed = await unnamedNamespaces();
   const mayExist = ({ path, inode, directory }: Noted): boolean => {
-    const kind = path && judge(look, path, { inode, directory, isDoubtful: false }).kind;
+    const kind =
+      path && classifyNamespace(look, path, { inode, directory, isDoubtful: false }).kind;
     return kind === 'present' || kind === 'unknown' || isUnnamed(inode);
   };
   return new Set(

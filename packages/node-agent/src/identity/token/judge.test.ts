@@ -5,7 +5,7 @@ import type { TokenWish } from '../../contract/tokens.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../keys/index.ts';
 import { signBearing } from './invitation.ts';
 import { invite } from './issue.ts';
-import { judgeInvitation } from './judge.ts';
+import { validateInvitation } from './judge.ts';
 
 const [authority, founder, sponsor, newcomer, other, bearer] = [1, 2, 3, 4, 5, 6].map((n) =>
   keyFromSeed(new Uint8Array(32).fill(n)),
@@ -33,7 +33,7 @@ function judged(
 ): string {
   const proof = signBearing(signerOf(bearer), named.member);
   const shown = { member: member.member, signed, proof };
-  const result = judgeInvitation(shown, { network: here, nowMs, admissions, verify });
+  const result = validateInvitation(shown, { network: here, nowMs, admissions, verify });
   return result.ok ? `as ${result.value.role}` : result.error.code;
 }
 

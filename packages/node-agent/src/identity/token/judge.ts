@@ -30,7 +30,7 @@ export const newTokenAdvice =
  * Returns the invitation if it allows this member to join. Codes: `token-malformed`, `token-network`, `token-member`,
  * `token-issuer`, `token-revoked`, `token-expired`, `clock`.
  */
-export function judgeInvitation(
+export function validateInvitation(
   { member, signed, proof }: Shown,
   { network, nowMs, admissions, verify }: Known,
 ): Result<Invitation> {

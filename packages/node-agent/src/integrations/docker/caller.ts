@@ -110,17 +110,17 @@ async function eliminate(search: Search, { select, isOnNetwork }: Clues): Promis
 function lastUnanswered(search: Search, containers: readonly Listed[]): Promise<Listed> {
   return new Promise((resolve, reject) => {
     const left = new Set(containers);
-    function judge(): void {
+    function checkRemaining(): void {
       const [last] = left;
       if (last === undefined) search.finish('other');
       else if (left.size === 1) resolve(last);
     }
     inspectAll(search, containers, (answered) => {
       left.delete(answered);
-      judge();
+      checkRemaining();
     }).catch(reject);
     giveUpIfCrowded(search, left).catch(reject);
-    judge();
+    checkRemaining();
   });
 }
 

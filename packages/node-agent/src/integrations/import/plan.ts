@@ -99,18 +99,18 @@ function listedStep(facts: Facts, each: Foreign): Step {
   if (seen === undefined && facts.onHost.includes(each.address))
     return { ...step, ...hold(facts, each.address, 'an interface of the host has it') };
   if (isAbsent) return gone;
-  if (found?.isUncertain) return { ...step, ...judgeUncertain(facts, step, pool) };
+  if (found?.isUncertain) return { ...step, ...classifyUncertain(facts, step, pool) };
   const note = found && {
     reason: `it is on no interface, but its sandbox ${netns || 'still'} exists`,
   };
-  return { ...step, ...note, ...judge(facts, step, pool) };
+  return { ...step, ...note, ...classifyLease(facts, step, pool) };
 }
 
 /**
  * Decides how to import an address whose container may have ended already. The address is held instead of allocated,
  * because no DEL would come to release the allocation.
  */
-function judgeUncertain(
+function classifyUncertain(
   facts: Facts,
   each: Foreign & Pick<Step, 'sandboxes'>,
   pool: PoolReport,
@@ -121,7 +121,7 @@ function judgeUncertain(
     holder.value !== undefined &&
     stageIn(facts.cluster, pool.name) !== 'importing'
   ) {
-    const verdict = judgeAllocated(facts, each, holder.value, pool);
+    const verdict = classifyAllocated(facts, each, holder.value, pool);
     if (verdict.state !== 'refused') return verdict;
   }
   const [first, ...more] = each.sandboxes ?? [];
@@ -130,11 +130,15 @@ function judgeUncertain(
   return hold(facts, each.address, reason);
 }
 
-function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: PoolReport): Verdict {
+function classifyLease(
+  facts: Facts,
+  each: Foreign & Pick<Step, 'stickyName'>,
+  pool: PoolReport,
+): Verdict {
   const { address } = each;
   const holder = facts.allocator.holder(address);
   if (!holder.ok) return { state: 'refused', reason: holder.error.message };
-  if (holder.value !== undefined) return judgeAllocated(facts, each, holder.value, pool);
+  if (holder.value !== undefined) return classifyAllocated(facts, each, holder.value, pool);
   if (heldHere(facts.cluster).has(address)) return { state: 'held' };
   if (facts.duplicates?.has(address))
     return { state: 'refused', reason: 'two containers have it: stop one of them' };
@@ -155,7 +159,7 @@ function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: Poo
 }
 
 /** Decides about an address of the old allocator for which Hedgerow already has an allocation on this node. */
-function judgeAllocated(facts: Facts, each: Foreign, holder: Holder, pool: PoolReport): Verdict {
+function classifyAllocated(facts: Facts, each: Foreign, holder: Holder, pool: PoolReport): Verdict {
   const { network, attachment } = holder;
   // Ignore the network's name here, because networks that share an IPPool list each other's containers.
   const isSame = attachment.container === each.container && attachment.interface === each.interface;

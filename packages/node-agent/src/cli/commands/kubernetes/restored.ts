@@ -40,7 +40,7 @@ export async function checkRestored(
   manager: Manager,
   network: NetworkId | undefined,
 ): Promise<Result<boolean>> {
-  const isRestored = await judgeRoster(manager, network);
+  const isRestored = await checkRosterIsForeign(manager, network);
   if (!isRestored.ok) return isRestored;
   const written = await setWithheld(manager, isRestored.value);
   return written.ok ? isRestored : written;
@@ -54,7 +54,7 @@ export function restoredProblem({ client, joinSecret }: Manager): Result<never> 
   );
 }
 
-async function judgeRoster(
+async function checkRosterIsForeign(
   manager: Manager,
   network: NetworkId | undefined,
 ): Promise<Result<boolean>> {

@@ -24,12 +24,12 @@ export function checkPackets(facts: Facts): readonly Finding[] {
       if (why !== undefined) return skipped(`no packets were sent from ${network}: ${why}`);
       if (failure !== undefined)
         return fault('packet-path', 'attach', { network, detail: failure, remedy: repair });
-      return paths.flatMap((each) => judgePaths(facts, network, each));
+      return paths.flatMap((each) => checkPaths(facts, network, each));
     },
   );
 }
 
-function judgePaths(facts: Facts, network: string, paths: Paths): readonly Finding[] {
+function checkPaths(facts: Facts, network: string, paths: Paths): readonly Finding[] {
   const { source, hasDefaultRoute, members, wayOut } = paths;
   const address = parseAddress(source);
   const pool = facts.pools.find(
@@ -39,18 +39,18 @@ function judgePaths(facts: Facts, network: string, paths: Paths): readonly Findi
   const sender = { network, pool: pool.prefix };
   if (hasDefaultRoute)
     return [
-      ...members.flatMap((member) => judgeMember(facts, sender, member)),
-      ...(wayOut ? [judgeWayOut(facts, sender, wayOut)] : []),
+      ...members.flatMap((member) => checkMemberPath(facts, sender, member)),
+      ...(wayOut ? [checkEgress(facts, sender, wayOut)] : []),
     ];
   const destination = familyOf(source) === 4 ? '0.0.0.0/0' : '::/0';
   const reached = members.filter(({ answered }) => answered.length > 0);
   return [
     fault('packet-path', 'no-default-route', { network, destination }),
-    ...reached.flatMap((member) => judgeMember(facts, sender, member)),
+    ...reached.flatMap((member) => checkMemberPath(facts, sender, member)),
   ];
 }
 
-function judgeMember(facts: Facts, { network, pool }: Sender, path: MemberPath): Finding[] {
+function checkMemberPath(facts: Facts, { network, pool }: Sender, path: MemberPath): Finding[] {
   const { name, addresses, containers, answered, device, fullSize, limit } = path;
   if (path.answersOnlyHost) {
     const remedy = forwardingRemedy(facts, pool, 'members');
@@ -87,7 +87,7 @@ function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): str
     : `on both hosts, run: hedgerow up --tunnel-mtu ${mtu}`;
 }
 
-function judgeWayOut(facts: Facts, { network, pool }: Sender, wayOut: WayOut): Finding {
+function checkEgress(facts: Facts, { network, pool }: Sender, wayOut: WayOut): Finding {
   const untested = `the IPv${familyOf(pool)} way out of ${network} is untested`;
   if (wayOut.outcome === 'no-gateway')
     return skipped(`${untested}: this host has no default gateway that a container can address`);
