@@ -44,7 +44,7 @@ const basis: fc.Arbitrary<Basis> = fc.oneof(
   ),
   fc.record({ kind: fc.constant('votes' as const), votes }),
 );
-export const grounds: fc.Arbitrary<Grounds<Estate>> = fc.record(
+export const justification: fc.Arbitrary<Grounds<Estate>> = fc.record(
   { basis, made: fc.record({ of: cell, step }) },
   { requiredKeys: ['basis'] },
 );
@@ -106,7 +106,7 @@ const answers: Record<Answer<Estate>['type'], fc.Arbitrary<Answer<Estate>>> = {
       ...from,
       ballot,
       accepted: fc.record(
-        { ...head, from: ballot, cell, grounds },
+        { ...head, from: ballot, cell, grounds: justification },
         { requiredKeys: ['ballot', 'digest', 'signature'] },
       ),
       signature,

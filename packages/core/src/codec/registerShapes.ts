@@ -103,11 +103,11 @@ const body: z.ZodType<Body<Estate, Change>> = z.discriminatedUnion('kind', [
   }),
 ]);
 
-const grounds: z.ZodType<Grounds<Estate>> = z.strictObject({
+const justification: z.ZodType<Grounds<Estate>> = z.strictObject({
   basis,
   made: z.exactOptional(z.strictObject({ of: cell, step })),
 });
-const kept = { ...head, grounds: z.exactOptional(grounds) };
+const kept = { ...head, grounds: z.exactOptional(justification) };
 const report: z.ZodType<Report<Estate>> = z.strictObject({ ...kept, cell: z.exactOptional(cell) });
 const accepted: z.ZodType<Accepted<Estate>> = z.strictObject({ ...kept, cell });
 

@@ -161,9 +161,9 @@ function madeOf<V, C>(
   }
   if (body.basis === undefined) return undefined;
   const { basis } = body;
-  const grounds = step === undefined ? { basis } : { basis, made: { of: first, step } };
-  const made = grounded(rules, record, ballot, grounds, first);
-  return made && { ...made, grounds };
+  const justification = step === undefined ? { basis } : { basis, made: { of: first, step } };
+  const made = grounded(rules, record, ballot, justification, first);
+  return made && { ...made, grounds: justification };
 }
 
 /**

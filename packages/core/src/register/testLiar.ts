@@ -114,10 +114,15 @@ export class Liar {
     const step = { changes: ['L'], mark };
     const isMade = this.#draw.chance(0.5);
     const cell = isMade ? { version: version + 1, mark, value: `${value}L` } : start;
-    const grounds: Grounds<string, string> = isMade
+    const justification: Grounds<string, string> = isMade
       ? { basis, made: { of: start, step } }
       : { basis };
-    return { ...this.#signed(ballot, cell), cell, from: from(start) ?? ballot, grounds };
+    return {
+      ...this.#signed(ballot, cell),
+      cell,
+      from: from(start) ?? ballot,
+      grounds: justification,
+    };
   }
 
   /** Invents an arbitrary cell, as if it had been proposed a moment ago. */

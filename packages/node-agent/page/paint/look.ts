@@ -4,7 +4,7 @@ import type { Theme } from '../map/colours.ts';
 /** The map's colours, font and patterns in the current theme. */
 export interface Look {
   readonly theme: Theme;
-  readonly ground: string;
+  readonly background: string;
   readonly text: string;
   readonly alarm: string;
   readonly mark: string;
@@ -25,7 +25,7 @@ export function readLook(context: CanvasRenderingContext2D, theme: Theme): Look 
   const alarm = read('--alarm');
   return {
     theme,
-    ground: read('--ground'),
+    background: read('--ground'),
     text: read('--text'),
     alarm,
     mark: read('--mark'),

@@ -16,7 +16,7 @@ const minStep = 12;
 export function paint(context: CanvasRenderingContext2D, picture: Picture, scale: number): void {
   const { size, look } = picture;
   context.setTransform(scale, 0, 0, scale, 0, 0);
-  context.fillStyle = look.ground;
+  context.fillStyle = look.background;
   context.fillRect(0, 0, size.width, size.height);
   const seen = seenAreas(picture);
   paintAreas(context, picture, seen);
@@ -51,7 +51,7 @@ function paintAreas(
     while (seen[to]?.area.owner === owner) to += 1;
     const own = seen.slice(from, to);
     from = to;
-    context.fillStyle = look.ground;
+    context.fillStyle = look.background;
     for (const { at } of own) fill(context, at, lineOf(at));
     context.globalAlpha = chosen === undefined || chosen === owner ? 1 : 0.2;
     context.fillStyle = colourOf(colours, owner, look.theme);
@@ -120,7 +120,7 @@ function paintMarks(
     const at = onScreen(frame, camera, rect);
     context.globalAlpha = Math.min(1, Math.max(0, (untilMs - Date.now()) / fadeMs));
     // Two contrasting lines, one within the other, are visible on every colour.
-    context.strokeStyle = look.ground;
+    context.strokeStyle = look.background;
     context.lineWidth = kind === 'pointer' ? 3 : 5;
     outline(context, at, 0);
     context.strokeStyle = kind === 'fresh' ? look.mark : look.text;

@@ -43,11 +43,11 @@ import { labelOf } from '../support/holderNames.ts';
 import { answers } from '../support/sockets.ts';
 import { chainsOf, checkChains } from './chains.ts';
 import {
+  type AllocatorContext,
   allocationOf,
   attachmentOf,
   enter,
   forRequests,
-  type Ground,
   type Refused,
   told,
 } from './ground.ts';
@@ -100,13 +100,13 @@ export const allocateOptions: readonly string[] = Object.keys(optionKinds);
 
 /** See `Allocator.allocate`. */
 export async function allocate(
-  ground: Ground,
+  context: AllocatorContext,
   options: Wish,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
   const { requested = [], exclude = [], waitMs = defaultWaitMs, signal, netns = '' } = options;
-  const attachment = attachmentOf(ground, options.attachment);
+  const attachment = attachmentOf(context, options.attachment);
   if (!attachment.ok) return attachment;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
@@ -128,17 +128,17 @@ export async function allocate(
     netns,
     named,
   };
-  const requester = createRequester(ground.host.files);
+  const requester = createRequester(context.host.files);
   try {
-    const patience = new Patience(ground.host, () => performance.now(), requester, waitMs);
-    return await keepTrying(ground, asked, patience, signal);
+    const patience = new Patience(context.host, () => performance.now(), requester, waitMs);
+    return await keepTrying(context, asked, patience, signal);
   } finally {
     requester.end();
   }
 }
 
 async function keepTrying(
-  ground: Ground,
+  context: AllocatorContext,
   asked: Asked,
   patience: Patience<WatchedTicket>,
   signal: AbortSignal | undefined,
@@ -146,7 +146,7 @@ async function keepTrying(
   const earlier: EarlierChoices = new Map();
   for (let waitedMs = 0; ; waitedMs = patience.woke()) {
     if (signal?.aborted) return aborted();
-    const tried = attempt(ground, asked, patience, earlier);
+    const tried = attempt(context, asked, patience, earlier);
     if (tried.ok) {
       patience.requester.end();
       return untilListed(tried.isListed).then(() => ok(tried.value));
@@ -170,19 +170,19 @@ function aborted(): Refused {
 }
 
 function attempt(
-  ground: Ground,
+  context: AllocatorContext,
   asked: Asked,
   patience: Patience<WatchedTicket>,
   earlier: EarlierChoices,
 ): Tried {
-  const { host } = ground;
-  const found = lookUp(ground, asked);
+  const { host } = context;
+  const found = lookUp(context, asked);
   if (!found.ok) {
     const pause = later.has(found.error.code) ? 'agent' : undefined;
     return { ok: false, pause, refusal: () => told(found.error) };
   }
   const { place, pools, agent, onlyBlocks } = found.value;
-  const requests = buildPoolRequests(ground, pools, asked);
+  const requests = buildPoolRequests(context, pools, asked);
   if (!requests.ok) return { ok: false, pause: undefined, refusal: () => requests };
   let pause: Pause<WatchedTicket> | undefined;
   let lacking: PoolWish | undefined;
@@ -214,9 +214,9 @@ function attempt(
   );
   if (!held.ok) {
     // If another caller or node took the address that an earlier attempt chose, try again without requesting it.
-    if (earlier.delete(held.error.pool ?? '')) return attempt(ground, asked, patience, earlier);
+    if (earlier.delete(held.error.pool ?? '')) return attempt(context, asked, patience, earlier);
     const shortage = () => lacking && patience.shortageOf(place, lacking);
-    const refusal = () => whyNot(ground, place, held.error, requests.value, shortage());
+    const refusal = () => whyNot(context, place, held.error, requests.value, shortage());
     return { ok: false, pause, refusal };
   }
   const given = held.value.flatMap(({ address, pool: name }) => {
@@ -237,10 +237,10 @@ const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
  * Checks that new addresses may be allocated from the run directory, and reads the requested pools and the agent's
  * file.
  */
-function lookUp(ground: Ground, { attachment, chains }: Asked) {
+function lookUp(context: AllocatorContext, { attachment, chains }: Asked) {
   const names = chains.flat();
-  const { host } = ground;
-  const entered = enter(ground);
+  const { host } = context;
+  const entered = enter(context);
   if (!entered.ok) return entered;
   const place = entered.value;
   const agent = readAgent(host, place);
@@ -260,7 +260,7 @@ function lookUp(ground: Ground, { attachment, chains }: Asked) {
  * Builds one request per pool, with its fallback pools and the specific address that the caller wants from it, if any.
  */
 function buildPoolRequests(
-  ground: Ground,
+  context: AllocatorContext,
   named: readonly OpenPool[],
   { excluded, ...asked }: Asked,
 ): Result<readonly PoolWish[], AllocationRefusal> {
@@ -275,15 +275,15 @@ function buildPoolRequests(
   const valid = checkChains(chains);
   if (!valid.ok) return valid;
   const checked = checkRequested(
-    pools.map((pool) => forRequests(ground, pool)),
+    pools.map((pool) => forRequests(context, pool)),
     requested,
     excluded,
   );
   if (!checked.ok) return checked;
   const all = pools.map((pool): PoolWish => {
     const place = checked.value.find((one) => one.pool.name === pool.name);
-    if (place === undefined) return { pool, excluded, isFreeOnly: ground.isFreeOnly === true };
-    return { pool: forRequests(ground, pool), excluded, requested: place.address };
+    if (place === undefined) return { pool, excluded, isFreeOnly: context.isFreeOnly === true };
+    return { pool: forRequests(context, pool), excluded, requested: place.address };
   });
   const requests: PoolWish[] = [];
   for (const { length } of chains) {
@@ -294,7 +294,7 @@ function buildPoolRequests(
 }
 
 async function whyNot(
-  { host }: Ground,
+  { host }: AllocatorContext,
   place: RunPlace,
   refused: AttachRefusal,
   requests: readonly PoolWish[],

@@ -15,7 +15,7 @@ import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
 import { warnOfUnknown } from '../support/unknownOptions.ts';
 import { allocate, allocateOptions } from './allocate.ts';
-import { type Ground, nodeHost } from './ground.ts';
+import { type AllocatorContext, nodeHost } from './ground.ts';
 import { holderOf, list, locate, poolInfos, probe, release } from './held.ts';
 import { createRequester, sleepOn } from './ticket.ts';
 
@@ -38,23 +38,23 @@ export function openAllocator(
   if (!name.ok) return name;
   const root = checkAbsolute('runDir', runDir);
   if (!root.ok) return root;
-  const ground = { host: nodeHost, root: root.value, network, isAdopting };
+  const context = { host: nodeHost, root: root.value, network, isAdopting };
   return ok({
     runDir: root.value,
     allocate(request) {
       warnOfUnknown('allocate', request, allocateOptions);
-      return allocate(ground, request);
+      return allocate(context, request);
     },
     release(held) {
       // Do not warn about the extra fields of an entry from `list`, which is a valid argument.
       if (!('cidr' in Object(held))) warnOfUnknown('release', held, ['attachment', 'address']);
-      return release(ground, held);
+      return release(context, held);
     },
-    list: () => list(ground),
-    holder: (address) => holderOf(ground, address),
-    probe: (address) => probe(ground, address),
-    prepare: (addresses) => prepare(ground, addresses),
-    pools: () => poolInfos(ground),
+    list: () => list(context),
+    holder: (address) => holderOf(context, address),
+    probe: (address) => probe(context, address),
+    prepare: (addresses) => prepare(context, addresses),
+    pools: () => poolInfos(context),
   });
 }
 
@@ -70,11 +70,11 @@ interface Missing {
 const patienceMs = 2_000;
 
 /** Asks the agent to open the blocks of these addresses before they are allocated. See `Allocator.prepare`. */
-async function prepare(ground: Ground, addresses: readonly string[]): Promise<void> {
-  const { files } = ground.host;
+async function prepare(context: AllocatorContext, addresses: readonly string[]): Promise<void> {
+  const { files } = context.host;
   const missing = new Map<string, Missing>();
   for (const text of addresses) {
-    const found = locate(ground, text);
+    const found = locate(context, text);
     if (!found.ok) continue;
     const { place, pool, address } = found.value;
     const block = blockOf(pool, address);
@@ -86,7 +86,7 @@ async function prepare(ground: Ground, addresses: readonly string[]): Promise<vo
     });
   }
   const requester = createRequester(files);
-  const sinceMs = ground.host.wallMs();
+  const sinceMs = context.host.wallMs();
   let cameAtMs = performance.now();
   let askAtMs = cameAtMs;
   while (missing.size > 0 && performance.now() - cameAtMs < patienceMs) {

@@ -27,7 +27,7 @@ import { readBootId, readUptimeSeconds } from '../rundir/prepareRoot.ts';
 import { checkHolderName } from '../support/holderNames.ts';
 
 /** The context of an allocator: its host, run directory and network name. */
-export interface Ground {
+export interface AllocatorContext {
   readonly host: Host;
   /** The run directory. */
   readonly root: string;
@@ -45,7 +45,10 @@ export interface Ground {
  * Returns the pool against which a requested address is checked. For an import or an adoption (`isAdopting`), the
  * result omits the fence, the ranges and `disabled`.
  */
-export function forRequests({ isAdopting, ownExclusions }: Ground, pool: OpenPool): OpenPool {
+export function forRequests(
+  { isAdopting, ownExclusions }: AllocatorContext,
+  pool: OpenPool,
+): OpenPool {
   if (isAdopting !== true) return pool;
   // Ignore the fence, the ranges and `disabled`, because a running container keeps its address regardless of them.
   const { ranges = [], statics = [], isDisabled: _, ...rest } = withoutFence(pool);
@@ -61,7 +64,7 @@ export function forRequests({ isAdopting, ownExclusions }: Ground, pool: OpenPoo
 export type Refused = { readonly ok: false; readonly error: AllocationRefusal };
 
 /** Finds the current boot's part of the run directory. Codes: those of `HostRefusal`. */
-export function enter({ host, root }: Ground): Result<RunPlace, HostRefusal> {
+export function enter({ host, root }: AllocatorContext): Result<RunPlace, HostRefusal> {
   const place = findPlace(host, root);
   if (!place.ok) return place;
   if (place.value !== 'absent') return ok(place.value);
@@ -76,7 +79,7 @@ export function told({ code, message, advice }: HostRefusal): Refused {
 
 /** The attachment of this name. Code: `bad-name`. */
 export function attachmentOf(
-  { network, isDurable }: Ground,
+  { network, isDurable }: AllocatorContext,
   name: AttachmentId,
 ): Result<Attachment, AllocationRefusal> {
   const { container, interface: ifname } =

@@ -42,27 +42,34 @@ import type {
   Holder,
   OpenPoolInfo,
 } from '../contract/allocator.ts';
-import { allocationOf, attachmentOf, enter, forRequests, type Ground, told } from './ground.ts';
+import {
+  type AllocatorContext,
+  allocationOf,
+  attachmentOf,
+  enter,
+  forRequests,
+  told,
+} from './ground.ts';
 
 type Outcome<T> = Result<T, AllocationRefusal>;
 
 /** See `Allocator.list`. */
-export function list(ground: Ground): Outcome<readonly Held[]> {
-  const entered = enter(ground);
+export function list(context: AllocatorContext): Outcome<readonly Held[]> {
+  const entered = enter(context);
   // Without a run directory, nothing has been allocated.
   if (!entered.ok) return entered.error.code === 'not-started' ? ok([]) : told(entered.error);
   const place = entered.value;
-  const pools = allPools(ground, place);
+  const pools = allPools(context, place);
   if (!pools.ok) return pools;
-  const listed = listAttachments(ground.host.files, place, ground.network);
+  const listed = listAttachments(context.host.files, place, context.network);
   if (typeof listed === 'string') return io(listed);
   return ok(listed.flatMap((each) => heldOf(pools.value, each)));
 }
 
 /** See `Allocator.pools`. */
-export function poolInfos(ground: Ground): Outcome<readonly OpenPoolInfo[]> {
-  const entered = enter(ground);
-  const pools = entered.ok ? allPools(ground, entered.value) : told(entered.error);
+export function poolInfos(context: AllocatorContext): Outcome<readonly OpenPoolInfo[]> {
+  const entered = enter(context);
+  const pools = entered.ok ? allPools(context, entered.value) : told(entered.error);
   if (!pools.ok) return pools;
   return ok(
     pools.value.map((pool) => {
@@ -80,12 +87,12 @@ export function poolInfos(ground: Ground): Outcome<readonly OpenPoolInfo[]> {
 }
 
 /** See `Allocator.probe`. */
-export function probe(ground: Ground, text: string): ReturnType<Allocator['probe']> {
-  const found = locate(ground, text);
+export function probe(context: AllocatorContext, text: string): ReturnType<Allocator['probe']> {
+  const found = locate(context, text);
   if (!found.ok) return found;
   const { place, pool, address } = found.value;
   if (pool.outsideZone) return refuse('outside', `${outsideZoneText([pool])}: ${zoneAdvice}`);
-  const { files } = ground.host;
+  const { files } = context.host;
   const why = whyNotGiven(files, place, pool, address);
   if (why === undefined) {
     const from = giverOf(files, place, pool, address);
@@ -97,15 +104,15 @@ export function probe(ground: Ground, text: string): ReturnType<Allocator['probe
 
 /** Checks that an address may be requested, and finds the pool that contains it. */
 export function locate(
-  ground: Ground,
+  context: AllocatorContext,
   text: string,
 ): Outcome<{ readonly place: RunPlace; readonly pool: OpenPool; readonly address: Address }> {
-  const entered = enter(ground);
+  const entered = enter(context);
   if (!entered.ok) return told(entered.error);
   const place = entered.value;
-  const all = allPools(ground, place);
+  const all = allPools(context, place);
   if (!all.ok) return all;
-  const pools = all.value.map((pool) => forRequests(ground, pool));
+  const pools = all.value.map((pool) => forRequests(context, pool));
   const checked = checkRequested(pools, [text]);
   if (!checked.ok) return checked;
   const [found] = checked.value;
@@ -123,27 +130,29 @@ interface ToFree {
 
 /** See `Allocator.release`. */
 export function release(
-  ground: Ground,
+  context: AllocatorContext,
   held: Parameters<Allocator['release']>[0],
 ): Outcome<readonly Held[]> {
   const owner = held?.address === undefined ? 'a text or an object' : 'a text or an object?';
   const given = checkOptions<ToFree>(held, { attachment: owner, address: 'a text?' });
   if (!given.ok) return given;
   const { attachment: name, address } = given.value;
-  const attachment = name === undefined ? undefined : attachmentOf(ground, name);
+  const attachment = name === undefined ? undefined : attachmentOf(context, name);
   if (attachment?.ok === false) return attachment;
-  const entered = enter(ground);
+  const entered = enter(context);
   if (!entered.ok) return entered.error.code === 'not-started' ? ok([]) : told(entered.error);
   const place = entered.value;
   // Refuse a run directory of a newer layout, which may store claims where this version would not look. No other
   // problem with the agent's file prevents a release.
-  const agent = readAgent(ground.host, place);
-  if (!agent.ok && hasNewerLayout(ground.host.files, place.root)) return told(agent.error);
-  const pools = readablePools(ground, place);
+  const agent = readAgent(context.host, place);
+  if (!agent.ok && hasNewerLayout(context.host.files, place.root)) return told(agent.error);
+  const pools = readablePools(context, place);
   if (address !== undefined) {
-    return releaseAddress(ground, { place, pools }, address, attachment?.value);
+    return releaseAddress(context, { place, pools }, address, attachment?.value);
   }
-  return attachment === undefined ? ok([]) : releaseAll(ground, { place, pools }, attachment.value);
+  return attachment === undefined
+    ? ok([])
+    : releaseAll(context, { place, pools }, attachment.value);
 }
 
 /** The run directory with its pools. */
@@ -152,14 +161,17 @@ interface Found {
   readonly pools: readonly OpenPool[];
 }
 
-function allPools({ host }: Ground, place: RunPlace): Outcome<readonly OpenPool[]> {
+function allPools({ host }: AllocatorContext, place: RunPlace): Outcome<readonly OpenPool[]> {
   const agent = readAgent(host, place);
   if (!agent.ok) return told(agent.error);
   const pools = readPools(host.files, place, openPoolNames(host.files, place), agent.value);
   return pools.ok ? pools : told(pools.error);
 }
 
-function readablePools({ host: { files } }: Ground, place: RunPlace): readonly OpenPool[] {
+function readablePools(
+  { host: { files } }: AllocatorContext,
+  place: RunPlace,
+): readonly OpenPool[] {
   return openPoolNames(files, place).flatMap((name) => {
     const read = readPools(files, place, [name], undefined);
     return read.ok ? read.value : [];
@@ -180,7 +192,7 @@ function heldOf(
 }
 
 function releaseAll(
-  { host }: Ground,
+  { host }: AllocatorContext,
   { place, pools }: Found,
   attachment: Attachment,
 ): Outcome<readonly Held[]> {
@@ -193,13 +205,13 @@ function releaseAll(
 }
 
 /** See `Allocator.holder`. */
-export function holderOf(ground: Ground, text: string): Outcome<Holder | undefined> {
-  const entered = enter(ground);
+export function holderOf(context: AllocatorContext, text: string): Outcome<Holder | undefined> {
+  const entered = enter(context);
   if (!entered.ok) {
     return entered.error.code === 'not-started' ? ok(undefined) : told(entered.error);
   }
   const place = entered.value;
-  const found = lookAt(ground, { place, pools: readablePools(ground, place) }, text);
+  const found = lookAt(context, { place, pools: readablePools(context, place) }, text);
   if (!found.ok || found.value === undefined) return found.ok ? ok(undefined) : found;
   const { network, containerId: container, ifname } = found.value.attachment;
   return ok({ network, attachment: { container, interface: ifname } });
@@ -211,29 +223,33 @@ interface Taken extends NonNullable<ReturnType<typeof holderAt>> {
 }
 
 /** Finds the claim on an address. Undefined if the address is not allocated on this node, or is in no pool. */
-function lookAt(ground: Ground, { place, pools }: Found, text: string): Outcome<Taken | undefined> {
+function lookAt(
+  context: AllocatorContext,
+  { place, pools }: Found,
+  text: string,
+): Outcome<Taken | undefined> {
   const address = parseAddress(text);
   if (!address.ok) return refuse('bad-request', address.error.message);
   const pool = pools.find(({ prefix }) => contains(prefix, address.value));
   if (pool === undefined) return ok(undefined);
   const at = { pool: pool.name, block: blockOf(pool, address.value), address: address.value };
-  const holder = holderAt(ground.host.files, place, at);
+  const holder = holderAt(context.host.files, place, at);
   return ok(holder && { ...holder, at });
 }
 
 /** Releases an address by undoing its specific claim, so a caller that allocates the address meanwhile keeps it. */
 function releaseAddress(
-  ground: Ground,
+  context: AllocatorContext,
   { place, pools }: Found,
   text: string,
   by: Attachment | undefined,
 ): Outcome<readonly Held[]> {
-  const found = lookAt(ground, { place, pools }, text);
+  const found = lookAt(context, { place, pools }, text);
   if (!found.ok) return found;
-  if (found.value === undefined || !isOurs(ground, found.value.attachment, by)) return ok([]);
-  const { files } = ground.host;
+  if (found.value === undefined || !isOurs(context, found.value.attachment, by)) return ok([]);
+  const { files } = context.host;
   const { attachment, claim, at } = found.value;
-  const plain = checkPlain(ground.host, wayToAttachment(place, attachment));
+  const plain = checkPlain(context.host, wayToAttachment(place, attachment));
   if (!plain.ok) return told(plain.error);
   const listed = listAttachment(files, place, attachment);
   const record = { pool: at.pool, block: at.block, candidates: [at.address] };
@@ -244,7 +260,11 @@ function releaseAddress(
   return ok(freed.filter((each) => each.address === formatAddress(at.address)));
 }
 
-function isOurs({ network }: Ground, holder: Attachment, by: Attachment | undefined): boolean {
+function isOurs(
+  { network }: AllocatorContext,
+  holder: Attachment,
+  by: Attachment | undefined,
+): boolean {
   if (holder.network !== network) return false;
   if (by === undefined) return true;
   return holder.containerId === by.containerId && holder.ifname === by.ifname;

@@ -1,27 +1,27 @@
 /** Reads and completes the record of previous addresses, for a driver that learns a container's name only after its ADD. */
 import { nameKey } from '@hedgerow/core/internal/nameFiles';
 import { previousOf, previousPath, remember } from '@hedgerow/core/internal/previous';
-import { enter, type Ground, nodeHost } from './ground.ts';
+import { type AllocatorContext, enter, nodeHost } from './ground.ts';
 import { locate } from './held.ts';
 
 /** The previous addresses of the containers of one network. */
 export class PreviousNames {
-  readonly #ground: Ground;
+  readonly #context: AllocatorContext;
 
   constructor(runDir: string, network: string) {
-    this.#ground = { host: nodeHost, root: runDir, network };
+    this.#context = { host: nodeHost, root: runDir, network };
   }
 
   /** Returns those of the names that have a previous address in the pool. */
   known(pool: string, names: readonly string[]): readonly string[] {
-    const place = enter(this.#ground);
+    const place = enter(this.#context);
     if (!place.ok) return [];
     return names.filter((name) => previousOf(nodeHost.files, place.value, pool, this.#keyOf(name)));
   }
 
   /** Records the names of the container that has this address now. */
   record(address: string, names: readonly string[]): void {
-    const found = locate(this.#ground, address);
+    const found = locate(this.#context, address);
     if (!found.ok) return;
     const { place, pool } = found.value;
     const keys = names.map((name) => this.#keyOf(name));
@@ -31,6 +31,6 @@ export class PreviousNames {
   }
 
   #keyOf(name: string): string {
-    return nameKey({ network: this.#ground.network, containerId: '', ifname: '' }, name);
+    return nameKey({ network: this.#context.network, containerId: '', ifname: '' }, name);
   }
 }

@@ -6,7 +6,7 @@ import { keptAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { addressOptionKinds, allocate as allocateOn } from '../../allocator/allocate.ts';
-import { type Ground, nodeHost } from '../../allocator/ground.ts';
+import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
 import { release as releaseOn } from '../../allocator/held.ts';
 import type {
   AddressMethods,
@@ -253,7 +253,7 @@ async function allocate(
       'unknown-pool',
       `This agent has no run directory, so it serves only durable=only pools, and ${pool} is none of them.`,
     );
-  const given = await allocateOn(groundOf(parts, request.attachment), {
+  const given = await allocateOn(allocatorContext(parts, request.attachment), {
     ...request,
     pools: [pool],
     signal: AbortSignal.any([signal, ending]),
@@ -274,14 +274,14 @@ function release(
   if (!sound.ok) return sound;
   warnOfUnknown('release', held, ['attachment']);
   const { attachment } = held;
-  const freed = releaseOn(groundOf(parts, attachment), { attachment });
+  const freed = releaseOn(allocatorContext(parts, attachment), { attachment });
   return freed.ok ? ok(undefined) : freed;
 }
 
-function groundOf(
+function allocatorContext(
   { options, bootId }: Pick<Parts, 'options' | 'bootId'>,
   attachment: AttachmentName,
-): Ground {
+): AllocatorContext {
   const network = typeof attachment === 'string' ? library : attachment.network;
   const host = { ...nodeHost, bootId: () => bootId };
   return { host, root: options.runDir ?? defaultRunDir, network };

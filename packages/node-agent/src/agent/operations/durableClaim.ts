@@ -5,7 +5,7 @@ import { bookPool } from '@hedgerow/core/book';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import type { Pool } from '@hedgerow/core/pool';
 import { allocate } from '../../allocator/allocate.ts';
-import { type Ground, nodeHost } from '../../allocator/ground.ts';
+import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
 import type { DurableRequest } from '../../contract/durable.ts';
 import { labelOf } from '../../support/holderNames.ts';
 import { placeOf } from '../runtime/assemble.ts';
@@ -23,7 +23,7 @@ export async function claimAddress(
   pool: Pool,
   { name, adopt = false, fallbackPools, ...request }: DurableRequest,
 ): Promise<Result<Address, Refusal & { readonly pool?: string }>> {
-  const ground: Ground = {
+  const context: AllocatorContext = {
     host: { ...nodeHost, bootId: () => parts.bootId },
     root: placeOf(parts).root,
     network: durableNetwork,
@@ -33,7 +33,7 @@ export async function claimAddress(
     isFreeOnly: fallbackPools?.[pool.name]?.[0] !== undefined,
   };
   const claim = () =>
-    allocate(ground, { ...request, attachment: id, pod: labelOf(name), pools: [pool.name] });
+    allocate(context, { ...request, attachment: id, pod: labelOf(name), pools: [pool.name] });
   const requested = parseAddress(request.requested?.[0] ?? '');
   const given = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
     ? parts.poolFiles.whileAdopting(requested.value, claim)

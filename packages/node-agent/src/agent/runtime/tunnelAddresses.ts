@@ -10,7 +10,7 @@ import { isDraining } from '@hedgerow/core/internal/drains';
 import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { allocate } from '../../allocator/allocate.ts';
-import { type Ground, nodeHost } from '../../allocator/ground.ts';
+import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
 import { list, release } from '../../allocator/held.ts';
 import type { Held } from '../../contract/allocator.ts';
 import { familyOf } from '../../support/addresses.ts';
@@ -20,14 +20,14 @@ import type { StoredNode } from './parts.ts';
 type RunDirNeeds = Pick<StoredNode, 'options' | 'bootId'>;
 type Needs = RunDirNeeds & Pick<StoredNode, 'shell'> & { readonly pools: readonly Pool[] };
 
-function groundOf({ options, bootId }: RunDirNeeds): Ground {
+function allocatorContext({ options, bootId }: RunDirNeeds): AllocatorContext {
   const host = { ...nodeHost, bootId: () => bootId };
   const root = options.runDir ?? defaultRunDir;
   return { host, root, network: tunnelNetwork, isAdopting: false };
 }
 
 function claimed(node: RunDirNeeds): readonly Held[] {
-  const held = list(groundOf(node));
+  const held = list(allocatorContext(node));
   return held.ok ? held.value : [];
 }
 
@@ -79,7 +79,7 @@ export async function tunnelAddresses(
     if (isServed(pool) || held.some((each) => each.pool === pool.name)) continue;
     const attachment = `tunnel-${pool.name}`;
     const request = { attachment, previousName: attachment, pools: [pool.name], waitMs: 0 };
-    const allocated = await allocate(groundOf(node), request);
+    const allocated = await allocate(allocatorContext(node), request);
     if (allocated.ok) addresses.push(...allocated.value.map(({ address }) => address));
   }
   return { addresses, isComplete: pools.every(isServed) };
@@ -87,7 +87,7 @@ export async function tunnelAddresses(
 
 /** Releases the tunnel device's pool addresses, except `kept`. Call it only after they were removed from the device. */
 export function releaseTunnelAddresses(node: RunDirNeeds, kept: readonly string[] = []): void {
-  const { host, root, network } = groundOf(node);
+  const { host, root, network } = allocatorContext(node);
   const place = runPlace(root, node.bootId);
   for (const { address, attachment } of claimed(node)) {
     if (place === undefined || kept.includes(address)) continue;
@@ -95,6 +95,6 @@ export function releaseTunnelAddresses(node: RunDirNeeds, kept: readonly string[
     // Skip the cooldown, because no container had the address, and a cooldown would delay `leave`.
     for (const { claim } of listAttachment(host.files, place, name)?.claims ?? [])
       undoClaim(host.files, place, name, claim, { rest: false });
-    release(groundOf(node), { attachment });
+    release(allocatorContext(node), { attachment });
   }
 }

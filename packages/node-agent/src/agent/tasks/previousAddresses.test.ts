@@ -6,14 +6,14 @@ import { must } from '@hedgerow/core';
 import { contains, prefixOf } from '@hedgerow/core/address';
 import { afterEach, expect, it, vi } from 'vitest';
 import { allocate } from '../../allocator/allocate.ts';
-import { type Ground, nodeHost } from '../../allocator/ground.ts';
+import { type AllocatorContext, nodeHost } from '../../allocator/ground.ts';
 import { release } from '../../allocator/held.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { type Agent, createAgent, initCluster } from '../index.ts';
 
 let home = '';
 let agent: Agent | undefined;
-let ground: Ground;
+let ground: AllocatorContext;
 let options: Partial<AgentOptions> = {};
 let [boots, ids] = [0, 0];
 

@@ -44,7 +44,7 @@ function keyOf({ attachment, address }: Held): string {
 }
 
 /** The dependencies of the leak check. */
-interface Ground {
+interface LeakCheckContext {
   readonly allocator: Allocator;
   readonly kept: Kept;
   readonly ask: () => Promise<Result<Seen>>;
@@ -53,7 +53,7 @@ interface Ground {
 }
 
 /** Returns a function that runs one leak check per call. */
-export function createLook({ allocator, kept, ask, tell }: Ground): () => Promise<void> {
+export function createLook({ allocator, kept, ask, tell }: LeakCheckContext): () => Promise<void> {
   let missing: ReadonlySet<string> = new Set();
   let trouble = '';
   function say(message: string): void {
