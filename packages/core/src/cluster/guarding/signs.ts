@@ -13,14 +13,14 @@ type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 /** Handles an owner's heartbeat, or its last one before a clean stop. */
 export function onHeartbeat(turn: Turn, from: MemberId, { bootNonce, isLast }: Heartbeat): void {
   onSign(turn, from, { type: isLast ? 'left' : 'heard', bootNonce });
-  if (!isLast) tellAbstaining(turn, from);
+  if (!isLast) reportStoppedVoting(turn, from);
 }
 
 /**
  * Tells an owner if this guardian has stopped voting. An owner that never writes would not find out otherwise: if its
  * guardians were restored one by one, months apart, it would lose its quorum unnoticed and fail at its next start.
  */
-function tellAbstaining(turn: Turn, owner: MemberId): void {
+function reportStoppedVoting(turn: Turn, owner: MemberId): void {
   const record = latestKept(turn.state, owner)?.record;
   if (record?.abstains === undefined) return;
   const { guardian, promised, set } = record;

@@ -21,7 +21,7 @@ import {
   seemsAlive,
   silentMs,
 } from '../members/index.ts';
-import { abstainingOf } from '../register/index.ts';
+import { nonVotersIn } from '../register/index.ts';
 import { estateOf, isSetOutdated, mayBeOutdated } from '../state/index.ts';
 
 /** The state and environment of a node, as they are available between two reducer steps. */
@@ -232,8 +232,8 @@ function lostGuardians(node: Node, isAbsent: Loss['isAbsent']): readonly MemberI
   const { state, env } = node;
   const set = state.register.proposing?.proposer.set;
   if (set === undefined) return [];
-  const abstaining = abstainingOf(state, set, env.nowMs);
-  const lost = set.members.filter((each) => abstaining.includes(each) || isAbsent(each.member));
+  const nonVoting = nonVotersIn(state, set, env.nowMs);
+  const lost = set.members.filter((each) => nonVoting.includes(each) || isAbsent(each.member));
   return set.members.length - lost.length < quorumOf(set) ? lost.map(({ member }) => member) : [];
 }
 

@@ -4,7 +4,7 @@ import { waiting } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import type { Waiting } from '../contract/index.ts';
 import { awaitsOperator, isReachable } from '../members/index.ts';
-import { abstainingOf, awaitsConfirmation, guardiansOf } from '../register/index.ts';
+import { awaitsConfirmation, guardiansOf, nonVotersIn } from '../register/index.ts';
 import { isSetOutdated, type NodeState } from '../state/index.ts';
 import { isServingOffline } from '../supply/index.ts';
 
@@ -62,7 +62,7 @@ function lostGuardians(state: NodeState): readonly MemberId[] {
   const { register, heartbeatAtMs, tuning } = state;
   if (register.proposing === undefined) return [];
   const { set } = register.proposing.proposer;
-  return abstainingOf(state, set, heartbeatAtMs - tuning.heartbeatMs).map(({ member }) => member);
+  return nonVotersIn(state, set, heartbeatAtMs - tuning.heartbeatMs).map(({ member }) => member);
 }
 
 /**

@@ -6,7 +6,7 @@ import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
 import { createNode, stateOf } from '../state/index.ts';
-import { hasAbstaining, noteAbstaining } from './abstaining.ts';
+import { hasNonVoter, recordVotingStatus } from './abstaining.ts';
 
 const owner = 'x';
 const heartbeatMs = 1_000;
@@ -67,58 +67,58 @@ beforeEach(() => {
 
 describe.each(['abstains', 'unseeded'] as const)('a guardian that says "%s"', (because) => {
   it('counts as having stopped voting after three heartbeats', () => {
-    noteAbstaining(turn, set, refusal(because));
-    expect(hasAbstaining(turn, set)).toBe(false);
+    recordVotingStatus(turn, set, refusal(because));
+    expect(hasNonVoter(turn, set)).toBe(false);
     nowMs += patienceMs - 1;
-    expect(hasAbstaining(turn, set)).toBe(false);
+    expect(hasNonVoter(turn, set)).toBe(false);
     nowMs += 1;
-    expect(hasAbstaining(turn, set)).toBe(true);
+    expect(hasNonVoter(turn, set)).toBe(true);
   });
 
   it('is timed from its first such answer, however often it repeats it', () => {
-    noteAbstaining(turn, set, refusal(because));
+    recordVotingStatus(turn, set, refusal(because));
     nowMs += patienceMs - 1;
-    noteAbstaining(turn, set, refusal(because));
+    recordVotingStatus(turn, set, refusal(because));
     nowMs += 1;
-    expect(hasAbstaining(turn, set)).toBe(true);
+    expect(hasNonVoter(turn, set)).toBe(true);
   });
 
   it('counts as voting again after a vote, which resets the timer', () => {
-    noteAbstaining(turn, set, refusal(because));
+    recordVotingStatus(turn, set, refusal(because));
     nowMs += patienceMs;
-    noteAbstaining(turn, set, vote);
-    expect(hasAbstaining(turn, set)).toBe(false);
-    noteAbstaining(turn, set, refusal(because));
+    recordVotingStatus(turn, set, vote);
+    expect(hasNonVoter(turn, set)).toBe(false);
+    recordVotingStatus(turn, set, refusal(because));
     nowMs += patienceMs - 1;
-    expect(hasAbstaining(turn, set)).toBe(false);
+    expect(hasNonVoter(turn, set)).toBe(false);
   });
 
   it('is judged only by its answers for the current epoch', () => {
-    noteAbstaining(turn, set, refusal(because, a, 3));
+    recordVotingStatus(turn, set, refusal(because, a, 3));
     nowMs += patienceMs;
-    expect(hasAbstaining(turn, set)).toBe(false);
-    noteAbstaining(turn, set, refusal(because));
-    noteAbstaining(turn, set, { ...vote, epoch: 3 });
+    expect(hasNonVoter(turn, set)).toBe(false);
+    recordVotingStatus(turn, set, refusal(because));
+    recordVotingStatus(turn, set, { ...vote, epoch: 3 });
     nowMs += patienceMs;
-    expect(hasAbstaining(turn, set)).toBe(true);
+    expect(hasNonVoter(turn, set)).toBe(true);
   });
 });
 
 it.each(['promised', 'lacks', 'nonce', 'invalid'] as const)(
   'a guardian that refuses with "%s" still counts as voting',
   (because) => {
-    noteAbstaining(turn, set, refusal('abstains'));
-    noteAbstaining(turn, set, refusal(because));
+    recordVotingStatus(turn, set, refusal('abstains'));
+    recordVotingStatus(turn, set, refusal(because));
     nowMs += patienceMs;
-    expect(hasAbstaining(turn, set)).toBe(false);
+    expect(hasNonVoter(turn, set)).toBe(false);
   },
 );
 
 it('a guardian that has stopped voting counts only if the set names it with the same store id', () => {
-  noteAbstaining(turn, set, refusal('abstains'));
-  noteAbstaining(turn, set, { ...vote, guardian: b });
+  recordVotingStatus(turn, set, refusal('abstains'));
+  recordVotingStatus(turn, set, { ...vote, guardian: b });
   nowMs += patienceMs;
-  expect(hasAbstaining(turn, set)).toBe(true);
+  expect(hasNonVoter(turn, set)).toBe(true);
   const isNew = { ...set, members: [{ ...a, store: 'new' }, b] };
-  expect(hasAbstaining(turn, isNew)).toBe(false);
+  expect(hasNonVoter(turn, isNew)).toBe(false);
 });

@@ -13,7 +13,7 @@ import { type NodeState, type Proposing, sliceOf, type Turn } from '../state/ind
  * Records whether the answering guardian still votes. The caller has checked that the answer came from the guardian
  * that it names.
  */
-export function noteAbstaining(
+export function recordVotingStatus(
   { state, env }: Turn,
   set: GuardianSet,
   answer: Answer<Estate>,
@@ -26,9 +26,9 @@ export function noteAbstaining(
   if (isNext && answer.type === 'refused' && answer.because === 'abstains')
     declined.set(key, Number.POSITIVE_INFINITY);
   if (epoch !== set.epoch || !isGuardian(set, guardian)) return;
-  const abstains =
+  const hasStoppedVoting =
     answer.type === 'refused' && (answer.because === 'abstains' || answer.because === 'unseeded');
-  if (!abstains) abstaining.delete(key);
+  if (!hasStoppedVoting) abstaining.delete(key);
   else if (!abstaining.has(key)) abstaining.set(key, env.nowMs);
 }
 
@@ -73,7 +73,7 @@ export function willing<G extends Guardian>(
  * The guardians that have refused to vote for three heartbeats. The delay excuses one that was merely asked before it
  * was seeded.
  */
-export function abstainingOf(
+export function nonVotersIn(
   { register, tuning }: Pick<NodeState, 'register' | 'tuning'>,
   { members }: GuardianSet,
   nowMs: number,
@@ -86,6 +86,6 @@ export function abstainingOf(
 }
 
 /** True if a guardian in `set` has refused to vote for three heartbeats. */
-export function hasAbstaining({ state, env }: Turn, set: GuardianSet): boolean {
-  return abstainingOf(state, set, env.nowMs).length > 0;
+export function hasNonVoter({ state, env }: Turn, set: GuardianSet): boolean {
+  return nonVotersIn(state, set, env.nowMs).length > 0;
 }

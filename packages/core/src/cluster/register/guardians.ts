@@ -13,7 +13,7 @@ import { isPublishing } from '../guarding/index.ts';
 import { hasSynchronized, isDeleted, isOneStaying, isOutgoing } from '../members/index.ts';
 import { hurry, isBusy } from '../proposing/index.ts';
 import { isLargeCluster, mayOpen, sliceOf, type Turn } from '../state/index.ts';
-import { hasAbstaining } from './abstaining.ts';
+import { hasNonVoter } from './abstaining.ts';
 import { isKeptAlone } from './inReach.ts';
 import { isLongLost, noteReplaced, unreachableGuardians } from './lost.ts';
 import { moveOwn } from './own.ts';
@@ -83,7 +83,7 @@ function wantedChange(
   const isIntact = isLargeCluster(turn.state) && lost.length === 0 && areInOffice(turn, current);
   if (isIntact && !mayImprove(turn, current)) return undefined;
   const members = awaited ?? nextGuardians(turn, current, lost);
-  const isSame = sameSet({ ...current, members }, current) && !hasAbstaining(turn, current);
+  const isSame = sameSet({ ...current, members }, current) && !hasNonVoter(turn, current);
   if (members.length === 0 || isSame) return undefined;
   const shrinks = members.length < guardedFrom && current.members.length >= guardedFrom;
   return shrinks && needsGuardians(turn) && !isOneStaying(turn.state) ? undefined : members;
@@ -126,7 +126,7 @@ function areInOffice(turn: Turn, set: GuardianSet): boolean {
     members.get(member)?.store === store &&
     !isLongLost(turn, member) &&
     !isOutgoing(turn.state, member);
-  return set.members.length >= smallSet && set.members.every(isThere) && !hasAbstaining(turn, set);
+  return set.members.length >= smallSet && set.members.every(isThere) && !hasNonVoter(turn, set);
 }
 
 /**

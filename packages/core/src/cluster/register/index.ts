@@ -6,7 +6,7 @@
  * Never: overwrite a value that it has not read.
  */
 
-export { abstainingOf } from './abstaining.ts';
+export { nonVotersIn } from './abstaining.ts';
 export {
   disownedOf,
   disownRivals,

@@ -48,7 +48,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { putBack } from '../writes/index.ts';
-import { noteAbstaining, noteUnready } from './abstaining.ts';
+import { noteUnready, recordVotingStatus } from './abstaining.ts';
 import { adoptDecided, adoptRead } from './adopt.ts';
 import { noteRivalReport } from './clones.ts';
 
@@ -167,7 +167,7 @@ export function openBorn(turn: Turn): Proposing {
 export function onOwnAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
   const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing === undefined || answer.guardian.member !== from) return;
-  noteAbstaining(turn, proposing.proposer.set, answer);
+  recordVotingStatus(turn, proposing.proposer.set, answer);
   if (answer.type === 'refused' && answer.because === 'nonce') noteRivalReport(turn);
   onOutcome(turn, proposing, answered(turn, proposing, from, answer));
 }
