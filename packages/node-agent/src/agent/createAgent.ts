@@ -45,7 +45,7 @@ import { watchDuplicates } from './tasks/watchDuplicates.ts';
 import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
-import { watchHeld, watchStrays } from './tasks/watchMigrations.ts';
+import { watchHeld, watchOrphans } from './tasks/watchMigrations.ts';
 import { watchSlowness } from './tasks/watchSlowness.ts';
 
 /**
@@ -129,7 +129,7 @@ export function createTasks(parts: Parts): Tasks {
       onDuplicates: () => telling.soon(),
       endRouting: () => endRouting(parts),
     }),
-    strays: watchStrays(parts),
+    orphans: watchOrphans(parts),
   };
   return {
     ...callees,
@@ -172,7 +172,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.host,
     tasks.announcing,
     tasks.migrationHolds,
-    tasks.strays,
+    tasks.orphans,
     tasks.duplicates,
     tasks.unreachable,
     tasks.isolation,

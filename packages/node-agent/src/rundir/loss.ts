@@ -59,7 +59,7 @@ export interface Loss {
 export function createLoss(options: LossOptions): Loss {
   const { context, known, onAccepted } = options;
   async function report(): Promise<LossReport> {
-    const lost = [...lostBlocks(context, known()), ...strayAddresses(context)];
+    const lost = [...lostBlocks(context, known()), ...addressesWithoutRecords(context)];
     if (lost.length === 0) return { lost };
     const seen = await options.inUse();
     const inUse = liveIn(options, lost, seen);
@@ -132,10 +132,10 @@ function blocksThere({ files, place }: BlockContext): readonly BlockRef[] {
  * Lists the allocated addresses whose claim records a wipe has deleted. They stay allocated until an operator accepts
  * the loss.
  */
-function strayAddresses({ files, place }: BlockContext): readonly LostBlock[] {
+function addressesWithoutRecords({ files, place }: BlockContext): readonly LostBlock[] {
   if (areRecordsComplete(files, place)) return [];
-  const stray = [...listEntries(files, place)].filter((each) => hasNoRecord(files, place, each));
-  return stray.map(({ pool, address }) => {
+  const entries = [...listEntries(files, place)].filter((each) => hasNoRecord(files, place, each));
+  return entries.map(({ pool, address }) => {
     const prefix = formatPrefix(single(address));
     return { pool, prefix, lost: 'record' };
   });

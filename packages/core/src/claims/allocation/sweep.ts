@@ -33,7 +33,7 @@ import {
 } from '../layout/paths.ts';
 import { maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFile.ts';
 import { hasAllRecords } from '../layout/records.ts';
-import { endCooldown, removeStrayOwner, restLeft } from '../layout/resting.ts';
+import { endCooldown, removeOrphanedOwner, restLeft } from '../layout/resting.ts';
 import type { Files } from '../types.ts';
 import { keptLeft, sweepKept } from './kept.ts';
 import { keepRunning } from './lastingNames.ts';
@@ -149,7 +149,7 @@ function* sweepCooldowns(
     for (const mark of marks) {
       yield;
       const address = parseAddressName(mark);
-      if (address === undefined) removeStrayOwner(files, place, name, mark);
+      if (address === undefined) removeOrphanedOwner(files, place, name, mark);
       else if (isMarkerExpired(files, place, pool.value, address, wallMs()))
         endCooldown(files, place, name, address);
     }

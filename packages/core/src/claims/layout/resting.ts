@@ -57,7 +57,12 @@ export function endCooldown(files: Files, place: RunPlace, pool: string, address
  * Removes the link that names an address's last attachment, if the address has no cooldown marker. A race between
  * `startCooldown` and `endCooldown` can leave such a link.
  */
-export function removeStrayOwner(files: Files, place: RunPlace, pool: string, name: string): void {
+export function removeOrphanedOwner(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  name: string,
+): void {
   if (!name.endsWith(ownerSuffix)) return;
   const path = `${poolPath(place, pool)}/resting/${name}`;
   if (files.lstat(path.slice(0, -ownerSuffix.length)) === 'ENOENT') files.unlink(path);

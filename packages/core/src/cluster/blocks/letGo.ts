@@ -51,14 +51,14 @@ export function letGo(turn: Turn, estate: Estate): void {
   for (const [key, { pool, prefix }] of turn.state.blocks) {
     if (!mine.has(key)) closeBlock(turn, 'foreign', pool, prefix);
   }
-  watchStrays(turn);
+  updateOrphanAlarm(turn);
 }
 
 /**
  * Keeps the alarm `strays` raised while containers use blocks that this node does not own. Called when usage may have
  * changed.
  */
-export function watchStrays(turn: Turn): void {
+export function updateOrphanAlarm(turn: Turn): void {
   const { blocks, handovers } = turn.state;
   if (
     ![...blocks].some(

@@ -13,7 +13,7 @@ import type { Piece } from '../contract/index.ts';
 import { blockKey, estateOf, markedOffline, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay, isEntryOnItsWay, isYielding } from '../writes/index.ts';
 import { estateFor } from './estateFor.ts';
-import { watchStrays } from './letGo.ts';
+import { updateOrphanAlarm } from './letGo.ts';
 import { requestBlock } from './requests.ts';
 import { closeBlock } from './shut.ts';
 
@@ -88,7 +88,7 @@ function giveUp(turn: Turn, pieces: readonly Piece[]): void {
     if (isMarked) continue;
     intend(turn, { kind: 'change', change: { kind: 'yield', pool, prefix } });
   }
-  watchStrays(turn);
+  updateOrphanAlarm(turn);
 }
 
 /** Reopens the blocks that a resolved dispute had closed, including those that stayed closed through a restart. */

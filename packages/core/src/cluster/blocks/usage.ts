@@ -2,7 +2,7 @@
 import type { Cidr } from '../../address/types.ts';
 import type { BlockUsage } from '../contract/index.ts';
 import { type BlockPhase, blockKey, lower, sliceOf, type Turn } from '../state/index.ts';
-import { watchStrays } from './letGo.ts';
+import { updateOrphanAlarm } from './letGo.ts';
 
 /**
  * Records how many addresses each block has in use. A block that is missing from `usages` is empty. Returns, for each
@@ -24,7 +24,7 @@ export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<
     if (block.used > 0) block.emptySinceMs = undefined;
     else block.emptySinceMs ??= env.nowMs;
   }
-  watchStrays(turn);
+  updateOrphanAlarm(turn);
   return taken;
 }
 
@@ -70,7 +70,7 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
   // that has not booted releases none either, because the boot reopens its blocks.
   if (quarantined || !booted || block.phase === 'lost' || block.phase === 'borrowed') {
     blocks.delete(key);
-    watchStrays(turn);
+    updateOrphanAlarm(turn);
     return false;
   }
   block.phase = 'withdrawn';

@@ -84,7 +84,9 @@ function reserveSomewhere(cluster: World, pool: string, requester: NodeState): s
       .of(member)
       .flatMap((estate) => ofUse(allowedFor('automatic', state, estate).holdings, pool, 'reserve'))
       .filter(({ prefix }) => !isAllKept(state, pool, prefix) && !isFenced(requester, pool, prefix))
-      .find(({ prefix }) => !cluster.isTainted(pool, prefix) && !hasStrays(state, prefix));
+      .find(
+        ({ prefix }) => !cluster.isTainted(pool, prefix) && !hasOrphanedAllocations(state, prefix),
+      );
     if (reserve === undefined || hasNoQuorum(cluster, member)) continue;
     if (!givesWhatIsThere(cluster, member, requester.member))
       return `${name} has ${reserve.prefix} in reserve`;
@@ -109,7 +111,7 @@ function isFenced(state: NodeState, pool: string, prefix: Cidr): boolean {
 }
 
 /** True if containers of an earlier membership on this machine hold the whole prefix: see the alarm `strays`. */
-function hasStrays({ blocks }: NodeState, prefix: Cidr): boolean {
+function hasOrphanedAllocations({ blocks }: NodeState, prefix: Cidr): boolean {
   return [...blocks.values()].some(
     (block) =>
       block.phase === 'lost' && block.used > 0 && covers(prefixOf(block.prefix), prefixOf(prefix)),

@@ -20,7 +20,7 @@ import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from '../status/about.ts';
 import { askNode } from '../status/nodes.ts';
-import { holdStrays, isImporting } from './strays.ts';
+import { holdOrphans, isImporting } from './strays.ts';
 
 /** The feature level from which agents obey fences. */
 const fenceLevel = 1;
@@ -155,7 +155,7 @@ async function look(parts: Parts): Promise<Answer> {
   const pools = [...(parts.shell.state.fences?.keys() ?? [])];
   const [{ unseen = '' }, ...found] = await Promise.all([
     addressesSeen(),
-    ...pools.map((pool) => holdStrays(parts, pool)),
+    ...pools.map((pool) => holdOrphans(parts, pool)),
   ]);
   await parts.tasks.kernel.look();
   // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic

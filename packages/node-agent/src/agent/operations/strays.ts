@@ -32,24 +32,24 @@ const lastLooks = new WeakMap<Needs, Promise<unknown>>();
  * Finds and holds orphaned addresses, and returns true if there were any. It searches only if the pool's migration is
  * open and `hedgerow import` has finished on this node.
  */
-export function holdStrays(parts: Needs, pool: string): Promise<boolean> {
+export function holdOrphans(parts: Needs, pool: string): Promise<boolean> {
   // Run one search at a time. A concurrent search would skip the addresses that the first has just held, and report
   // none while this node's import still counts as finished.
-  const next = (): Promise<boolean> => lookForStrays(parts, pool);
+  const next = (): Promise<boolean> => scanForOrphans(parts, pool);
   const look = lastLooks.get(parts)?.then(next, next) ?? next();
   lastLooks.set(parts, look);
   return look;
 }
 
-async function lookForStrays(parts: Needs, pool: string): Promise<boolean> {
-  const first = await straysIn(parts, pool, oldRangeOf(parts, pool));
+async function scanForOrphans(parts: Needs, pool: string): Promise<boolean> {
+  const first = await findOrphans(parts, pool, oldRangeOf(parts, pool));
   if (first.length === 0) return false;
   // Keep checking that this node's import still counts as finished. The operator may undo or repeat the import, or end
   // the migration, during the pause.
   const isImported = (): boolean => oldRangeOf(parts, pool).length > 0;
   const againMs = performance.now() + lookAgainMs;
   while (isImported() && performance.now() < againMs) await sleep(tickMs);
-  const held = await straysIn(parts, pool, first);
+  const held = await findOrphans(parts, pool, first);
   if (held.length === 0) return false;
   if (!isImported()) return true;
   await take(parts, pool, () => ({ step: 'hold', held }));
@@ -63,12 +63,12 @@ async function lookForStrays(parts: Needs, pool: string): Promise<boolean> {
 /**
  * Holds orphaned addresses once more after a migration has ended. `range` is the old allocator's range on this node.
  */
-export async function holdLastStrays(
+export async function holdRemainingOrphans(
   parts: Needs,
   pool: string,
   range: readonly Prefix[],
 ): Promise<void> {
-  const held = await straysIn(parts, pool, range);
+  const held = await findOrphans(parts, pool, range);
   if (held.length > 0) await take(parts, pool, () => ({ step: 'hold', held }));
 }
 
@@ -92,7 +92,7 @@ export function isImporting({ shell: { state } }: Needs, pool: string): boolean 
 }
 
 /** The orphaned addresses within `range`, in the network namespaces that this agent can inspect. */
-async function straysIn(
+async function findOrphans(
   parts: Needs,
   name: string,
   range: readonly Prefix[],

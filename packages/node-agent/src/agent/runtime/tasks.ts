@@ -101,7 +101,7 @@ export interface Tasks {
   };
   readonly migrationHolds: Task;
   /** Watches for orphaned addresses. Call `changed` when a fence has changed. */
-  readonly strays: Task & { changed(): void };
+  readonly orphans: Task & { changed(): void };
   readonly unreachable: Task;
   readonly isolation: Task;
 }

@@ -47,7 +47,7 @@ type Callees = Pick<
   | 'kernel'
   | 'lan'
   | 'names'
-  | 'strays'
+  | 'orphans'
   | 'telling'
 >;
 
@@ -207,7 +207,7 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       return;
     case 'fences':
       parts.poolFiles.write();
-      tasks.strays.changed();
+      tasks.orphans.changed();
       // Inspect the host again, because migrations decide which overlaps with its networks are expected.
       return tasks.host.look();
     case 'alarm':

@@ -20,8 +20,8 @@ import {
   isPodBridge,
   matchesOwnership,
   neighbourhood,
+  orphanedRouteWarnings,
   overlapWarnings,
-  strayWarnings,
   withDriverBridges,
 } from '../../host/network/index.ts';
 import { noBootId, openBlockCheck } from '../../rundir/index.ts';
@@ -172,7 +172,7 @@ async function look(parts: Needs): Promise<readonly Condition[] | undefined> {
     const migrated = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     return [
       ...overlapWarnings(pools, { ...near, networks }, routes, migrating, migrated),
-      ...(await strayWarnings(pools)),
+      ...(await orphanedRouteWarnings(pools)),
     ];
   } catch (error) {
     if (parts.pools.length > 0) noteBlind(parts, 'networks', (error as Error).message);

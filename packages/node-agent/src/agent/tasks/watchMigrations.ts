@@ -3,8 +3,8 @@
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
 import { addressesHere, addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
 import {
-  holdLastStrays,
-  holdStrays,
+  holdOrphans,
+  holdRemainingOrphans,
   isImporting,
   oldRangeOf,
   tickMs,
@@ -68,7 +68,7 @@ function heldIn({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
  * Creates the task that looks for orphaned addresses. It scans periodically after `hedgerow import` has finished on
  * this node, and once more when the migration ends.
  */
-export function watchStrays(parts: Needs): Tasks['strays'] {
+export function watchOrphans(parts: Needs): Tasks['orphans'] {
   const watched = new Map<string, readonly Prefix[]>();
   let lookedMs = performance.now();
   async function check(): Promise<void> {
@@ -78,12 +78,12 @@ export function watchStrays(parts: Needs): Tasks['strays'] {
       const range = oldRangeOf(parts, pool);
       if (range.length > 0) watched.set(pool, range);
       if (fence.state !== 'ended') {
-        if (isDue) await holdStrays(parts, pool);
+        if (isDue) await holdOrphans(parts, pool);
         continue;
       }
       const last = watched.get(pool) ?? [];
       watched.delete(pool);
-      await holdLastStrays(parts, pool, last);
+      await holdRemainingOrphans(parts, pool, last);
     }
     const fences = [...(parts.shell.state.fences?.values() ?? [])];
     if (watched.size === 0 && fences.every(({ state }) => state !== 'open')) timer.stop();

@@ -21,8 +21,8 @@ import {
   isBlockBridge,
   isPodBridge,
   neighbourhood,
+  orphanedRouteWarnings,
   overlapWarnings,
-  strayWarnings,
   tableOf,
   withDriverBridges,
 } from '../../host/network/index.ts';
@@ -114,7 +114,7 @@ export async function overlapsOf(
     const overlaps = overlapWarnings(pools, { ...near, networks }, await hostRoutes(), migrating);
     // Warn of other clusters' routes only if the pools are known. Otherwise this cluster's own routes would be
     // reported.
-    return pools.length === 0 ? overlaps : [...overlaps, ...(await strayWarnings(pools))];
+    return pools.length === 0 ? overlaps : [...overlaps, ...(await orphanedRouteWarnings(pools))];
   } catch {
     return [];
   }

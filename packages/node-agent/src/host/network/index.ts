@@ -38,7 +38,7 @@ export {
 export { createNextHops } from './routes/nextHop.ts';
 export { matchesOwnership, overlapWarnings } from './routes/overlaps.ts';
 export { createPresence } from './routes/presence.ts';
-export { strayWarnings } from './routes/strays.ts';
+export { orphanedRouteWarnings } from './routes/strays.ts';
 export { isTakeover } from './routes/takeover.ts';
 export type { KernelInputs, KernelState } from './state.ts';
 export { throughTunnel, tunnelDevice } from './tunnel/device.ts';

@@ -1,6 +1,6 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import { strayWarnings } from './strays.ts';
+import { orphanedRouteWarnings } from './strays.ts';
 
 /** The advised commands on a host with routes to `there`, in a cluster with the pool 10.99.0.0/20. */
 async function commands(
@@ -11,7 +11,11 @@ async function commands(
     list: async () => there.map((prefix) => ({ prefix, via: '192.0.2.2' })),
     apply: async () => [],
   };
-  const told = await strayWarnings([{ prefix: '10.99.0.0/20' }], table, present.map(prefixOf));
+  const told = await orphanedRouteWarnings(
+    [{ prefix: '10.99.0.0/20' }],
+    table,
+    present.map(prefixOf),
+  );
   return told.map(({ remedy }) => remedy?.split('run: ip ')[1]);
 }
 

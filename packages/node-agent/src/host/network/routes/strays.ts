@@ -26,25 +26,25 @@ const maxTold = 3;
 const widest = { 4: 16, 6: 48 } as const;
 
 /** Warns of each group of routes whose cluster has no running agent on this host, with the command that removes it. */
-export async function strayWarnings(
+export async function orphanedRouteWarnings(
   pools: readonly Pick<Pool, 'prefix'>[],
   table: RouteTable = createRouteTable(),
   present: readonly Prefix[] = presentPools(),
 ): Promise<readonly Condition[]> {
   const kept = [...pools.map(({ prefix }) => prefixOf(prefix)), ...present];
-  const strays = (await table.list())
+  const orphaned = (await table.list())
     .map(({ prefix }) => prefixOf(prefix))
     .filter((prefix) => !kept.some((pool) => overlaps(pool, prefix)));
   const groups = ([4, 6] as const).flatMap((family) =>
     grouped(
-      strays.filter((prefix) => prefix.family === family),
+      orphaned.filter((prefix) => prefix.family === family),
       kept,
     ),
   );
-  return groups.slice(0, maxTold).map(strayWarning);
+  return groups.slice(0, maxTold).map(orphanedRouteWarning);
 }
 
-function strayWarning(group: Prefix): Condition {
+function orphanedRouteWarning(group: Prefix): Condition {
   const text = formatPrefix(group);
   const command = `ip ${group.family === 6 ? '-6 ' : ''}route flush root ${text} proto 104`;
   return warning('stale-routes', 'other-cluster', { prefix: text, command });
