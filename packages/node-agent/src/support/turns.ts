@@ -41,10 +41,10 @@ export function inTurns<T>(steps: Steps<T>): Promise<T> {
 
 /** Calls `visit` for each item, one step each. */
 export function eachInTurns<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
-  return inTurns(visits(items, visit));
+  return inTurns(forEachSteps(items, visit));
 }
 
-function* visits<T>(items: Iterable<T>, visit: (item: T) => void): Steps<void> {
+function* forEachSteps<T>(items: Iterable<T>, visit: (item: T) => void): Steps<void> {
   for (const item of items) {
     visit(item);
     yield;

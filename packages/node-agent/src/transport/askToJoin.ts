@@ -44,8 +44,8 @@ type Answered =
 export async function askToJoin(
   options: RequestJoinOptions,
 ): Promise<Result<Welcome, Refusal & { readonly isUnheard: boolean }>> {
-  const { createVisitor, defaultLimits } = await import('./node.ts');
-  const node = await createVisitor({
+  const { createBareNode, defaultLimits } = await import('./node.ts');
+  const node = await createBareNode({
     key: options.key,
     keys: () => [options.psk],
     listen: [],

@@ -15,7 +15,7 @@ const placesAmong = (all: readonly Peer[]) => (member: string) =>
 describe('a node at its connection limit', () => {
   it('reaches further members, as in a census, by closing idle on-demand connections', async () => {
     const others = await some(6, 2);
-    const limits = { maxVisits: 2, idleMs: 3_600_000 };
+    const limits = { maxOnDemand: 2, idleMs: 3_600_000 };
     const heir = await started(1, { placesOf: placesAmong(others), limits });
     for (const { member, messages } of others) {
       await expect

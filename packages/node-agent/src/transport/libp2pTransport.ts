@@ -32,7 +32,7 @@ import type {
   TransportOptions,
   TransportStats,
 } from './types.ts';
-import { Visits } from './visits.ts';
+import { OnDemandConnections } from './visits.ts';
 
 /** The `Transport` of a real node, built on libp2p. */
 export class Libp2pTransport implements Transport {
@@ -44,7 +44,7 @@ export class Libp2pTransport implements Transport {
   readonly #redialer: Redialer;
   readonly #traffic = new Traffic();
   readonly #squeezer: Squeezer;
-  readonly #visits: Visits;
+  readonly #onDemand: OnDemandConnections;
   readonly #nameLog: NameLogStreams;
   readonly #exchanges: Exchanges;
   #stopped: Promise<void> | undefined;
@@ -62,7 +62,7 @@ export class Libp2pTransport implements Transport {
     this.#node = node;
     this.#log = log;
     const { network, versions = directVersions } = options;
-    const { maxQueuedBytes, idleMs, maxVisits } = limits;
+    const { maxQueuedBytes, idleMs, maxOnDemand } = limits;
     const [squeezer, traffic] = [new Squeezer(network), this.#traffic];
     this.#squeezer = squeezer;
     this.#sessions = new Sessions(
@@ -82,7 +82,7 @@ export class Libp2pTransport implements Transport {
           call(() => options.handlers.onConnected(peer, this.#sessions.roundTripMs(peer)));
           // Let `hello` go first: a peer that does not know this node yet accepts no other message.
           setImmediate(() => {
-            for (const message of this.#visits.begun(peer)) this.send(peer, message);
+            for (const message of this.#onDemand.begun(peer)) this.send(peer, message);
           });
         },
         closed: (peer, isSilent) => {
@@ -100,14 +100,18 @@ export class Libp2pTransport implements Transport {
       self: options.key.member,
       random: Math.random,
       isConnected: (member) => this.#sessions.isOpen(member),
-      freeSlot: () => this.#visits.freeSlot(),
+      freeSlot: () => this.#onDemand.freeSlot(),
       onFault: (where, fault) => this.#reportFault(where, fault),
       dial: (addresses) => this.#dialPeer(addresses),
     });
     const { placesOf } = options;
-    const parts = { node, redialer: this.#redialer, traffic, idleMs, maxVisits };
+    const parts = { node, redialer: this.#redialer, traffic, idleMs, maxOnDemand };
     const disconnect = (peer: MemberId): Promise<void> => this.disconnect(peer);
-    this.#visits = new Visits({ ...parts, disconnect, ...(placesOf ? { placesOf } : {}) });
+    this.#onDemand = new OnDemandConnections({
+      ...parts,
+      disconnect,
+      ...(placesOf ? { placesOf } : {}),
+    });
     this.#exchanges = new Exchanges(node, network, (peer) => this.#sessions.roundTripMs(peer));
     this.#nameLog = this.#nameLogStreams(maxQueuedBytes);
   }
@@ -120,7 +124,7 @@ export class Libp2pTransport implements Transport {
       membership: this.#doorkeeper.membership,
       traffic: this.#traffic,
       maxQueuedBytes,
-      reach: (member) => this.#visits.reach(member, () => this.#sessions.isOpen(member)),
+      reach: (member) => this.#onDemand.reach(member, () => this.#sessions.isOpen(member)),
       receive: (from, frame) => handlers.onNameLog?.(from, frame),
     });
   }
@@ -144,7 +148,7 @@ export class Libp2pTransport implements Transport {
     for (const address of bootstrap) this.#addBootstrap(address);
     for (const address of fallback) this.#addBootstrap(address, true);
     this.#redialer.start();
-    this.#visits.start();
+    this.#onDemand.start();
     return ok(undefined);
   }
 
@@ -154,7 +158,7 @@ export class Libp2pTransport implements Transport {
   }
 
   async #stop(): Promise<void> {
-    this.#visits.stop();
+    this.#onDemand.stop();
     this.#redialer.stop();
     await this.#sessions.stop();
     await this.#node.stop();
@@ -162,7 +166,7 @@ export class Libp2pTransport implements Transport {
 
   send(to: MemberId, message: Message): void {
     const pushed = this.#sessions.push(to, message);
-    if (pushed === 'queued' || (pushed === 'absent' && this.#visits.begin(to, message))) return;
+    if (pushed === 'queued' || (pushed === 'absent' && this.#onDemand.begin(to, message))) return;
     this.#traffic.dropped();
     if (pushed === 'absent') this.#redialer.hurry(to);
     const level = pushed === 'long' ? 'error' : 'debug';
@@ -236,8 +240,8 @@ export class Libp2pTransport implements Transport {
   }
 
   #dialAndAsk(exchange: Exchange, member: MemberId, request?: Uint8Array): Promise<Outcome> {
-    return this.#visits.keepOpen(member, async () => {
-      await this.#visits.reach(member, () => this.#sessions.isOpen(member));
+    return this.#onDemand.keepOpen(member, async () => {
+      await this.#onDemand.reach(member, () => this.#sessions.isOpen(member));
       return this.#exchanges.send(exchange, member, request);
     });
   }

@@ -36,7 +36,7 @@ interface NodeOptions {
 /** The default limits. They allow a few hundred members to restart at once, or to share one IP address. */
 export const defaultLimits: Limits = {
   maxConnections: 512,
-  maxVisits: 64,
+  maxOnDemand: 64,
   maxPending: 64,
   maxInboundPerSecond: 64,
   maxQueuedBytes: 4 * 1024 * 1024,
@@ -55,7 +55,7 @@ export function createNode(options: NodeOptions, gossip: GossipService): Promise
 }
 
 /** A node without gossip, which a joining node uses to send its join request. */
-export function createVisitor(options: NodeOptions): Promise<Libp2p> {
+export function createBareNode(options: NodeOptions): Promise<Libp2p> {
   return createLibp2p({ ...common(options), services: {} });
 }
 
@@ -89,7 +89,7 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
   const { key, keys, listen, advertise, limits, onWrongKey, gater = {} } = options;
   // At its own limit, libp2p would refuse or close connections even to guardians. Set it so high that the limits of
   // `Doorkeeper` apply first.
-  const maxConnections = 2 * limits.maxConnections + limits.maxVisits;
+  const maxConnections = 2 * limits.maxConnections + limits.maxOnDemand;
   return {
     start: false,
     ...('DEBUG' in process.env ? {} : { logger: { forComponent: () => silent } }),

@@ -368,8 +368,8 @@ export class Redialer {
   #begin(target: Target): number {
     const waitMs = this.#unmet.waitMs(target);
     if (waitMs > 0) return waitMs;
-    const isVisit = this.#called.of(target.member ?? '') === target;
-    if (isVisit && !this.#options.freeSlot()) return slotRetryDelayMs;
+    const isOnDemand = this.#called.of(target.member ?? '') === target;
+    if (isOnDemand && !this.#options.freeSlot()) return slotRetryDelayMs;
     detach(this.#unmet.attempt(target, () => this.#dial(target)).finally(() => this.#plan()));
     return 0;
   }

@@ -69,10 +69,10 @@ export async function askReplica(
 }
 
 async function createPollNode({ psk }: PollKeys, listen: readonly string[]): Promise<Libp2p> {
-  const { createVisitor, defaultLimits } = await import('./node.ts');
+  const { createBareNode, defaultLimits } = await import('./node.ts');
   // Without a cluster's key, the listener hangs up on members that dial it. They would take a wrong key for another cluster.
   const keys = listen.length > 0 ? { keys: () => [], pollKey: psk } : { keys: () => [psk] };
-  return createVisitor({
+  return createBareNode({
     ...keys,
     key: createKey(),
     listen,

@@ -130,7 +130,7 @@ export interface Limits {
   /**
    * The limit on on-demand connections, which are dialled for a message. At the limit, the one idle longest is closed.
    */
-  readonly maxVisits: number;
+  readonly maxOnDemand: number;
   /** The limit on inbound connections whose handshake is still in progress. */
   readonly maxPending: number;
   /** Inbound connections that one host may open in a second. */

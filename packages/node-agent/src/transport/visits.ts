@@ -72,26 +72,26 @@ const reachMs = 2 * patienceMs;
 /** How long `reach` waits for retries of a failed on-demand dial, and how often it checks. Milliseconds. */
 const [retriesMs, checkMs] = [3_000, 50];
 
-/** The dependencies of `Visits`. */
-interface VisitOptions extends Pick<TransportOptions, 'placesOf'> {
+/** The dependencies of `OnDemandConnections`. */
+interface OnDemandOptions extends Pick<TransportOptions, 'placesOf'> {
   readonly node: Pick<Libp2p, 'getConnections'>;
   readonly redialer: Pick<Redialer, 'call' | 'keeps' | 'isConnecting'>;
   readonly traffic: Traffic;
   readonly idleMs: number;
-  readonly maxVisits: number;
+  readonly maxOnDemand: number;
   readonly disconnect: (peer: MemberId) => Promise<void>;
 }
 
 /** Opens on-demand connections, limits their number, and closes idle ones. */
-export class Visits {
-  readonly #options: VisitOptions;
+export class OnDemandConnections {
+  readonly #options: OnDemandOptions;
   readonly #calls = new Calls();
   readonly #ending = new Set<MemberId>();
   /** One entry for each query in progress. */
   readonly #queries = new Set<{ readonly member: MemberId }>();
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(options: VisitOptions) {
+  constructor(options: OnDemandOptions) {
     this.#options = options;
   }
 
@@ -145,9 +145,9 @@ export class Visits {
    * has been idle longest. A census can therefore reach more members than the limit allows at once.
    */
   freeSlot(): boolean {
-    const { maxVisits } = this.#options;
+    const { maxOnDemand } = this.#options;
     const visited = this.#visited();
-    if (visited.length < maxVisits) return true;
+    if (visited.length < maxOnDemand) return true;
     // A connection without any traffic yet has just opened, so it does not count as idle.
     const quiet = visited
       .map((peer) => this.#idleMs(peer))
