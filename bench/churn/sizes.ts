@@ -93,12 +93,12 @@ export function storedSize({ checkpoint, updates, register, acceptors }: Disk): 
 
 /** An update on the wire, compressed as agents do it. */
 export function updateOnWire(update: Update): number {
-  return squeezer.squeeze(realUpdate(update)).length;
+  return squeezer.compress(realUpdate(update)).length;
 }
 
 /** The same for a checkpoint. */
 export const checkpointOnWire: (bytes: Uint8Array) => number = cached(
-  (bytes) => squeezer.squeeze(realCheckpoint(bytes)).length,
+  (bytes) => squeezer.compress(realCheckpoint(bytes)).length,
 );
 
 /** The same update, made of new objects. */

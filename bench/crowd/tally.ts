@@ -86,14 +86,14 @@ export class Tally {
       ...(proof === undefined ? {} : { proof: this.bytesOf(proof) }),
       ...(vector === undefined ? {} : { vector: vectorBytes(vector) }),
     };
-    return this.squeezer.squeeze(encodeMessage(said as Message)).length;
+    return this.squeezer.compress(encodeMessage(said as Message)).length;
   }
 
   /** Of an update that is gossiped. */
   private weigh(update: Update): number {
     const known = this.updates.get(update);
     if (known !== undefined) return known;
-    const size = this.squeezer.squeeze(this.bytesOf(update)).length;
+    const size = this.squeezer.compress(this.bytesOf(update)).length;
     this.updates.set(update, size);
     return size;
   }

@@ -44,7 +44,7 @@ const imagePackages: readonly string[] = [
 ];
 
 /** Packages of one release of Debian. */
-interface Shelf {
+interface PackageSet {
   readonly suite: string;
   readonly packages: readonly string[];
   /** Has the licence of others, and is no part itself. */
@@ -61,7 +61,7 @@ const shelves = {
   // The first release whose plugins know CNI 1.1.0. They run on hosts, with a C library of 2.34 or later.
   plugins: { suite: 'forky', packages: ['containernetworking-plugins'] },
   texts: { suite: 'bookworm', packages: ['base-files'] },
-} as const satisfies Readonly<Record<string, Shelf>>;
+} as const satisfies Readonly<Record<string, PackageSet>>;
 
 /** A part as the cache stores it: without paths, so that the cache can be moved. */
 type Listed = Omit<Part, 'licences'>;
@@ -81,13 +81,13 @@ export async function debianFiles(
   { debian }: Target,
   name: keyof typeof shelves = 'system',
 ): Promise<DebianFiles> {
-  const shelf: Shelf = shelves[name];
-  const print = createHash('sha256').update(shelf.packages.join()).digest('hex').slice(0, 8);
-  const folder = join(cache, 'package', `${shelf.suite}-${debian}-${print}-${cacheFormat}`);
+  const packageSet: PackageSet = shelves[name];
+  const print = createHash('sha256').update(packageSet.packages.join()).digest('hex').slice(0, 8);
+  const folder = join(cache, 'package', `${packageSet.suite}-${debian}-${print}-${cacheFormat}`);
   if (!existsSync(folder)) {
-    const [first] = shelf.packages;
+    const [first] = packageSet.packages;
     await step(`fetching ${first} and related packages for ${debian} from Debian`, () =>
-      fetchFiles(shelf, debian, folder),
+      fetchFiles(packageSet, debian, folder),
     );
   }
   const root = join(folder, 'root');
@@ -102,7 +102,7 @@ export async function commonLicences(target: Target): Promise<string> {
 }
 
 async function fetchFiles(
-  { suite, packages, licences = '' }: Shelf,
+  { suite, packages, licences = '' }: PackageSet,
   arch: string,
   folder: string,
 ): Promise<void> {

@@ -17,7 +17,7 @@ import { decodeUpdate, encodeUpdate, rootName, type Struct } from './wire.ts';
 // would take more memory than everything else that the replica keeps about them.
 
 /** Supplies the bytes at a log position, from memory or from disk. */
-interface Shelf {
+interface BodyStore {
   get(place: DocPlace): Uint8Array;
 }
 
@@ -25,7 +25,7 @@ interface Shelf {
 interface Source {
   readonly client: number;
   readonly publisher: MemberId;
-  readonly shelf: Shelf;
+  readonly bodyStore: BodyStore;
 }
 
 /** The value of `DocPlace.stored` while the entry's bytes are in the Yjs document. */
@@ -41,12 +41,12 @@ export class DocPlace implements Place {
   readonly #source: Source;
 
   /** `first` is the same log's first position, if any. The two share their `Source`. */
-  constructor(place: Place, shelf: Shelf, first: DocPlace | undefined) {
+  constructor(place: Place, bodyStore: BodyStore, first: DocPlace | undefined) {
     const { client, publisher, clock, id, bytes = 0 } = place;
     this.id = id;
     this.clock = clock;
     this.bytes = bytes;
-    this.#source = first === undefined ? { client, publisher, shelf } : first.#source;
+    this.#source = first === undefined ? { client, publisher, bodyStore } : first.#source;
   }
 
   get client(): number {
@@ -59,7 +59,7 @@ export class DocPlace implements Place {
 
   /** The entry's encoded envelope. Throws if it cannot be read from disk: see `readOr`. */
   get value(): Uint8Array {
-    return this.#source.shelf.get(this);
+    return this.#source.bodyStore.get(this);
   }
 
   get entry(): SignedEntry {
@@ -94,7 +94,7 @@ interface Run {
 }
 
 /** The bytes of all accepted entries, whether in the Yjs document's root map or evicted to disk. */
-export class Bodies implements Shelf {
+export class Bodies implements BodyStore {
   readonly #doc: Doc;
   readonly #root: YMap<Uint8Array>;
   readonly #readAgain: ReadAgain | undefined;

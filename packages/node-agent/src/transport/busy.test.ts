@@ -15,7 +15,7 @@ const squeezer = new Squeezer('0'.repeat(64));
 /** A reader, and a function that makes `count` short messages arrive at once and returns their size in bytes. */
 async function reading(onMessage?: () => void) {
   const [, stream] = await streamPair();
-  const frame = squeezer.squeeze(
+  const frame = squeezer.compress(
     encodeMessage({ type: 'stillUsed', pool: 'p'.repeat(30), prefix: '10.0.0.0/24' }),
   );
   const got: Message[] = [];

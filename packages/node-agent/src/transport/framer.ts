@@ -24,7 +24,7 @@ export function createFramer(squeezer: Squeezer): Framer {
     const bytes = version.encode(message);
     if (bytes === undefined) return undefined;
     const frame =
-      latest && Buffer.compare(latest.bytes, bytes) === 0 ? latest.frame : squeezer.squeeze(bytes);
+      latest && Buffer.compare(latest.bytes, bytes) === 0 ? latest.frame : squeezer.compress(bytes);
     latest = { message, version, bytes, frame };
     return frame;
   };

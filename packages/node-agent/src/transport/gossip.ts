@@ -180,7 +180,7 @@ export function startGossip(
     const subscribers = service
       .getSubscribers(gossipTopic)
       .filter((peer) => streams.has(peer.toString()));
-    const { recipients } = await service.publish(gossipTopic, squeezer.squeeze(update));
+    const { recipients } = await service.publish(gossipTopic, squeezer.compress(update));
     return new Set([...subscribers, ...recipients].map((peer) => peer.toString()));
   };
 }

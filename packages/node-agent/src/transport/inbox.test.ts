@@ -10,7 +10,7 @@ it('a node pauses reading from a peer while its admission is undecided, and lose
   const squeezer = new Squeezer('sha256:00');
   const frames = lpStream(outgoing);
   const ack = (counter: number): Message => ({ type: 'ack', counter });
-  const send = (message: Message) => frames.write(squeezer.squeeze(encodeMessage(message)));
+  const send = (message: Message) => frames.write(squeezer.compress(encodeMessage(message)));
   const admission = Promise.withResolvers<undefined>();
   const delivered: Message[] = [];
   const reading = readMessages(incoming, Promise.resolve(true), squeezer, (message) =>

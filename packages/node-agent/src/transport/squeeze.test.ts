@@ -18,7 +18,7 @@ describe('message compression', () => {
     );
     fc.assert(
       fc.property(bytes, (message) => {
-        const frame = squeezer.squeeze(message);
+        const frame = squeezer.compress(message);
         expect(frame.length).toBeLessThanOrEqual(message.length + 1);
         expect(Buffer.from(squeezer.unsqueeze(frame, most) ?? [])).toEqual(Buffer.from(message));
       }),
@@ -28,7 +28,7 @@ describe('message compression', () => {
   // With a 16 KB buffer for each message, the first members of a cluster of 50 used 15 MB more.
   it('keeps no large buffer in memory for a short message', () => {
     const frames = Array.from({ length: 200 }, () =>
-      squeezer.squeeze(Buffer.from(randomBytes(300).toString('hex'))),
+      squeezer.compress(Buffer.from(randomBytes(300).toString('hex'))),
     );
     const buffers = new Set(frames.map((frame) => squeezer.unsqueeze(frame, most)?.buffer));
     const keptBytes = [...buffers].reduce((sum, each) => sum + (each?.byteLength ?? Number.NaN), 0);
@@ -46,7 +46,7 @@ describe('message compression', () => {
       writer: member,
       signature,
     });
-    expect(squeezer.squeeze(entry).length).toBeLessThan(entry.length / 2);
+    expect(squeezer.compress(entry).length).toBeLessThan(entry.length / 2);
   });
 
   it('rejects a malformed frame, and one that expands beyond the limits', () => {
@@ -55,15 +55,15 @@ describe('message compression', () => {
     const message = Buffer.concat(
       Array.from({ length: 9 }, () => randomBytes(300)).flatMap((each) => [each, each]),
     );
-    const frame = squeezer.squeeze(message);
+    const frame = squeezer.compress(message);
     expect(squeezer.unsqueeze(frame, most)).toHaveLength(message.length);
     expect(squeezer.unsqueeze(Uint8Array.of(...frame, 0), most)).toBeUndefined();
-    const long = squeezer.squeeze(new Uint8Array(randomBytes(600)));
+    const long = squeezer.compress(new Uint8Array(randomBytes(600)));
     expect(squeezer.unsqueeze(long, 599)).toBeUndefined();
     const bomb = Uint8Array.of(1, ...deflateRawSync(new Uint8Array(most / 2)));
     expect(squeezer.unsqueeze(bomb, most)).toBeUndefined();
     const zeros = new Uint8Array(most / 2);
-    expect(squeezer.unsqueeze(squeezer.squeeze(zeros), most)).toHaveLength(zeros.length);
+    expect(squeezer.unsqueeze(squeezer.compress(zeros), most)).toHaveLength(zeros.length);
   });
 
   it('has a dictionary that cannot change without new protocol versions', () => {

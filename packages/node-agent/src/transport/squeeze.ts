@@ -46,7 +46,7 @@ export class Squeezer {
   }
 
   /** Returns the frame for a message, which is compressed if that is worthwhile. */
-  squeeze(bytes: Uint8Array): Uint8Array {
+  compress(bytes: Uint8Array): Uint8Array {
     if (bytes.length < leastBytes) return framed(plain, bytes);
     const dictionary = this.#dictionary;
     const options = { ...pace, dictionary, info: true, ...chunkOptions(bytes.length) };

@@ -11,7 +11,7 @@ it('compressing a burst of messages leaves no buffers that only a full garbage c
   const message = Buffer.from(randomBytes(7_500).toString('hex'));
   const before = process.memoryUsage().arrayBuffers;
   for (let count = 0; count < 800; count += 1) {
-    const copy = squeezer.unsqueeze(squeezer.squeeze(message), message.length);
+    const copy = squeezer.unsqueeze(squeezer.compress(message), message.length);
     expect(message.equals(copy ?? Buffer.of())).toBe(true);
     if (count % 40 === 39) collect({ type: 'minor' });
   }

@@ -15,11 +15,11 @@ const unknown: Taken['change'] = { changed: [], disputes: [] };
 
 /** One node's entries, as a reference to a copy that other nodes may share. */
 class SharedContent implements Content {
-  private readonly shelf: Shelf;
+  private readonly cache: Shelf;
   private copy: Copy;
 
   constructor(shelf: Shelf) {
-    this.shelf = shelf;
+    this.cache = shelf;
     this.copy = shelf.first();
   }
 
@@ -33,7 +33,7 @@ class SharedContent implements Content {
 
   /** Drops the reference to the shared copy when the node stops. */
   release(): void {
-    this.shelf.leave(this.copy);
+    this.cache.leave(this.copy);
   }
 
   take(...[places, keep, offered]: Parameters<Content['take']>): Taken {
@@ -58,7 +58,7 @@ class SharedContent implements Content {
       fresh.push(keep(place, log.at(client, 0)));
       if (!set.has(id)) added.set(id, entry);
     }
-    if (fresh.length > 0) this.copy = this.shelf.goOn(this.copy, fresh);
+    if (fresh.length > 0) this.copy = this.cache.goOn(this.copy, fresh);
     return { places: fresh, added: [...added.values()], change: unknown, left };
   }
 }
