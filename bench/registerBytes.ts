@@ -92,8 +92,8 @@ export function registerBytes(blocks: number, traded: number): RegisterBytes {
   const body: Body<Estate, Change> = { kind: 'step', parent, step };
   const about = { owner: member, epoch };
   const ask = { ...about, type: 'accept' as const, ballot, digest, signature, body };
-  const born = { ...bornRecord(rules, member, guardian, cell, epoch), set, previous: set };
-  const asked = acceptorStep(rules, openAcceptor<Estate, Change>(born), {
+  const initialRecord = { ...bornRecord(rules, member, guardian, cell, epoch), set, previous: set };
+  const asked = acceptorStep(rules, openAcceptor<Estate, Change>(initialRecord), {
     type: 'ask',
     from: member,
     ask,

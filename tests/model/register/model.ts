@@ -87,10 +87,10 @@ export function firstKeeper(model: Model, name: string): Keeper {
   const guardian = { member: name, store: 's' };
   if (!model.set.members.some(({ member }) => member === name)) return { name, records: [] };
   const cell = { version: 0, mark: '', value: '' };
-  const born = model.code.bornRecord(toyRules, owner, guardian, cell);
+  const initial = model.code.bornRecord(toyRules, owner, guardian, cell);
   const digest = toyRules.digest(owner, model.set.epoch, cell);
-  const accepted = { ballot: born.promised, digest, signature: new Uint8Array(0), cell };
-  return { name, records: [{ ...born, set: model.set, previous: model.set, accepted }] };
+  const accepted = { ballot: initial.promised, digest, signature: new Uint8Array(0), cell };
+  return { name, records: [{ ...initial, set: model.set, previous: model.set, accepted }] };
 }
 
 export function newLife(model: Model, actor: number, life: number): Life {

@@ -160,10 +160,10 @@ export class Moves {
       const after = this.settled(state.with(keeper, old - 1).with(saved + keeper, 0), []);
       moves.push({ state: after, what: () => `${name} is rolled back, and does not notice` });
     }
-    const born = this.births[keeper] as number;
-    if ((state[reseeds] as number) > 0 && state[keeper] !== born) {
+    const initial = this.births[keeper] as number;
+    if ((state[reseeds] as number) > 0 && state[keeper] !== initial) {
       const left = (state[reseeds] as number) - 1;
-      const after = this.settled(state.with(keeper, born).with(reseeds, left), []);
+      const after = this.settled(state.with(keeper, initial).with(reseeds, left), []);
       moves.push({ state: after, what: () => `${name} loses its disk and is seeded again` });
     }
   }

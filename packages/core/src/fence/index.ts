@@ -18,7 +18,7 @@ export {
   awaited,
   confirmation,
   type FenceStep,
-  fencesAtBirth,
+  initialFences,
   type Position,
   stageOf,
 } from './steps.ts';

@@ -115,7 +115,7 @@ export function confirmation(position: Position): Statement | undefined {
 }
 
 /** The statements by which a founder fences all pools of a new cluster. */
-export function fencesAtBirth(signer: Signer, genesis: Genesis): readonly SignedRegister[] {
+export function initialFences(signer: Signer, genesis: Genesis): readonly SignedRegister[] {
   return genesis.pools.map(({ name, prefix }) => {
     const range = [prefixOf(prefix)];
     const statement = { ...firstStatement(name), sequence: 1, range, ordered: range };

@@ -53,7 +53,7 @@ export class Pools {
   /** Requests to add or grow a pool, by pool name. */
   readonly #poolRequests: ByMatter<SignedAddition> = new Map();
   /** The pools as created and grown, without later property changes. */
-  #born: PoolsByName;
+  #initialPools: PoolsByName;
   #current: PoolsByName;
   #wanted: readonly SignedAddition[] = [];
   /** The authorities for which the pools were last computed. Undefined if an entry has arrived since. */
@@ -73,8 +73,8 @@ export class Pools {
     this.#first = first;
     this.#authorities = authorities;
     this.#view = view;
-    this.#born = byName(first);
-    this.#current = this.#born;
+    this.#initialPools = byName(first);
+    this.#current = this.#initialPools;
   }
 
   /** The current pools. Returns the same object until they change. */
@@ -97,7 +97,7 @@ export class Pools {
    */
   static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
     pools.#look();
-    const declared = pools.#changed(pools.#born.get(pool.name) ?? pool);
+    const declared = pools.#changed(pools.#initialPools.get(pool.name) ?? pool);
     return withFormerSubnets(withProperties(declared, properties));
   }
 
@@ -107,7 +107,7 @@ export class Pools {
    */
   static versions(pools: Pools, pool: Pool): readonly Pool[] {
     pools.#look();
-    const created = pools.#born.get(pool.name) ?? pool;
+    const created = pools.#initialPools.get(pool.name) ?? pool;
     const changes = pools.#allChanges
       .filter(({ body }) => body.pool === pool.name)
       .flatMap(({ body }) => propertyNames.map((name) => only(body.properties, name)))
@@ -123,7 +123,7 @@ export class Pools {
     request: Pick<AdditionBody, 'pool' | 'grows'>,
   ): Result<Pool> {
     pools.#look();
-    const next = afterAddition([...pools.#born.values()], request);
+    const next = afterAddition([...pools.#initialPools.values()], request);
     if (!next.ok) return next;
     const pool = byName(next.value).get(request.pool.name) as Pool;
     return ok(withFormerSubnets(pools.#changed(pool)));
@@ -151,7 +151,7 @@ export class Pools {
    */
   saidBy(writer: MemberId): readonly PropertiesBody[] {
     this.#look();
-    return [...this.#born.values()].flatMap((pool) =>
+    return [...this.#initialPools.values()].flatMap((pool) =>
       propertyNames.flatMap((name) => {
         const change = this.#decisive(pool, name);
         if (change?.writer !== writer) return [];
@@ -170,10 +170,10 @@ export class Pools {
     this.#seen = seen;
     if (added.length > 0) this.#found(added);
     const next = new Map(
-      [...this.#born].map(([name, pool]) => [name, withFormerSubnets(this.#changed(pool))]),
+      [...this.#initialPools].map(([name, pool]) => [name, withFormerSubnets(this.#changed(pool))]),
     );
     if (textOf(next) !== textOf(this.#current)) this.#current = next;
-    const all = [...this.#born.values()];
+    const all = [...this.#initialPools.values()];
     this.#wanted = [...this.#poolRequests.keys()].sort().flatMap((name) => {
       const request = this.#latestRequest(name);
       return request !== undefined && afterAddition(all, request.body).ok ? [request] : [];
@@ -188,15 +188,15 @@ export class Pools {
       const next = afterAddition(all, addition.body);
       if (next.ok) all = next.value;
     }
-    const born = byName(all);
-    if (textOf(born) === textOf(this.#born)) return;
-    this.#born = born;
+    const initialPools = byName(all);
+    if (textOf(initialPools) === textOf(this.#initialPools)) return;
+    this.#initialPools = initialPools;
     this.#latestChanges.clear();
     for (const entry of this.#allChanges) this.#keep(entry);
   }
 
   #keep(entry: SignedProperties): void {
-    const pool = this.#born.get(entry.body.pool);
+    const pool = this.#initialPools.get(entry.body.pool);
     if (pool === undefined) return;
     for (const name of propertyNames) {
       if (fits(pool, only(entry.body.properties, name)))

@@ -7,7 +7,7 @@ import { compareText } from './equivocations.ts';
 import { Partition } from './partition.ts';
 
 export class Partitions {
-  readonly #born: ReadonlyMap<string, Partition>;
+  readonly #genesisPools: ReadonlyMap<string, Partition>;
   /**
    * The ownership trees of pools that are not in the genesis, by address family and name. Each tree spans all addresses
    * of its family, because the pool's prefix may not be known yet.
@@ -18,8 +18,8 @@ export class Partitions {
 
   /** Throws if one pool has root records of both address families. Callers validate that beforehand. */
   constructor(roots: readonly RecordBody[]) {
-    this.#born = partitionsOf(roots);
-    this.#names = [...this.#born.keys()];
+    this.#genesisPools = partitionsOf(roots);
+    this.#names = [...this.#genesisPools.keys()];
     this.#first = roots[0];
   }
 
@@ -39,13 +39,13 @@ export class Partitions {
 
   /** All trees, including those of pools that are not added yet. */
   *values(): Generator<Partition, void> {
-    yield* this.#born.values();
+    yield* this.#genesisPools.values();
     yield* this.#others.values();
   }
 
   /** The ownership tree for a prefix of this pool. Creates one if the pool is unknown. */
   of(pool: string, { family }: Prefix): Partition {
-    const known = this.#born.get(pool) ?? this.#others.get(`${family} ${pool}`);
+    const known = this.#genesisPools.get(pool) ?? this.#others.get(`${family} ${pool}`);
     if (known !== undefined) return known;
     const partition = new Partition(pool, { family, value: 0n, length: 0 });
     this.#others.set(`${family} ${pool}`, partition);
@@ -54,7 +54,7 @@ export class Partitions {
 
   /** The pool's tree that covers this prefix, if any. */
   around(pool: string, prefix: Prefix): Partition | undefined {
-    const partition = this.#born.get(pool) ?? this.#others.get(`${prefix.family} ${pool}`);
+    const partition = this.#genesisPools.get(pool) ?? this.#others.get(`${prefix.family} ${pool}`);
     return partition !== undefined && covers(partition.base, prefix) ? partition : undefined;
   }
 
@@ -62,23 +62,23 @@ export class Partitions {
    * The trees of a pool. There are two only if the name was used in both address families; only one pool is then valid.
    */
   named(pool: string): readonly Partition[] {
-    const born = this.#born.get(pool);
-    if (born !== undefined) return [born];
+    const genesisPool = this.#genesisPools.get(pool);
+    if (genesisPool !== undefined) return [genesisPool];
     return [4, 6].flatMap((family) => this.#others.get(`${family} ${pool}`) ?? []);
   }
 
   /** Makes room for a new root record of a growing pool. False if a pool of the genesis has the other address family. */
   grow(pool: string, root: Prefix): boolean {
-    const born = this.#born.get(pool);
-    if (born === undefined) return this.found(pool);
-    if (born.base.family !== root.family) return false;
-    born.widen(root);
+    const genesisPool = this.#genesisPools.get(pool);
+    if (genesisPool === undefined) return this.found(pool);
+    if (genesisPool.base.family !== root.family) return false;
+    genesisPool.widen(root);
     return true;
   }
 
   /** Lists an added pool in `names`. False if the genesis already has a pool of that name. */
   found(pool: string): boolean {
-    if (this.#born.has(pool)) return false;
+    if (this.#genesisPools.has(pool)) return false;
     if (!this.#names.includes(pool)) this.#names = [...this.#names, pool].sort(compareText);
     return true;
   }

@@ -13,8 +13,8 @@ import {
   answered,
   ask,
   ballot,
-  born,
   guardian,
+  initialState,
   type Letter,
   prepare,
   rules,
@@ -86,12 +86,12 @@ describe('an acceptor', () => {
   });
 
   it('that is idle stores at once that it has stopped voting', () => {
-    const [, effects] = step(born(), { type: 'suspect', reason: 'a copy' });
+    const [, effects] = step(initialState(), { type: 'suspect', reason: 'a copy' });
     expect(effects).toMatchObject([{ type: 'persist', record: { abstains: 'a copy' } }]);
   });
 
   it('stops voting permanently once it suspects a rollback, and withholds the reply for a write in progress', () => {
-    const [storing] = ask(born(), prepare(ballot(1)));
+    const [storing] = ask(initialState(), prepare(ballot(1)));
     let [state, effects] = step(storing, { type: 'suspect', reason: 'older than others saw' });
     expect(effects).toEqual([]);
     [state, effects] = step(state, { type: 'persisted' });
@@ -112,7 +112,7 @@ describe('an acceptor', () => {
 
   it('accepts a new start of the owner once the old one has stopped or been silent for three heartbeats', () => {
     const restarted = prepare(ballot(9, 'x', 'n2'));
-    let [state] = step(born(), { type: 'heard', bootNonce: 'n' });
+    let [state] = step(initialState(), { type: 'heard', bootNonce: 'n' });
     for (let beat = 0; beat < silentHeartbeats; beat += 1) {
       expect(answered(state, restarted)[1]).toMatchObject({ because: 'nonce' });
       expect(answered(state, prepare(ballot(9, 'h')), 'h')[1]).toMatchObject({ type: 'promise' });
@@ -120,7 +120,7 @@ describe('an acceptor', () => {
       [state] = step(state, { type: 'heartbeat' });
     }
     expect(answered(state, restarted)[1]).toMatchObject({ type: 'promise' });
-    [state] = step(born(), { type: 'heard', bootNonce: 'n' });
+    [state] = step(initialState(), { type: 'heard', bootNonce: 'n' });
     [state] = step(state, { type: 'left', bootNonce: 'n' });
     expect(answered(state, restarted)[1]).toMatchObject({ type: 'promise' });
   });
@@ -128,7 +128,7 @@ describe('an acceptor', () => {
 
 describe('an acceptor in contact with one start of the owner', () => {
   const restarted = ballot(9, 'x', 'n2');
-  const alive = (): State => step(born(), { type: 'heard', bootNonce: 'n' })[0];
+  const alive = (): State => step(initialState(), { type: 'heard', bootNonce: 'n' })[0];
 
   it('refuses prepares and accepts from another start, but not from other proposers', () => {
     const refusal = { type: 'refused', because: 'nonce' };
@@ -143,9 +143,9 @@ describe('an acceptor in contact with one start of the owner', () => {
   it('ignores other starts until that one has been silent for three heartbeats', () => {
     const [other] = step(alive(), { type: 'left', bootNonce: 'n2' });
     expect(answered(other, prepare(restarted))[1]).toMatchObject({ because: 'nonce' });
-    const [left] = step(born(), { type: 'left', bootNonce: 'n' });
-    expect(left).toEqual(born());
-    expect(step(born(), { type: 'heartbeat' })[0]).toEqual(born());
+    const [left] = step(initialState(), { type: 'left', bootNonce: 'n' });
+    expect(left).toEqual(initialState());
+    expect(step(initialState(), { type: 'heartbeat' })[0]).toEqual(initialState());
     let [again] = step(alive(), { type: 'heartbeat' });
     [again] = step(again, { type: 'heard', bootNonce: 'n' });
     expect(again.heard).toEqual({ bootNonce: 'n', silent: 0 });

@@ -7,8 +7,8 @@ import {
   ask,
   ballot,
   basis,
-  born,
   guardian,
+  initialState,
   type Letter,
   prepare,
   step,
@@ -16,7 +16,7 @@ import {
 
 describe('an acceptor', () => {
   it('answers only after the promise or the value is stored', () => {
-    const [waiting, effects] = ask(born(), prepare(ballot(1)));
+    const [waiting, effects] = ask(initialState(), prepare(ballot(1)));
     expect(effects.map(({ type }) => type)).toEqual(['persist']);
     const [promised, sent] = step(waiting, { type: 'persisted' });
     expect(sent).toMatchObject([{ type: 'send', to: 'x', message: { type: 'promise' } }]);
@@ -28,18 +28,18 @@ describe('an acceptor', () => {
   });
 
   it('discards a promise that it could not store, and continues with the queued requests', () => {
-    const [waiting] = ask(born(), prepare(ballot(5)));
+    const [waiting] = ask(initialState(), prepare(ballot(5)));
     const [queued, none] = ask(waiting, prepare(ballot(2)));
     expect(none).toEqual([]);
     const [after, effects] = step(queued, { type: 'persistFailed' });
     expect(after.record.promised.counter).toBe(0);
     expect(effects).toMatchObject([{ type: 'persist', record: { promised: { counter: 2 } } }]);
-    expect(() => step(born(), { type: 'persisted' })).toThrow('in flight');
-    expect(() => step(born(), { type: 'persistFailed' })).toThrow('in flight');
+    expect(() => step(initialState(), { type: 'persisted' })).toThrow('in flight');
+    expect(() => step(initialState(), { type: 'persistFailed' })).toThrow('in flight');
   });
 
   it('repeats a promise or refuses a lower ballot without a disk write', () => {
-    const [promised] = answered(born(), prepare(ballot(3)));
+    const [promised] = answered(initialState(), prepare(ballot(3)));
     expect(ask(promised, prepare(ballot(3)))[1]).toMatchObject([{ type: 'send' }]);
     expect(ask(promised, prepare(ballot(2)))[1]).toMatchObject([
       { message: { type: 'refused', because: 'promised', promised: { counter: 3 } } },
@@ -47,7 +47,7 @@ describe('an acceptor', () => {
   });
 
   it('queues a bounded number of messages during a disk write', () => {
-    let [state] = ask(born(), prepare(ballot(1)));
+    let [state] = ask(initialState(), prepare(ballot(1)));
     for (let counter = 2; counter < 200; counter += 1)
       [state] = ask(state, prepare(ballot(counter)));
     expect(state.waiting).toHaveLength(64);
@@ -62,7 +62,7 @@ describe('writes that queue behind a disk write', () => {
 
   /** Queues `second` and `last` behind a first write, and completes that. */
   function afterFirst(last: Ask<string, Letter>, from = 'x') {
-    const [writing] = ask(born(), accept(ballot(1), 'a'));
+    const [writing] = ask(initialState(), accept(ballot(1), 'a'));
     const [queued] = ask(ask(writing, second)[0], last, from);
     return step(queued, { type: 'persisted' });
   }
@@ -102,7 +102,7 @@ describe('writes that queue behind a disk write', () => {
 
 describe('an acceptor', () => {
   it("promises a proposer's next ballot when it accepts its proposal", () => {
-    const [state] = answered(born(), accept(ballot(1), 'a'));
+    const [state] = answered(initialState(), accept(ballot(1), 'a'));
     expect(state.record.promised).toEqual(nextBallot(ballot(1)));
     const [, no] = answered(state, prepare(ballot(2, 'w')), 'w');
     expect(no).toMatchObject({ type: 'refused', because: 'promised' });
@@ -112,11 +112,13 @@ describe('an acceptor', () => {
 
   it('limits how far one message can raise the ballot counter, so that no proposer can exhaust it', () => {
     const end = ballot(counterLimit, 'y');
-    const [kept, no] = answered(born(), prepare(end), 'y');
+    const [kept, no] = answered(initialState(), prepare(end), 'y');
     expect([kept.record.promised.counter, no]).toMatchObject([0, { because: 'invalid' }]);
-    expect(answered(born(), prepare(ballot(longestLeap, 'y')), 'y')[1]?.type).toBe('promise');
+    expect(answered(initialState(), prepare(ballot(longestLeap, 'y')), 'y')[1]?.type).toBe(
+      'promise',
+    );
     const far = ballot(longestLeap + 1, 'y');
-    const [nearer, not] = answered(born(), prepare(far), 'y');
+    const [nearer, not] = answered(initialState(), prepare(far), 'y');
     expect([nearer.record.promised.counter, not]).toMatchObject([
       longestLeap,
       { because: 'invalid' },
@@ -126,20 +128,22 @@ describe('an acceptor', () => {
 
   it('refuses a proposal with a wrong digest, an inapplicable change, a bad signature or another sender', () => {
     const invalid = { type: 'refused', because: 'invalid' };
-    expect(answered(born(), accept(ballot(1), 'a', '1.0.', '1.1.b'))[1]).toMatchObject(invalid);
-    expect(answered(born(), accept(ballot(1), '!'))[1]).toMatchObject(invalid);
+    expect(answered(initialState(), accept(ballot(1), 'a', '1.0.', '1.1.b'))[1]).toMatchObject(
+      invalid,
+    );
+    expect(answered(initialState(), accept(ballot(1), '!'))[1]).toMatchObject(invalid);
     expect(
-      answered(born(), { ...accept(ballot(1), 'a'), signature: Uint8Array.of(0) } as Ask<
+      answered(initialState(), { ...accept(ballot(1), 'a'), signature: Uint8Array.of(0) } as Ask<
         string,
         Letter
       >)[1],
     ).toMatchObject(invalid);
-    expect(answered(born(), accept(ballot(1), 'a'), 'y')[1]).toMatchObject(invalid);
+    expect(answered(initialState(), accept(ballot(1), 'a'), 'y')[1]).toMatchObject(invalid);
   });
 
   it('that lacks the parent cell accepts a proposal only as a whole cell', () => {
     const late = accept(ballot(2), 'b', '1.1.a', '1.2.ab');
-    const [state, no] = answered(born(), late);
+    const [state, no] = answered(initialState(), late);
     expect(no).toMatchObject({ type: 'refused', because: 'lacks' });
     const cell = { version: 2, mark: '', value: 'ab' };
     const whole = { ...late, body: { kind: 'whole' as const, cell } } as Ask<string, Letter>;
@@ -149,7 +153,7 @@ describe('an acceptor', () => {
   });
 
   it('freezes the register when the owner signs two values under one ballot, and replies with the proof', () => {
-    const [state] = answered(born(), accept(ballot(1), 'a'));
+    const [state] = answered(initialState(), accept(ballot(1), 'a'));
     const [again, same] = answered(state, accept(ballot(1), 'a'));
     expect(same).toMatchObject({ type: 'accepted' });
     const [frozen, proof] = answered(again, accept(ballot(1), 'b'));
@@ -161,8 +165,8 @@ describe('an acceptor', () => {
       type: 'freeze' as const,
       proof: frozen.record.frozen as never,
     };
-    expect(answered(born(), told)[1]).toMatchObject({ type: 'frozen' });
-    const [kept, effects] = ask(born(), {
+    expect(answered(initialState(), told)[1]).toMatchObject({ type: 'frozen' });
+    const [kept, effects] = ask(initialState(), {
       ...told,
       proof: { ...(frozen.record.frozen as object), digests: ['d', 'd'] } as never,
     });
@@ -172,7 +176,7 @@ describe('an acceptor', () => {
 
 describe('an accepted cell', () => {
   it('can be accepted under a higher ballot without being sent again', () => {
-    const [state] = answered(born(), accept(ballot(1), 'a'));
+    const [state] = answered(initialState(), accept(ballot(1), 'a'));
     const body = { kind: 'keep' as const, basis: basis('1.1.a', ballot(1)) };
     const keep = { ...accept(ballot(5, 'y'), 'a'), body };
     const [after, answer] = answered(state, keep as Ask<string, Letter>, 'y');
@@ -190,7 +194,7 @@ describe('an accepted cell', () => {
       ...accept(ballot(1), 'v', '', '1.3.v'),
       body: { kind: 'whole' as const, cell },
     };
-    const [stopped] = answered(born(), whole as Ask<string, Letter>);
+    const [stopped] = answered(initialState(), whole as Ask<string, Letter>);
     expect(stopped.record.accepted?.cell).toEqual(cell);
     const more = accept(ballot(2), 'w', '1.3.v', '1.4.vw');
     expect(answered(stopped, more)[1]).toMatchObject({ because: 'invalid' });

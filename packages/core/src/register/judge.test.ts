@@ -2,7 +2,15 @@
 import { describe, expect, it } from 'vitest';
 import { type AcceptorRecord, type Ask, longestLeap, nextBallot } from './index.ts';
 import { handleRequest } from './judge.ts';
-import { accept, ballot, basis, born, type Letter, prepare, rules } from './testAcceptor.ts';
+import {
+  accept,
+  ballot,
+  basis,
+  initialState,
+  type Letter,
+  prepare,
+  rules,
+} from './testAcceptor.ts';
 
 type Message = Ask<string, Letter>;
 type Kept = AcceptorRecord<string, Letter>;
@@ -19,7 +27,7 @@ function judged(
   return [judgement.record, answer && `${answer.type}${because}`];
 }
 
-const fresh = born().record;
+const fresh = initialState().record;
 const forged = { signature: Uint8Array.of(0) };
 /** It has accepted `a` under the first ballot of the owner. */
 const [taken] = judged(fresh, accept(ballot(1), 'a'));

@@ -17,7 +17,15 @@ import {
   propose,
   vouchesFor,
 } from './index.ts';
-import { birth, type Cluster, commit, grown, network, owner, rulesOf } from './testEstates.ts';
+import {
+  type Cluster,
+  commit,
+  grown,
+  initialGuardian,
+  network,
+  owner,
+  rulesOf,
+} from './testEstates.ts';
 
 describe('a reclaim', () => {
   const heir = openProposer<Estate, Change>(owner, 'h', 'k', setOf(3, 'a', 'b', 'c', 'd'));
@@ -70,7 +78,7 @@ describe('a reclaim', () => {
     const book = createRegisterBook(network, { authorities: new Set(), verify: fakeVerify });
     expect(proofs.reverse().map((proof) => book.add(proof))).toEqual([false, true]);
     expect([1, 2, 3].map((epoch) => book.setOf(owner, epoch)?.members.length)).toEqual([1, 3, 4]);
-    expect(book.setOf(owner, 1)).toEqual({ epoch: 1, members: [birth] });
+    expect(book.setOf(owner, 1)).toEqual({ epoch: 1, members: [initialGuardian] });
     expect(book.latest(owner)).toEqual(setOf(3, 'a', 'b', 'c', 'd'));
 
     const read = cluster.run('h', propose(rulesOf('h'), heir, { kind: 'read' }));

@@ -42,7 +42,7 @@ export function ballot(counter: number, proposer = 'x', bootNonce = 'n'): Ballot
 }
 
 /** Returns the acceptor's initial state. */
-export function born(): State {
+export function initialState(): State {
   return openAcceptor(bornRecord(rules, 'x', guardian, { version: 0, mark: '', value: '' }));
 }
 

@@ -25,7 +25,7 @@ export const network = 'sha256:test';
 /** The owner of the estate under test. */
 export const owner = 'x';
 /** The register's first guardian, which is the owner itself. */
-export const birth: Guardian = { member: owner, store: 'sx' };
+export const initialGuardian: Guardian = { member: owner, store: 'sx' };
 
 /** The rules by which a member votes and proposes. */
 export function rulesOf(member: string): Rules<Estate, Change> {
@@ -41,7 +41,7 @@ export class Cluster {
 
   constructor(estate: Estate) {
     const cell = { version: 0, mark: '', value: estate };
-    const record = bornRecord(rulesOf(owner), owner, birth, cell);
+    const record = bornRecord(rulesOf(owner), owner, initialGuardian, cell);
     this.acceptors.set(`${owner} 1`, openAcceptor(record));
   }
 

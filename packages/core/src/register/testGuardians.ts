@@ -63,8 +63,15 @@ export class Guardians {
     for (const guardian of set.members) {
       const digest = rulesOf(owner).digest(owner, set.epoch, first);
       const accepted = { ballot: seedBallot, digest, signature: new Uint8Array(0), cell: first };
-      const born = { owner, guardian, set, previous: set, ready: true, promised: seedBallot };
-      this.records.set(`${guardian.member} ${set.epoch}`, { ...born, accepted });
+      const initialRecord = {
+        owner,
+        guardian,
+        set,
+        previous: set,
+        ready: true,
+        promised: seedBallot,
+      };
+      this.records.set(`${guardian.member} ${set.epoch}`, { ...initialRecord, accepted });
     }
   }
 

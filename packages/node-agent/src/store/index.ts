@@ -11,11 +11,11 @@ export { isDiskFull } from './room.ts';
 export { exportedSchema, schemaOf, schemaOf623671a } from './schema.ts';
 export {
   authorityKeyPath,
-  birthKey,
   checkUnused,
   createState,
   forgetPreparedKey,
   hasPreparedKey,
+  keyForNewMember,
   keyPath,
   openState,
   prepareKey,

@@ -14,7 +14,7 @@ import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createState, databasePath, keyPath, openState } from './index.ts';
 import { moveState } from './moveState.ts';
-import { birthKey, prepareKey } from './state.ts';
+import { keyForNewMember, prepareKey } from './state.ts';
 import { codeOf, contents, key, stranger, TestStores } from './testStores.ts';
 
 let stores: TestStores;
@@ -38,9 +38,9 @@ describe('the state directory of a member', () => {
   it("does not reuse a former member's identity from a prepared key that a crash left", () => {
     must(prepareKey(state, key));
     expect(codeOf(openedState())).toBe('state-missing');
-    must(createState(state, must(birthKey(state)), contents));
+    must(createState(state, must(keyForNewMember(state)), contents));
     must(moveState(state, join(stores.directory, 'retired')));
-    expect(must(birthKey(state)).member).not.toBe(key.member);
+    expect(must(keyForNewMember(state)).member).not.toBe(key.member);
   });
 
   it('is created only once, with mode 0700, and can be reopened', () => {

@@ -177,7 +177,7 @@ export function prepareKey(directory: string, key: AgentKey = createKey()): Resu
 }
 
 /** The key for a new member: the prepared one if it exists, otherwise a new one. */
-export function birthKey(directory: string): Result<AgentKey> {
+export function keyForNewMember(directory: string): Result<AgentKey> {
   const former = loadKey(preparedKeyPath(directory));
   return former.ok || former.error.code !== 'key-missing' ? former : ok(createKey());
 }

@@ -57,8 +57,8 @@ export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Kept {
 export function dropUntouched(state: NodeState): boolean {
   const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
   const key = keptKey(state.member, 1);
-  const born = acceptors.get(key);
-  if (born?.record.promised.counter !== 0 || born.flight !== undefined) return false;
+  const initial = acceptors.get(key);
+  if (initial?.record.promised.counter !== 0 || initial.flight !== undefined) return false;
   acceptors.delete(key);
   keptEpochs.delete(state.member);
   return true;
@@ -154,7 +154,7 @@ function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   const known = env.replica.registers.setOf(owner, previous.epoch);
   const kept = state.acceptors.get(keptKey(owner, previous.epoch))?.record.set;
   const isKnown = [known, kept].some((each) => each !== undefined && sameSet(each, previous));
-  if (!isKnown && !(isBirth(owner, previous) && from === owner)) {
+  if (!isKnown && !(isInitialEpoch(owner, previous) && from === owner)) {
     if (from === owner) letWait(turn, ask);
     return false;
   }
@@ -190,7 +190,7 @@ export function isGivenUp(state: NodeState, member: MemberId): boolean {
 }
 
 /** True for epoch 1, in which the owner stores its register alone. */
-function isBirth(owner: MemberId, { epoch, members }: GuardianSet): boolean {
+function isInitialEpoch(owner: MemberId, { epoch, members }: GuardianSet): boolean {
   return epoch === 1 && members.length === 1 && members[0]?.member === owner;
 }
 

@@ -9,7 +9,7 @@ import { heldHere } from '../fences/index.ts';
 import { publishProof } from '../guarding/index.ts';
 import { isOneStaying, isReachable, livingMembers, seemsAlive } from '../members/index.ts';
 import { isBusy } from '../proposing/index.ts';
-import { guardedFrom, openBorn, readOwn } from '../register/index.ts';
+import { guardedFrom, openInitialAcceptor, readOwn } from '../register/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { passOnDurable } from './durable.ts';
@@ -150,7 +150,7 @@ function seal(turn: Turn): void {
   const { state } = turn;
   const { register } = state;
   if (register.proposing === undefined) {
-    openBorn(turn);
+    openInitialAcceptor(turn);
     readOwn(turn);
     return;
   }

@@ -7,12 +7,12 @@
 export {
   answered,
   begin,
-  bornCell,
   type Ended,
   goBack,
   goTo,
   goToLatest,
   hurry,
+  initialCell,
   isBusy,
   openProposing,
   timeoutDue,

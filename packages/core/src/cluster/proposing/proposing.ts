@@ -153,11 +153,11 @@ function ownStop(
   const { member, register } = turn.state;
   const { estate } = register.value;
   if (owner !== member || from.epoch !== 1 || estate.guardians.members.length > 0) return undefined;
-  return provenStop(rulesOf(turn), owner, from, bornCell(register.value), stops);
+  return provenStop(rulesOf(turn), owner, from, initialCell(register.value), stops);
 }
 
 /** The initial cell of this node's own acceptor: the value that the node stored alone until then. */
-export function bornCell({ ballot, estate }: Versioned): Cell<Estate> {
+export function initialCell({ ballot, estate }: Versioned): Cell<Estate> {
   return { version: ballot.counter, mark: '', value: estate };
 }
 

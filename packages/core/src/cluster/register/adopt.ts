@@ -22,7 +22,7 @@ function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
   const known = register.value;
   const isMoved = cell.value.guardians.epoch !== known.estate.guardians.epoch;
   register.value = {
-    ballot: isBornFrom(turn, known, decided) ? known.ballot : ballot,
+    ballot: isOwnInitialValue(turn, known, decided) ? known.ballot : ballot,
     estate: cell.value,
   };
   valueChanged(turn);
@@ -37,7 +37,7 @@ function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
  * An acceptor starts at `seedBallot`, which is below the ballot that the value already has on this node's disk. The
  * caller therefore keeps the higher ballot.
  */
-function isBornFrom(
+function isOwnInitialValue(
   { state }: Turn,
   known: Versioned,
   { ballot, cell }: DecidedCell<Estate>,

@@ -46,7 +46,7 @@ export {
   mayWriteOwn,
   notStored,
   onOwnAnswer,
-  openBorn,
+  openInitialAcceptor,
   openUnknown,
   ownDue,
   proposeOwn,

@@ -25,11 +25,11 @@ import { hasDrains } from '../members/index.ts';
 import {
   answered,
   begin,
-  bornCell,
   type Ended,
   goBack,
   goTo,
   goToLatest,
+  initialCell,
   isBusy,
   openProposing,
   timeoutDue,
@@ -68,8 +68,8 @@ export function openOwn(turn: Turn): void {
   const { register } = sliceOf(state, 'register');
   const stored = estateOf(state).guardians;
   const proven = env.replica.registers.latest(member);
-  const born = state.acceptors.get(keptKey(member, 1))?.record.set;
-  const sets = [stored.members.length > 0 ? stored : undefined, proven, born];
+  const initialSet = state.acceptors.get(keptKey(member, 1))?.record.set;
+  const sets = [stored.members.length > 0 ? stored : undefined, proven, initialSet];
   let latest: GuardianSet | undefined;
   for (const set of sets) if (set && set.epoch > (latest?.epoch ?? 0)) latest = set;
   if (latest === undefined) {
@@ -143,17 +143,17 @@ export function proposeOwn(
  * vote for the reconfiguration. Epoch 1 then ends like every other.
  */
 export function moveOwn(turn: Turn, members: GuardianSet['members']): void {
-  const proposing = sliceOf(turn.state, 'register').register.proposing ?? openBorn(turn);
+  const proposing = sliceOf(turn.state, 'register').register.proposing ?? openInitialAcceptor(turn);
   const next = { epoch: proposing.proposer.set.epoch + 1, members };
   onOutcome(turn, proposing, begin(turn, proposing, { kind: 'move', next }));
 }
 
 /** Moves the register from plain local storage into a local acceptor, whose signed votes other members can verify. */
-export function openBorn(turn: Turn): Proposing {
+export function openInitialAcceptor(turn: Turn): Proposing {
   const { state } = turn;
   const { member, store } = state;
   const { register } = sliceOf(state, 'register');
-  const cell = bornCell(register.value);
+  const cell = initialCell(register.value);
   const guardian = { member, store };
   takeUp(state, bornRecord(rulesOf(turn), member, guardian, cell));
   const set = { epoch: 1, members: [guardian] };

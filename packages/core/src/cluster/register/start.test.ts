@@ -4,7 +4,7 @@ import { bornRecord } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { defaultTuning } from '../contract/index.ts';
 import { rulesOf } from '../guarding/index.ts';
-import { bornCell } from '../proposing/index.ts';
+import { initialCell } from '../proposing/index.ts';
 import { alarmsOf, areBlocksConfirmed, waitingOf } from '../reducer/report.ts';
 import { announced, ended, granted, guarded, network } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
@@ -210,7 +210,7 @@ it('a disk from just before the first reconfiguration needs confirmation by anot
   const node = before('b');
   const guardian = { member: 'a', store: 'sa' };
   node.start({
-    acceptors: [bornRecord(rulesOf(node.turn()), 'a', guardian, bornCell(node.register))],
+    acceptors: [bornRecord(rulesOf(node.turn()), 'a', guardian, initialCell(node.register))],
   });
   node.waits(60_000);
   expect([node.isBooted, node.blocks]).toEqual([false, []]);

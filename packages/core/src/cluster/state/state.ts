@@ -78,12 +78,12 @@ export interface NodeOptions {
 /** A node that has not been started yet. */
 export function createNode(options: NodeOptions): NodeState {
   const { genesis, member, register, store, tuning, rules } = options;
-  const born = new Map(genesis.pools.map((pool) => [pool.name, pool]));
+  const genesisPools = new Map(genesis.pools.map((pool) => [pool.name, pool]));
   const state: State = {
     member,
     network: networkIdOf(genesis),
     genesis,
-    pools: options.pools ?? born,
+    pools: options.pools ?? genesisPools,
     tuning: completeTuning(tuning),
     fences: noFences,
     confirmedFor: undefined,

@@ -136,8 +136,9 @@ function found(
 ): string | undefined {
   for (const { pool, prefix, version } of changedHoldings(before, after).come) {
     if (version > 1) continue;
-    const born = cluster.space.all.find(({ name }) => name === pool);
-    if (born !== undefined && covers(prefixOf(born.prefix), prefixOf(prefix))) continue;
+    const initialPool = cluster.space.all.find(({ name }) => name === pool);
+    if (initialPool !== undefined && covers(prefixOf(initialPool.prefix), prefixOf(prefix)))
+      continue;
     for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
       const owner = owners.get(block) ?? member;
       owners.set(block, owner);

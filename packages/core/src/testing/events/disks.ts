@@ -57,8 +57,8 @@ export const wipe: FaultEvent = fault('wipe', (cluster, [pick]) => {
   const node = nodeAt(cluster, pick);
   node.crash('wipe', false);
   const store = `${node.disk.storeId}+`;
-  const born = cluster.replicas.birth(node.signer, store);
-  node.disk.wipe(firstEstate(node.member, []), store, born);
+  const initialUpdates = cluster.replicas.birth(node.signer, store);
+  node.disk.wipe(firstEstate(node.member, []), store, initialUpdates);
   node.memory.forget();
   cluster.liars.add(node.member);
   cluster.registers.stored(node, node.disk.register, true);

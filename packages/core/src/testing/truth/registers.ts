@@ -32,7 +32,7 @@ interface Guarded {
   readonly ballots: Set<string>;
   latest: Decided | undefined;
   /** The id of the owner's database that stored the register before it had guardians. */
-  born: string | undefined;
+  initialStoreId: string | undefined;
 }
 
 /** Tracks the true value of each register in one cluster. */
@@ -56,7 +56,8 @@ export class SimRegisters implements Registers<Machine> {
     }
     // Allow the new register with which a member starts after it lost its database, as long as that register owns
     // nothing.
-    const isNew = register.born !== undefined && register.born !== node.disk.storeId;
+    const isNew =
+      register.initialStoreId !== undefined && register.initialStoreId !== node.disk.storeId;
     if (isNew && estate.guardians.epoch <= 1 && estate.holdings.length === 0) return;
     // An owner may read back, and store again, a value that it wrote before it had guardians.
     if (estate.guardians.epoch <= 1 && this.alone.has(alone)) return;
@@ -71,7 +72,7 @@ export class SimRegisters implements Registers<Machine> {
     const { owner, set, guardian } = record;
     const { ballot, digest } = accepted;
     const register = this.open(owner);
-    if (set.epoch === 1 && guardian.member === owner) register.born = guardian.store;
+    if (set.epoch === 1 && guardian.member === owner) register.initialStoreId = guardian.store;
     const key = `${textOf(set.epoch, ballot)} ${digest}`;
     const votes = register.votes.get(key) ?? new Set();
     register.votes.set(key, votes.add(guardianKey(guardian)));
@@ -101,7 +102,7 @@ export class SimRegisters implements Registers<Machine> {
       digests: new Map(),
       ballots: new Set<string>(),
       latest: undefined,
-      born: undefined,
+      initialStoreId: undefined,
     };
     this.guarded.set(owner, register);
     return register;

@@ -109,7 +109,9 @@ function revivesMark({ history, offline }: Disk, writes: number): boolean {
  */
 export function allowGoBackAgain(cluster: World, victim: Machine, writes: number): boolean {
   if (!seesLoss(victim, writes) || revivesMark(victim.disk, writes)) return false;
-  const forgotten = victim.disk.forgottenBy(writes).filter((each) => !isOwnBirth(victim, each));
+  const forgotten = victim.disk
+    .forgottenBy(writes)
+    .filter((each) => !isOwnInitialRegister(victim, each));
   return allowContradiction(cluster, victim, forgotten, false);
 }
 
@@ -134,7 +136,7 @@ export function allowCopy(cluster: World, victim: Machine): boolean {
  * True if the record is the node's own register in its first epoch, before it had guardians. A starting agent asks
  * other members to confirm such a register.
  */
-function isOwnBirth({ member }: Machine, { owner, set }: Kept): boolean {
+function isOwnInitialRegister({ member }: Machine, { owner, set }: Kept): boolean {
   return owner === member && set.epoch === 1;
 }
 

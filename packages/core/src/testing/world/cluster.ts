@@ -112,8 +112,8 @@ export class Cluster implements World<SimNode> {
     const ballot = { counter: 0, proposer: signer.member, bootNonce: '' };
     const store = `store-${index}`;
     this.replicas.admissions.admit(index, sponsor, (member) => this.mayBeRetired(member));
-    const born = this.replicas.birth(signer, store);
-    const disk = new SimDisk({ ballot, estate }, store, [...updates, ...born]);
+    const initialUpdates = this.replicas.birth(signer, store);
+    const disk = new SimDisk({ ballot, estate }, store, [...updates, ...initialUpdates]);
     return this.place(signer, disk);
   }
 

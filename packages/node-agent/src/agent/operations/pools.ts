@@ -249,14 +249,14 @@ function keptIn({ runDirectory, options }: Needs, pool: Pool): readonly AddressR
 /** The prefixes that the change stops excluding, but that no member owns because the pool was created without them. */
 function ownerless(parts: Needs, before: Pool, after: Pool): readonly Prefix[] {
   const { genesis, env } = parts;
-  const born = genesis.founders
+  const initialPrefixes = genesis.founders
     .flatMap(({ prefixes }) => prefixes)
     .filter(({ pool }) => pool === before.name)
     .map(({ prefix }) => prefixOf(prefix));
   const added = env.replica.view.added
     .map(({ addition }) => addition.body)
     .filter(({ pool }) => pool.name === before.name);
-  const owned = [...born, ...added.flatMap(addedPrefixes)];
+  const owned = [...initialPrefixes, ...added.flatMap(addedPrefixes)];
   const excluded = (after.exclude ?? []).map(prefixOf);
   return (before.exclude ?? [])
     .map(prefixOf)

@@ -7,7 +7,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openState, prepareKey } from '../../store/index.ts';
 import { storedGenesis } from '../runtime/storedSet.ts';
-import { bornIn } from './born.ts';
+import { readExistingMember } from './born.ts';
 import {
   foundAside,
   foundingPath,
@@ -134,10 +134,10 @@ describe('a cluster that is founded provisionally', () => {
     const first = must(foundAside({ stateDir, cluster: 'demo', pools }));
     const founded = must(foundAside({ stateDir, cluster: 'demo', pools }));
     expect(founded.network).not.toBe(first.network);
-    expect(must(bornIn(stateDir))).toBeUndefined();
+    expect(must(readExistingMember(stateDir))).toBeUndefined();
     const { member, network } = founded;
     expect(must(settleFounding(stateDir, network))).toEqual({ member, network });
-    expect(must(bornIn(stateDir))).toEqual({ member, network });
+    expect(must(readExistingMember(stateDir))).toEqual({ member, network });
     expect(existsSync(foundingPath(stateDir))).toBe(false);
     expect(must(settleFounding(stateDir, network))).toBeUndefined();
   });

@@ -39,7 +39,7 @@ interface Birthright {
 }
 
 /** Creates the state of a new member. A failure leaves nothing behind. @internal */
-export function beBorn(
+export function createMember(
   stateDir: string,
   key: AgentKey,
   { genesis, psk, dial, proof }: Birthright,
@@ -69,7 +69,7 @@ export function beBorn(
 }
 
 /** The member that was made in this state directory, or undefined where none was. Codes: those of `openState`. */
-export function bornIn(stateDir: string): Result<Born | undefined> {
+export function readExistingMember(stateDir: string): Result<Born | undefined> {
   if (checkUnused(stateDir).ok) return ok(undefined);
   const state = openState(stateDir);
   if (!state.ok) return state;

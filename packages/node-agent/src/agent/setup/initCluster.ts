@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
-import { fencesAtBirth } from '@hedgerow/core/internal/fence';
+import { initialFences } from '@hedgerow/core/internal/fence';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import { refuseFence, withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/membership';
@@ -19,15 +19,15 @@ import {
 } from '../../identity/keys/index.ts';
 import {
   authorityKeyPath,
-  birthKey,
   checkUnused,
+  keyForNewMember,
   moveState,
   prepareStateDirectory,
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { removeDurably } from '../../support/disk.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
-import { type Born, beBorn, bornIn } from './born.ts';
+import { type Born, createMember, readExistingMember } from './born.ts';
 
 /** Options of `initCluster`. */
 export interface InitOptions {
@@ -91,7 +91,7 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
   if (options.isMigrating && pools.some((pool) => pool.durable)) return refuseFence();
   const unused = checkUnused(stateDir);
   if (!unused.ok) return unused;
-  const key = birthKey(stateDir);
+  const key = keyForNewMember(stateDir);
   if (!key.ok) return key;
   const { member } = key.value;
   const path = options.authorityKey ?? authorityKeyPath(stateDir);
@@ -111,11 +111,16 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
   if (!kept.ok) return kept;
   const psk = new Uint8Array(randomBytes(32));
   const proof =
-    options.isMigrating === true ? fencesAtBirth(signerOf(key.value), genesis.value) : [];
-  const born = beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial: [], proof });
-  if (born.ok) return ok({ ...born.value, authorityKey: path });
+    options.isMigrating === true ? initialFences(signerOf(key.value), genesis.value) : [];
+  const created = createMember(stateDir, key.value, {
+    genesis: genesis.value,
+    psk,
+    dial: [],
+    proof,
+  });
+  if (created.ok) return ok({ ...created.value, authorityKey: path });
   if (!former.ok) removeDurably(path);
-  return born;
+  return created;
 }
 
 function readPools(pools: InitOptions['pools']): Result<readonly Pool[]> {
@@ -182,12 +187,12 @@ export function foundAside(options: InitOptions): Result<Founded> {
 export function settleFounding(stateDir: string, network: NetworkId): Result<Born | undefined> {
   const aside = foundingPath(stateDir);
   if (!existsSync(aside)) return ok(undefined);
-  const founded = bornIn(aside);
+  const founded = readExistingMember(aside);
   // Another process may have the inactive state open. Delete nothing, because it may be the chosen cluster.
   if (!founded.ok) return founded;
   const isTheOne = founded.value?.network === network;
   const moved = isTheOne ? moveState(aside, stateDir) : ok(undefined);
-  const here = bornIn(stateDir);
+  const here = readExistingMember(stateDir);
   if (!moved.ok && !(here.ok && here.value !== undefined)) return moved;
   removeDurably(aside, { recursive: true });
   return isTheOne ? here : ok(undefined);

@@ -19,7 +19,7 @@ import { checkUnused, damagedState, moveState, openState, setAside } from '../..
 import { removeDurably } from '../../support/disk.ts';
 import { listed } from '../../support/text.ts';
 import { endOf, type MemberEnd } from '../runtime/memberEnd.ts';
-import { type Born, bornIn } from './born.ts';
+import { type Born, readExistingMember } from './born.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
 
 /** How a member ended. A `damaged` member has an unusable database, although the cluster may still count it. */
@@ -81,18 +81,18 @@ export async function joinAnew(options: JoinOptions): Promise<Result<Born>> {
   const { stateDir, token } = options;
   if (checkUnused(stateDir).ok) return joinCluster(options);
   const aside = asideIn(stateDir);
-  const before = existsSync(aside) ? bornIn(aside) : ok(undefined);
+  const before = existsSync(aside) ? readExistingMember(aside) : ok(undefined);
   if (!before.ok) return before;
   const read = decodeToken(token);
   if (!read.ok) return read;
   // An earlier attempt may have been admitted, and killed before it moved its state into place.
   const isReady = before.value?.network === read.value.invitation.network;
   if (before.value !== undefined && !isReady) removeDurably(aside, { recursive: true });
-  const born = isReady ? ok(before.value) : await joinCluster({ ...options, stateDir: aside });
-  if (!born.ok) return born;
+  const newMember = isReady ? ok(before.value) : await joinCluster({ ...options, stateDir: aside });
+  if (!newMember.ok) return newMember;
   const made = archive(stateDir);
   const moved = made.ok ? finishReplacing(stateDir) : made;
-  return moved.ok ? born : moved;
+  return moved.ok ? newMember : moved;
 }
 
 /** The folder that keeps the state of a replaced member. */
@@ -117,8 +117,9 @@ function asideIn(stateDir: string): string {
 export function finishReplacing(stateDir: string): Result<void> {
   const aside = asideIn(stateDir);
   if (!existsSync(aside) || !checkUnused(stateDir).ok) return ok(undefined);
-  const born = bornIn(aside);
-  const moved = born.ok && born.value !== undefined ? moveState(aside, stateDir) : born;
+  const newMember = readExistingMember(aside);
+  const moved =
+    newMember.ok && newMember.value !== undefined ? moveState(aside, stateDir) : newMember;
   if (!moved.ok) return moved;
   removeDurably(aside, { recursive: true });
   return ok(undefined);

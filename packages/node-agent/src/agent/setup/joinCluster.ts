@@ -22,17 +22,17 @@ import {
   timeText,
 } from '../../identity/token/index.ts';
 import {
-  birthKey,
   checkUnused,
   forgetPreparedKey,
   hasPreparedKey,
+  keyForNewMember,
   prepareKey,
 } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 import { rmdirDurably } from '../../support/disk.ts';
 import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { JoinQuestion } from '../../transport/index.ts';
-import { type Born, beBorn } from './born.ts';
+import { type Born, createMember } from './born.ts';
 import { settleFounding } from './initCluster.ts';
 
 /** Options of `joinCluster`. */
@@ -84,7 +84,7 @@ export async function joinForKey(
   const own = settleFounding(stateDir, token.value.invitation.network);
   if (!own.ok) return own;
   if (own.value !== undefined) return ok(own.value);
-  const key = birthKey(stateDir);
+  const key = keyForNewMember(stateDir);
   if (!key.ok) return key;
   const { member } = key.value;
   const { invitation, dial, psk } = token.value;
@@ -126,7 +126,7 @@ export async function joinForKey(
   const { authority } = welcomed.value;
   const stored = authority && request?.store(keyFromSeed(authority));
   if (stored?.ok === false) return stored;
-  return beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });
+  return createMember(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });
 }
 
 function checkJoin(options: JoinOptions): Result<unknown> {

@@ -82,7 +82,7 @@ export async function foundCluster(
   const key = await readKey();
   if (!key.ok) return key;
   const { signer, ...keyFile } = key.value;
-  const born = initWithKey(
+  const initialized = initWithKey(
     {
       stateDir: config.state,
       cluster,
@@ -94,7 +94,7 @@ export async function foundCluster(
     },
     signer,
   );
-  if (!born.ok) return born;
+  if (!initialized.ok) return initialized;
   const token = firstToken(config, pools.value, Date.now(), { isDiscarded: discardsToken });
   if (!token.ok) return token;
   const warnings = [
@@ -107,7 +107,7 @@ export async function foundCluster(
   ];
   for (const warning of warnings) io.err(`warning: ${warning}`);
   for (const note of strandingNotes(pools.value)) io.err(`note: ${note}`);
-  return ok({ ...born.value, token: token.value });
+  return ok({ ...initialized.value, token: token.value });
 }
 
 async function keyChoice(context: CommandContext): Promise<Result<KeyChoice>> {

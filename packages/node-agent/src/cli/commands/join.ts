@@ -45,13 +45,13 @@ export const join: CommandSpec = {
     const known = ifNeeded ? await memberHere(context) : ok(undefined);
     if (!known.ok) return known;
     if (known.value !== undefined) return sayKnown(context, known.value);
-    const born = await requestAdmission(context, {
+    const membership = await requestAdmission(context, {
       token: () => givenToken(command, io),
       isFile: tokenFile !== undefined,
       ifNeeded,
       waitMs: waitMs.value,
     });
-    return born.ok ? sayJoined(context, born.value) : born;
+    return membership.ok ? sayJoined(context, membership.value) : membership;
   },
 };
 
@@ -128,11 +128,11 @@ async function briefRefusal(error: Refusal, token: string): Promise<Result<never
 }
 
 /** Prints that this node is now a member, and how to start its agent. */
-function sayJoined(context: CommandContext, born: Born): Result<unknown> {
+function sayJoined(context: CommandContext, membership: Born): Result<unknown> {
   const { start, routes } = startAdvice(context.command, surroundingsOf(context.io.env));
   return say(
     context,
-    born,
+    membership,
     ({ member, network }) => `This host is now a member.
   member   ${member}
   cluster  ${network}
@@ -234,7 +234,7 @@ export const rejoin: CommandSpec = {
     const { damagedState } = await import('../../store/index.ts');
     const damaged = damagedState(stateDir);
     const { checkBeforeJoin } = await import('../earlierCluster.ts');
-    const born = await untilJoined({
+    const membership = await untilJoined({
       token: async () => (tokenFile === undefined ? token : givenToken(command, io)),
       isFile: tokenFile !== undefined,
       join: async (text) => {
@@ -244,11 +244,11 @@ export const rejoin: CommandSpec = {
       tell: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${inFlags(why)}`),
       waitMs: waitMs.value,
     });
-    if (!born.ok) return born;
+    if (!membership.ok) return membership;
     const { clearReasons, nodeFiles } = await import('../../rundir/index.ts');
     clearReasons(nodeFiles, runDir);
     if (damaged !== undefined) io.err(`warning: ${damagedText(damaged)}`);
-    return sayJoined(context, born.value);
+    return sayJoined(context, membership.value);
   },
 };
 

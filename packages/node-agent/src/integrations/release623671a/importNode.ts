@@ -101,7 +101,7 @@ function keptPath(stateDir: string): string {
 async function importNode(
   node: OldNode,
   isDry: boolean,
-  beBorn: (stateDir: string) => Result<Born> | Promise<Result<Born>>,
+  initialize: (stateDir: string) => Result<Born> | Promise<Result<Born>>,
 ): Promise<Result<Imported>> {
   const { exported, addresses } = node;
   if (!node.isExported) {
@@ -119,11 +119,11 @@ async function importNode(
   removeDurably(staging, { recursive: true });
   try {
     const prepared = prepareKey(staging, node.key);
-    const born = prepared.ok ? await beBorn(staging) : prepared;
-    if (!born.ok) return born;
+    const initialized = prepared.ok ? await initialize(staging) : prepared;
+    if (!initialized.ok) return initialized;
     const filled = fill(staging, node);
     const replaced = filled.ok ? replaceDatabase(staging, node) : filled;
-    return replaced.ok ? ok({ ...summary, network: born.value.network }) : replaced;
+    return replaced.ok ? ok({ ...summary, network: initialized.value.network }) : replaced;
   } finally {
     removeDurably(staging, { recursive: true });
   }
