@@ -14,12 +14,12 @@ const dishonest: Faults = {
 const ordinary: Faults = { lose: 0.02, crash: 2, down: 1, disconnect: 4, partition: 1, stop: 2 };
 
 /** What happens to such a cluster in an hour. */
-export const manyLies: Faults = { ...ordinary, ...dishonest };
+export const byzantineMix: Faults = { ...ordinary, ...dishonest };
 
 /** Consecutive forgeries per event. The last number of an action selects the forgery. */
 const inARow = 24;
 /** What a non-member sends per event: a message of each type, and gossip. */
-const ofStranger = 22;
+const messagesPerNonMember = 22;
 
 /** All events. Byzantine ones are repeated, and counted in `told` by the description that each returns. */
 export function lyingEvents(told: Map<string, number> = new Map()): readonly FaultEvent[] {
@@ -30,14 +30,14 @@ function inRow(event: FaultEvent, told: Map<string, number>): FaultEvent {
   return {
     ...event,
     play(cluster, args) {
-      const isStranger = event.name === 'stranger';
+      const isNonMember = event.name === 'stranger';
       let last: string | undefined;
-      for (let more = 0; more < (isStranger ? 1 : inARow); more += 1) {
+      for (let more = 0; more < (isNonMember ? 1 : inARow); more += 1) {
         const said = event.play(cluster, [...args.slice(0, -1), (args.at(-1) ?? 0) + more]);
         if (said === undefined) continue;
         const message = /: (\w+)$/.exec(said)?.[1];
         const kind = message === undefined ? event.name : `${event.name}: ${message}`;
-        told.set(kind, (told.get(kind) ?? 0) + (isStranger ? ofStranger : 1));
+        told.set(kind, (told.get(kind) ?? 0) + (isNonMember ? messagesPerNonMember : 1));
         last = said;
       }
       return last;

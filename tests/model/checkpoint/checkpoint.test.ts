@@ -2,7 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { sample } from '../../support/sample.ts';
 import { exploreVoting, type VotingRules, votingRules } from './voting.ts';
-import { exploreWitnesses, type Liar, type WitnessRules, witnessRules } from './witnesses.ts';
+import {
+  type ByzantineRole,
+  exploreWitnesses,
+  type WitnessRules,
+  witnessRules,
+} from './witnesses.ts';
 
 describe('checkpoint voting', () => {
   const sizes = [
@@ -53,7 +58,7 @@ describe('a false checkpoint', () => {
     },
   );
 
-  const variants: readonly [string, Liar, Partial<WitnessRules>][] = [
+  const variants: readonly [string, ByzantineRole, Partial<WitnessRules>][] = [
     ['one witness is enough', 'sponsor', { leastWitnesses: 1 }],
     ["a sponsor's members count beside it", 'sponsor', { groupsBySponsor: false }],
     ['guardians cannot object', 'founder', { guardiansObject: false }],

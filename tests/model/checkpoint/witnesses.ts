@@ -22,7 +22,7 @@ export const witnessRules: WitnessRules = {
   joiningTrusts: 'its sponsor',
 };
 
-export type Liar = 'founder' | 'sponsor';
+export type ByzantineRole = 'founder' | 'sponsor';
 
 const honest = ['a', 'b', 'c', 'joined'];
 const ownKeys = ['key1', 'key2'];
@@ -53,15 +53,15 @@ function* positionsOf(node: string): Generator<Position> {
 
 class Deception {
   readonly #rules: WitnessRules;
-  readonly #liar: Liar;
+  readonly #liar: ByzantineRole;
   readonly #signers: readonly string[];
   /** The members that report the false checkpoint. */
   readonly having: Set<string>;
 
-  constructor(rules: WitnessRules, liar: Liar) {
+  constructor(rules: WitnessRules, byzantine: ByzantineRole) {
     this.#rules = rules;
-    this.#liar = liar;
-    this.#signers = [liar, ...ownKeys];
+    this.#liar = byzantine;
+    this.#signers = [byzantine, ...ownKeys];
     this.having = new Set(this.#signers);
   }
 
@@ -113,9 +113,9 @@ class Deception {
  */
 export function exploreWitnesses(
   rules: WitnessRules,
-  liar: Liar,
+  byzantine: ByzantineRole,
 ): { readonly positions: number; readonly deceived?: Position } {
-  const deception = new Deception(rules, liar);
+  const deception = new Deception(rules, byzantine);
   let positions = 0;
   for (const isJoinedDeceived of [false, true]) {
     if (isJoinedDeceived) deception.having.add('joined');

@@ -73,15 +73,15 @@ export function withTwins({ liar }: Model, reaction: Reaction<Life>): Reaction<L
 }
 
 /** Proposals to all guardians from a member that collected no promises. They are in flight from the start. */
-export function proposalsOf(liar: string, { epoch, members }: GuardianSet): readonly Post[] {
-  const ballot = { counter: 3, proposer: liar, bootNonce: 'lies' };
+export function proposalsOf(byzantine: string, { epoch, members }: GuardianSet): readonly Post[] {
+  const ballot = { counter: 3, proposer: byzantine, bootNonce: 'lies' };
   const digestOf = (cell: typeof first): string => toyRules.digest(owner, epoch, cell);
   const accepted = { ballot: seedBallot, digest: digestOf(first), signature: new Uint8Array(0) };
   const readings = members.map(
     (guardian): Reading => ({
       guardian,
       accepted,
-      signature: guardian.member === liar ? genuine : forged,
+      signature: guardian.member === byzantine ? genuine : forged,
     }),
   );
   const basis = { kind: 'promises' as const, readings };
@@ -101,9 +101,9 @@ export function proposalsOf(liar: string, { epoch, members }: GuardianSet): read
   const proof = { ballot: { ...ballot, proposer: owner }, digests, signatures };
   const freeze: Ask<string, Letter> = { owner, epoch, type: 'freeze', proof };
   return members
-    .filter(({ member }) => member !== liar)
+    .filter(({ member }) => member !== byzantine)
     .flatMap(({ member: to }) =>
-      [...asks, freeze].map((ask) => ({ from: liar, to, body: { ask } })),
+      [...asks, freeze].map((ask) => ({ from: byzantine, to, body: { ask } })),
     );
 }
 

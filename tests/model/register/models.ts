@@ -94,7 +94,7 @@ export const safe: Readonly<Record<string, Model>> = {
 const reader: Actor = { member: 'g2', lives: [['read']], heard: [4] };
 
 /** One member is Byzantine, and every request is answered eventually. */
-export const withLiar: Readonly<Record<string, Model>> = {
+export const byzantineModels: Readonly<Record<string, Model>> = {
   '2 of 3, a member lies that is no guardian': model({
     set: guardians(3),
     liar: 'l',

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { type Explored, explore } from './explore.ts';
 import type { Model } from './model.ts';
-import { safe, unsafe, withLiar } from './models.ts';
+import { byzantineModels, safe, unsafe } from './models.ts';
 import { mutants } from './mutants.ts';
 import { withMutant } from './withMutant.ts';
 
@@ -33,7 +33,7 @@ describe('a register under every order of events', () => {
 });
 
 describe('a register with one Byzantine member', () => {
-  it.each(Object.entries(withLiar))('never forks in the model "%s"', (name, model) => {
+  it.each(Object.entries(byzantineModels))('never forks in the model "%s"', (name, model) => {
     const found = run(name, model);
     expect(found.trace).toEqual([]);
     expect(found).toMatchObject({ isComplete: true });

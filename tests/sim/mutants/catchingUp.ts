@@ -93,10 +93,10 @@ function founderMissesFirst(all: Testing): string | undefined {
 }
 
 /** The Byzantine member offers a checkpoint, and its own agent tells the target nothing else. */
-function keepsOffering(liar: SimNode, target: SimNode, helpers = ownKeys): void {
-  liar.cluster.links.cut(liar, target);
-  wait(liar.cluster, 1_000);
-  offer(liar, target, baseOf(liar), helpers);
+function keepsOffering(byzantine: SimNode, target: SimNode, helpers = ownKeys): void {
+  byzantine.cluster.links.cut(byzantine, target);
+  wait(byzantine.cluster, 1_000);
+  offer(byzantine, target, baseOf(byzantine), helpers);
 }
 
 /** What is wrong after a false offer has stood for a while. The target must have asked an operator. */
@@ -113,15 +113,15 @@ function refused(target: SimNode): string | undefined {
  */
 function sponsorAlone(all: Testing, areKnown: boolean): string | undefined {
   const cluster = checkpointing(all, 10);
-  const liar = at(cluster, 3);
+  const byzantine = at(cluster, 3);
   const helpers = [at(cluster, 4), at(cluster, 5)];
-  const isFaulty = (node: SimNode): boolean => node === liar || helpers.includes(node);
+  const isFaulty = (node: SimNode): boolean => node === byzantine || helpers.includes(node);
   const target = cluster.nodes.find(
     (node) => !isFaulty(node) && guardiansOf(node).filter(isFaulty).length < 3,
   );
   if (target === undefined) return absent;
-  cutOff(cluster, target, liar);
-  keepsOffering(liar, target, areKnown ? helpers.map(({ signer }) => signer) : ownKeys);
+  cutOff(cluster, target, byzantine);
+  keepsOffering(byzantine, target, areKnown ? helpers.map(({ signer }) => signer) : ownKeys);
   return refused(target);
 }
 
@@ -156,12 +156,12 @@ function founderAgainstLastOther(all: Testing): string | undefined {
 /** A joining node first meets a sponsor that is not its own. It takes the true checkpoint once it meets others. */
 function sponsorAgainstJoining(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5);
-  const liar = at(cluster, 3);
+  const byzantine = at(cluster, 3);
   const joining = cluster.addNode(at(cluster, 0));
   for (const node of cluster.nodes) if (node !== joining) separate(cluster, node, joining);
   joining.start();
-  joining.take({ type: 'connected', peer: liar.member });
-  offer(liar, joining, { ...baseOf(liar), generation: 1_000 }, ownKeys);
+  joining.take({ type: 'connected', peer: byzantine.member });
+  offer(byzantine, joining, { ...baseOf(byzantine), generation: 1_000 }, ownKeys);
   return refused(joining) ?? agreed(cluster);
 }
 
@@ -172,18 +172,18 @@ function sponsorAgainstJoining(all: Testing): string | undefined {
 function offeredToAll(all: Testing, isFirst: boolean): string | undefined {
   const cluster = checkpointing(all, 5);
   if (!isFirst && !age(at(cluster, 0), 1)) return absent;
-  const liar = at(cluster, 3);
-  const base = { ...baseOf(liar), generation: 1_000 };
-  for (const node of cluster.nodes.filter((each) => each !== liar)) {
-    cluster.links.cut(liar, node);
-    offer(liar, node, base, ownKeys);
+  const byzantine = at(cluster, 3);
+  const base = { ...baseOf(byzantine), generation: 1_000 };
+  for (const node of cluster.nodes.filter((each) => each !== byzantine)) {
+    cluster.links.cut(byzantine, node);
+    offer(byzantine, node, base, ownKeys);
   }
   if (isFirst) {
     if (age(at(cluster, 0), 1)) return absent;
     cluster.tried.add('revoke');
-    liar.isGone = true;
-    publish(at(cluster, 0), ...cluster.replicas.revoke(liar.member));
-    cutOff(cluster, liar);
+    byzantine.isGone = true;
+    publish(at(cluster, 0), ...cluster.replicas.revoke(byzantine.member));
+    cutOff(cluster, byzantine);
   }
   const isMade = age(at(cluster, 0), 1);
   return cluster.violation?.message ?? (isMade ? undefined : 'a false offer stops checkpoints');
@@ -192,14 +192,14 @@ function offeredToAll(all: Testing, isFirst: boolean): string | undefined {
 /** A peer reports another checkpoint every second and sends none. A node that is behind still gets the true one. */
 function reportsWithoutEnd(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5);
-  const [node, liar] = [at(cluster, 2), at(cluster, 1)];
+  const [node, byzantine] = [at(cluster, 2), at(cluster, 1)];
   cutOff(cluster, node);
   if (!age(at(cluster, 0), 2)) return absent;
-  node.take({ type: 'connected', peer: liar.member });
+  node.take({ type: 'connected', peer: byzantine.member });
   for (let second = 0; second < 90; second += 1) {
     const id = String(second).padStart(64, '0');
     const message = { type: 'checkpoint', generation: 1_000, id, proof: [] } as const;
-    node.take({ type: 'message', from: liar.member, message });
+    node.take({ type: 'message', from: byzantine.member, message });
     if (second === 0)
       for (const other of [0, 3, 4].map((index) => at(cluster, index))) {
         cluster.links.mend(node, other);
@@ -207,7 +207,9 @@ function reportsWithoutEnd(all: Testing): string | undefined {
       }
     wait(cluster, 1_000);
   }
-  return generationOf(node) === generationOf(liar) ? undefined : 'one peer blocks all downloads';
+  return generationOf(node) === generationOf(byzantine)
+    ? undefined
+    : 'one peer blocks all downloads';
 }
 
 /** Two members, then five. One of the first two leaves its disk as it was then, and restarts on it many generations later. */

@@ -9,7 +9,7 @@ import { at, minute, separate, type Testing, tuning, wait } from './stage.ts';
 export const absent = 'the situation does not come about';
 
 /** With so many entries per checkpoint, no honest member proposes one. */
-export const onlyLiarsPropose = 10_000;
+export const neverDueEntries = 10_000;
 
 /** Nodes 0 to 2 are independent. Node 3 is a sponsor, and has admitted nodes 4 and 5. */
 export function checkpointing(all: Testing, size: number, entries: number = 20): Cluster {
@@ -64,10 +64,10 @@ export function publish(node: SimNode, ...entries: readonly SignedEntry[]): void
 }
 
 /** The members that support the proposal of this round, other than the Byzantine member, as far as node 0 knows. */
-export function supportersOf(liar: SimNode, round: number): readonly string[] {
-  const proposals = at(liar.cluster as Cluster, 0).replica?.proposals?.all() ?? [];
+export function supportersOf(byzantine: SimNode, round: number): readonly string[] {
+  const proposals = at(byzantine.cluster as Cluster, 0).replica?.proposals?.all() ?? [];
   const all = proposals.flatMap((each) => (each.round === round ? [...each.supporters] : []));
-  return all.filter((member) => member !== liar.member);
+  return all.filter((member) => member !== byzantine.member);
 }
 
 /** Mends all links. Says what is wrong if the running nodes do not then agree, without an operator. */

@@ -10,7 +10,7 @@ import {
   cutOff,
   fillLogs,
   generationOf,
-  onlyLiarsPropose,
+  neverDueEntries,
   supportersOf,
 } from './checkpointStage.ts';
 import { deafen, play } from './ruled.ts';
@@ -19,10 +19,10 @@ import { at, minute, type Testing, wait } from './stage.ts';
 /** A member proposes bases with one false row of each kind, in ever higher rounds. The others make a true checkpoint. */
 function falseRows(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5);
-  const liar = at(cluster, 1);
-  const base = baseOf(liar);
+  const byzantine = at(cluster, 1);
+  const base = baseOf(byzantine);
   for (let kind = 0; kind < 4; kind += 1)
-    propose(liar, cluster.nodes, falsified(base, liar, kind), { round: kind + 1 });
+    propose(byzantine, cluster.nodes, falsified(base, byzantine, kind), { round: kind + 1 });
   wait(cluster, minute);
   if (cluster.violation !== undefined) return cluster.violation.message;
   return age(at(cluster, 0), 1) ? agreed(cluster) : 'false proposals stop checkpoints';
@@ -31,14 +31,14 @@ function falseRows(all: Testing): string | undefined {
 /** Every 3 s, and after every other proposal, a member proposes a false base in a higher round. */
 function wrongCutsWithoutEnd(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5);
-  const liar = at(cluster, 1);
-  const base = baseOf(liar);
-  const before = generationOf(liar);
+  const byzantine = at(cluster, 1);
+  const base = baseOf(byzantine);
+  const before = generationOf(byzantine);
   for (let step = 0, own = 0; step < 1_500; step += 1) {
-    const highest = liar.replica?.proposals?.all()[0]?.round ?? 0;
+    const highest = byzantine.replica?.proposals?.all()[0]?.round ?? 0;
     if (step % 30 === 0 || highest > own) {
       own = highest + 1;
-      propose(liar, cluster.nodes, falsified(base, liar, 3 + 4 * own), {
+      propose(byzantine, cluster.nodes, falsified(base, byzantine, 3 + 4 * own), {
         round: own,
         signs: 'nothing',
       });
@@ -51,9 +51,12 @@ function wrongCutsWithoutEnd(all: Testing): string | undefined {
 
 /** One member proposes a false base, and a moment later another proposes a true one. */
 function wrongCutFirst(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5, onlyLiarsPropose);
-  const [liar, other] = [at(cluster, 1), at(cluster, 2)];
-  propose(liar, cluster.nodes, falsified(baseOf(liar), liar, 0), { round: 1, signs: 'nothing' });
+  const cluster = checkpointing(all, 5, neverDueEntries);
+  const [byzantine, other] = [at(cluster, 1), at(cluster, 2)];
+  propose(byzantine, cluster.nodes, falsified(baseOf(byzantine), byzantine, 0), {
+    round: 1,
+    signs: 'nothing',
+  });
   wait(cluster, 1_000);
   propose(other, cluster.nodes, baseOf(other), { round: 2, signs: 'nothing' });
   wait(cluster, 3_000);
@@ -62,29 +65,29 @@ function wrongCutFirst(all: Testing): string | undefined {
 
 /** Of five members, a Byzantine member votes with each half of the others for another base. */
 function votesWithBothSides(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5, onlyLiarsPropose);
-  const liar = at(cluster, 4);
+  const cluster = checkpointing(all, 5, neverDueEntries);
+  const byzantine = at(cluster, 4);
   const sides = [cluster.nodes.slice(0, 2), cluster.nodes.slice(2, 4)];
-  liar.crash('test', false);
+  byzantine.crash('test', false);
   cutOff(cluster, ...cluster.nodes.slice(0, 2));
   fillLogs(at(cluster, 0));
   for (const [index, side] of sides.entries())
-    propose(liar, side, baseOf(at(cluster, 2 * index)), { round: 1, signs: 'vote' });
+    propose(byzantine, side, baseOf(at(cluster, 2 * index)), { round: 1, signs: 'vote' });
   wait(cluster, minute);
-  if (supportersOf(liar, 1).length !== 2) return cluster.violation?.message ?? absent;
+  if (supportersOf(byzantine, 1).length !== 2) return cluster.violation?.message ?? absent;
   return agreed(cluster);
 }
 
 /** A Byzantine member proposes a second base in the round of the first, which has too little support. */
 function twoInOneRound(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5, onlyLiarsPropose);
-  const [node, liar] = [at(cluster, 0), at(cluster, 4)];
+  const cluster = checkpointing(all, 5, neverDueEntries);
+  const [node, byzantine] = [at(cluster, 0), at(cluster, 4)];
   cutOff(cluster, node);
   for (let count = 0; count < 2; count += 1) {
-    propose(liar, [node], baseOf(node), { round: 1 });
+    propose(byzantine, [node], baseOf(node), { round: 1 });
     wait(cluster, minute);
   }
-  const { length } = supportersOf(liar, 1);
+  const { length } = supportersOf(byzantine, 1);
   return [absent, undefined, 'a member supports two bases in one round'][length];
 }
 
@@ -93,16 +96,18 @@ function twoInOneRound(all: Testing): string | undefined {
  * proposes another.
  */
 function voteKeptBack(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 4, onlyLiarsPropose);
-  const [one, other, liar] = [at(cluster, 0), at(cluster, 1), at(cluster, 3)];
-  liar.crash('test', false);
+  const cluster = checkpointing(all, 4, neverDueEntries);
+  const [one, other, byzantine] = [at(cluster, 0), at(cluster, 1), at(cluster, 3)];
+  byzantine.crash('test', false);
   cutOff(cluster, one, other);
-  propose(liar, [one, other], baseOf(one), { round: 1 });
+  propose(byzantine, [one, other], baseOf(one), { round: 1 });
   wait(cluster, minute);
   if (one.replica?.proposals?.all()[0]?.votes.size !== 2) return absent;
-  propose(liar, [one, other], baseOf(one), { round: 2 });
+  propose(byzantine, [one, other], baseOf(one), { round: 2 });
   wait(cluster, minute);
-  return supportersOf(liar, 2).length > 0 ? 'members leave a base that may be decided' : undefined;
+  return supportersOf(byzantine, 2).length > 0
+    ? 'members leave a base that may be decided'
+    : undefined;
 }
 
 /** Three of five members support one base and the fourth another, while the fifth is dead. */
@@ -125,24 +130,24 @@ function splitBesideDead(all: Testing): string | undefined {
  * A Byzantine member proposes the cut of a node that was off while a member joined, or while most entries were written.
  */
 function earlyCut(all: Testing, isJoin: boolean): string | undefined {
-  const cluster = checkpointing(all, 5, onlyLiarsPropose);
-  const liar = at(cluster, 4);
-  const base = baseOf(liar);
+  const cluster = checkpointing(all, 5, neverDueEntries);
+  const byzantine = at(cluster, 4);
+  const base = baseOf(byzantine);
   if (isJoin) cluster.addNode().start();
   else for (let count = 0; count < 3; count += 1) fillLogs(at(cluster, 0));
   wait(cluster, 30_000);
-  propose(liar, cluster.nodes, base, { round: 1 });
+  propose(byzantine, cluster.nodes, base, { round: 1 });
   wait(cluster, minute);
   const what = isJoin ? 'leaves out a voter' : 'removes few entries';
-  return generationOf(liar) > 0 ? `a checkpoint ${what}` : cluster.violation?.message;
+  return generationOf(byzantine) > 0 ? `a checkpoint ${what}` : cluster.violation?.message;
 }
 
 /** A Byzantine member proposes a cut that has only the losing record of a dispute that an authority has resolved. */
 function cutBeforeRuling(all: Testing): string | undefined {
-  const cluster = checkpointing(all, 5, onlyLiarsPropose);
-  const [liar, one, other] = [at(cluster, 4), at(cluster, 1), at(cluster, 2)];
+  const cluster = checkpointing(all, 5, neverDueEntries);
+  const [byzantine, one, other] = [at(cluster, 4), at(cluster, 1), at(cluster, 2)];
   const unblockers = [one, other].map(deafen);
-  play(all, cluster, 'equivocate', liar.index, one.index, other.index);
+  play(all, cluster, 'equivocate', byzantine.index, one.index, other.index);
   wait(cluster, 1_000);
   const bases = [one, other].map(baseOf);
   for (const unblock of unblockers) unblock();
@@ -152,7 +157,7 @@ function cutBeforeRuling(all: Testing): string | undefined {
   const view = at(cluster, 0).replica?.view;
   const base = bases[cluster.equivocations.findIndex((id) => view?.status(id) === 'fallen')];
   if (base === undefined || view?.disputes().length !== 0) return absent;
-  propose(liar, cluster.nodes, base, { round: 1 });
+  propose(byzantine, cluster.nodes, base, { round: 1 });
   wait(cluster, minute);
   return generationOf(one) > 0 ? 'a checkpoint undoes a dispute resolution' : undefined;
 }

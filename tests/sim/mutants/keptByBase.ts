@@ -87,15 +87,15 @@ function replayedAcross(all: Testing): string | undefined {
  */
 function coalescedAcross(all: Testing): string | undefined {
   const cluster = checkpointing(all, 4);
-  const [first, liar, other] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
-  const holding = reserveOf(liar);
+  const [first, byzantine, other] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  const holding = reserveOf(byzantine);
   const [half] = halvesOf(holding.prefix);
   const [low, high] = halvesOf(half);
-  const lent = signed(liar, [holding], high, other);
-  const back = signed(other, [lent], high, liar);
-  publish(first, signed(liar, [holding], low, other).entry, lent.entry, back.entry);
+  const lent = signed(byzantine, [holding], high, other);
+  const back = signed(other, [lent], high, byzantine);
+  publish(first, signed(byzantine, [holding], low, other).entry, lent.entry, back.entry);
   if (!age(first, 1) || ownerAt(first, low) !== other.member) return absent;
-  publish(first, signed(liar, [holding, back], half, liar).entry);
+  publish(first, signed(byzantine, [holding, back], half, byzantine).entry);
   return ownerAt(first, low) === other.member ? undefined : 'a member takes back what it granted';
 }
 
@@ -105,13 +105,17 @@ function coalescedAcross(all: Testing): string | undefined {
  */
 function grantedTwiceAcross(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5);
-  const [first, liar, loser] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
-  const holding = reserveOf(liar);
+  const [first, byzantine, loser] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  const holding = reserveOf(byzantine);
   const prefix = holding.prefix.replace(/\d+$/, '26');
   const mutes = cluster.nodes.map((node) => mute(node, loser));
-  const { entry: record } = signed(liar, [holding], prefix, loser);
-  const counter = (loser.disk.register.estate.in[liar.member] ?? 0) + 1;
-  loser.take({ type: 'message', from: liar.member, message: { type: 'grant', record, counter } });
+  const { entry: record } = signed(byzantine, [holding], prefix, loser);
+  const counter = (loser.disk.register.estate.in[byzantine.member] ?? 0) + 1;
+  loser.take({
+    type: 'message',
+    from: byzantine.member,
+    message: { type: 'grant', record, counter },
+  });
   wait(cluster, 1_000);
   loser.take({ type: 'wanted', pool: 'default', requested: prefix.replace(/\d+$/, '32') });
   wait(cluster, 5_000);
@@ -122,7 +126,7 @@ function grantedTwiceAcross(all: Testing): string | undefined {
   if (!isOpen()) return `${absent}: the block is not open`;
   cutOff(cluster, loser);
   for (const unmute of mutes) unmute();
-  publish(first, signed(liar, [holding], prefix, first).entry);
+  publish(first, signed(byzantine, [holding], prefix, first).entry);
   if (!age(first, 1) || !isOpen()) return absent;
   cluster.links.mendAll();
   wait(cluster, minute);

@@ -6,9 +6,9 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { simulate } from '@hedgerow/core/testing';
-import { lyingEvents, manyLies } from '../manyLies.ts';
+import { byzantineMix, lyingEvents } from '../manyLies.ts';
 import { sourceCommit } from './commit.ts';
-import { type Lies, liesSection } from './liesSection.ts';
+import { type ForgeryReport, forgerySection } from './liesSection.ts';
 import { withSection } from './section.ts';
 
 const { values } = parseArgs({
@@ -23,7 +23,7 @@ const violations: string[] = [];
 let [simulatedMs, seeds] = [0, 0];
 while (seeds === 0 || Math.min(...told.values()) < least) {
   const seed = Number(values.seed) + seeds;
-  const script = { seed, nodes: 8, lastsMs: 300_000, events: { faults: manyLies } };
+  const script = { seed, nodes: 8, lastsMs: 300_000, events: { faults: byzantineMix } };
   const outcome = simulate(script, { faultEvents });
   seeds += 1;
   simulatedMs += outcome.simulatedMs;
@@ -37,7 +37,7 @@ while (seeds === 0 || Math.min(...told.values()) < least) {
 
 /** Runs after each seed, because the whole run takes hours and may be interrupted. */
 function record(): void {
-  const lies: Lies = {
+  const report: ForgeryReport = {
     commit,
     seeds,
     simulatedHours: Math.round(simulatedMs / 3_600_000),
@@ -45,7 +45,7 @@ function record(): void {
     told: Object.fromEntries([...told].sort(([one], [other]) => (one < other ? -1 : 1))),
   };
   const here = dirname(fileURLToPath(import.meta.url));
-  writeFileSync(join(here, 'lies.json'), `${JSON.stringify(lies, undefined, 2)}\n`);
+  writeFileSync(join(here, 'lies.json'), `${JSON.stringify(report, undefined, 2)}\n`);
   const page = join(here, 'README.md');
-  writeFileSync(page, withSection(readFileSync(page, 'utf8'), liesSection(lies)));
+  writeFileSync(page, withSection(readFileSync(page, 'utf8'), forgerySection(report)));
 }

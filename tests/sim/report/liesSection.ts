@@ -2,7 +2,7 @@
 import { table } from './table.ts';
 
 /** What `lies.ts` counted. */
-export interface Lies {
+export interface ForgeryReport {
   readonly commit: string;
   readonly seeds: number;
   readonly simulatedHours: number;
@@ -13,8 +13,8 @@ export interface Lies {
 }
 
 /** The section. */
-export function liesSection(lies: Lies): readonly string[] {
-  const { seeds, simulatedHours, violations, told } = lies;
+export function forgerySection(report: ForgeryReport): readonly string[] {
+  const { seeds, simulatedHours, violations, told } = report;
   const all = Object.values(told).reduce((sum, count) => sum + count, 0);
   return [
     '## Forged messages',
@@ -23,7 +23,7 @@ export function liesSection(lies: Lies): readonly string[] {
     `the recipient's state is unchanged. ${seeds} seeds sent ${all} such messages in ${simulatedHours} simulated hours. Invariant violations: ${violations.length}.`,
     ...violations.map((line) => `- ${line}`),
     '',
-    `The command is \`node -C hedgerow-source tests/sim/report/lies.ts --each 100000\`, which takes hours. Recorded at commit ${lies.commit}.`,
+    `The command is \`node -C hedgerow-source tests/sim/report/lies.ts --each 100000\`, which takes hours. Recorded at commit ${report.commit}.`,
     '',
     table(
       ['fault', 'message', 'sent'],

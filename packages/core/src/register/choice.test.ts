@@ -116,8 +116,8 @@ describe("a guardian's justification for its choice of cell", () => {
   guardians.run(start({ ...opened(owner, 'n', four), highest: 20 }, write('v')), 'a', 'b', 'd');
   ballot.counter = 30;
   const [a, b, d] = promises() as [Reading, Reading, Reading];
-  const stranger = { ...a, guardian: { member: 'e', store: 'se' } };
-  const signature = rulesOf('e').sign(promiseStatement(owner, 1, ballot, stranger));
+  const nonMember = { ...a, guardian: { member: 'e', store: 'se' } };
+  const signature = rulesOf('e').sign(promiseStatement(owner, 1, ballot, nonMember));
   const unsigned = new Uint8Array(0);
   const high = { counter: 99, proposer: '', bootNonce: '' };
   const made = { ...d, accepted: { ballot: high, digest: '1.9.mine.', signature: unsigned } };
@@ -138,7 +138,7 @@ describe("a guardian's justification for its choice of cell", () => {
     ['with promises that report another cell', [a, b, d], '1.0..'],
     ['with too few promises', [a, b]],
     ['with a duplicate promise', [a, b, b]],
-    ['with the promise of a non-guardian', [a, b, { ...stranger, signature }]],
+    ['with the promise of a non-guardian', [a, b, { ...nonMember, signature }]],
     ['with an unsigned promise', [a, b, { ...d, signature: unsigned }]],
     [
       "if the cell's proposer did not sign it",

@@ -35,10 +35,10 @@ export interface Asked {
  */
 export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): readonly R[] {
   const { owner, set } = asked;
-  const liars = all.filter(({ accepted }) => isContradicted(owner, accepted, all));
-  const isLiar = (member: MemberId): boolean =>
-    liars.some(({ accepted }) => accepted.ballot.proposer === member);
-  const trusted = all.filter(({ guardian }) => !isLiar(guardian.member));
+  const equivocations = all.filter(({ accepted }) => isContradicted(owner, accepted, all));
+  const isByzantine = (member: MemberId): boolean =>
+    equivocations.some(({ accepted }) => accepted.ballot.proposer === member);
+  const trusted = all.filter(({ guardian }) => !isByzantine(guardian.member));
   if (trusted.length < quorumOf(set)) return [];
   const shownBy = ({ accepted }: R): number =>
     trusted.filter((each) => isSameCell(each.accepted, accepted)).length;

@@ -13,7 +13,7 @@ import {
   timeout,
   write,
 } from './testGuardians.ts';
-import { type Draw, Liar } from './testLiar.ts';
+import { ByzantineGuardian, type Draw } from './testLiar.ts';
 
 interface Troubles {
   readonly names: readonly string[];
@@ -37,11 +37,11 @@ function walk(seed: number, { names, loss, interruption, silence }: Troubles): s
   const draw = drawOf(seed);
   const set = setOf(1, ...names);
   const guardians = new Guardians(set);
-  const liar = new Liar(guardians, names, draw);
+  const byzantine = new ByzantineGuardian(guardians, names, draw);
   const proposers = new Map<string, State>();
   let decided = '';
   for (let turn = 0; turn < 14; turn += 1) {
-    if (draw.chance(0.6)) liar.propose();
+    if (draw.chance(0.6)) byzantine.propose();
     const who = draw.pick([owner, ...names.filter((name) => name !== 'd')]);
     const known = proposers.get(who);
     const nonce = `n${turn}`;
@@ -55,7 +55,7 @@ function walk(seed: number, { names, loss, interruption, silence }: Troubles): s
     const { value } = step.outcome;
     if (!value.cell.value.startsWith(decided)) return `${decided} became ${value.cell.value}`;
     decided = value.cell.value;
-    if (value.votes !== undefined) liar.proofs.push({ ...value, votes: value.votes });
+    if (value.votes !== undefined) byzantine.proofs.push({ ...value, votes: value.votes });
   }
   return undefined;
 
@@ -64,9 +64,9 @@ function walk(seed: number, { names, loss, interruption, silence }: Troubles): s
     const queue: Step['effects'][number][] = [];
     const send = ({ effects, state }: Step): void => {
       queue.push(...effects.filter(({ to }) => to !== silent && !draw.chance(loss)));
-      if ('held' in state.phase) liar.cells.push(state.phase.held.cell);
+      if ('held' in state.phase) byzantine.cells.push(state.phase.held.cell);
       const [message] = effects.map((each) => each.message);
-      if (message?.type === 'accept') liar.proposals.push(message);
+      if (message?.type === 'accept') byzantine.proposals.push(message);
     };
     let step = first;
     send(step);
@@ -80,7 +80,7 @@ function walk(seed: number, { names, loss, interruption, silence }: Troubles): s
         const { to, message } = next;
         const isLie = to === 'd' && message.type === 'prepare' && draw.chance(0.5);
         const answer = isLie
-          ? liar.promise(message)
+          ? byzantine.promise(message)
           : guardians.answer(first.state.member, to, message);
         if (draw.chance(loss)) continue;
         step = give(step.state, answer);

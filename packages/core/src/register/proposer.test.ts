@@ -49,8 +49,8 @@ describe('a read', () => {
       kind: 'decided',
       value: { cell: first },
     });
-    const stranger = { ...step.state, current: undefined } as unknown as State;
-    expect(giveAll({ ...step, state: stranger }, replies).outcome).toBeUndefined();
+    const nonMember = { ...step.state, current: undefined } as unknown as State;
+    expect(giveAll({ ...step, state: nonMember }, replies).outcome).toBeUndefined();
     const other = { ...(state.current as object), digest: 'other' } as State['current'] & object;
     expect(
       giveAll({ ...step, state: { ...step.state, current: other } }, replies).outcome,

@@ -33,9 +33,9 @@ describe('a promise', () => {
     const [one, two] = new Guardians().replies(step, 'a', 'b') as [Reply, Reply];
     const half = give(step.state, one);
     const [ask] = step.effects.map(({ message }) => message);
-    const stranger = new Guardians(setOf(1, 'd')).answer('y', 'd', ask as NonNullable<typeof ask>);
-    expect(stranger.type).toBe('promise');
-    for (const lie of [stranger, { ...two, signature: utf8('nobody') } as Reply]) {
+    const nonMember = new Guardians(setOf(1, 'd')).answer('y', 'd', ask as NonNullable<typeof ask>);
+    expect(nonMember.type).toBe('promise');
+    for (const lie of [nonMember, { ...two, signature: utf8('nobody') } as Reply]) {
       expect(give(half.state, lie)).toEqual({ state: half.state, effects: [] });
     }
     expect(give(half.state, two).outcome?.kind).toBe('decided');

@@ -31,7 +31,7 @@ interface Asked {
 }
 
 /** A Byzantine guardian that forges promises and proposals from the messages that it has seen. */
-export class Liar {
+export class ByzantineGuardian {
   readonly #guardians: Guardians;
   readonly #names: readonly string[];
   readonly #draw: Draw;

@@ -5,7 +5,7 @@ import type { MemberId } from '../crypto/types.ts';
 import type { SignedEntry } from '../entries/index.ts';
 import type { ViewChange } from '../ownership/index.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
-import { Log, type Offer, strangers } from './log.ts';
+import { findNonMemberLogs, Log, type Offer } from './log.ts';
 import type { Packer } from './outgoing.ts';
 import { EntrySet } from './set.ts';
 import type { Place } from './types.ts';
@@ -62,7 +62,7 @@ export class OwnContent implements Content {
       [K in keyof ViewChange]: ViewChange[K][number][];
     };
     const left = { gap: 0, taken: 0, stranger: 0 };
-    const unknown = strangers(places, log, set.ledger.admissions.roots);
+    const unknown = findNonMemberLogs(places, log, set.ledger.admissions.roots);
     for (const place of places) {
       if (unknown.has(place.client) || isRetiredIn(set.ledger, place.publisher)) {
         left.stranger += 1;

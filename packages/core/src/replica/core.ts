@@ -8,7 +8,7 @@ import type { Successor } from './adopt.ts';
 import { type Content, type LeftOut, OwnContent, type Taken } from './content.ts';
 import type { Ledger } from './ledger.ts';
 import { isHalfFull } from './limits.ts';
-import { headOf, Log, type Offer, strangers } from './log.ts';
+import { findNonMemberLogs, headOf, Log, type Offer } from './log.ts';
 import { Outgoing, type Packer } from './outgoing.ts';
 import { EntrySet } from './set.ts';
 import type { Place, Update } from './types.ts';
@@ -138,7 +138,8 @@ export class ReplicaCore {
   #placed(entries: ReadonlyMap<RecordId, SignedEntry>): Update | undefined {
     const update = this.outgoing.prepare(entries);
     const places = update === undefined ? [] : (this.outgoing.placesOf(update) ?? []);
-    if (strangers(places, this.log, this.set.ledger.admissions.roots).size === 0) return update;
+    if (findNonMemberLogs(places, this.log, this.set.ledger.admissions.roots).size === 0)
+      return update;
     throw new Error('a member that is no founder publishes the proof of its admission first');
   }
 

@@ -210,7 +210,7 @@ function isMembership(entry: SignedEntry): entry is MembershipEntry {
 }
 
 /** The client ids of the logs that these positions would start without a proof of the publisher's admission. */
-export function strangers(
+export function findNonMemberLogs(
   places: readonly Place[],
   log: Log,
   roots: TrustRoots,

@@ -74,11 +74,11 @@ export function strandingNotes(pools: readonly Pool[]): readonly string[] {
     const { addresses, blocks, size } = measure(pool);
     const most = Math.min(size, addresses) - 1;
     if (pool.durable || most < 1 || addresses >= smallPool || pool.subnet === 'block') return [];
-    const lie = `its ${addresses} usable addresses lie in ${blocks === 1 ? 'one block' : `${blocks} blocks`} of /${pool.blockLength}`;
+    const layoutText = `its ${addresses} usable addresses lie in ${blocks === 1 ? 'one block' : `${blocks} blocks`} of /${pool.blockLength}`;
     const nodes = blocks === 1 ? 'one host' : `${blocks} hosts`;
     const bits = bitsOf(bookPool(pool).prefix.family);
     return [
-      `pool ${pool.name}: ${lie}. At most ${nodes} can use it at a time, and each block in use can strand up to ${most} free addresses on its host. With block=${bits}, none is stranded`,
+      `pool ${pool.name}: ${layoutText}. At most ${nodes} can use it at a time, and each block in use can strand up to ${most} free addresses on its host. With block=${bits}, none is stranded`,
     ];
   });
 }

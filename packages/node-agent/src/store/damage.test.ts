@@ -24,7 +24,7 @@ import {
 } from './index.ts';
 import { notesOf } from './notes.ts';
 import { rowSums } from './rowSums.ts';
-import { codeOf, contents, key, persistNames, stranger, TestStores } from './testStores.ts';
+import { codeOf, contents, key, otherKey, persistNames, TestStores } from './testStores.ts';
 import { tokensOf } from './tokens.ts';
 import { checkpointRow, updateLog } from './updateLog.ts';
 
@@ -54,7 +54,7 @@ beforeEach(() => {
   must(store.appendUpdates([bytesOf('an-update'), new Uint8Array(0)]));
   must(store.persistCheckpoint(bytesOf('a-checkpoint')));
   must(store.putNotes({ 'a-name': 'a-value' }));
-  must(store.noteToken({ id: 'a-token', invitation: bytesOf('an-invitation') }, stranger.member));
+  must(store.noteToken({ id: 'a-token', invitation: bytesOf('an-invitation') }, otherKey.member));
   must(store.noteToken({ id: 'revoked-token', invitation: bytesOf('another') }, 'a-user'));
   must(store.revokeToken('revoked-token'));
   written = everything(store);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createState, moveState, openState } from './index.ts';
-import { contents, key, stranger, TestStores } from './testStores.ts';
+import { contents, key, otherKey, TestStores } from './testStores.ts';
 
 let stores: TestStores;
 beforeEach(() => {
@@ -15,7 +15,7 @@ afterEach(() => stores.end());
 it('opening a state removes what interrupted writes have left, and nothing else', () => {
   const left = [
     '.authority.key.0123456789ab',
-    `key.${stranger.member}.new`,
+    `key.${otherKey.member}.new`,
     'hedgerow.db.0123456789ab.new',
   ];
   const kept = ['.authority.key.swp', 'authority.key'];

@@ -15,7 +15,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createState, databasePath, keyPath, openState } from './index.ts';
 import { moveState } from './moveState.ts';
 import { keyForNewMember, prepareKey } from './state.ts';
-import { codeOf, contents, key, stranger, TestStores } from './testStores.ts';
+import { codeOf, contents, key, otherKey, TestStores } from './testStores.ts';
 
 let stores: TestStores;
 beforeEach(() => {
@@ -46,7 +46,7 @@ describe('the state directory of a member', () => {
   it('is created only once, with mode 0700, and can be reopened', () => {
     must(createState(state, key, contents));
     expect(statSync(state).mode & 0o777).toBe(0o700);
-    expect(codeOf(createState(state, stranger, { ...contents, member: stranger.member }))).toBe(
+    expect(codeOf(createState(state, otherKey, { ...contents, member: otherKey.member }))).toBe(
       'state-used',
     );
     const { key: loaded, store } = must(openedState());
@@ -80,7 +80,7 @@ describe('the state directory of a member', () => {
   it('with the key of another member is refused', () => {
     must(createState(state, key, contents));
     const other = join(stores.directory, 'other');
-    must(createState(other, stranger, { ...contents, member: stranger.member }));
+    must(createState(other, otherKey, { ...contents, member: otherKey.member }));
     renameSync(keyPath(other), keyPath(state));
     expect(codeOf(openedState())).toBe('state-mixed');
   });

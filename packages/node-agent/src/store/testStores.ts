@@ -11,18 +11,18 @@ import type { StoreOptions } from './store.ts';
 /** The key of the member that owns the test stores. */
 export const key: AgentKey = keyFromSeed(new Uint8Array(32).fill(1));
 /** Another member. */
-export const stranger: AgentKey = keyFromSeed(new Uint8Array(32).fill(2));
+export const otherKey: AgentKey = keyFromSeed(new Uint8Array(32).fill(2));
 /** The id of the test members' cluster. */
 export const network: string = `sha256:${'ab'.repeat(32)}`;
 
-/** Returns a register after `counter` writes, with one block in use and another being granted to `stranger`. */
+/** Returns a register after `counter` writes, with one block in use and another being granted to `otherKey`. */
 export function registerAt(counter: number): Versioned {
   const body = {
     network,
     pool: 'default',
     prefix: '10.0.0.0/26',
     version: 2,
-    owner: stranger.member,
+    owner: otherKey.member,
     predecessors: ['cd'.repeat(32)],
     kind: 'grant' as const,
   };
@@ -41,9 +41,9 @@ export function registerAt(counter: number): Versioned {
           use: 'committed',
         },
       ],
-      out: { [stranger.member]: 1 },
+      out: { [otherKey.member]: 1 },
       in: {},
-      outbox: [{ to: stranger.member, counter: 1, record }],
+      outbox: [{ to: otherKey.member, counter: 1, record }],
       guardians: { epoch: 0, members: [] },
       bootNonce: 'boot',
     },

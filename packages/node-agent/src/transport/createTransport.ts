@@ -28,7 +28,7 @@ export async function createTransport(options: TransportOptions): Promise<Transp
   await nextTurn();
   const log = sparingLog(options.log ?? (() => {}));
   const limits = { ...defaultLimits, ...options.limits };
-  const strangers = new RateLimiter({ points: 1, duration: toldSeconds });
+  const wrongKeyLimiter = new RateLimiter({ points: 1, duration: toldSeconds });
   const membership = new MembershipCheck(options.admits ?? (() => true), options.isGuest);
   const doorkeeper = new Doorkeeper(limits, membership);
   const node = await createNode(
@@ -42,7 +42,7 @@ export async function createTransport(options: TransportOptions): Promise<Transp
       limits,
       onWrongKey: (address) => {
         const host = address.split('/', 3).join('/');
-        if (strangers.penalty(host).consumedPoints > 1) return;
+        if (wrongKeyLimiter.penalty(host).consumedPoints > 1) return;
         log('warn', `wrong key: rejected ${host}, which has another pre-shared key`);
       },
     },

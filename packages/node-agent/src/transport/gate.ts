@@ -11,7 +11,7 @@ import { stretch } from './stretch.ts';
 /** How long a peer may take to prove that it is a member. */
 const patienceMs = allowedMs(2);
 /** How long a non-member may stay connected: longer than a join request or a `hello` takes. */
-export const strangerMs = 10_000;
+export const nonMemberTimeoutMs = 10_000;
 const lookMs = 50;
 
 type Registrar = GossipSubComponents['registrar'];
@@ -59,7 +59,7 @@ export function forMembers(
 ): Registrar {
   const topologies = new Set<Topology>();
   events.addEventListener('connection:open', async ({ detail: connection }) => {
-    if (!(await membership.awaits(connection.remotePeer.toString(), strangerMs))) return;
+    if (!(await membership.awaits(connection.remotePeer.toString(), nonMemberTimeoutMs))) return;
     for (const each of topologies) each.onConnect?.(connection.remotePeer, connection);
   });
   events.addEventListener('peer:disconnect', ({ detail: peer }) => {

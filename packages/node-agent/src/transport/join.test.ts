@@ -123,8 +123,8 @@ describe('a joining node', () => {
   });
 
   it('is not deceived by a member with a false genesis', async () => {
-    const liar = await started(1, { genesis: bytes('forged') });
-    expect(await join(liar.transport.addresses())).toMatchObject({
+    const byzantine = await started(1, { genesis: bytes('forged') });
+    expect(await join(byzantine.transport.addresses())).toMatchObject({
       error: { code: 'not-hedgerow', isUnheard: true },
     });
   });

@@ -13,7 +13,7 @@ import type { DirectVersion, DirectVersions } from './directVersions.ts';
 import { explainDial, otherVersion } from './failures.ts';
 import { FairPace } from './fairPace.ts';
 import { createFramer, type Framer } from './framer.ts';
-import { type MembershipCheck, strangerMs } from './gate.ts';
+import { type MembershipCheck, nonMemberTimeoutMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
 import { askJoin } from './joinExchange.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
@@ -137,7 +137,7 @@ export class Sessions {
     );
     this.#options.node.addEventListener('peer:connect', ({ detail }) => void this.#open(detail, 0));
     this.#options.node.addEventListener('connection:open', ({ detail }) =>
-      this.#part(detail, strangerMs),
+      this.#part(detail, nonMemberTimeoutMs),
     );
   }
 

@@ -72,31 +72,31 @@ describe('a non-member', () => {
     const members = new Set<string>();
     const a = await knowing(members);
     const friend = await started(2);
-    const stranger = await started(3);
+    const nonMember = await started(3);
     members.add(friend.member);
     await connect(a, friend);
-    await dial(stranger, a);
-    stranger.transport.gossip(bytes('strange'));
+    await dial(nonMember, a);
+    nonMember.transport.gossip(bytes('strange'));
     a.transport.gossip(bytes('secret'));
     friend.transport.gossip(bytes('news'));
     await until(() => friend.gossip.length > 0 && a.gossip.length > 0);
-    expect({ a: a.gossip, stranger: stranger.gossip }).toEqual({ a: ['news'], stranger: [] });
-    expect(stranger.messages).toEqual([]);
+    expect({ a: a.gossip, stranger: nonMember.gossip }).toEqual({ a: ['news'], stranger: [] });
+    expect(nonMember.messages).toEqual([]);
   });
 
   it('is not sent the pre-shared keys until it is admitted', async () => {
     const members = new Set<string>();
     const a = await knowing(members);
-    const [late, stranger] = [await started(2), await started(3)];
-    for (const each of [stranger, late]) {
+    const [late, nonMember] = [await started(2), await started(3)];
+    for (const each of [nonMember, late]) {
       await dial(each, a);
       await until(() => a.events.includes(`+${each.member}`));
       a.transport.tellKeys(bytes('keys'), each.member);
     }
     members.add(late.member);
-    stranger.transport.send(a.member, resend(1));
-    await until(() => late.messages.length === 1 && stranger.events.at(-1) === `-${a.member}`);
-    expect(stranger.messages).toEqual([]);
+    nonMember.transport.send(a.member, resend(1));
+    await until(() => late.messages.length === 1 && nonMember.events.at(-1) === `-${a.member}`);
+    expect(nonMember.messages).toEqual([]);
   });
 
   it('that is a guest stays connected, and may send only hello and checkpoint messages', async () => {

@@ -102,10 +102,10 @@ describe('in a large cluster, a member', () => {
   it('counts as unreachable only from an unanswered dial until it connects', () => {
     const node = drawing();
     node.learns(...announced('a', ...many));
-    const [stranger] = many.filter((each) => !peersOf(node).includes(each)) as [string];
+    const [nonMember] = many.filter((each) => !peersOf(node).includes(each)) as [string];
     node.clock.nowMs += 50_000;
-    expect(missedMs(node.turn(), stranger)).toBe(0);
-    node.receive(stranger, {
+    expect(missedMs(node.turn(), nonMember)).toBe(0);
+    node.receive(nonMember, {
       type: 'request',
       pool: 'default',
       length: 26,
@@ -113,18 +113,18 @@ describe('in a large cluster, a member', () => {
       inCounter: 0,
     });
     node.clock.nowMs += 700;
-    expect(missedMs(node.turn(), stranger)).toBe(700);
-    node.meets(stranger);
+    expect(missedMs(node.turn(), nonMember)).toBe(700);
+    node.meets(nonMember);
     node.clock.nowMs += 700;
-    expect(missedMs(node.turn(), stranger)).toBe(0);
+    expect(missedMs(node.turn(), nonMember)).toBe(0);
   });
 
   it('that did not answer may be dialled again after a pause, but does not count as alive', () => {
     const node = drawing({ heartbeatMs: 5_000 });
     node.learns(...announced('a', ...many));
-    const [stranger] = many.filter((each) => !peersOf(node).includes(each)) as [string];
-    const call = () => send(node.turn(), stranger, { type: 'syncHash', hash: '' });
-    const told = () => [isInReach(node.turn(), stranger), seemsAlive(node.turn(), stranger)];
+    const [nonMember] = many.filter((each) => !peersOf(node).includes(each)) as [string];
+    const call = () => send(node.turn(), nonMember, { type: 'syncHash', hash: '' });
+    const told = () => [isInReach(node.turn(), nonMember), seemsAlive(node.turn(), nonMember)];
     const after = (ms: number) => {
       node.clock.nowMs += ms;
       return told();
@@ -136,6 +136,6 @@ describe('in a large cluster, a member', () => {
     call();
     expect(after(14_000)).toEqual([true, false]);
     expect(after(1_000)).toEqual([false, false]);
-    expect(missedMs(node.turn(), stranger)).toBe(45_000);
+    expect(missedMs(node.turn(), nonMember)).toBe(45_000);
   });
 });

@@ -34,15 +34,15 @@ function eventsOf(cluster: TestCluster, member: MemberId, work: () => void): rea
 describe('a node that is not a guardian of a register', () => {
   it('gets no promise from its guardians, and changes nothing there', () => {
     const cluster = new TestCluster(eight, tuning);
-    const [[guardian = ''] = [], [stranger = ''] = []] = around(cluster, 'e');
+    const [[guardian = ''] = [], [nonMember = ''] = []] = around(cluster, 'e');
     const before = cluster.of(guardian).turn().state.acceptors;
     const records = [...before.values()].map(({ record }) => record);
     const { epoch } = cluster.of('e').estate.guardians;
-    const ballot = { counter: 1000, proposer: stranger, bootNonce: 'n' };
+    const ballot = { counter: 1000, proposer: nonMember, bootNonce: 'n' };
     const ask: Ask<Estate, Change> = { type: 'prepare', owner: 'e', epoch, ballot, has: '' };
     const done = cluster.of(guardian).take({
       type: 'message',
-      from: stranger,
+      from: nonMember,
       message: { type: 'register', ask },
     });
     expect(done).toMatchObject([{ message: { answer: { type: 'refused', because: 'invalid' } } }]);

@@ -10,36 +10,44 @@ import { latestKept } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { granted, network } from '../reducer/testEntries.ts';
 
-const liar = 'c';
+const byzantine = 'c';
 
 /** Makes all guardians of the Byzantine member accept this as its estate. */
 function poison(cluster: TestCluster, change: (estate: Estate) => Estate): void {
-  const rules = estateRules(network, fakeSigner(liar), fakeVerify);
-  const { epoch, members } = cluster.of(liar).estate.guardians;
+  const rules = estateRules(network, fakeSigner(byzantine), fakeVerify);
+  const { epoch, members } = cluster.of(byzantine).estate.guardians;
   for (const { member } of members) {
-    const kept = latestKept(cluster.of(member).turn().state, liar)?.record;
+    const kept = latestKept(cluster.of(member).turn().state, byzantine)?.record;
     if (kept?.accepted === undefined) throw new Error(`${member} does not keep the register`);
     const { version, value } = kept.accepted.cell;
-    const ballot = { counter: kept.promised.counter + 9, proposer: liar, bootNonce: 'start1' };
+    const ballot = { counter: kept.promised.counter + 9, proposer: byzantine, bootNonce: 'start1' };
     const cell = { version: version + 1, mark: '', value: change(value) };
-    const digest = rules.digest(liar, epoch, cell);
-    const signature = rules.sign({ kind: 'proposal', owner: liar, epoch, ballot, digest });
+    const digest = rules.digest(byzantine, epoch, cell);
+    const signature = rules.sign({ kind: 'proposal', owner: byzantine, epoch, ballot, digest });
     const body = { kind: 'whole', cell } as const;
-    const ask = { type: 'accept', owner: liar, epoch, ballot, digest, signature, body } as const;
+    const ask = {
+      type: 'accept',
+      owner: byzantine,
+      epoch,
+      ballot,
+      digest,
+      signature,
+      body,
+    } as const;
     const done = tells(cluster, member, { type: 'register', ask });
-    expect(done).toContain(`${liar}: accepted`);
+    expect(done).toContain(`${byzantine}: accepted`);
   }
 }
 
 type Said = Extract<Parameters<TestCluster['does']>[1], { type: 'message' }>['message'];
 
 function tells(cluster: TestCluster, to: MemberId, message: Said): readonly string[] {
-  return cluster.does(to, { type: 'message', from: liar, message });
+  return cluster.does(to, { type: 'message', from: byzantine, message });
 }
 
 /** The target's effects after the Byzantine member has asked it to collect a grant. */
 function lookedUp(cluster: TestCluster, target: MemberId): readonly string[] {
-  const done = tells(cluster, target, { type: 'collect', owner: liar });
+  const done = tells(cluster, target, { type: 'collect', owner: byzantine });
   return [...done, ...cluster.pass(30_000, target)];
 }
 
@@ -49,12 +57,12 @@ function takenOver(estate: Estate, owner: MemberId, prefix: string): SignedRecor
   if (piece === undefined) throw new Error('the liar owns nothing');
   const { pool, version, record } = piece;
   const body = { network, pool, prefix, version: version + 1, owner, predecessors: [record] };
-  return signRecord(fakeSigner(liar), { ...body, kind: 'reclaim' });
+  return signRecord(fakeSigner(byzantine), { ...body, kind: 'reclaim' });
 }
 
 describe("a node that reads a Byzantine owner's register", () => {
   it('ignores a record with an invalid signature, and keeps running', () => {
-    const cluster = new TestCluster(['a', 'b', liar, 'd', 'e']);
+    const cluster = new TestCluster(['a', 'b', byzantine, 'd', 'e']);
     const forged = { ...granted('10.0.3.0/26', 'b'), signature: new Uint8Array(64) };
     poison(cluster, (estate) => ({ ...estate, unpublished: [forged] }));
     lookedUp(cluster, 'b');
@@ -66,8 +74,8 @@ describe("a node that reads a Byzantine owner's register", () => {
     ['with an invalid signature', 26, new Uint8Array(64)],
     ['of less than a block', 30, undefined],
   ])('refuses a transfer %s, and raises an alarm', (_what, length, signature) => {
-    const cluster = new TestCluster(['a', 'b', liar, 'd', 'e']);
-    const { estate } = cluster.of(liar);
+    const cluster = new TestCluster(['a', 'b', byzantine, 'd', 'e']);
+    const { estate } = cluster.of(byzantine);
     const [start] = estate.holdings[0]?.prefix.split('/') ?? [];
     const signed = takenOver(estate, 'b', `${start}/${length}`);
     const record = signature === undefined ? signed : { ...signed, signature };

@@ -140,8 +140,10 @@ export function notDeceived(): Checker {
       const { forged, liars } = cluster.checkpoints;
       if (forged.size === 0 || liars.has(member)) return undefined;
       const proposals = replica?.proposals?.all() ?? [];
-      const lie = proposals.find(({ id, supporters }) => forged.has(id) && supporters.has(member));
-      return lie && `${name} supports the false base ${lie.id.slice(0, 8)}`;
+      const forgedProposal = proposals.find(
+        ({ id, supporters }) => forged.has(id) && supporters.has(member),
+      );
+      return forgedProposal && `${name} supports the false base ${forgedProposal.id.slice(0, 8)}`;
     },
     checkpoint({ cluster, name }, { id }) {
       if (!cluster.checkpoints?.forged.has(id)) return undefined;

@@ -47,7 +47,7 @@ function strandedSpace({ cluster, member, state, replica }: Machine): string | u
         isLost(cluster, owner) &&
         !disputed &&
         !cluster.isTainted(pool, prefix) &&
-        !isBehindLie(cluster, owner)
+        !hasDoubleGrantInOutbox(cluster, owner)
       )
         return `lists ${prefix} as owned by ${owner}, which is off`;
     }
@@ -67,7 +67,7 @@ function strandedSpace({ cluster, member, state, replica }: Machine): string | u
  * True if the member's outbox has a grant of addresses that a Byzantine member granted twice. It is a known limit that
  * such a grant blocks the grants that follow it.
  */
-function isBehindLie(cluster: World, member: string): boolean {
+function hasDoubleGrantInOutbox(cluster: World, member: string): boolean {
   const outbox = cluster.registers.of(member).flatMap((estate) => estate.outbox);
   return outbox.some(({ record: { body } }) => cluster.isTainted(body.pool, body.prefix));
 }

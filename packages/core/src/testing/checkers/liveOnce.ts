@@ -152,17 +152,22 @@ function isGrantedTwice(node: Machine, block: number): boolean {
 }
 
 /**
- * True if the Byzantine member `liar` has granted the block but still holds it, which no record reveals. False if the
- * other machine's replica has a dispute resolution in which `liar` yields the block, because `liar` must then have
+ * True if the Byzantine member `byzantineNode` has granted the block but still holds it, which no record reveals. False if the
+ * other machine's replica has a dispute resolution in which `byzantineNode` yields the block, because `byzantineNode` must then have
  * stopped using it.
  */
-function keepsWhatItGave(liar: Machine, { cluster, replica }: Machine, block: number): boolean {
-  const held = holdingOf(liar, block);
-  if (!held || !cluster.keptBack.has(`${liar.member} ${held.record} ${block}`)) return false;
+function keepsWhatItGave(
+  byzantineNode: Machine,
+  { cluster, replica }: Machine,
+  block: number,
+): boolean {
+  const held = holdingOf(byzantineNode, block);
+  if (!held || !cluster.keptBack.has(`${byzantineNode.member} ${held.record} ${block}`))
+    return false;
   const lost = { prefix: cluster.space.prefixOf(block), record: held.record };
   return !replica?.ids().some((id) => {
     const entry = replica.get(id);
-    if (entry?.type !== 'ruling' || entry.writer !== liar.member) return false;
+    if (entry?.type !== 'ruling' || entry.writer !== byzantineNode.member) return false;
     return (replica.view.lostTo(entry.body.stands, lost) ?? []).length > 0;
   });
 }

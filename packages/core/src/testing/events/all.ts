@@ -25,7 +25,7 @@ import {
   wrongForget,
 } from './ends.ts';
 import { falseCheckpoint, falseProposal, voteTwice } from './falseCheckpoints.ts';
-import { initTwice, lie } from './lies.ts';
+import { falseMessageEvent, initTwice } from './lies.ts';
 import { equivocate, forge, greedy, oversize, replayRecord } from './malice.ts';
 import { join, revoke } from './membership.ts';
 import { migrate } from './migration.ts';
@@ -34,9 +34,9 @@ import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } fr
 import { rebootCutOff, setOffline } from './offline.ts';
 import { announce, rule, tidyRun, wipeRun } from './operators.ts';
 import { addPool, exclude, growPool, restrict } from './pools.ts';
-import { slander } from './slander.ts';
+import { forgedControlEvent } from './slander.ts';
 import { alone, stop, suspect, upgrade } from './starts.ts';
-import { stranger } from './stranger.ts';
+import { nonMemberEvent } from './stranger.ts';
 import { clockFreeze, clockJump, clockSkew, pause, slow } from './times.ts';
 import { withhold } from './withhold.ts';
 
@@ -68,7 +68,7 @@ export const allFaultEvents: readonly FaultEvent[] = [
   oversize,
   replayRecord,
   greedy,
-  lie,
+  falseMessageEvent,
   initTwice,
   announce,
   wipeRun,
@@ -94,11 +94,11 @@ export const allFaultEvents: readonly FaultEvent[] = [
   revive,
   dieBeyond,
   forgetUnsafe,
-  slander,
+  forgedControlEvent,
   revoke,
   exclude,
   addPool,
-  stranger,
+  nonMemberEvent,
   rule,
   seek,
   refuseDials,

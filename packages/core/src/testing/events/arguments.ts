@@ -33,7 +33,7 @@ const hour = 60 * minute;
 const unused = (most: number): DrawnArgument => arg('', 0, most, '');
 
 const node = arg('node', 0, 1023, 'the node');
-const liar = arg('node', 0, 1023, 'the Byzantine member');
+const byzantineNodeArg = arg('node', 0, 1023, 'the Byzantine member');
 const other = arg('other', 0, 1023, 'the other node');
 const container = arg('container', 0, 1023, 'one of its containers');
 const kind = arg('kind', 0, 1023, 'which variant');
@@ -58,7 +58,7 @@ const killedInWrite = [
   down(),
   arg('fate', 0, 3, '1: loses unflushed entries; 2: is killed again at its next start; 3: both'),
 ];
-const lie = [liar, other, kind];
+const forgeryArgs = [byzantineNodeArg, other, kind];
 const longer = arg('longer', 0, 8, '0: four blocks around the address; 8: only the address');
 
 /** The arguments of each event, by its name. */
@@ -103,16 +103,20 @@ export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> 
   ],
   clockFreeze: [node, lasts(1_000, 10 * minute)],
   clockJump: [node, scaled('aheadMs', 100, 24 * hour, 'how far its clock jumps ahead')],
-  forge: lie,
-  oversize: lie,
-  replayRecord: lie,
+  forge: forgeryArgs,
+  oversize: forgeryArgs,
+  replayRecord: forgeryArgs,
   greedy: [arg('node', 0, 1023, 'the requester'), other, unused(1023)],
-  lie,
-  equivocate: lie,
-  slander: lie,
-  falseProposal: [liar, unused(1023), kind],
-  voteTwice: [liar, unused(1023), arg('sides', 0, 1023, 'one bit per node: which base it gets')],
-  falseCheckpoint: lie,
+  lie: forgeryArgs,
+  equivocate: forgeryArgs,
+  slander: forgeryArgs,
+  falseProposal: [byzantineNodeArg, unused(1023), kind],
+  voteTwice: [
+    byzantineNodeArg,
+    unused(1023),
+    arg('sides', 0, 1023, 'one bit per node: which base it gets'),
+  ],
+  falseCheckpoint: forgeryArgs,
   stranger: [node],
   initTwice: [arg('node', 0, 1023, 'the node; from 32 on with other messages')],
   announce: [node, arg('host', 0, 249, 'last byte of its new address')],

@@ -27,10 +27,10 @@ import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** An update that publishes these entries in a new log of the attacker. */
-export function inNewLog(liar: Machine, log: string, entries: readonly SignedEntry[]): Update {
-  const { replicas } = liar.cluster;
-  const replica = replicas.empty(liar.signer, log);
-  for (const update of replicas.birth(liar.signer, log)) replica.receive(update);
+export function inNewLog(attacker: Machine, log: string, entries: readonly SignedEntry[]): Update {
+  const { replicas } = attacker.cluster;
+  const replica = replicas.empty(attacker.signer, log);
+  for (const update of replicas.birth(attacker.signer, log)) replica.receive(update);
   const update = replica.prepare(entries);
   if (update !== undefined) replica.receive(update);
   return replica.diff(replicas.vectorOf(new Map())) as Update;
@@ -41,7 +41,7 @@ export function inNewLog(liar: Machine, log: string, entries: readonly SignedEnt
  * neither.
  */
 export function propose(
-  liar: Machine,
+  attacker: Machine,
   targets: readonly Machine[],
   base: Base,
   {
@@ -49,7 +49,7 @@ export function propose(
     signs = 'support',
   }: { readonly round: number; readonly signs?: 'nothing' | 'support' | 'vote' },
 ): void {
-  const { signer, cluster, member } = liar;
+  const { signer, cluster, member } = attacker;
   const { network, generation } = base;
   const choice = { generation, round, id: baseId(base) };
   const entries = [
@@ -58,7 +58,7 @@ export function propose(
     ...(signs === 'vote' ? [signVote(signer, network, choice)] : []),
   ];
   cluster.checkpoints?.liars.add(member);
-  const update = inNewLog(liar, `lies-${round}-${choice.id.slice(0, 8)}`, entries);
+  const update = inNewLog(attacker, `lies-${round}-${choice.id.slice(0, 8)}`, entries);
   for (const target of targets) target.take({ type: 'gossip', from: member, update });
 }
 
@@ -66,33 +66,38 @@ export function propose(
  * Falsifies one part of a checkpoint, selected by `kind`: an owner, a voter, a tombstone or an entry. The result may
  * equal the original.
  */
-export function falsified(base: Base, liar: Machine, kind: number): Base {
+export function falsified(base: Base, attacker: Machine, kind: number): Base {
   const { records, voters, tombstones, entries } = base;
-  const other = voters.findLast((member) => member !== liar.member) ?? '';
-  const stolen = records.find(({ owner }) => owner !== liar.member);
+  const other = voters.findLast((member) => member !== attacker.member) ?? '';
+  const stolen = records.find(({ owner }) => owner !== attacker.member);
   const dropped = [...entries.keys()][(kind >> 2) % entries.size];
   const rows: readonly Partial<Base>[] = [
-    { records: records.map((each) => (each === stolen ? { ...each, owner: liar.member } : each)) },
+    {
+      records: records.map((each) =>
+        each === stolen ? { ...each, owner: attacker.member } : each,
+      ),
+    },
     { voters: voters.filter((member) => member !== other) },
     { tombstones: tombstones.size > 0 ? new Tombstones() : tombstones.with([other]) },
     { entries: new Map([...entries].filter(([id]) => id !== dropped)) },
   ];
-  const lie = { ...base, ...rows[kind % rows.length] };
-  if (baseId(lie) !== baseId(base)) liar.cluster.checkpoints?.forged.add(baseId(lie));
-  return lie;
+  const forgedBase = { ...base, ...rows[kind % rows.length] };
+  if (baseId(forgedBase) !== baseId(base))
+    attacker.cluster.checkpoints?.forged.add(baseId(forgedBase));
+  return forgedBase;
 }
 
 /**
- * Makes `liar` send `target` a forged checkpoint in which `liar` owns all space. Its votes are signed by `liar` and
+ * Makes `attacker` send `target` a forged checkpoint in which `attacker` owns all space. Its votes are signed by `attacker` and
  * `helpers`. It includes an admission for each helper that is not a voter in the real content, `truth`.
  */
 export function offer(
-  liar: Machine,
+  attacker: Machine,
   target: Machine,
   truth: Base,
   helpers: readonly Signer[],
 ): void {
-  const { cluster, signer, member } = liar;
+  const { cluster, signer, member } = attacker;
   const { network, generation } = truth;
   const signers = [signer, ...helpers];
   const admissions = helpers
@@ -112,8 +117,8 @@ export function offer(
   };
   const { id, bytes } = checkpointOf(base, 1, votesOn(base, signers));
   cluster.checkpoints?.forged.add(id);
-  report(liar, target, generation, id);
-  say(liar, target, { type: 'checkpointPart', id, offset: 0, total: bytes.length, bytes });
+  report(attacker, target, generation, id);
+  say(attacker, target, { type: 'checkpointPart', id, offset: 0, total: bytes.length, bytes });
 }
 
 function votesOn(base: Base, signers: readonly Signer[]): ReadonlyMap<string, Uint8Array> {
@@ -122,13 +127,13 @@ function votesOn(base: Base, signers: readonly Signer[]): ReadonlyMap<string, Ui
   return new Map(signers.map((signer) => [signer.member, signer.sign(bytes)]));
 }
 
-function report(liar: Machine, target: Machine, generation: number, id: string): void {
-  const proof = liar.replica?.admissions.proofOf(liar.member) ?? [];
-  say(liar, target, { type: 'checkpoint', generation, id, proof });
+function report(attacker: Machine, target: Machine, generation: number, id: string): void {
+  const proof = attacker.replica?.admissions.proofOf(attacker.member) ?? [];
+  say(attacker, target, { type: 'checkpoint', generation, id, proof });
 }
 
-function say(liar: Machine, target: Machine, message: Message): void {
-  target.take({ type: 'message', from: liar.member, message });
+function say(attacker: Machine, target: Machine, message: Message): void {
+  target.take({ type: 'message', from: attacker.member, message });
 }
 
 /** The content of a checkpoint that would cover all the node's entries. Undefined if the cluster makes none. */
@@ -140,7 +145,7 @@ function nextBase({ state, replica }: Machine): Base | undefined {
 /**
  * Selects the Byzantine member. It stays the same throughout a run, because checkpoints tolerate only one faulty voter.
  */
-function liarOf(cluster: World, pick: number | undefined): Machine {
+function pickAttacker(cluster: World, pick: number | undefined): Machine {
   const [first] = cluster.checkpoints?.liars ?? [];
   return cluster.nodesOf(first ?? '')[0] ?? nodeAt(cluster, pick);
 }
@@ -151,12 +156,12 @@ function nextRound({ replica }: Machine): number {
 
 /** A member proposes a checkpoint in which one item, such as an owner, is false. */
 export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick, , kind = 0]) => {
-  const liar = liarOf(cluster, pick);
-  const base = nextBase(liar);
+  const attacker = pickAttacker(cluster, pick);
+  const base = nextBase(attacker);
   if (base === undefined || base.voters.length < leastVoters) return undefined;
-  const targets = cluster.links.peersOf(liar);
-  propose(liar, targets, falsified(base, liar, kind), { round: nextRound(liar) });
-  return `${liar.name} proposes a false base for checkpoint ${base.generation}`;
+  const targets = cluster.links.peersOf(attacker);
+  propose(attacker, targets, falsified(base, attacker, kind), { round: nextRound(attacker) });
+  return `${attacker.name} proposes a false base for checkpoint ${base.generation}`;
 });
 
 /**
@@ -164,26 +169,27 @@ export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick,
  * voters, which do not tolerate that.
  */
 export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides = 0]) => {
-  const liar = liarOf(cluster, pick);
-  const one = nextBase(liar);
+  const attacker = pickAttacker(cluster, pick);
+  const one = nextBase(attacker);
   if (one === undefined || one.voters.length <= leastVoters) return undefined;
   // Stay below the limit on logs per publisher, or peers would reject the filler entry below. The margin covers logs
   // that the attacker has not received itself.
-  if (one.logs.filter(({ publisher }) => publisher === liar.member).length >= maxLogs - 8)
+  if (one.logs.filter(({ publisher }) => publisher === attacker.member).length >= maxLogs - 8)
     return undefined;
-  const round = nextRound(liar);
+  const round = nextRound(attacker);
   const isFirst = ({ index }: Machine): boolean => ((sides >> (index % 10)) & 1) === 1;
-  const peers = cluster.links.peersOf(liar);
+  const peers = cluster.links.peersOf(attacker);
   // One extra entry makes the second checkpoint differ from the first.
   const { network } = one;
-  const filler = signSupport(liar.signer, network, { generation: 0, round, id: baseId(one) });
-  const update = inNewLog(liar, `filler-${round}-${baseId(one).slice(0, 8)}`, [filler]);
-  for (const node of [liar, ...peers]) node.take({ type: 'gossip', from: liar.member, update });
-  const other = nextBase(liar) ?? one;
+  const filler = signSupport(attacker.signer, network, { generation: 0, round, id: baseId(one) });
+  const update = inNewLog(attacker, `filler-${round}-${baseId(one).slice(0, 8)}`, [filler]);
+  for (const node of [attacker, ...peers])
+    node.take({ type: 'gossip', from: attacker.member, update });
+  const other = nextBase(attacker) ?? one;
   const otherPeers = peers.filter((node) => !isFirst(node));
-  propose(liar, peers.filter(isFirst), one, { round, signs: 'vote' });
-  propose(liar, otherPeers, other, { round, signs: 'vote' });
-  return `${liar.name} votes for two bases of checkpoint ${one.generation}`;
+  propose(attacker, peers.filter(isFirst), one, { round, signs: 'vote' });
+  propose(attacker, otherPeers, other, { round, signs: 'vote' });
+  return `${attacker.name} votes for two bases of checkpoint ${one.generation}`;
 });
 
 /** How long a Byzantine member keeps offering its false checkpoint, in milliseconds. */
@@ -204,19 +210,19 @@ function couldDeceive({ member, cluster }: Machine, { state, replica }: Machine)
 export const falseCheckpoint: FaultEvent = fault(
   'falseCheckpoint',
   (cluster, [pick, which = 0, kind = 0]) => {
-    const liar = nodeAt(cluster, pick);
-    const truth = nextBase(liar);
+    const attacker = nodeAt(cluster, pick);
+    const truth = nextBase(attacker);
     if (truth === undefined) return undefined;
-    const peers = cluster.links.peersOf(liar).filter((node) => !couldDeceive(liar, node));
+    const peers = cluster.links.peersOf(attacker).filter((node) => !couldDeceive(attacker, node));
     const behind = peers.find(({ replica }) => (replica?.checkpoint?.id ?? '') !== truth.parent);
     const target = behind ?? peers[which % peers.length];
-    if (target === undefined || target.member === liar.member) return undefined;
-    const keys = ['a', 'b'].map((name) => fakeSigner(`${liar.member}-key-${name}`));
-    offer(liar, target, { ...truth, generation: truth.generation + (kind % 2) * 1_000 }, keys);
+    if (target === undefined || target.member === attacker.member) return undefined;
+    const keys = ['a', 'b'].map((name) => fakeSigner(`${attacker.member}-key-${name}`));
+    offer(attacker, target, { ...truth, generation: truth.generation + (kind % 2) * 1_000 }, keys);
     cluster.after(offerMs, () => {
-      const { generation = 0, id = '' } = liar.replica?.checkpoint ?? {};
-      if (cluster.links.areLinked(liar, target)) report(liar, target, generation, id);
+      const { generation = 0, id = '' } = attacker.replica?.checkpoint ?? {};
+      if (cluster.links.areLinked(attacker, target)) report(attacker, target, generation, id);
     });
-    return `${liar.name} offers ${target.name} a false checkpoint`;
+    return `${attacker.name} offers ${target.name} a false checkpoint`;
   },
 );

@@ -12,12 +12,17 @@ import { grantsUnderWay, nodeAt } from './pick.ts';
 const zeros = '0'.repeat(64);
 
 /** The false message that `kind` selects. */
-function lieOf(cluster: World, liar: Machine, target: Machine, kind: number): Lie {
+function pickFalseMessage(
+  cluster: World,
+  attacker: Machine,
+  target: Machine,
+  kind: number,
+): FalseMessage {
   const pool = cluster.poolNames[0] ?? '';
   const { estate } = target.disk.register;
   const hint = { left: 1_000_000, better: cluster.nodes.slice(0, 3).map(({ member }) => member) };
-  const given = estate.out[liar.member] ?? 0;
-  const lies: readonly Lie[] = [
+  const given = estate.out[attacker.member] ?? 0;
+  const falseMessages: readonly FalseMessage[] = [
     { message: { type: 'ack', counter: given + 1 + (kind % 7) } },
     { message: { type: 'request', pool, length: 0, needed: true, inCounter: given + 1 } },
     { message: { type: 'request', pool: 'nowhere', length: 0, needed: true, inCounter: 0 } },
@@ -43,38 +48,38 @@ function lieOf(cluster: World, liar: Machine, target: Machine, kind: number): Li
     { message: { type: 'syncUpdate', update: new Uint8Array(64), more: true } },
     { message: { type: 'syncIds', slice: '', ids: [], reply: true }, works: true },
   ];
-  return lies[kind % lies.length] as Lie;
+  return falseMessages[kind % falseMessages.length] as FalseMessage;
 }
 
-interface Lie {
+interface FalseMessage {
   readonly message: Message;
   /** The target may legitimately act on the message, as on an honest one, so its state is allowed to change. */
   readonly works?: true;
 }
 
 /** A member sends another a false message about grant counters, available space or its replicated set. */
-export const lie: FaultEvent = fault('lie', (cluster, [pick, which, kind = 0]) => {
+export const falseMessageEvent: FaultEvent = fault('lie', (cluster, [pick, which, kind = 0]) => {
   const [waiting] = kind % 12 === 0 ? grantsUnderWay(cluster) : [];
-  const liar = waiting?.to ?? nodeAt(cluster, pick);
+  const attacker = waiting?.to ?? nodeAt(cluster, pick);
   const target = waiting?.from ?? nodeAt(cluster, which);
-  if (liar.member === target.member) return undefined;
-  const { message, works } = lieOf(cluster, liar, target, kind);
-  const input: Input = { type: 'message', from: liar.member, message };
+  if (attacker.member === target.member) return undefined;
+  const { message, works } = pickFalseMessage(cluster, attacker, target, kind);
+  const input: Input = { type: 'message', from: attacker.member, message };
   if (works) target.take(input);
   else attack(target, input);
-  return `${liar.name} lies to ${target.name}: ${message.type}`;
+  return `${attacker.name} lies to ${target.name}: ${message.type}`;
 });
 
 /** A node of another cluster contacts this one, with records that are valid in its own cluster. */
 export const initTwice: FaultEvent = fault('initTwice', (cluster, [pick = 0]) => {
   const target = nodeAt(cluster, pick);
-  const said = strangersInput(cluster, target, pick >> 5);
+  const said = otherClusterInput(cluster, target, pick >> 5);
   attack(target, said);
   const what = said.type === 'message' ? said.message.type : said.type;
   return `a node of another cluster sends ${what} to ${target.name}`;
 });
 
-function strangersInput(cluster: World, target: Machine, kind: number): Input {
+function otherClusterInput(cluster: World, target: Machine, kind: number): Input {
   const from = 'stranger';
   const network = `sha256:${zeros}`;
   const [root] = genesisRecords(cluster.genesis);

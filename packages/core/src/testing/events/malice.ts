@@ -66,61 +66,67 @@ const wellSigned = 3;
 /** The kind of forgery that forwards another member's real grant. */
 const relayed = 8;
 
-/** Builds the forged input that `kind` selects, from `liar` to `target`. */
-function forgery(cluster: World, liar: Machine, target: Machine, victim: Machine, kind: number) {
+/** Builds the forged input that `kind` selects, from `attacker` to `target`. */
+function forgery(
+  cluster: World,
+  attacker: Machine,
+  target: Machine,
+  victim: Machine,
+  kind: number,
+) {
   const stolen = theft(cluster, victim, target.member, kind);
-  const mine = theft(cluster, liar, target.member, kind);
+  const mine = theft(cluster, attacker, target.member, kind);
   if (stolen === undefined || mine === undefined) return undefined;
-  const signed = signRecord(liar.signer, stolen);
-  const own = kind < vouchedFrom ? signed : vouchedTheft(liar, stolen.network, stolen);
+  const signed = signRecord(attacker.signer, stolen);
+  const own = kind < vouchedFrom ? signed : vouchedTheft(attacker, stolen.network, stolen);
   const posed = { ...own, writer: victim.member };
-  const unsigned = { ...signRecord(liar.signer, mine), signature: new Uint8Array(64) };
-  const unknown = signRecord(liar.signer, { ...stolen, predecessors: ['e'.repeat(64)] });
-  const late = signRecord(liar.signer, { ...mine, version: mine.version + 1 });
-  const others = signRecord(liar.signer, { ...mine, owner: victim.member });
+  const unsigned = { ...signRecord(attacker.signer, mine), signature: new Uint8Array(64) };
+  const unknown = signRecord(attacker.signer, { ...stolen, predecessors: ['e'.repeat(64)] });
+  const late = signRecord(attacker.signer, { ...mine, version: mine.version + 1 });
+  const others = signRecord(attacker.signer, { ...mine, owner: victim.member });
   const list: readonly Input[] = [
-    nextGrant(liar, target, own),
-    nextGossip(liar, posed, entryId(posed)),
-    nextGossip(liar, own, recordId(genesisRecords(cluster.genesis)[0] ?? stolen)),
-    nextGossip(liar, own, entryId(own)),
-    nextGrant(liar, target, unsigned),
-    nextGrant(liar, target, unknown),
-    nextGrant(liar, target, late),
-    nextGrant(liar, target, others),
+    nextGrant(attacker, target, own),
+    nextGossip(attacker, posed, entryId(posed)),
+    nextGossip(attacker, own, recordId(genesisRecords(cluster.genesis)[0] ?? stolen)),
+    nextGossip(attacker, own, entryId(own)),
+    nextGrant(attacker, target, unsigned),
+    nextGrant(attacker, target, unknown),
+    nextGrant(attacker, target, late),
+    nextGrant(attacker, target, others),
   ];
   return list[kind % forgeries];
 }
 
 /** A member sends records with forged signatures, or records that grant space that their writer does not own. */
 export const forge: FaultEvent = fault('forge', (cluster, [pick, which, kind = 0]) => {
-  const liar = nodeAt(cluster, pick);
+  const attacker = nodeAt(cluster, pick);
   const target = nodeAt(cluster, which);
   const victim = nodeAt(cluster, kind >> 4);
-  if (kind % forgeries === relayed) return relay(cluster, liar);
-  if (new Set([liar, target, victim].map(({ member }) => member)).size < 3 || !target.isUp) {
+  if (kind % forgeries === relayed) return relay(cluster, attacker);
+  if (new Set([attacker, target, victim].map(({ member }) => member)).size < 3 || !target.isUp) {
     return undefined;
   }
-  const forged = forgery(cluster, liar, target, victim, kind);
+  const forged = forgery(cluster, attacker, target, victim, kind);
   if (forged === undefined) return undefined;
   attack(target, forged, kind % forgeries === wellSigned);
-  return `${liar.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
+  return `${attacker.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
 });
 
 /** The attacker intercepts the next real grant, and delivers it first under its own name and counter. */
-function relay(cluster: World, liar: Machine): string {
+function relay(cluster: World, attacker: Machine): string {
   cluster.links.overhears = (to, record) => {
-    if (to.member !== liar.member && record.writer !== liar.member)
-      attack(to, nextGrant(liar, to, record));
+    if (to.member !== attacker.member && record.writer !== attacker.member)
+      attack(to, nextGrant(attacker, to, record));
   };
-  return `${liar.name} will pass on the next grant as its own`;
+  return `${attacker.name} will pass on the next grant as its own`;
 }
 
 /** A member sends records and counters that exceed the protocol's limits. */
 export const oversize: FaultEvent = fault('oversize', (cluster, [pick, which, kind = 0]) => {
-  const liar = nodeAt(cluster, pick);
+  const attacker = nodeAt(cluster, pick);
   const target = nodeAt(cluster, which);
-  if (liar.member === target.member || !target.isUp) return undefined;
-  const honest = theft(cluster, liar, target.member, kind);
+  if (attacker.member === target.member || !target.isUp) return undefined;
+  const honest = theft(cluster, attacker, target.member, kind);
   if (honest === undefined) return undefined;
   const many = Array.from({ length: 17 }, (_, at) => String(at).repeat(64).slice(0, 64));
   const single = prefixOf(honest.prefix).family === 4 ? '10.32.0.0/32' : 'fd00::/128';
@@ -139,27 +145,27 @@ export const oversize: FaultEvent = fault('oversize', (cluster, [pick, which, ki
     { network: `sha256:${'0'.repeat(64)}` },
   ];
   const body = { ...honest, ...wrong[kind % wrong.length] };
-  attack(target, nextGrant(liar, target, signRecord(liar.signer, body)));
-  return `${liar.name} sends a grant of ${body.prefix} that is out of bounds to ${target.name}`;
+  attack(target, nextGrant(attacker, target, signRecord(attacker.signer, body)));
+  return `${attacker.name} sends a grant of ${body.prefix} that is out of bounds to ${target.name}`;
 });
 
 /** A grant that was accepted long ago is sent again as a new one. */
 export const replayRecord: FaultEvent = fault(
   'replayRecord',
   (cluster, [pick, which, kind = 0]) => {
-    const liar = nodeAt(cluster, pick);
+    const attacker = nodeAt(cluster, pick);
     const target = nodeAt(cluster, which);
     const { replica } = target;
-    if (liar.member === target.member || replica === undefined) return undefined;
+    if (attacker.member === target.member || replica === undefined) return undefined;
     const old = replica
       .ids()
       .map((id) => replica.get(id))
       .filter((entry) => entry?.type === 'ownership' && entry.body.owner === target.member);
     const record = old[kind % Math.max(1, old.length)];
     if (record?.type !== 'ownership') return undefined;
-    const writer = cluster.nodesOf(record.writer)[0] ?? liar;
+    const writer = cluster.nodesOf(record.writer)[0] ?? attacker;
     if (writer.member === target.member) return undefined;
-    const sender = kind % 4 === 0 ? liar : writer;
+    const sender = kind % 4 === 0 ? attacker : writer;
     const input = nextGrant(sender, target, record);
     // Allow the target's state to change if the sender is Byzantine. The target may have skipped this real grant
     // because a forged one used its counter. Accepting it now harms no other member.
@@ -186,12 +192,12 @@ export const greedy: FaultEvent = fault('greedy', (cluster, [pick, which]) => {
 
 /** One member grants the same addresses to two others. */
 export const equivocate: FaultEvent = fault('equivocate', (cluster, [pick, which, kind = 0]) => {
-  const liar = nodeAt(cluster, pick);
+  const attacker = nodeAt(cluster, pick);
   const one = nodeAt(cluster, which);
   const other = nodeAt(cluster, kind);
-  const { estate } = liar.disk.register;
+  const { estate } = attacker.disk.register;
   const pool = cluster.genesis.pools[kind % cluster.genesis.pools.length];
-  const members = new Set([liar, one, other].map(({ member }) => member));
+  const members = new Set([attacker, one, other].map(({ member }) => member));
   if (pool === undefined || members.size < 3) return undefined;
   if (ofUse(estate.holdings, pool.name, 'reserve').length === 0) return undefined;
   const prefix = pickGrant(estate, pool, pool.blockLength);
@@ -202,25 +208,25 @@ export const equivocate: FaultEvent = fault('equivocate', (cluster, [pick, which
   for (let block = from; block < to; block += 1) cluster.tainted.add(block);
   const given = cluster.space.range(pool.name, prefix);
   for (let block = given.from; block < given.to; block += 1) {
-    cluster.keptBack.add(`${liar.member} ${holding.record} ${block}`);
+    cluster.keptBack.add(`${attacker.member} ${holding.record} ${block}`);
   }
-  cluster.liars.add(liar.member);
+  cluster.liars.add(attacker.member);
   for (const target of [one, other]) {
     const network = networkIdOf(cluster.genesis);
     const { version, record } = holding;
     const head = { network, pool: pool.name, prefix, version: version + 1, owner: target.member };
     const body: RecordBody = { ...head, predecessors: [record], kind: 'grant' };
     cluster.equivocations.push(recordId(body));
-    target.take(nextGrant(liar, target, signRecord(liar.signer, body)));
+    target.take(nextGrant(attacker, target, signRecord(attacker.signer, body)));
   }
-  return `${liar.name} gives ${prefix} to ${one.name} and to ${other.name}`;
+  return `${attacker.name} gives ${prefix} to ${one.name} and to ${other.name}`;
 });
 
 /**
  * Disguises a theft as a reclaim, with a certificate from the attacker's own register, in which it has the only vote.
  */
-function vouchedTheft(liar: Machine, network: NetworkId, theft: RecordBody): SignedRecord {
-  const body: RecordBody = { ...theft, owner: liar.member, kind: 'reclaim' };
+function vouchedTheft(attacker: Machine, network: NetworkId, theft: RecordBody): SignedRecord {
+  const body: RecordBody = { ...theft, owner: attacker.member, kind: 'reclaim' };
   const record = recordId(body);
   const head = {
     version: 1,
@@ -229,15 +235,15 @@ function vouchedTheft(liar: Machine, network: NetworkId, theft: RecordBody): Sig
     records: merkleRoot([record]),
     sealed: false,
   };
-  const { member: owner } = liar;
+  const { member: owner } = attacker;
   const epoch = 1;
   const ballot = { counter: 1, proposer: owner, bootNonce: 'lie' };
-  const guardian = { member: owner, store: liar.disk.storeId };
+  const guardian = { member: owner, store: attacker.disk.storeId };
   const digest = digestOfHead(network, owner, epoch, head);
   const statement = { kind: 'vote' as const, owner, epoch, ballot, digest, guardian };
-  const signature = liar.signer.sign(statementBytes(network, statement));
+  const signature = attacker.signer.sign(statementBytes(network, statement));
   const path = merklePath([record], record);
   const bare = { owner, epoch, ballot, head, votes: [{ guardian, signature }] };
   const certificate = encodeCertificate(path === undefined ? bare : { ...bare, path });
-  return { ...signRecord(liar.signer, body), certificate };
+  return { ...signRecord(attacker.signer, body), certificate };
 }

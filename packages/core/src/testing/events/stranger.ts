@@ -114,7 +114,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
 }
 
 /** Sends every type of message to one node, and checks S8: its state stays identical. */
-export const stranger: FaultEvent = fault('stranger', (cluster, [pick]) => {
+export const nonMemberEvent: FaultEvent = fault('stranger', (cluster, [pick]) => {
   const target = nodeAt(cluster, pick);
   if (!target.isUp || target.slowMs > 0 || target.pausedUntilMs > cluster.nowMs) return undefined;
   // Run the timers that are due first, or their effects would look like a reaction.

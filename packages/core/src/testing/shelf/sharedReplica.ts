@@ -4,7 +4,7 @@ import type { SignedEntry } from '../../entries/types.ts';
 import type { Content, Taken } from '../../replica/content.ts';
 import { ReplicaCore } from '../../replica/core.ts';
 import { clientIdOf } from '../../replica/envelope.ts';
-import { type Log, type Offer, strangers } from '../../replica/log.ts';
+import { findNonMemberLogs, type Log, type Offer } from '../../replica/log.ts';
 import { type EntryCheck, PlainReplica, plainPacker } from '../../replica/plainReplica.ts';
 import type { EntrySet } from '../../replica/set.ts';
 import type { Place } from '../../replica/types.ts';
@@ -42,7 +42,7 @@ class SharedContent implements Content {
     const fresh: Place[] = [];
     const added = new Map<string, SignedEntry>();
     const ends = new Map<number, number>();
-    const unproven = strangers(places, log, set.ledger.admissions.roots);
+    const unproven = findNonMemberLogs(places, log, set.ledger.admissions.roots);
     for (const place of places) {
       const { client, clock, id, entry } = place;
       if (unproven.has(client)) {

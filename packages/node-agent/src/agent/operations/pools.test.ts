@@ -77,12 +77,12 @@ it.each<[string, string, string, RegExp]>([
 });
 
 it('a key that is not an authority cannot change a pool', () => {
-  const stranger = signerOf(createKey());
-  expect(agent.planPool('lan', ['routes=none'], stranger.member)).toMatchObject({
+  const nonMember = signerOf(createKey());
+  expect(agent.planPool('lan', ['routes=none'], nonMember.member)).toMatchObject({
     error: { code: 'not-authority' },
   });
   const { change: body } = must(plan('lan', 'routes=none'));
-  const entry = encodeEntry(signProperties(stranger, body));
+  const entry = encodeEntry(signProperties(nonMember, body));
   expect(agent.publishMembership([entry])).toMatchObject({ error: { code: 'not-authority' } });
   expect(poolNamed('lan')?.routes).toBe('default');
 });
