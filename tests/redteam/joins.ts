@@ -19,16 +19,20 @@ async function flooded<T>(cleanup: Cleanup, stand: Stand, work: () => Promise<T>
 }
 
 /** Counts the attempts that the joining nodes need in total, until each is connected. */
-export function countAttempts(cleanup: Cleanup, stand: Stand, newcomers: number): Promise<number> {
+export function countAttempts(
+  cleanup: Cleanup,
+  stand: Stand,
+  joinerCount: number,
+): Promise<number> {
   return flooded(cleanup, stand, async () => {
     let attempts = 0;
-    for (let n = 0; n < newcomers; n += 1) {
-      const newcomer = await createThief(stand.order);
+    for (let n = 0; n < joinerCount; n += 1) {
+      const joiner = await createThief(stand.order);
       await until('a newcomer is connected', async () => {
         attempts += 1;
-        return (await newcomer.connect(stand.order.targets[0] ?? '')) !== undefined;
+        return (await joiner.connect(stand.order.targets[0] ?? '')) !== undefined;
       });
-      await newcomer.node.stop();
+      await joiner.node.stop();
     }
     return attempts;
   });
@@ -39,8 +43,8 @@ export function countJoins(cleanup: Cleanup, stand: Stand): Promise<number> {
   return flooded(cleanup, stand, async () => {
     let joined = 0;
     for (let n = 0; n < 10; n += 1) {
-      const newcomer = await createNode(cleanup, stand.home, `newcomer-${n}`);
-      const isIn = await newcomer.join(stand.order.token).then(
+      const joiner = await createNode(cleanup, stand.home, `newcomer-${n}`);
+      const isIn = await joiner.join(stand.order.token).then(
         () => true,
         () => false,
       );

@@ -54,15 +54,15 @@ export function runUnattended(seed: number, hours: number, report: (sample: Samp
     const untilMs = cluster.nowMs + roundMs;
     const victim = living()[random.below(size)] as SimNode;
     bury(victim, 'die');
-    const newcomer = cluster.addNode();
-    newcomer.start();
+    const joining = cluster.addNode();
+    joining.start();
     pass(cluster, 15_000);
     // While the victim still counts as a guardian.
     probe(cluster, living());
-    startContainers(newcomer);
+    startContainers(joining);
     if (operators.delete(victim)) {
-      operators.add(newcomer);
-      forgetAfter(newcomer);
+      operators.add(joining);
+      forgetAfter(joining);
     }
     pass(cluster, untilMs - cluster.nowMs);
     // The victim never starts again and no disk is rolled back. A thousand disks with their pasts would fill the memory.

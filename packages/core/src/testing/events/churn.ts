@@ -12,9 +12,9 @@ export const churn: FaultEvent = fault('churn', (cluster, args) => {
   const died = cluster.nodes.length < mostEver ? die.play(cluster, args) : undefined;
   if (died === undefined) return undefined;
   cluster.tried.add('die');
-  const newcomer = cluster.addNode();
-  newcomer.start();
-  return `${died}, and ${newcomer.name} joins`;
+  const joiningNode = cluster.addNode();
+  joiningNode.start();
+  return `${died}, and ${joiningNode.name} joins`;
 });
 
 /**

@@ -118,12 +118,12 @@ function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
   const names = able.map((member) => members.get(member)?.name || member).join(' or ');
   const advice =
     names === ''
-      ? `No remaining host may do so: specify an authority key with \`authorityKey\`, and ${newcomer}`
-      : `Create the token on ${names}, or specify an authority key with \`authorityKey\`, and ${newcomer}`;
+      ? `No remaining host may do so: specify an authority key with \`authorityKey\`, and ${joiningNodeAdvice}`
+      : `Create the token on ${names}, or specify an authority key with \`authorityKey\`, and ${joiningNodeAdvice}`;
   return `This host may not admit a host as ${role}. ${advice}.`;
 }
 
-const newcomer =
+const joiningNodeAdvice =
   'the new host with `member` and the id that "hedgerow key" prints there. To let this host admit others, give its own id ' +
   '(from the JSON output of "hedgerow status") and the role operator';
 
@@ -146,7 +146,7 @@ function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
       ? `no remaining host may admit a host as ${role}`
       : `this host would have to count its uses, but may not admit a host as ${role}. Create it without a limit on uses`;
   const or = able.length === 0 ? '. Name' : ', or specify';
-  return `This token would not work: ${why}${or} ${newcomer}. Nothing was changed.`;
+  return `This token would not work: ${why}${or} ${joiningNodeAdvice}. Nothing was changed.`;
 }
 
 /** Signs an invitation with this node's key, for a newly generated bearer key. */
