@@ -50,11 +50,11 @@ try {
   cleanup.add('driver', () => void driver.kill());
   await until('the driver listens', () => existsSync(socket));
   const { PoolID = '' } = await callDriver(socket, 'RequestPool', bodies.pool(subnet));
-  const [given, freed]: [number[], number[]] = [[], []];
+  const [allocateTimesMs, freed]: [number[], number[]] = [[], []];
   for (let run = 1; run <= Number(values.runs); run += 1) {
     const mac = `02:42:0a:00:${(run >> 8).toString(16).padStart(2, '0')}:${(run & 255).toString(16).padStart(2, '0')}`;
     const { ms, Address = '' } = await timed('RequestAddress', bodies.container(PoolID, mac));
-    given.push(ms);
+    allocateTimesMs.push(ms);
     const address = Address.replace(/\/.*/, '');
     freed.push((await timed('ReleaseAddress', bodies.release(PoolID, address))).ms);
   }
@@ -65,7 +65,7 @@ ${circumstances()}.
 
 | call | median | p90 |
 | --- | ---: | ---: |
-| allocate | ${summary(given)} |
+| allocate | ${summary(allocateTimesMs)} |
 | release | ${summary(freed)} |`);
 } finally {
   await cleanup.run();

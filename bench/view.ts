@@ -44,10 +44,10 @@ function historyOf(cidr: string, blockLength: number, count: number): History {
     const at = Math.floor(random() * holdings.length);
     const { prefix, body } = holdings[at] as Holding;
     const parts = prefix.length < blockLength ? halves(prefix) : undefined;
-    const given = parts?.[1] ?? prefix;
+    const grantedPrefix = parts?.[1] ?? prefix;
     const next: RecordBody = {
       ...body,
-      prefix: formatPrefix(given),
+      prefix: formatPrefix(grantedPrefix),
       version: body.version + 1,
       owner: pick(members),
       predecessors: [recordId(body)],
@@ -59,8 +59,8 @@ function historyOf(cidr: string, blockLength: number, count: number): History {
       writer: body.owner,
       signature: new Uint8Array(64),
     });
-    holdings[at] = { prefix: parts?.[0] ?? given, body: parts ? body : next };
-    if (parts) holdings.push({ prefix: given, body: next });
+    holdings[at] = { prefix: parts?.[0] ?? grantedPrefix, body: parts ? body : next };
+    if (parts) holdings.push({ prefix: grantedPrefix, body: next });
   }
   return { root, records };
 }

@@ -119,9 +119,9 @@ async function buildForeignPlugin(target: Target): Promise<void> {
 
 /** Seconds since 1970 of the last commit, or as the variable says that all reproducible builds use. */
 function sourceDate(): number {
-  const given = process.env['SOURCE_DATE_EPOCH'];
+  const override = process.env['SOURCE_DATE_EPOCH'];
   const git = spawnSync('git', ['log', '-1', '--format=%ct'], { cwd: root, encoding: 'utf8' });
-  const date = Number(given ?? git.stdout);
+  const date = Number(override ?? git.stdout);
   // A tree without its history: the packages of one day must do.
   return date > 0 ? date : Math.floor(Date.now() / 86_400_000) * 86_400;
 }

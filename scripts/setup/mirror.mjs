@@ -11,8 +11,8 @@ const DEBIAN_SUITE = /^(bullseye|bookworm|trixie|forky|duke|sid|testing|(un|old|
  * @returns {string | undefined}
  */
 export function findMirror() {
-  const given = process.env.HEDGE_DEBIAN_MIRROR;
-  if (given) return checkedOverride(given);
+  const override = process.env.HEDGE_DEBIAN_MIRROR;
+  if (override) return checkedOverride(override);
   const fetched = aptSources([]);
   const debian = fetched.find(({ label }) => label === 'Debian');
   if (debian !== undefined) return debian.uri;

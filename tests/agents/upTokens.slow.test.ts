@@ -39,7 +39,7 @@ async function printed(reader: 'person' | 'script'): Promise<string> {
     keptOrNewToken({ run: join(home, 'a/run'), state: join(home, 'a/state') }, terms);
   const { token = '' } = await nextToken(roster(), obtain, {
     isForScript: reader === 'script',
-    given: undefined,
+    ownJoinToken: undefined,
   });
   must(decodeToken(token));
   return token;
@@ -89,12 +89,12 @@ it.each([
 ])(
   '`up` on the second host reprints its join token of %i uses (for a script: %s): %s',
   async (uses, isForScript, isPassed) => {
-    const given = must(first.createToken({ role: 'operator', uses }));
+    const ownJoinToken = must(first.createToken({ role: 'operator', uses }));
     const next = await nextToken(roster(), async () => refuse('not-allowed', ''), {
       isForScript,
-      given,
+      ownJoinToken,
     });
-    expect(next.token).toBe(isPassed ? given : undefined);
+    expect(next.token).toBe(isPassed ? ownJoinToken : undefined);
   },
 );
 

@@ -27,16 +27,16 @@ export interface CallOptions {
 }
 
 /** One entry of `ips`. */
-interface GivenAddress {
+interface IpEntry {
   readonly address: string;
   readonly gateway?: unknown;
   readonly [key: string]: unknown;
 }
 
 /** A successful ADD. */
-export interface Given {
+export interface AddResult {
   readonly result: JsonObject;
-  readonly ips: readonly GivenAddress[];
+  readonly ips: readonly IpEntry[];
   /** The addresses without their prefix lengths. */
   readonly addresses: readonly string[];
 }
@@ -54,7 +54,7 @@ export interface Bench {
   readonly ipam: JsonObject;
   call(verb: Verb | string, options?: CallOptions): Promise<Answer>;
   /** ADD that must succeed. */
-  add(options?: CallOptions): Promise<Given>;
+  add(options?: CallOptions): Promise<AddResult>;
   /** A call that must succeed, whatever it prints. */
   succeed(verb: Verb, options?: CallOptions): Promise<Answer>;
   /** Makes all that is held look some minutes old. */
@@ -89,7 +89,7 @@ export function createBench(
     ipam: environment.network['ipam'] as JsonObject,
     call,
     succeed,
-    add: async (options) => givenBy(await succeed('ADD', options)),
+    add: async (options) => parseAddResult(await succeed('ADD', options)),
     age: environment.age,
   };
 }
@@ -102,11 +102,11 @@ export function said({ status, signal, json, stdout }: Answer): string {
 }
 
 /** Reads a successful ADD; a malformed one breaks the rule that asked for it. */
-export function givenBy({ json, stdout }: Answer): Given {
+export function parseAddResult({ json, stdout }: Answer): AddResult {
   expect(json !== undefined, `ADD answers no JSON object: ${brief(stdout)}`);
   const ips: unknown = json['ips'] ?? [];
   expect(Array.isArray(ips), 'ips is no list');
-  const entries = ips.map((entry: unknown): GivenAddress => {
+  const entries = ips.map((entry: unknown): IpEntry => {
     const address = isObject(entry) ? entry['address'] : undefined;
     expect(typeof address === 'string', 'an entry of ips has no address');
     return { ...(entry as JsonObject), address };

@@ -145,17 +145,19 @@ function environment(
     'status.hostIPs': address,
     "metadata.labels['topology.kubernetes.io/zone']": '',
   };
-  const given = env.map(({ name, valueFrom: { fieldRef, secretKeyRef: secret } = {}, value }) => {
-    if (secret) return `${name}=${api.value(secret.name, secret.key) ?? ''}`;
-    const text = value ?? fields[fieldRef?.fieldPath ?? ''];
-    if (text === undefined) throw new Error(`nobody knows the value of ${name}`);
-    return `${name}=${text}`;
-  });
+  const declared = env.map(
+    ({ name, valueFrom: { fieldRef, secretKeyRef: secret } = {}, value }) => {
+      if (secret) return `${name}=${api.value(secret.name, secret.key) ?? ''}`;
+      const text = value ?? fields[fieldRef?.fieldPath ?? ''];
+      if (text === undefined) throw new Error(`nobody knows the value of ${name}`);
+      return `${name}=${text}`;
+    },
+  );
   // By it the run finds processes that were left behind.
   const mark = Object.entries(process.env).filter(([name]) => name.startsWith('TEST_RUN'));
   const access = [`KUBERNETES_SERVICE_HOST=${api.address}`, 'KUBERNETES_SERVICE_PORT=6443'];
   const marked = mark.map(([name, value]) => `${name}=${value}`);
-  return ['env', '-i', 'PATH=/usr/bin:/bin', ...access, ...marked, ...given];
+  return ['env', '-i', 'PATH=/usr/bin:/bin', ...access, ...marked, ...declared];
 }
 
 function rights({ securityContext }: Container): readonly string[] {

@@ -1,7 +1,11 @@
 // The index of present members and their zones is updated entry by entry, and must equal a scan of all members.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { ended, givenUp, network } from '../../packages/core/src/cluster/reducer/testEntries.ts';
+import {
+  ended,
+  forceForgetProof,
+  network,
+} from '../../packages/core/src/cluster/reducer/testEntries.ts';
 import { emptySet } from '../../packages/core/src/cluster/reducer/testSets.ts';
 import { fakeSigner } from '../../packages/core/src/crypto/index.ts';
 import { signMember } from '../../packages/core/src/entries/names.ts';
@@ -23,7 +27,7 @@ const entry = fc.oneof(
   announcement,
   announcement,
   member.map(ended),
-  member.map((each) => givenUp(each, 'a')),
+  member.map((each) => forceForgetProof(each, 'a')),
 );
 
 it('the index of present members and zones matches a full scan, for entries in any order', () => {

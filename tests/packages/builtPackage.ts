@@ -14,8 +14,8 @@ const inputs = ['dist/bin/hedgerow-ipam', 'scripts/package', 'docs'];
 
 /** Resolves to the file that TEST_DEB names, or else to a package of the last `npm run build`. */
 export async function builtPackage(): Promise<string> {
-  const given = process.env['TEST_DEB'];
-  if (given !== undefined) return resolve(given);
+  const configuredPath = process.env['TEST_DEB'];
+  if (configuredPath !== undefined) return resolve(configuredPath);
   const out = join(dist, 'test-package');
   const turn = await takeTurn(out);
   try {

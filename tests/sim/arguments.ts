@@ -112,11 +112,11 @@ const overridden: Readonly<Record<string, readonly string[]>> = {
   replay: ['seed', 'nodes', 'hours', 'steps', 'faults', 'for', 'shrink'],
 };
 
-function checkCombination(given: readonly string[]): void {
-  if (given.includes('rounds') && !given.includes('node-group'))
+function checkCombination(flags: readonly string[]): void {
+  if (flags.includes('rounds') && !flags.includes('node-group'))
     throw new Error('--rounds needs --node-group');
-  for (const name of given) {
-    const other = overridden[name]?.find((each) => given.includes(each));
+  for (const name of flags) {
+    const other = overridden[name]?.find((each) => flags.includes(each));
     if (other !== undefined) throw new Error(`--${name} determines the run: leave out --${other}`);
   }
 }

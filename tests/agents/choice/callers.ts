@@ -15,13 +15,13 @@ import type { Request } from './reference.ts';
 import type { CallerName } from './scenario.ts';
 
 /** An address, and the gateway that came with it. */
-interface Given {
+interface Allocation {
   readonly address: string;
   readonly gateway?: string | undefined;
 }
 
 /** One address for each chain and the way to release them, or the refusal's text. */
-export type Outcome = { readonly given: readonly Given[]; end(): Promise<void> } | string;
+export type Outcome = { readonly given: readonly Allocation[]; end(): Promise<void> } | string;
 
 /** The network of a scenario. */
 export interface Network {
@@ -77,7 +77,7 @@ const plugin: Caller = async (node, network, request) => {
 
 const library: Caller = async ({ place }, network, { id, name, requested }) => {
   const allocator = must(openAllocator({ network: `${network.name}-lib`, runDir: place.runDir }));
-  const given = await allocator.allocate({
+  const allocated = await allocator.allocate({
     attachment: id,
     pools: network.chains.flatMap((chain) => chain[0]?.name ?? []),
     fallbackPools: fallbacksOf(network),
@@ -85,8 +85,11 @@ const library: Caller = async ({ place }, network, { id, name, requested }) => {
     ...(name && { stickyName: name }),
     ...(requested && { requested: [requested] }),
   });
-  if (!given.ok) return JSON.stringify(given.error);
-  return { given: given.value, end: async () => void must(allocator.release({ attachment: id })) };
+  if (!allocated.ok) return JSON.stringify(allocated.error);
+  return {
+    given: allocated.value,
+    end: async () => void must(allocator.release({ attachment: id })),
+  };
 };
 
 /** Docker asks for one family after the other, and releases the first if the second is refused. */

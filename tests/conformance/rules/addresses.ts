@@ -18,10 +18,10 @@ export const addresses: RuleGroup = {
       source: CLAIM,
       needs: ['reserves'],
       async check(bench) {
-        const given: string[] = [];
+        const allocated: string[] = [];
         for (let at = 0; at < 24; at++)
-          given.push(...(await bench.add({ id: `c${at}` })).addresses);
-        const again = given.find((address, at) => given.indexOf(address) !== at);
+          allocated.push(...(await bench.add({ id: `c${at}` })).addresses);
+        const again = allocated.find((address, at) => allocated.indexOf(address) !== at);
         expect(again === undefined, `${again} is given twice`);
       },
     },
@@ -49,8 +49,8 @@ export const addresses: RuleGroup = {
         const { ips } = await bench.add({ ipam: bench.claims.few?.ipam });
         const gateway = String(ips[0]?.gateway);
         await bench.succeed('DEL', { ipam: bench.claims.few?.ipam });
-        const given = await fillUp(bench);
-        expect(!given.includes(gateway), `${brief(gateway)} is given`);
+        const allocated = await fillUp(bench);
+        expect(!allocated.includes(gateway), `${brief(gateway)} is given`);
       },
     },
     {

@@ -1,6 +1,6 @@
 // CHECK compares the result that a runtime received with the current allocation.
 
-import type { Bench, Given } from '../bench.ts';
+import type { AddResult, Bench } from '../bench.ts';
 import { said } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import type { JsonObject } from '../json.ts';
@@ -14,7 +14,7 @@ async function mustFail(bench: Bench, prevResult: JsonObject | null, id = 'c1'):
 }
 
 /** The result as a main plugin makes it of ours, with interfaces, an address and a route of others. */
-function asMainPlugin({ result, ips }: Given): JsonObject {
+function asMainPlugin({ result, ips }: AddResult): JsonObject {
   const interfaces = [{ name: 'cni0' }, { name: 'eth0', sandbox: '/run/netns/conformance' }];
   const theirs = { address: '203.0.113.77/24', interface: 1 };
   const all = [theirs, ...ips.map((ip) => ({ ...ip, interface: 1 }))];
@@ -60,8 +60,8 @@ export const check: RuleGroup = {
       source: '1.1.0, section 2, CHECK',
       needs: ['CHECK'],
       async check(bench) {
-        const given = await bench.add();
-        await bench.succeed('CHECK', { config: { prevResult: asMainPlugin(given) } });
+        const added = await bench.add();
+        await bench.succeed('CHECK', { config: { prevResult: asMainPlugin(added) } });
       },
     },
     {

@@ -1,6 +1,6 @@
 // Many containers at once: runtimes start them in parallel, and no runtime locks for a plugin.
 
-import { givenBy } from '../bench.ts';
+import { parseAddResult } from '../bench.ts';
 import { expect } from '../broken.ts';
 import type { RuleGroup } from '../rule.ts';
 import { fillUp } from './fillUp.ts';
@@ -20,8 +20,8 @@ export const concurrency: RuleGroup = {
       async check(bench) {
         const ids = Array.from({ length: MANY }, (_, at) => `c${at}`);
         const all = await Promise.all(ids.map((id) => bench.add({ id })));
-        const given = all.flatMap(({ addresses }) => addresses);
-        expect(new Set(given).size === given.length, 'an address is given twice');
+        const allocated = all.flatMap(({ addresses }) => addresses);
+        expect(new Set(allocated).size === allocated.length, 'an address is given twice');
       },
     },
     {
@@ -35,8 +35,8 @@ export const concurrency: RuleGroup = {
         const ids = Array.from({ length: 2 * addresses }, (_, at) => `c${at}`);
         const answers = await Promise.all(ids.map((id) => bench.call('ADD', { ipam, id })));
         const won = answers.filter(({ status }) => status === 0);
-        const given = won.flatMap((answer) => givenBy(answer).addresses);
-        expect(new Set(given).size === given.length, 'an address is given twice');
+        const allocated = won.flatMap((answer) => parseAddResult(answer).addresses);
+        expect(new Set(allocated).size === allocated.length, 'an address is given twice');
         expect(won.length === addresses, 'fewer get one than there are');
       },
     },

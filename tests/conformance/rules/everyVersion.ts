@@ -1,12 +1,12 @@
 // Checks that hold for each version alike.
 
-import type { Bench, Given } from '../bench.ts';
+import type { AddResult, Bench } from '../bench.ts';
 import { each } from '../broken.ts';
 
 /** Checks what an ADD of each tested version gives; deletes it again. */
 export function everyAdd(
   bench: Bench,
-  check: (given: Given, version: string) => void,
+  check: (added: AddResult, version: string) => void,
   versions: readonly string[] = bench.versions,
 ): Promise<void> {
   return each(
@@ -14,9 +14,9 @@ export function everyAdd(
     (version) => version,
     async (version) => {
       const options = { version, id: `v${version.replaceAll('.', '-')}` };
-      const given = await bench.add(options);
+      const added = await bench.add(options);
       await bench.succeed('DEL', options);
-      check(given, version);
+      check(added, version);
     },
   );
 }

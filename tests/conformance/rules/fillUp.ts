@@ -14,14 +14,14 @@ export async function fillUp(
   options: CallOptions = {},
 ): Promise<readonly string[]> {
   const { ipam, addresses = 0 } = bench.claims.few ?? {};
-  const given: string[] = [];
+  const allocated: string[] = [];
   for (let at = 1; at <= addresses - held; at++) {
     const answer = await bench.call('ADD', { ...options, ipam, id: `fill-${at}` });
     const count = `${at - 1 + held} of ${addresses} addresses are in use, the next ADD fails`;
     expect(answer.status === 0, `${count}: ${said(answer)}`);
-    given.push(...addressesIn(answer.json));
+    allocated.push(...addressesIn(answer.json));
   }
-  return given;
+  return allocated;
 }
 
 /** Deletes what `fillUp` added. */

@@ -4,7 +4,7 @@
 // strace ends the process at the n-th of its calls that change files, for each n until it survives, so that
 // each run hits the same places. It hits each thread's n-th call, and there are never fewer.
 
-import { type Bench, givenBy, type Verb } from '../bench.ts';
+import { type Bench, parseAddResult, type Verb } from '../bench.ts';
 import { expect } from '../broken.ts';
 import type { RuleGroup } from '../rule.ts';
 
@@ -97,7 +97,8 @@ export const interrupted: RuleGroup = {
           // Killed when all was in place, it cannot be told from one that was answered.
           const again = await bench.call('ADD', { ipam, id });
           if (again.status !== 0) await bench.succeed('DEL', { ipam, id });
-          const { addresses } = again.status === 0 ? givenBy(again) : await bench.add({ ipam, id });
+          const { addresses } =
+            again.status === 0 ? parseAddResult(again) : await bench.add({ ipam, id });
           expect(addresses.length > 0, 'it gives no address');
           await bench.succeed('DEL', { ipam, id });
         });

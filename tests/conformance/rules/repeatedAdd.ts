@@ -1,6 +1,6 @@
 // ADD for an attachment that is there already: runtimes should not, and do after a lost answer.
 
-import { givenBy, said } from '../bench.ts';
+import { parseAddResult, said } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import { brief, sameJson } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -18,7 +18,7 @@ export const repeatedAdd: RuleGroup = {
         const first = await bench.add();
         const again = await bench.call('ADD');
         if (again.status !== 0) return;
-        const { addresses } = givenBy(again);
+        const { addresses } = parseAddResult(again);
         expect(sameJson(addresses, first.addresses), `answers ${brief(addresses)}`);
       },
     },
@@ -41,8 +41,8 @@ export const repeatedAdd: RuleGroup = {
           },
         );
         for (let other = 1; other < (bench.claims.few?.addresses ?? 0); other++) {
-          const given = await bench.add({ ipam, id: `other-${other}` });
-          const shared = given.addresses.find((address) => addresses.includes(address));
+          const added = await bench.add({ ipam, id: `other-${other}` });
+          const shared = added.addresses.find((address) => addresses.includes(address));
           expect(shared === undefined, `${shared} is given to another container`);
         }
       },
@@ -85,7 +85,7 @@ export const repeatedAdd: RuleGroup = {
         const env = { CNI_ARGS: `IP=${bench.claims.requests?.free[0]}` };
         const again = await bench.call('ADD', { env });
         if (again.status !== 0) return;
-        const { addresses } = givenBy(again);
+        const { addresses } = parseAddResult(again);
         expect(
           sameJson(addresses, first.addresses),
           `it is allocated, and the first is still held`,

@@ -1,7 +1,7 @@
 // Addresses that a runtime asks for, in the three ways of CONVENTIONS.md.
 
 import type { Bench, CallOptions } from '../bench.ts';
-import { bare, givenBy, said } from '../bench.ts';
+import { bare, parseAddResult, said } from '../bench.ts';
 import { expect } from '../broken.ts';
 import type { RequestWay } from '../claims.ts';
 import { brief } from '../json.ts';
@@ -16,7 +16,7 @@ function request(way: RequestWay, address: string): CallOptions {
   return { config: { runtimeConfig: { ips: [address] } } };
 }
 
-async function expectGiven(bench: Bench, options: CallOptions, address: string): Promise<void> {
+async function expectAllocated(bench: Bench, options: CallOptions, address: string): Promise<void> {
   const { addresses } = await bench.add(options);
   expect(addresses.includes(bare(address)), `ADD gives ${brief(addresses)}`);
 }
@@ -34,7 +34,7 @@ const byWay = WAYS.map(
     needs: ['requests', way],
     async check(bench) {
       const [address = ''] = bench.claims.requests?.free ?? [];
-      await expectGiven(bench, request(way, address), address);
+      await expectAllocated(bench, request(way, address), address);
     },
   }),
 );
@@ -55,7 +55,7 @@ export const requests: RuleGroup = {
         // Which of the two a plugin complains about may be chance: the reason does not say.
         const answer = await bench.call('ADD', both);
         expect(answer.status === 0, 'ADD with both fails');
-        const { addresses } = givenBy(answer);
+        const { addresses } = parseAddResult(answer);
         expect(addresses.includes(bare(one)), `ADD gives ${brief(addresses)}`);
       },
     },
@@ -94,9 +94,9 @@ export const requests: RuleGroup = {
       async check(bench) {
         const [address = ''] = bench.claims.requests?.free ?? [];
         const options = request(firstWay(bench), address);
-        await expectGiven(bench, options, address);
+        await expectAllocated(bench, options, address);
         await bench.succeed('DEL');
-        await expectGiven(bench, { id: 'c2', ...options }, address);
+        await expectAllocated(bench, { id: 'c2', ...options }, address);
       },
     },
     {

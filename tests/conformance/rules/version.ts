@@ -100,8 +100,8 @@ export const version: RuleGroup = {
       source: '1.1.0, section 5, Error; CHECK came with 0.4.0',
       needs: ['CHECK'],
       async check(bench) {
-        const given = await bench.add({ version: '0.3.1' });
-        const config = { prevResult: given.result };
+        const added = await bench.add({ version: '0.3.1' });
+        const config = { prevResult: added.result };
         const answer = await bench.call('CHECK', { version: '0.3.1', config });
         expect(answer.status !== 0 && answer.json?.['code'] === 1, said(answer));
       },

@@ -12,7 +12,7 @@ import { encryption } from './encryption.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
 import { floors } from './floors.ts';
-import { giving } from './giving.ts';
+import { grantMutants } from './giving.ts';
 import { growing } from './growing.ts';
 import { guardians } from './guardians.ts';
 import { handover } from './handover.ts';
@@ -43,7 +43,7 @@ export const mutants: readonly Mutant[] = [
   ...ordering,
   ...batching,
   ...accepting,
-  ...giving,
+  ...grantMutants,
   ...estates,
   ...floors,
   ...views,

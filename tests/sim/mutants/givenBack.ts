@@ -3,7 +3,7 @@ import { type Cluster, type SimNode, tellGiveUp } from '@hedgerow/core/testing';
 import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
 
 /** An operator force-forgets these nodes, on the first node. */
-function giveUp(cluster: Cluster, lost: readonly SimNode[]): void {
+function forceForget(cluster: Cluster, lost: readonly SimNode[]): void {
   cluster.tried.add('forgetUnsafe');
   tellGiveUp(
     at(cluster, 0),
@@ -36,7 +36,7 @@ export function givenBackAfterReclaim(all: Testing): string | undefined {
   for (const node of lost) all.bury(node, 'die');
   cluster.links.mendAll();
   wait(cluster, minute);
-  giveUp(cluster, lost);
+  forceForget(cluster, lost);
   wait(cluster, 5 * minute);
   if ((cluster.registers.setsOf(silent.member)[0]?.epoch ?? 0) <= epoch) {
     return 'the situation does not come about: it gets nothing back';
@@ -82,7 +82,7 @@ export function fencedFirst(all: Testing): string | undefined {
   for (const node of lost) node.crash('test', false);
   wait(cluster, 10_000);
   third.writeErrors = 0.6;
-  giveUp(cluster, lost);
+  forceForget(cluster, lost);
   for (let ms = 0; ms < 40_000 && third.isUp; ms += 1) {
     wait(cluster, 1);
     if (third.state?.censuses.answered?.isAnswered) third.crash('test', false);

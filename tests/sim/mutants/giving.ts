@@ -6,7 +6,7 @@ const donor = 'cluster/exchange/donor.ts';
 const outbox = 'cluster/exchange/outbox.ts';
 const pick = 'estate/pick.ts';
 
-export const giving: readonly Mutant[] = [
+export const grantMutants: readonly Mutant[] = [
   mutant(
     'keepWhatIsGiven',
     "granted space stays in the donor's holdings",

@@ -77,9 +77,9 @@ function optionsOf({ allCheckers }: Testing, seed: number, only: string | undefi
   return isHasty ? { checkers, tuning: hasty } : { checkers };
 }
 
-function runnerOf({ faults: given, invariant }: KillOptions): Run {
+function runnerOf({ faults: fixedFaults, invariant }: KillOptions): Run {
   return (testing, seed, nodes, lastsMs) => {
-    const mixed = given ?? testing.mixFaults(new testing.Random(seed, 9));
+    const mixed = fixedFaults ?? testing.mixFaults(new testing.Random(seed, 9));
     // Some seeds have a Byzantine member. The space that it grants twice is exempt, but it must be identified.
     const faults: Faults = seed % 3 === 2 ? { ...mixed, equivocate: 1 } : mixed;
     const options = optionsOf(testing, seed, invariant);

@@ -30,9 +30,9 @@ function counterAhead(all: Testing): string | undefined {
   const cluster = clusterOf(all, 1, 2);
   const donor = at(cluster, 0);
   cluster.tried.add('lie');
-  const given = donor.disk.register.estate.out[at(cluster, 1).member];
+  const grantCounter = donor.disk.register.estate.out[at(cluster, 1).member];
   request(cluster, donor, at(cluster, 1), 1);
-  const isGranted = donor.disk.register.estate.out[at(cluster, 1).member] !== given;
+  const isGranted = donor.disk.register.estate.out[at(cluster, 1).member] !== grantCounter;
   if (isGranted) return 'a donor grants space although one of the two disks was rolled back';
   return donor.alarms.some(({ code }) => code === 'rolled-back') ? undefined : 'there is no alarm';
 }

@@ -11,7 +11,7 @@ interface Untold {
 /** Lets a node accept a grant, and drops its messages to the donor. Undefined if no member grants. */
 function acceptUntold(cluster: Cluster): Untold | undefined {
   const recipient = at(cluster, 2);
-  const given = () =>
+  const findDonor = () =>
     cluster.nodes
       .filter((node) => node !== recipient && node.index > 0)
       .find(({ member }) =>
@@ -24,7 +24,7 @@ function acceptUntold(cluster: Cluster): Untold | undefined {
     recipient.containers.add();
     for (let ms = 0; ms < 300 && donor === undefined; ms += 1) {
       wait(cluster, 1);
-      donor = given();
+      donor = findDonor();
     }
   }
   if (donor === undefined) return undefined;

@@ -36,8 +36,8 @@ const closedFirst: Checker = {
   alarm({ name, run, cluster }, { code, countsLive }) {
     // With orphaned allocations, only other members' blocks close. This node's own keep serving.
     if (countsLive !== true || code === 'strays') return undefined;
-    const given = run.add(`probe of ${code}`, cluster.poolNames, cluster.nowMs);
-    return given === undefined ? undefined : `${name} says ${code} and gives out an address`;
+    const allocated = run.add(`probe of ${code}`, cluster.poolNames, cluster.nowMs);
+    return allocated === undefined ? undefined : `${name} says ${code} and gives out an address`;
   },
 };
 

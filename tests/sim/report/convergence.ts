@@ -66,7 +66,7 @@ class Watch {
 }
 
 /** Makes one member ask another, to which it is connected, for a block: the receiver publishes the record. */
-function give({ cluster, random }: Watch): void {
+function requestBlock({ cluster, random }: Watch): void {
   const pairs = cluster.nodes.flatMap((one) =>
     cluster.nodes.filter((other) => cluster.links.areLinked(one, other)).map((to) => [one, to]),
   );
@@ -89,7 +89,7 @@ export function convergenceOf(nodes: number, condition: Condition, records: numb
 function afterRecord(watch: Watch, isLossy: boolean): number {
   const { cluster, random } = watch;
   watch.begin();
-  give(watch);
+  requestBlock(watch);
   if (isLossy) {
     const isLost = (): boolean => random.chance(0.1);
     cluster.links.fates = {
@@ -111,7 +111,7 @@ function afterPartition(watch: Watch): number {
   const endMs = cluster.nowMs + lastsMs;
   watch.begin(endMs);
   cluster.runUntil(cluster.nowMs + 60_000);
-  for (let each = 0; each < 2 + cluster.nodes.length / 10; each += 1) give(watch);
+  for (let each = 0; each < 2 + cluster.nodes.length / 10; each += 1) requestBlock(watch);
   cluster.runUntil(endMs - 1);
   const ms = watch.wait();
   cluster.runUntil(cluster.nowMs + 120_000);

@@ -1,11 +1,11 @@
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
 import { describe, expect, test } from 'vitest';
-import { addAnswer, type Given, listAddresses, versionAnswer } from './answer.ts';
+import { type AllocatedAddress, addAnswer, listAddresses, versionAnswer } from './answer.ts';
 import type { IpamConfig } from './ipam.ts';
 import { supportedVersions } from './versions.ts';
 
-function given(text: string, prefix: string, blockLength: number): Given {
+function given(text: string, prefix: string, blockLength: number): AllocatedAddress {
   const address = parseAddress(text);
   if (!address.ok) throw new Error(address.error.message);
   const block = { ...prefixOf(prefix), length: blockLength };

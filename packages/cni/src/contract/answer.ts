@@ -11,7 +11,7 @@ import { linkEntry } from './subnets.ts';
 import { atLeast, type CniVersion, supportedVersions } from './versions.ts';
 
 /** An allocated address, and the pool that determines its prefix length and gateway. */
-export interface Given {
+export interface AllocatedAddress {
   readonly held: HeldAddress;
   readonly pool: OpenPool;
   /** The address's pool and its alternatives (fallbacks, and pools of other zones), if there are any. */
@@ -21,12 +21,12 @@ export interface Given {
 /** Builds the result of ADD, which has `ips`, `routes` and `dns`, but no interfaces. */
 export function addAnswer(
   version: CniVersion,
-  given: readonly Given[],
+  allocated: readonly AllocatedAddress[],
   ipam: IpamConfig,
 ): JsonObject {
   let { routes: all } = ipam;
   const entries = [
-    ...given.map(({ held: { address }, pool, chain }) => {
+    ...allocated.map(({ held: { address }, pool, chain }) => {
       const link = ipam.subnets?.find(({ prefix }) => contains(prefix, address));
       const gateway = chain ? gatewayIn(pool, chain, ipam) : ipam.gateway;
       const entry = link ? linkEntry(link, address) : ipEntry(pool, address, gateway);

@@ -7,7 +7,7 @@ import type { DriverPort } from './port.ts';
 const network = { name: 'n', driver: 'hedgerow', options: {}, internal: false };
 const networkOptions = { interface_name: 'eth0', static_ips: ['192.0.2.2'] };
 const said = { container_id: 'c', container_name: 'c', network, network_options: networkOptions };
-const given = {
+const sampleResult = {
   interfaces: [{ name: 'eth0', mac: '02:00:00:00:00:01', sandbox: '/n' }],
   ips: [{ address: '192.0.2.2/24', gateway: '192.0.2.1' }],
 };
@@ -25,7 +25,7 @@ export function rehearse(): void {
       exists: () => false,
       readText: () => '',
       isProgram: () => true,
-      run: () => ({ status: 0, output: JSON.stringify(verb === 'setup' ? given : {}) }),
+      run: () => ({ status: 0, output: JSON.stringify(verb === 'setup' ? sampleResult : {}) }),
     };
     if (drive(port) !== 0) throw new Error(`the rehearsal of ${verb} failed`);
   }

@@ -23,7 +23,7 @@ import { attach } from '@hedgerow/core/internal/allocation';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { readAliases } from '../contract/aliases.ts';
-import { addAnswer, type Given } from '../contract/answer.ts';
+import { type AllocatedAddress, addAnswer } from '../contract/answer.ts';
 import { readNames } from '../contract/cniArgs.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import { chainsOf, checkFallbacks, withFallbackNames } from '../contract/fallbacks.ts';
@@ -54,10 +54,11 @@ function announce(
   port: Port,
   { place, attachment, stickyName }: AttachContext,
   agent: AgentFile | undefined,
-  given: readonly { readonly held: HeldAddress; readonly pool: OpenPool }[],
+  allocated: readonly { readonly held: HeldAddress; readonly pool: OpenPool }[],
 ): void {
-  if (stickyName === undefined || given.every(({ pool }) => pool.stickyMs === undefined)) return;
-  const addresses = given.map(({ held, pool }) => ({ pool, address: held.address }));
+  if (stickyName === undefined || allocated.every(({ pool }) => pool.stickyMs === undefined))
+    return;
+  const addresses = allocated.map(({ held, pool }) => ({ pool, address: held.address }));
   const isListed = announceName(port.files, place, nameKey(attachment, stickyName), addresses);
   if (isListed() || !isRunning(port, agent)) return;
   for (let waitedMs = 0; waitedMs < listNameMs && !isListed(); waitedMs += pauseMs)
@@ -125,9 +126,9 @@ export const add: Verb = (request) => {
   noteAdd(request, place, held.ok);
   if (!held.ok) return refused(waiting, held.error, chains);
   request.onUndelivered(() => takeBack(port.files, place, attachment.value, held.value));
-  const given = withPools(held.value, now, requests.value, ipam.value);
-  announce(port, context, agent, given);
-  return ok(addAnswer(version, given, ipam.value));
+  const allocated = withPools(held.value, now, requests.value, ipam.value);
+  announce(port, context, agent, allocated);
+  return ok(addAnswer(version, allocated, ipam.value));
 };
 
 /** Pairs each allocated address with the latest version of its pool, and with that pool's alternatives. */
@@ -136,7 +137,7 @@ function withPools(
   pools: ReadonlyMap<string, OpenPool>,
   { chains, skipped }: PoolRequests,
   ipam: IpamConfig,
-): readonly Given[] {
+): readonly AllocatedAddress[] {
   return held.flatMap((one, at) => {
     const pool = pools.get(one.pool);
     // Treat the pools of other zones like fallback pools. If the network's configured gateway lies in such a pool, the
@@ -249,7 +250,7 @@ function gatewayOf({ gateway }: IpamConfig): readonly Prefix[] {
 function noteAdd(
   { port, beganMs }: Pick<Request, 'port' | 'beganMs'>,
   place: RunPlace,
-  isGiven: boolean,
+  isAllocated: boolean,
 ): void {
-  port.append(addsPath(place), addNoteText({ isGiven, ms: port.nowMs() - beganMs }));
+  port.append(addsPath(place), addNoteText({ isGiven: isAllocated, ms: port.nowMs() - beganMs }));
 }

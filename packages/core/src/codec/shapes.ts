@@ -88,7 +88,7 @@ const ids = payload
 /** The most members that one census force-forgets, and the most whose registers it restores. */
 const maxOwners = 256;
 const stuck = z.strictObject({ member, epoch: counter, store: nonce, signature });
-const giveUpOrder = z.strictObject({ member, heir: member, by: member, signature });
+const forceForgetOrder = z.strictObject({ member, heir: member, by: member, signature });
 const censusOf = {
   owners: z.array(member).max(maxOwners),
   stuck: z.array(stuck).max(maxOwners),
@@ -289,7 +289,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   z.strictObject({
     type: z.literal('census'),
     ...censusOf,
-    orders: z.array(giveUpOrder).max(maxOwners),
+    orders: z.array(forceForgetOrder).max(maxOwners),
   }),
   z.strictObject({
     type: z.literal('censusAnswer'),

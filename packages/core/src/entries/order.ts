@@ -11,7 +11,7 @@ import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
 
 const orderTag = utf8('hedgerow/forget-order/1\n');
 const leaveTag = utf8('hedgerow/leave-order/1\n');
-const giveUpTag = utf8('hedgerow/give-up-order/1\n');
+const forceForgetTag = utf8('hedgerow/give-up-order/1\n');
 
 /** The signer and signature of an order to forget a member, or to make it leave. */
 export interface Order {
@@ -74,7 +74,7 @@ export function signGiveUp(
   signer: Signer,
   { member, heir }: Pick<GiveUpOrder, 'member' | 'heir'>,
 ): GiveUpOrder {
-  const signature = signer.sign(giveUpBytes(network, { member, heir }));
+  const signature = signer.sign(forceForgetBytes(network, { member, heir }));
   return { member, heir, by: signer.member, signature };
 }
 
@@ -88,7 +88,7 @@ export function isGiveUpOrdered(
   order: GiveUpOrder,
 ): boolean {
   if (!authorities.has(order.by)) return false;
-  return verify(order.by, giveUpBytes(network, order), order.signature);
+  return verify(order.by, forceForgetBytes(network, order), order.signature);
 }
 
 /** The means to verify a force-forget order: the keys that may sign it, and the signature check. */
@@ -97,9 +97,9 @@ export interface GiveUpTrust {
   readonly verify: Verify;
 }
 
-function giveUpBytes(
+function forceForgetBytes(
   network: NetworkId,
   { member, heir }: Pick<GiveUpOrder, 'member' | 'heir'>,
 ): Uint8Array {
-  return concat(giveUpTag, encode([network, member, heir]));
+  return concat(forceForgetTag, encode([network, member, heir]));
 }

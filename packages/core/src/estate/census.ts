@@ -25,9 +25,11 @@ export function isShut({ shut }: Estate, member: MemberId): boolean {
 export function applyBar(estate: Estate, { member }: Census & { kind: 'shut' }): Changed {
   if (isShut(estate, member)) return refuse('nothing', `${member} is already fenced`);
   if (member === estate.member) return refuse('not-owner', 'a member cannot fence itself');
-  const given = estate.outbox.filter(({ to }) => to === member).map(({ record }) => record);
+  const grantedRecords = estate.outbox
+    .filter(({ to }) => to === member)
+    .map(({ record }) => record);
   return ok({
-    ...toPublish(estate, given),
+    ...toPublish(estate, grantedRecords),
     outbox: estate.outbox.filter(({ to }) => to !== member),
     shut: [...(estate.shut ?? []), member].sort(),
   });

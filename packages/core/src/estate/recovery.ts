@@ -122,18 +122,21 @@ export function applyReclaim(
     return refuse('shut', `${to} was force-forgotten and cannot be an heir`);
   }
   const last = estate.out[to] ?? 0;
-  const given = leaving(estate, kind);
+  const reclaimed = leaving(estate, kind);
   if (counter !== last + 1) {
     return refuse('counter', `reclaim ${counter} for ${to} does not follow ${last}`);
   }
   if (change.kind === 'reclaim' && change.isPartial) return applyPartialReclaim(estate, change);
-  if (kind === 'reclaim' && given.length === 0) {
+  if (kind === 'reclaim' && reclaimed.length === 0) {
     return refuse('nothing', `${estate.member} has no reserve to reclaim`);
   }
-  if (given.length !== records.length || !given.every((each, i) => isFor(each, to, records[i]))) {
+  if (
+    reclaimed.length !== records.length ||
+    !reclaimed.every((each, i) => isFor(each, to, records[i]))
+  ) {
     return refuse('record', 'the records are not those of the holdings that are reclaimed');
   }
-  const entries = given.map((holding, index): OutboxEntry => {
+  const entries = reclaimed.map((holding, index): OutboxEntry => {
     const { use } = holding;
     const record = records[index] as SignedRecord;
     const entry = {
@@ -150,7 +153,7 @@ export function applyReclaim(
   });
   const after: Estate = {
     ...estate,
-    holdings: estate.holdings.filter((each) => !given.includes(each)),
+    holdings: estate.holdings.filter((each) => !reclaimed.includes(each)),
     out: entries.length === 0 ? estate.out : { ...estate.out, [to]: last + entries.length },
     outbox: [...estate.outbox, ...entries],
   };
@@ -190,7 +193,7 @@ export function applyTakeBack(
     return refuse('record', `the record does not take back grant ${counter} to ${to}`);
   }
   const outbox = estate.outbox.filter((each) => each !== entry);
-  if (estate.sealed) return giveOn({ ...estate, outbox }, entry, body, onward);
+  if (estate.sealed) return forwardToHeir({ ...estate, outbox }, entry, body, onward);
   if (overlapping(estate.holdings, body.pool, prefixOf(body.prefix)).length > 0) {
     return refuse('overlap', `${body.prefix} overlaps what this member holds already`);
   }
@@ -222,7 +225,7 @@ function isSamePlace(body: RecordBody, before: RecordBody, record: string): bool
   return isThere && follows(body, before.version, record);
 }
 
-function giveOn(
+function forwardToHeir(
   estate: Estate,
   taken: OutboxEntry,
   takeBack: RecordBody,

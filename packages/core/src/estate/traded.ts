@@ -17,8 +17,8 @@ export const mostTraded = 4096;
  * True if the estate has reached `mostTraded`, so its owner exchanges grants only with members that it has counters
  * for.
  */
-export function isTradedOut({ in: taken, out: given }: Estate): boolean {
-  const gave = Object.keys(given);
+export function isTradedOut({ in: taken, out: outCounters }: Estate): boolean {
+  const gave = Object.keys(outCounters);
   const counted = Object.keys(taken).length;
   if (gave.length + counted < mostTraded) return false;
   return gave.filter((member) => taken[member] === undefined).length + counted >= mostTraded;

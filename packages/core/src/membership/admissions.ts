@@ -118,7 +118,7 @@ export class Admissions {
 
   /** True if `writer` may admit a member with this role. */
   mayAdmit(writer: MemberId, role: Role = 'member'): boolean {
-    const most = this.#gives(writer);
+    const most = this.#assignableRoles(writer);
     return most === 'any role' || most === role;
   }
 
@@ -188,7 +188,7 @@ export class Admissions {
       return { role: 'operator', salt: this.roots.nonce, by: undefined, nodeAddresses: [] };
     }
     const { writer, body } = admission;
-    const role = this.#gives(writer) === 'member' ? 'member' : body.role;
+    const role = this.#assignableRoles(writer) === 'member' ? 'member' : body.role;
     return { role, salt: body.salt, by: writer, nodeAddresses: body.nodeAddresses ?? [] };
   }
 
@@ -211,7 +211,7 @@ export class Admissions {
   }
 
   /** The roles that this writer may assign in an admission. */
-  #gives(writer: MemberId): 'any role' | 'member' | 'nothing' {
+  #assignableRoles(writer: MemberId): 'any role' | 'member' | 'nothing' {
     if (this.#isAuthority(writer) || this.#isFounder(writer)) return 'any role';
     return this.#isSponsor(writer) ? 'member' : 'nothing';
   }

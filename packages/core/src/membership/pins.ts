@@ -199,10 +199,12 @@ export class Pins {
     const read = this.#open(entry, confirmationShape);
     if (read === undefined) return;
     const [member, ordered, pairs] = read.fields;
-    const given = ordered === null ? undefined : { by: ordered[0], signature: ordered[1] };
+    const claimedOrder = ordered === null ? undefined : { by: ordered[0], signature: ordered[1] };
     // Check only the order's signature here, because its signer's role may change.
     const anySigner = { admissions: { mayOrder: () => true }, verify: this.#standing.verify };
-    const order = isOrdered(entry.body.network, anySigner, member, given) ? given : undefined;
+    const order = isOrdered(entry.body.network, anySigner, member, claimedOrder)
+      ? claimedOrder
+      : undefined;
     const waivers = pairs.map(([prefix, record]) => ({ prefix, record }));
     this.#confirmations.push({ member, order, waivers, signer: read.member });
   }

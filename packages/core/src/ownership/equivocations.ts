@@ -104,17 +104,18 @@ export function contendersOf(
   donors: ReadonlySet<MemberId>,
   distrusted: ReadonlySet<MemberId>,
 ): readonly Contender[] {
-  const given = new Map<RecordState, number>();
+  const distrustCounts = new Map<RecordState, number>();
   const found: Contender[] = [];
   for (const record of records) {
     if (record.fallen) continue;
     const parents = claimsOf(record).map(({ parent }) => parent);
-    if (!parents.some((each) => given.has(each) || donors.has(each.owner.member))) continue;
+    if (!parents.some((each) => distrustCounts.has(each) || donors.has(each.owner.member)))
+      continue;
     const before = parents.map((each) => {
-      return (given.get(each) ?? 0) + (distrusted.has(each.owner.member) ? 1 : 0);
+      return (distrustCounts.get(each) ?? 0) + (distrusted.has(each.owner.member) ? 1 : 0);
     });
     const byDistrusted = Math.max(...before);
-    given.set(record, byDistrusted);
+    distrustCounts.set(record, byDistrusted);
     if (hasLeft(record)) found.push(contenderOf(record, byDistrusted));
   }
   return found;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type Ballot, longestLeap, seedBallot } from './index.ts';
 import {
+  deliverAnswer,
   Guardians,
-  give,
   opened,
   owner,
   type Reply,
@@ -22,7 +22,7 @@ describe('a refusal', () => {
     const ballot: Ballot = { counter: 1, proposer: owner, bootNonce: 'n' };
     const about = { owner, epoch: 1, guardian: { member: 'a', store: 'sa' }, ballot };
     const no: Reply = { ...about, type: 'refused', of: 'prepare', because: 'promised', promised };
-    const [outbid, guardians] = [give(step.state, no), new Guardians()];
+    const [outbid, guardians] = [deliverAnswer(step.state, no), new Guardians()];
     expect(outbid.state.highest).toBe(1 + longestLeap / 2);
     const again = timeout(outbid.state);
     const next = { type: 'prepare', ballot: { counter: 2 + longestLeap / 2 } };

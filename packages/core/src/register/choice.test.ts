@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { chosen, foundedOn, promiseStatement } from './choice.ts';
 import type { Body, Reading } from './messages.ts';
 import {
+  deliverAnswer,
+  deliverAnswers,
   Guardians,
-  give,
-  giveAll,
   opened,
   owner,
   type Reply,
@@ -158,9 +158,9 @@ describe('a cell that a guardian has forged', () => {
       const highest = requester === owner ? 20 : 30;
       const step = start({ ...opened(requester, 'n', four), highest }, read);
       const [a, b, c, d] = guardians.replies(step, 'a', 'b', 'c', 'd') as readonly Reply[];
-      const waiting = giveAll(step, [forged(d as Reply), a as Reply, b as Reply]);
+      const waiting = deliverAnswers(step, [forged(d as Reply), a as Reply, b as Reply]);
       expect([waiting.outcome, sent(waiting)]).toEqual([undefined, []]);
-      expect(value(give(waiting.state, c as Reply))).toBe('');
+      expect(value(deliverAnswer(waiting.state, c as Reply))).toBe('');
     }
   });
 
@@ -181,7 +181,7 @@ describe('a cell that a guardian has forged', () => {
       promiseStatement(owner, 1, about.ballot, { ...lie, accepted }),
     );
     const given = (answer: Reply): number => {
-      const { phase } = give(later.state, answer).state;
+      const { phase } = deliverAnswer(later.state, answer).state;
       return phase.kind === 'preparing' ? Object.keys(phase.promises).length : -1;
     };
     expect([given(reply), given({ ...lie, accepted, signature })]).toEqual([1, 0]);
@@ -228,7 +228,7 @@ describe("a guardian that lacks the parent cell of another guardian's write", ()
     const [state, guardians] = missed();
     const step = start(state, write('w'));
     const [lacks] = guardians.replies(step, 'c') as [Reply];
-    const [effect] = give(step.state, lacks).effects;
+    const [effect] = deliverAnswer(step.state, lacks).effects;
     if (effect?.message.type !== 'accept' || effect.message.body.kind !== 'whole')
       throw new Error();
     const { message } = effect;
@@ -249,7 +249,7 @@ it('a proposer that alone reports its own write waits for a late guardian, becau
   expect(value(written)).toBe('v');
   const reading = start({ ...opened('a', 'restarted', four), highest: 20 }, read);
   const rolledBack = new Guardians(four).replies(reading, 'c');
-  let step = giveAll(reading, [...guardians.replies(reading, 'a', 'd'), ...rolledBack]);
+  let step = deliverAnswers(reading, [...guardians.replies(reading, 'a', 'd'), ...rolledBack]);
   for (let round = 0; round < 3; round += 1) step = timeout(step.state);
   expect(value(guardians.run(step, 'a', 'b', 'd'))).toBe('v');
 });

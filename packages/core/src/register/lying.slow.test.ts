@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { Random } from '../testing/chance/index.ts';
 import { openProposer } from './proposer.ts';
 import {
+  deliverAnswer,
   Guardians,
-  give,
   owner,
   type State,
   type Step,
@@ -83,7 +83,7 @@ function walk(seed: number, { names, loss, interruption, silence }: Troubles): s
           ? byzantine.promise(message)
           : guardians.answer(first.state.member, to, message);
         if (draw.chance(loss)) continue;
-        step = give(step.state, answer);
+        step = deliverAnswer(step.state, answer);
       }
       send(step);
     }

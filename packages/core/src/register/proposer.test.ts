@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { utf8 } from '../crypto/bytes.ts';
 import type { Ballot } from './index.ts';
 import {
+  deliverAnswer,
+  deliverAnswers,
   first,
   Guardians,
-  give,
-  giveAll,
   opened,
   owner,
   type Reply,
@@ -28,15 +28,15 @@ describe('a read', () => {
     const message = { owner, epoch: 1, type: 'prepare', ballot, has: '' };
     expect(step.effects).toEqual(['a', 'b', 'c'].map((to) => ({ type: 'send', to, message })));
     const [one, two, three] = guardians.replies(step, 'a', 'b', 'c') as [Reply, Reply, Reply];
-    const half = give(step.state, one);
+    const half = deliverAnswer(step.state, one);
     expect(half).toMatchObject({ effects: [] });
     expect(half.outcome).toBeUndefined();
-    const done = give(half.state, two);
+    const done = deliverAnswer(half.state, two);
     expect(done.outcome).toMatchObject({ kind: 'decided', value: { cell: first } });
     expect(done.effects).toEqual([]);
     expect(done.state).toMatchObject({ standing: ballot, tries: 0, phase: { kind: 'idle' } });
     expect(done.state.goal).toBeUndefined();
-    expect(give(done.state, three)).toEqual({ state: done.state, effects: [] });
+    expect(deliverAnswer(done.state, three)).toEqual({ state: done.state, effects: [] });
   });
 
   it('lets guardians omit the cell only if the proposer already has it', () => {
@@ -45,15 +45,15 @@ describe('a read', () => {
     expect(step.effects[0]?.message).toMatchObject({ has: state.current?.digest });
     const replies = guardians.replies(step, 'a', 'b') as [Reply, Reply];
     expect(replies[0]).not.toHaveProperty('accepted.cell');
-    expect(giveAll(step, replies).outcome).toMatchObject({
+    expect(deliverAnswers(step, replies).outcome).toMatchObject({
       kind: 'decided',
       value: { cell: first },
     });
     const nonMember = { ...step.state, current: undefined } as unknown as State;
-    expect(giveAll({ ...step, state: nonMember }, replies).outcome).toBeUndefined();
+    expect(deliverAnswers({ ...step, state: nonMember }, replies).outcome).toBeUndefined();
     const other = { ...(state.current as object), digest: 'other' } as State['current'] & object;
     expect(
-      giveAll({ ...step, state: { ...step.state, current: other } }, replies).outcome,
+      deliverAnswers({ ...step, state: { ...step.state, current: other } }, replies).outcome,
     ).toBeUndefined();
   });
 
@@ -62,7 +62,7 @@ describe('a read', () => {
     const half = start(state, write('h'));
     guardians.replies(half, 'a');
     const step = start({ ...opened('y', 'm'), highest: 5 }, read);
-    const kept = giveAll(step, guardians.replies(step, 'a', 'b'));
+    const kept = deliverAnswers(step, guardians.replies(step, 'a', 'b'));
     expect(kept.outcome).toBeUndefined();
     expect(kept.effects[0]?.message).toMatchObject({ type: 'accept', body: { kind: 'keep' } });
     const done = guardians.run(kept, 'a', 'b', 'c');
@@ -81,8 +81,8 @@ describe('a read', () => {
     ];
     expect(good.accepted.cell?.value).toBe('v');
     const wrong = { ...other, accepted: { ...good.accepted, cell: first } } as Reply;
-    expect(give(step.state, wrong)).toEqual({ state: step.state, effects: [] });
-    const half = give(step.state, good);
+    expect(deliverAnswer(step.state, wrong)).toEqual({ state: step.state, effects: [] });
+    const half = deliverAnswer(step.state, good);
     const lies: readonly Reply[] = [
       good,
       { ...other, ballot: { ...good.ballot, counter: 9 } } as Reply,
@@ -94,9 +94,9 @@ describe('a read', () => {
       { ...other, guardian: { member: 'd', store: 'sd' } },
     ];
     for (const lie of lies)
-      expect(give(half.state, lie)).toEqual({ state: half.state, effects: [] });
-    expect(give(half.state, other, 'c')).toEqual({ state: half.state, effects: [] });
-    expect(value(give(half.state, other))).toBe('v');
+      expect(deliverAnswer(half.state, lie)).toEqual({ state: half.state, effects: [] });
+    expect(deliverAnswer(half.state, other, 'c')).toEqual({ state: half.state, effects: [] });
+    expect(value(deliverAnswer(half.state, other))).toBe('v');
   });
 });
 
@@ -109,7 +109,7 @@ describe('a write', () => {
       body: { kind: 'step', parent: '1.0..', step: { changes: ['v'], mark: 'n/1' } },
     });
     const [one, two, three] = guardians.replies(step, 'a', 'b', 'c') as [Reply, Reply, Reply];
-    const half = give(step.state, one);
+    const half = deliverAnswer(step.state, one);
     expect(half.outcome).toBeUndefined();
     const lies: readonly Reply[] = [
       one,
@@ -118,15 +118,15 @@ describe('a write', () => {
       { ...two, signature: utf8('b') } as Reply,
     ];
     for (const lie of lies)
-      expect(give(half.state, lie)).toEqual({ state: half.state, effects: [] });
-    const done = give(half.state, two);
+      expect(deliverAnswer(half.state, lie)).toEqual({ state: half.state, effects: [] });
+    const done = deliverAnswer(half.state, two);
     expect(done.outcome).toMatchObject({
       kind: 'decided',
       value: { cell: { version: 1, mark: 'n/1' } },
     });
     expect(done.state.standing).toEqual({ counter: 2, proposer: owner, bootNonce: 'n' });
     expect(done.state.highest).toBe(2);
-    expect(give(done.state, three)).toEqual({ state: done.state, effects: [] });
+    expect(deliverAnswer(done.state, three)).toEqual({ state: done.state, effects: [] });
     expect(value(guardians.run(start(done.state, write('w')), 'b', 'c'))).toBe('vw');
   });
 
@@ -179,9 +179,9 @@ describe('a write', () => {
       'promised',
       'promised',
     ]);
-    const again = giveAll(retried, refused.slice(0, 1));
+    const again = deliverAnswers(retried, refused.slice(0, 1));
     expect(again.effects).toEqual([]);
-    const higher = give(again.state, refused[1] as Reply);
+    const higher = deliverAnswer(again.state, refused[1] as Reply);
     expect(sent(higher)).toEqual([]);
     const after = timeout(higher.state);
     expect(sent(after)).toEqual(['a prepare', 'b prepare', 'c prepare']);
@@ -196,7 +196,9 @@ describe('a write', () => {
     expect(step.effects[0]?.message).toMatchObject({ body: { step: { mark: '' } } });
     guardians.replies(step, 'a', 'b', 'c');
     guardians.run(start({ ...opened('y', 'm'), highest: 4 }, write('o')), 'a', 'b', 'c');
-    const after = timeout(giveAll(step, guardians.replies(timeout(step.state), 'a', 'b')).state);
+    const after = timeout(
+      deliverAnswers(step, guardians.replies(timeout(step.state), 'a', 'b')).state,
+    );
     expect(guardians.run(timeout(after.state), 'a', 'b', 'c').outcome).toMatchObject({
       kind: 'uncertain',
     });

@@ -172,7 +172,7 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
   const { helped: _, ...unhelped } = state;
   const { standing: __, ...bare } = unhelped;
   const tries = state.tries + 1;
-  if (tries > patience && mayGiveUp(state))
+  if (tries > patience && mayAbandonGoal(state))
     return finish(bare, { kind: 'unreachable', reason: reasonOf(state) });
   const next = { ...unhelped, tries };
   const isOutbid = 'outbid' in phase && phase.outbid.length > 0;
@@ -191,7 +191,7 @@ function withLead<V, C>(state: ProposerState<V, C>): ProposerState<V, C> {
   return isStarved ? { ...state, highest: state.highest + ownerLead } : state;
 }
 
-function mayGiveUp<V, C>({ goal, phase, member, owner }: ProposerState<V, C>): boolean {
+function mayAbandonGoal<V, C>({ goal, phase, member, owner }: ProposerState<V, C>): boolean {
   if (goal?.kind === 'move') return phase.kind === 'enlisting';
   return member !== owner;
 }

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { utf8 } from '../crypto/bytes.ts';
 import { type Ballot, patience } from './index.ts';
 import {
+  deliverAnswer,
   Guardians,
-  give,
   opened,
   owner,
   type Reply,
@@ -31,24 +31,24 @@ describe('a promise', () => {
   it('counts only from a guardian of the register, and with its signature', () => {
     const step = start(opened('y', 'm'), read);
     const [one, two] = new Guardians().replies(step, 'a', 'b') as [Reply, Reply];
-    const half = give(step.state, one);
+    const half = deliverAnswer(step.state, one);
     const [ask] = step.effects.map(({ message }) => message);
     const nonMember = new Guardians(setOf(1, 'd')).answer('y', 'd', ask as NonNullable<typeof ask>);
     expect(nonMember.type).toBe('promise');
     for (const lie of [nonMember, { ...two, signature: utf8('nobody') } as Reply]) {
-      expect(give(half.state, lie)).toEqual({ state: half.state, effects: [] });
+      expect(deliverAnswer(half.state, lie)).toEqual({ state: half.state, effects: [] });
     }
-    expect(give(half.state, two).outcome?.kind).toBe('decided');
+    expect(deliverAnswer(half.state, two).outcome?.kind).toBe('decided');
   });
 
   it('is not replaced by a later one from a clone of the same guardian', () => {
     const [state, guardians] = ready();
     guardians.run(start(state, write('v')), 'a', 'b', 'c');
     const step = start({ ...opened('y', 'm'), highest: 5 }, read);
-    const half = give(step.state, guardians.replies(step, 'a')[0] as Reply);
+    const half = deliverAnswer(step.state, guardians.replies(step, 'a')[0] as Reply);
     const [older] = new Guardians().replies(step, 'a') as [Reply];
     expect(older).toMatchObject({ type: 'promise', accepted: { cell: { version: 0 } } });
-    expect(give(half.state, older)).toEqual({ state: half.state, effects: [] });
+    expect(deliverAnswer(half.state, older)).toEqual({ state: half.state, effects: [] });
   });
 
   it('is requested again at each timeout while no guardian answers', () => {
@@ -68,7 +68,7 @@ describe('a vote', () => {
     const { ballot, guardian } = vote;
     const said = { kind: 'vote', owner, epoch: 1, ballot, digest: '1.1.w.n/1', guardian } as const;
     const lie = { ...vote, digest: said.digest, signature: rulesOf('a').sign(said) };
-    expect(give(step.state, lie)).toEqual({ state: step.state, effects: [] });
+    expect(deliverAnswer(step.state, lie)).toEqual({ state: step.state, effects: [] });
   });
 
   it('makes the proposer ignore a later request for the whole cell from a clone of that guardian', () => {
@@ -78,28 +78,32 @@ describe('a vote', () => {
     const [vote] = guardians.replies(step, 'c') as [Reply];
     const [lacks] = new Guardians().replies(step, 'c') as [Reply];
     expect(lacks).toMatchObject({ because: 'lacks' });
-    expect(sent(give(step.state, lacks))).toEqual(['c accept']);
-    expect(sent(give(give(step.state, vote).state, lacks))).toEqual([]);
+    expect(sent(deliverAnswer(step.state, lacks))).toEqual(['c accept']);
+    expect(sent(deliverAnswer(deliverAnswer(step.state, vote).state, lacks))).toEqual([]);
   });
 });
 
 describe("a guardian's refusal because of a higher ballot", () => {
   it('is recorded even if that guardian has already promised in this round', () => {
     const step = start(opened(), read);
-    const promised = give(step.state, new Guardians().replies(step, 'a')[0] as Reply);
-    expect(give(promised.state, outbid('prepare')).state.phase).toMatchObject({ outbid: ['a/sa'] });
+    const promised = deliverAnswer(step.state, new Guardians().replies(step, 'a')[0] as Reply);
+    expect(deliverAnswer(promised.state, outbid('prepare')).state.phase).toMatchObject({
+      outbid: ['a/sa'],
+    });
   });
 
   it('is ignored if it refers to another round', () => {
     const writing = start(ready()[0], write('w')).state;
-    expect(give(writing, outbid('accept')).state.phase).toMatchObject({ outbid: ['a/sa'] });
+    expect(deliverAnswer(writing, outbid('accept')).state.phase).toMatchObject({
+      outbid: ['a/sa'],
+    });
     const waiting = { ...writing, phase: { kind: 'waiting' as const } };
     for (const [state, late] of [
       [writing, outbid('prepare')],
       [writing, outbid('accept', { ...ours, counter: 0 })],
       [waiting, outbid('accept')],
     ] as const) {
-      expect(give(state, late)).toEqual({ state, effects: [] });
+      expect(deliverAnswer(state, late)).toEqual({ state, effects: [] });
     }
   });
 });
@@ -111,8 +115,8 @@ it('a proof that the register is frozen ends a running goal, and is ignored by a
   const guardian = { member: 'a', store: 'sa' };
   const frozen: Reply = { owner, epoch: 1, guardian, type: 'frozen', proof };
   const [state] = ready();
-  expect(give(state, frozen)).toEqual({ state, effects: [] });
-  expect(give(start(state, read).state, frozen).outcome?.kind).toBe('frozen');
+  expect(deliverAnswer(state, frozen)).toEqual({ state, effects: [] });
+  expect(deliverAnswer(start(state, read).state, frozen).outcome?.kind).toBe('frozen');
 });
 
 it("an owner's proposals carry no justification", () => {

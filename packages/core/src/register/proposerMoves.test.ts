@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { type Goal, patience } from './index.ts';
 import {
+  deliverAnswer,
+  deliverAnswers,
   Guardians,
-  give,
-  giveAll,
   opened,
   owner,
   type Reply,
@@ -29,22 +29,22 @@ describe('a change of guardians', () => {
     const enlist = start(state, move);
     expect(sent(enlist)).toEqual(['c enlist', 'd enlist', 'e enlist']);
     const replies = guardians.replies(enlist, 'c', 'd', 'e') as [Reply, Reply, Reply];
-    const two = giveAll(enlist, [replies[0], replies[0], replies[1]]);
+    const two = deliverAnswers(enlist, [replies[0], replies[0], replies[1]]);
     expect(two.effects).toEqual([]);
     expect(sent(timeout(two.state))).toEqual(['e enlist']);
-    const stop = give(two.state, replies[2]);
+    const stop = deliverAnswer(two.state, replies[2]);
     expect(sent(stop)).toEqual(['a accept', 'b accept', 'c accept']);
     expect(stop.effects[0]?.message).toMatchObject({
       epoch: 1,
       body: { step: { changes: [], next } },
     });
-    const seeding = giveAll(stop, guardians.replies(stop, 'a', 'b'));
+    const seeding = deliverAnswers(stop, guardians.replies(stop, 'a', 'b'));
     expect(sent(seeding)).toEqual(['c seed', 'd seed', 'e seed']);
     const seeded = guardians.replies(seeding, 'c', 'd', 'e') as [Reply, Reply, Reply];
-    const half = giveAll(seeding, [seeded[0], seeded[0]]);
+    const half = deliverAnswers(seeding, [seeded[0], seeded[0]]);
     expect(half.effects).toEqual([]);
     expect(sent(timeout(half.state))).toEqual(['d seed', 'e seed']);
-    const prepare = give(half.state, seeded[1]);
+    const prepare = deliverAnswer(half.state, seeded[1]);
     expect(prepare.effects[0]?.message).toMatchObject({ type: 'prepare', epoch: 2 });
     const done = guardians.run(prepare, 'c', 'd', 'e');
     expect(done.outcome).toMatchObject({
@@ -58,7 +58,7 @@ describe('a change of guardians', () => {
   it('is abandoned if a new guardian does not answer, but never once the Stop is proposed', () => {
     const [state, guardians] = ready();
     const enlist = start(state, move);
-    let step = giveAll(enlist, guardians.replies(enlist, 'c', 'd'));
+    let step = deliverAnswers(enlist, guardians.replies(enlist, 'c', 'd'));
     for (let count = 0; count <= patience; count += 1) {
       expect(step.outcome).toBeUndefined();
       step = timeout(step.state);
@@ -67,7 +67,7 @@ describe('a change of guardians', () => {
     expect(step.outcome).toEqual({ kind: 'unreachable', reason });
     const [other, others] = ready('a');
     const asked = start(other, move);
-    let stop = giveAll(asked, others.replies(asked, 'c', 'd', 'e'));
+    let stop = deliverAnswers(asked, others.replies(asked, 'c', 'd', 'e'));
     for (let count = 0; count <= 2 * patience; count += 1) stop = timeout(stop.state);
     expect([stop.outcome, sent(stop)]).toEqual([undefined, ['a accept', 'b accept', 'c accept']]);
   });
@@ -86,14 +86,14 @@ describe('a change of guardians', () => {
     const stops = [{ ballot, digest, votes, next }];
     const step = start({ ...late, highest: 40, stops }, read);
     const [promise] = guardians.replies(step, 'c') as [Reply];
-    const seeding = give(step.state, promise);
+    const seeding = deliverAnswer(step.state, promise);
     expect(sent(seeding)).toEqual(['c seed', 'd seed', 'e seed']);
     const fresh = new Guardians(setOf(9, 'q'));
     fresh.answer(owner, 'e', { owner, epoch: 2, type: 'enlist', set: next, previous: three });
     const [seeded] = fresh.replies(seeding, 'e') as [Reply];
     expect(seeded).toMatchObject({ type: 'seeded' });
-    const half = give(seeding.state, seeded);
-    const on = give(half.state, guardians.replies(seeding, 'c')[0] as Reply);
+    const half = deliverAnswer(seeding.state, seeded);
+    const on = deliverAnswer(half.state, guardians.replies(seeding, 'c')[0] as Reply);
     expect(sent(on)).toEqual(['c prepare', 'd prepare', 'e prepare']);
     expect(on.state).toMatchObject({ set: next, seed: { stop } });
     expect(on.state.stops).toBeUndefined();
@@ -109,12 +109,12 @@ describe('a change of guardians', () => {
     const step = start(late, read);
     const [promise] = new Guardians().replies(step, 'a') as [Reply];
     expect(promise).toMatchObject({ type: 'promise', accepted: { cell: { version: 0 } } });
-    expect(give(step.state, promise).state).toMatchObject({ set: next, seed });
+    expect(deliverAnswer(step.state, promise).state).toMatchObject({ set: next, seed });
     const older = new Guardians();
     older.run(start(opened(), write('v')), 'a', 'b', 'c');
     const [other] = older.replies(step, 'a') as [Reply];
     expect(other).toMatchObject({ type: 'promise', accepted: { cell: { version: 1 } } });
-    expect(give(step.state, other).state).toMatchObject({ set: three });
+    expect(deliverAnswer(step.state, other).state).toMatchObject({ set: three });
   });
 
   it('ends for a proposer outside the new set once a quorum of that set is seeded', () => {
@@ -171,41 +171,41 @@ describe('a change of guardians', () => {
     const { step, fresh } = missed();
     const [unseeded] = fresh.replies(step, 'e') as [Reply];
     expect(unseeded).toMatchObject({ type: 'refused', because: 'unseeded' });
-    const told = give(step.state, unseeded);
+    const told = deliverAnswer(step.state, unseeded);
     expect(told.effects).toMatchObject([{ type: 'send', to: 'e', message: { type: 'seed' } }]);
     const [seeded] = fresh.replies(told, 'e') as [Reply];
     expect(seeded).toMatchObject({ type: 'seeded' });
-    expect(sent(give(told.state, seeded))).toEqual(['e prepare']);
+    expect(sent(deliverAnswer(told.state, seeded))).toEqual(['e prepare']);
     // The proposer was outbid meanwhile, so it sends nothing until a timeout.
     const waiting = { ...told.state, phase: { kind: 'waiting' as const } };
-    expect(give(waiting, seeded).effects).toEqual([]);
+    expect(deliverAnswer(waiting, seeded).effects).toEqual([]);
   });
 
   // A guardian and its clone both answer. Replying to every answer caused a message storm (nightly seed 7600010).
   it('does not seed a guardian again that has already promised', () => {
     const { step, guardians, fresh } = missed();
     const [unseeded] = fresh.replies(step, 'e') as [Reply];
-    const [seeded] = fresh.replies(give(step.state, unseeded), 'e') as [Reply];
+    const [seeded] = fresh.replies(deliverAnswer(step.state, unseeded), 'e') as [Reply];
     const [promise] = guardians.replies(step, 'e') as [Reply];
     expect(promise).toMatchObject({ type: 'promise' });
-    const promised = give(step.state, promise).state;
-    expect(sent(give(promised, unseeded))).toEqual([]);
-    expect(sent(give(promised, seeded))).toEqual([]);
+    const promised = deliverAnswer(step.state, promise).state;
+    expect(sent(deliverAnswer(promised, unseeded))).toEqual([]);
+    expect(sent(deliverAnswer(promised, seeded))).toEqual([]);
   });
 
   // With one seeded and one unseeded clone, seeds and prepares doubled at each answer (nightly seed 110000060).
   it('seeds a guardian at most once per timeout, whatever it and its clone answer', () => {
     const { step, fresh } = missed();
     const [unseeded] = fresh.replies(step, 'e') as [Reply];
-    const told = give(step.state, unseeded);
+    const told = deliverAnswer(step.state, unseeded);
     expect(sent(told)).toEqual(['e seed']);
-    expect(sent(give(told.state, unseeded))).toEqual([]);
+    expect(sent(deliverAnswer(told.state, unseeded))).toEqual([]);
     const [seeded] = fresh.replies(told, 'e') as [Reply];
-    const asked = give(told.state, seeded);
+    const asked = deliverAnswer(told.state, seeded);
     expect(sent(asked)).toEqual(['e prepare']);
-    expect(sent(give(asked.state, seeded))).toEqual([]);
-    expect(sent(give(asked.state, unseeded))).toEqual([]);
+    expect(sent(deliverAnswer(asked.state, seeded))).toEqual([]);
+    expect(sent(deliverAnswer(asked.state, unseeded))).toEqual([]);
     const late = timeout(asked.state).state;
-    expect(sent(give(late, unseeded))).toEqual(['e seed']);
+    expect(sent(deliverAnswer(late, unseeded))).toEqual(['e seed']);
   });
 });

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { type Ask, type Ballot, type Cell, patience } from './index.ts';
 import {
+  deliverAnswer,
+  deliverAnswers,
   Guardians,
-  give,
-  giveAll,
   opened,
   owner,
   type Reply,
@@ -26,14 +26,14 @@ describe('refusals', () => {
     const step = start(one.state, write('w'));
     const [lacks] = guardians.replies(step, 'c') as [Reply];
     expect(lacks).toMatchObject({ type: 'refused', because: 'lacks' });
-    const whole = give(step.state, lacks);
+    const whole = deliverAnswer(step.state, lacks);
     expect(sent(whole)).toEqual(['c accept']);
     expect(whole.effects[0]?.message).toMatchObject({
       body: { kind: 'whole', cell: { value: 'vw' } },
     });
     expect(guardians.run(whole, 'c').state.phase).toMatchObject({ votes: { 'c/sc': {} } });
     const preparing = start(opened(), read).state;
-    expect(give(preparing, lacks).effects).toEqual([]);
+    expect(deliverAnswer(preparing, lacks).effects).toEqual([]);
   });
 
   it('that rule out a quorum make the proposer raise its ballot, first at once and then only after a timeout', () => {
@@ -61,11 +61,11 @@ describe('refusals', () => {
       no('a', { promised: { counter: 7, proposer: owner, bootNonce: 'n' } }),
     ];
     for (const each of quiet)
-      expect(give(step.state, each)).toEqual({ state: step.state, effects: [] });
-    const one = giveAll(step, [no('a'), no('a')]);
+      expect(deliverAnswer(step.state, each)).toEqual({ state: step.state, effects: [] });
+    const one = deliverAnswers(step, [no('a'), no('a')]);
     expect(one.effects).toEqual([]);
     expect(one.state.phase).toMatchObject({ outbid: ['a/sa'] });
-    const two = give(one.state, no('b', { because: 'nonce' }));
+    const two = deliverAnswer(one.state, no('b', { because: 'nonce' }));
     expect(sent(two)).toEqual(['a prepare', 'b prepare', 'c prepare']);
     expect(two.effects[0]?.message).toMatchObject({ ballot: { counter: 8 } });
     const higher = { ballot: { counter: 8, proposer: owner, bootNonce: 'n' } };
@@ -73,9 +73,12 @@ describe('refusals', () => {
       ...higher,
       promised: { counter: 9, proposer: owner, bootNonce: 'old' },
     });
-    const three = giveAll(two, [older, no('a', higher)]);
+    const three = deliverAnswers(two, [older, no('a', higher)]);
     expect(three).toMatchObject({ effects: [], state: { phase: { kind: 'waiting' }, highest: 9 } });
-    expect(give(three.state, no('b', higher))).toEqual({ state: three.state, effects: [] });
+    expect(deliverAnswer(three.state, no('b', higher))).toEqual({
+      state: three.state,
+      effects: [],
+    });
     const woken = timeout(three.state);
     expect(woken.effects[0]?.message).toMatchObject({ type: 'prepare', ballot: { counter: 10 } });
   });
@@ -85,7 +88,7 @@ describe('when guardians do not answer', () => {
   it('a proposer other than the owner retries a few times, and then fails with a reason', () => {
     const guardians = new Guardians();
     const step = start(opened('y', 'm'), read);
-    let half = giveAll(step, guardians.replies(step, 'a'));
+    let half = deliverAnswers(step, guardians.replies(step, 'a'));
     for (let count = 1; count <= patience; count += 1) {
       half = timeout(half.state);
       expect(sent(half)).toEqual(['b prepare', 'c prepare']);
@@ -105,7 +108,7 @@ describe('when guardians do not answer', () => {
   it('the owner keeps retrying', () => {
     const guardians = new Guardians();
     const step = start(opened(), read);
-    let half = giveAll(step, guardians.replies(step, 'a'));
+    let half = deliverAnswers(step, guardians.replies(step, 'a'));
     for (let count = 0; count <= 2 * patience; count += 1) half = timeout(half.state);
     expect(half.outcome).toBeUndefined();
     expect(sent(half)).toEqual(['b prepare', 'c prepare']);
@@ -114,7 +117,7 @@ describe('when guardians do not answer', () => {
   it('a write is resent to those that have not voted, and its ballot is not kept for reuse', () => {
     const [state, guardians] = ready();
     const step = start(state, write('v'));
-    const half = timeout(giveAll(step, guardians.replies(step, 'b')).state);
+    const half = timeout(deliverAnswers(step, guardians.replies(step, 'b')).state);
     expect(sent(half)).toEqual(['a accept', 'c accept']);
     expect(half.state.standing).toBeUndefined();
     expect(value(guardians.run(half, 'c'))).toBe('v');
@@ -141,8 +144,8 @@ describe('two different cells', () => {
     const guardians = new Guardians();
     const step = start({ ...opened(), highest: 9 }, read);
     const [one, two] = guardians.replies(step, 'a', 'b') as [Reply, Reply];
-    const half = give(step.state, lie(one, 'v'));
-    const ended = give(half.state, lie(two, 'w'));
+    const half = deliverAnswer(step.state, lie(one, 'v'));
+    const ended = deliverAnswer(half.state, lie(two, 'w'));
     expect(ended.outcome).toMatchObject({
       kind: 'frozen',
       proof: { digests: ['1.1.v.m', '1.1.w.m'] },
@@ -157,10 +160,10 @@ describe('two different cells', () => {
     expect(frozen).toMatchObject({ type: 'frozen', proof });
     const [state] = ready();
     const other = start(state, read).state;
-    expect(give(other, frozen).outcome).toMatchObject({ kind: 'frozen' });
-    expect(give(other, frozen).state).not.toHaveProperty('standing');
+    expect(deliverAnswer(other, frozen).outcome).toMatchObject({ kind: 'frozen' });
+    expect(deliverAnswer(other, frozen).state).not.toHaveProperty('standing');
     const forged = { ...proof, signatures: [proof.signatures[0], proof.signatures[0]] as const };
-    expect(give(other, { ...frozen, proof: forged } as Reply)).toEqual({
+    expect(deliverAnswer(other, { ...frozen, proof: forged } as Reply)).toEqual({
       state: other,
       effects: [],
     });
@@ -170,7 +173,7 @@ describe('two different cells', () => {
     const four = setOf(1, 'a', 'b', 'c', 'd');
     const guardians = new Guardians(four);
     const asked = start(opened('d', 'm', four), read);
-    const promised = giveAll(asked, guardians.replies(asked, 'a', 'b', 'd')).state;
+    const promised = deliverAnswers(asked, guardians.replies(asked, 'a', 'b', 'd')).state;
     // Two writes under the one ballot that three have promised it.
     for (const [letter, ...to] of ['wdc', 'vab'])
       guardians.replies(
@@ -181,9 +184,9 @@ describe('two different cells', () => {
         ...to,
       );
     const step = start({ ...opened(owner, 'n', four), highest: 9 }, read);
-    const half = giveAll(step, guardians.replies(step, 'd', 'c', 'a'));
+    const half = deliverAnswers(step, guardians.replies(step, 'd', 'c', 'a'));
     expect([half.outcome, sent(half)]).toEqual([undefined, []]);
-    const kept = giveAll(half, guardians.replies(step, 'b'));
+    const kept = deliverAnswers(half, guardians.replies(step, 'b'));
     expect(kept.effects[0]?.message).toMatchObject({ type: 'accept', digest: '1.1.v.' });
   });
 
@@ -191,8 +194,8 @@ describe('two different cells', () => {
     const guardians = new Guardians();
     const step = start({ ...opened(), highest: 9 }, read);
     const [one, two] = guardians.replies(step, 'a', 'b') as [Reply, Reply];
-    const half = give(step.state, lie(one, 'v'));
-    const kept = give(half.state, two);
+    const half = deliverAnswer(step.state, lie(one, 'v'));
+    const kept = deliverAnswer(half.state, two);
     expect(kept.outcome).toBeUndefined();
     expect(sent(kept)).toEqual(['a accept', 'b accept', 'c accept']);
     expect(kept.effects[0]?.message).toMatchObject({ body: { kind: 'keep' }, digest: '1.1.v.m' });
@@ -207,9 +210,9 @@ describe('a late answer', () => {
     const heir = start({ ...opened('y', 'm'), highest: 5 }, read);
     const [one] = guardians.replies(heir, 'a');
     const others = ['b', 'c'].map((member) => new Guardians().replies(heir, member)[0] as Reply);
-    const kept = giveAll(heir, [one as Reply, others[0] as Reply]);
+    const kept = deliverAnswers(heir, [one as Reply, others[0] as Reply]);
     expect(kept.effects[0]?.message).toMatchObject({ body: { kind: 'keep' }, digest: '1.1.v.n/1' });
-    expect(giveAll(kept, votes)).toEqual({ state: kept.state, effects: [] });
+    expect(deliverAnswers(kept, votes)).toEqual({ state: kept.state, effects: [] });
   });
 
   it('is ignored by a proposer in another phase', () => {
@@ -217,17 +220,17 @@ describe('a late answer', () => {
     const step = start(state, write('v'));
     const votes = guardians.replies(step, 'a', 'b', 'c');
     const reading = start({ ...opened(), highest: 5 }, read);
-    expect(giveAll(reading, votes)).toMatchObject({ state: reading.state, effects: [] });
+    expect(deliverAnswers(reading, votes)).toMatchObject({ state: reading.state, effects: [] });
     const promises = guardians.replies(reading, 'a', 'b', 'c');
     const writing = start(state, write('w'));
-    expect(giveAll(writing, promises)).toMatchObject({ state: writing.state, effects: [] });
+    expect(deliverAnswers(writing, promises)).toMatchObject({ state: writing.state, effects: [] });
     const enlisted: Reply = {
       owner,
       epoch: 1,
       guardian: setOf(1, 'a').members[0] as never,
       type: 'ready',
     };
-    expect(give(writing.state, enlisted)).toEqual({ state: writing.state, effects: [] });
+    expect(deliverAnswer(writing.state, enlisted)).toEqual({ state: writing.state, effects: [] });
   });
 
   it('that refuses for a higher ballot of the same member counts only if another start used that ballot', () => {
@@ -242,7 +245,12 @@ describe('a late answer', () => {
       because: 'promised',
       promised: { counter: 3, proposer: owner, bootNonce },
     });
-    expect(give(step.state, refused('a', 'n'))).toEqual({ state: step.state, effects: [] });
-    expect(give(step.state, refused('a', 'older')).state.phase).toMatchObject({ outbid: ['a/sa'] });
+    expect(deliverAnswer(step.state, refused('a', 'n'))).toEqual({
+      state: step.state,
+      effects: [],
+    });
+    expect(deliverAnswer(step.state, refused('a', 'older')).state.phase).toMatchObject({
+      outbid: ['a/sa'],
+    });
   });
 });

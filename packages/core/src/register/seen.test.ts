@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { foundedOn } from './choice.ts';
 import { openProposer } from './proposer.ts';
 import {
+  deliverAnswers,
   Guardians,
-  giveAll,
   opened,
   owner,
   read,
@@ -33,7 +33,7 @@ describe('a guardian that remembers that its proposal was decided', () => {
       openProposer<string, string>(owner, 'd', 'm', four, 20, seen && { proven: seen }),
       read,
     );
-    return giveAll(step, [...past.replies(step, 'a'), ...guardians.replies(step, 'c', 'd')]);
+    return deliverAnswers(step, [...past.replies(step, 'a'), ...guardians.replies(step, 'c', 'd')]);
   };
 
   // Nightly seed 960060227: it had forgotten that, and undid the write.
@@ -68,11 +68,11 @@ it('a guardian continues from a cell that it read and proposed again, even if on
   const [guardians, past] = [new Guardians(four), new Guardians(four)];
   guardians.run(start(opened('d', 'n', four), write('v')), 'a', 'c', 'd');
   const asked = start(openProposer<string, string>(owner, 'a', 'm', four, 9), read);
-  const shown = giveAll(asked, guardians.replies(asked, 'a', 'c', 'd'));
-  giveAll(shown, guardians.replies(shown, 'a'));
+  const shown = deliverAnswers(asked, guardians.replies(asked, 'a', 'c', 'd'));
+  deliverAnswers(shown, guardians.replies(shown, 'a'));
   const { seen } = shown.state;
   const asking = start(openProposer<string, string>(owner, 'a', 'o', four, 20, seen), read);
-  const step = giveAll(asking, [
+  const step = deliverAnswers(asking, [
     ...guardians.replies(asking, 'a', 'b'),
     ...past.replies(asking, 'd'),
   ]);

@@ -48,17 +48,17 @@ function stuckBytes(network: NetworkId, { member, epoch, store }: Place): Uint8A
 
 /** Signs the owner's consent to continue as its register's only guardian. */
 export function signConsent(network: NetworkId, signer: Signer, stuck: Stuck): Uint8Array {
-  return signer.sign(overrideBytes(network, givenBack(stuck)));
+  return signer.sign(overrideBytes(network, selfOverrideBody(stuck)));
 }
 
 /**
  * Builds an override from the owner's consent (`signature`) and an authority's order to force-forget another member.
  */
 export function consented(stuck: Stuck, signature: Uint8Array, order: GiveUpOrder): Override {
-  return { kind: 'override', ...givenBack(stuck), order, signature };
+  return { kind: 'override', ...selfOverrideBody(stuck), order, signature };
 }
 
-function givenBack({ member, epoch, store }: Place): OverrideBody {
+function selfOverrideBody({ member, epoch, store }: Place): OverrideBody {
   const next = { epoch: epoch + 1, members: [{ member, store }] };
   return { owner: member, epoch, heir: member, records: merkleRoot([]), next };
 }

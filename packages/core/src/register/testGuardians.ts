@@ -107,7 +107,7 @@ export class Guardians {
     const waiting = [...this.replies(step, ...of)];
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       if (step.outcome !== undefined) break;
-      step = give(step.state, next);
+      step = deliverAnswer(step.state, next);
       waiting.push(...this.replies(step, ...of));
     }
     return step;
@@ -115,13 +115,17 @@ export class Guardians {
 }
 
 /** Hands one answer to a proposer, as sent by `from`. */
-export function give(state: State, answer: Reply, from: string = answer.guardian.member): Step {
+export function deliverAnswer(
+  state: State,
+  answer: Reply,
+  from: string = answer.guardian.member,
+): Step {
   return proposerStep(rulesOf(state.member), state, { type: 'answer', from, answer });
 }
 
 /** Gives the answers to the proposer in order. */
-export function giveAll(step: Step, answers: readonly Reply[]): Step {
-  return answers.reduce((before, answer) => give(before.state, answer), step);
+export function deliverAnswers(step: Step, answers: readonly Reply[]): Step {
+  return answers.reduce((before, answer) => deliverAnswer(before.state, answer), step);
 }
 
 /** Gives the proposer one timeout. */

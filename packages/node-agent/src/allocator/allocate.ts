@@ -103,8 +103,8 @@ export async function allocate(
   context: AllocatorContext,
   options: Wish,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
-  const given = checkOptions(options, optionKinds);
-  if (!given.ok) return given;
+  const checked = checkOptions(options, optionKinds);
+  if (!checked.ok) return checked;
   const { requested = [], exclude = [], waitMs = defaultWaitMs, signal, netns = '' } = options;
   const attachment = attachmentOf(context, options.attachment);
   if (!attachment.ok) return attachment;
@@ -219,14 +219,14 @@ function attempt(
     const refusal = () => whyNot(context, place, held.error, requests.value, shortage());
     return { ok: false, pause, refusal };
   }
-  const given = held.value.flatMap(({ address, pool: name }) => {
+  const allocated = held.value.flatMap(({ address, pool: name }) => {
     const pool = pools.find((each) => each.name === name);
     return pool === undefined ? [] : [{ pool, address }];
   });
   const { stickyName } = asked.named;
   const key = stickyName === undefined ? '' : nameKey(asked.attachment, stickyName);
-  const isListed = announceName(host.files, place, key, key === '' ? [] : given);
-  const value = given.map(({ pool, address }) => allocationOf(pool, address));
+  const isListed = announceName(host.files, place, key, key === '' ? [] : allocated);
+  const value = allocated.map(({ pool, address }) => allocationOf(pool, address));
   return { ok: true, value, isListed: () => isListed() || !isRunning(host, agent) };
 }
 

@@ -26,12 +26,12 @@ import { createRequester, sleepOn } from './ticket.ts';
 export function openAllocator(
   options: AllocatorOptions,
 ): Result<Allocator, Refusal<'bad-option' | 'bad-name' | 'relative-path'>> {
-  const given = checkOptions(options, {
+  const checked = checkOptions(options, {
     network: 'a text',
     runDir: 'a text?',
     isAdopting: 'true or false?',
   });
-  if (!given.ok) return given;
+  if (!checked.ok) return checked;
   warnOfUnknown('openAllocator', options, ['network', 'runDir', 'isAdopting']);
   const { network, runDir = defaultRunDir, isAdopting = false } = options;
   const name = checkNetworkName(network);

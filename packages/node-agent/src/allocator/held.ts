@@ -134,9 +134,9 @@ export function release(
   held: Parameters<Allocator['release']>[0],
 ): Outcome<readonly Held[]> {
   const owner = held?.address === undefined ? 'a text or an object' : 'a text or an object?';
-  const given = checkOptions<ToFree>(held, { attachment: owner, address: 'a text?' });
-  if (!given.ok) return given;
-  const { attachment: name, address } = given.value;
+  const checked = checkOptions<ToFree>(held, { attachment: owner, address: 'a text?' });
+  if (!checked.ok) return checked;
+  const { attachment: name, address } = checked.value;
   const attachment = name === undefined ? undefined : attachmentOf(context, name);
   if (attachment?.ok === false) return attachment;
   const entered = enter(context);

@@ -22,7 +22,7 @@ import {
 
 const text = z.string().min(1).max(253);
 const whichMember = z.strictObject({ member: text });
-const giveUpOrder = z.strictObject({ member: text, heir: text, by: text, signature: base64 });
+const forceForgetOrder = z.strictObject({ member: text, heir: text, by: text, signature: base64 });
 const releaseDurable = z.int().min(0).optional();
 const forget = z.strictObject({
   member: text,
@@ -31,7 +31,7 @@ const forget = z.strictObject({
   /** For a force-forget: an authority's orders for this member and for the others that were lost with it. */
   unsafe: z
     .strictObject({
-      orders: z.array(giveUpOrder).min(1).max(256),
+      orders: z.array(forceForgetOrder).min(1).max(256),
       allDestroyed: z.boolean().optional(),
     })
     .optional(),

@@ -186,8 +186,8 @@ export const testAgent: AgentHandle = {
   drains: () => ({ draining: [], deleted: [] }),
   orderLeave: async (member) =>
     member === 'self' ? refuse('self', 'that is us') : ok({ ...birch, member }),
-  createToken: (given: TokenWish | number = {}, prepared?: Prepared) => {
-    const { ttlMs = 86_400_000, ...options } = typeof given === 'number' ? { ttlMs: given } : given;
+  createToken: (input: TokenWish | number = {}, prepared?: Prepared) => {
+    const { ttlMs = 86_400_000, ...options } = typeof input === 'number' ? { ttlMs: input } : input;
     if (ttlMs < 60_000) return refuse('storage-full', 'no room');
     const signed = prepared === undefined ? '' : `, signed ${prepared.signed}`;
     return ok(`token for ${ttlMs} ms ${JSON.stringify(options)}${signed}`);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Io } from './io.ts';
-import { givenToken, tokenFrom } from './joining.ts';
+import { readTokenInput, tokenFrom } from './joining.ts';
 
 let home: string;
 let warnings: string[];
@@ -56,7 +56,7 @@ test('no token, two tokens and a missing token file are refused', async () => {
 
 test('HEDGEROW_TOKEN counts unless it is blank or the command line has a token', async () => {
   const read = (variable: string, ...args: string[]) =>
-    givenToken(Object.assign(new Command(), { args }), {
+    readTokenInput(Object.assign(new Command(), { args }), {
       env: { HEDGEROW_TOKEN: variable },
     } as unknown as Io);
   expect(await read('hedgerow2-token')).toEqual(token);
@@ -67,6 +67,6 @@ test('HEDGEROW_TOKEN counts unless it is blank or the command line has a token',
 test('a token on the command line is removed from the process list', async () => {
   const titles: string[] = [];
   const io = { env: {}, setTitle: (title: string) => titles.push(title) } as unknown as Io;
-  await givenToken(Object.assign(new Command('up'), { args: ['hedgerow2-token'] }), io);
+  await readTokenInput(Object.assign(new Command('up'), { args: ['hedgerow2-token'] }), io);
   expect(titles).toEqual(['hedgerow up']);
 });

@@ -88,7 +88,7 @@ export function waitMsOf(command: Command): Result<number> {
  * The sources of a join token, of which exactly one must be given. Standard input and files are offered because every
  * user of the machine can read arguments in the process list.
  */
-interface Given {
+interface TokenSource {
   /** The token, or `-` for standard input. */
   readonly argument: string | undefined;
   readonly file: string | undefined;
@@ -108,7 +108,7 @@ export function tokenInEnvironment({ env }: Io): string | undefined {
 }
 
 /** The text of the token that a command is given. Refusals: `usage`, `token-file`. */
-export function givenToken(command: Command, io: Io): Promise<Result<string>> {
+export function readTokenInput(command: Command, io: Io): Promise<Result<string>> {
   // The command may wait at a prompt or for a sponsor while the token is still unused.
   if (command.args.length > 0) io.setTitle?.(`hedgerow ${command.name()}`);
   const { tokenFile: file } = command.opts<{ tokenFile?: string }>();
@@ -117,14 +117,14 @@ export function givenToken(command: Command, io: Io): Promise<Result<string>> {
 }
 
 /** Reads the token from the given source. Refusals: `usage`, `token-file`. */
-export async function tokenFrom(given: Given, io: Io): Promise<Result<string>> {
-  const text = await textFrom(given, io);
+export async function tokenFrom(source: TokenSource, io: Io): Promise<Result<string>> {
+  const text = await textFrom(source, io);
   if (!text.ok) return text;
   const { findToken } = await import('../identity/token/index.ts');
   return ok(findToken(text.value));
 }
 
-async function textFrom({ argument, file }: Given, io: Io): Promise<Result<string>> {
+async function textFrom({ argument, file }: TokenSource, io: Io): Promise<Result<string>> {
   if ((argument === undefined) === (file === undefined)) {
     return refuse(
       'usage',

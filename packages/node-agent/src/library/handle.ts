@@ -72,28 +72,28 @@ export function ipamHandle(agent: Agent, membership: Membership): Ipam {
     agent,
     ...addressMethods(agent, poolNames, check),
     watch(options = {}) {
-      const given = check(options, scopeKinds);
-      if (!given.ok) return withPublicCode(given);
+      const checked = check(options, scopeKinds);
+      if (!checked.ok) return withPublicCode(checked);
       const pools = selectPools(poolNames(), options);
       return pools.ok ? ok(watchChanges(agent, closing.signal, options)) : withPublicCode(pools);
     },
     async setPool(spec, options = {}) {
-      const given = check(options, { signal: 'an AbortSignal?' });
-      if (!given.ok) return withPublicCode(given);
+      const checked = check(options, { signal: 'an AbortSignal?' });
+      if (!checked.ok) return withPublicCode(checked);
       const signal = AbortSignal.any([closing.signal, options.signal ?? closing.signal]);
       return withPublicCode(await setPool(agent, membership, spec, signal));
     },
     async invite(options = {}) {
-      const given = check(options, { ttlMs: 'a number?' });
+      const checked = check(options, { ttlMs: 'a number?' });
       return withPublicCode(
-        given.ok
+        checked.ok
           ? withKeyAdvice(createInvitation(agent, membership, withoutUndefined(options)))
-          : given,
+          : checked,
       );
     },
     async remove(replica, options = {}) {
-      const given = check(options, { signal: 'an AbortSignal?', force: 'true or false?' });
-      if (!given.ok) return withPublicCode(given);
+      const checked = check(options, { signal: 'an AbortSignal?', force: 'true or false?' });
+      if (!checked.ok) return withPublicCode(checked);
       const operator = becomeOperator(agent, membership);
       if (!operator.ok) return withPublicCode(operator, 'not-allowed');
       const outcome = await removeReplicas({ agent, membership }, [replica].flat(), options);
@@ -117,8 +117,8 @@ function addressMethods(
     expected: OptionKinds<T>,
     call: (pools: readonly string[]) => Promise<Result<Value>>,
   ): Promise<IpamResult<Value>> {
-    const given = check(options, expected);
-    if (!given.ok) return withPublicCode(given);
+    const checked = check(options, expected);
+    if (!checked.ok) return withPublicCode(checked);
     if (options.signal?.aborted) return aborted();
     if (isRemoved()) return removed();
     const pools = selectPools(poolNames(), options);
@@ -193,8 +193,8 @@ function trackRemoval(agent: Agent): () => boolean {
 
 /** Refuses a missing name, which the agent would take to mean all names. */
 export function checkName(name: string): Result<unknown> {
-  const given = checkOptions({ name }, { name: 'a text' });
-  return given.ok ? checkHolderName(name) : given;
+  const checked = checkOptions({ name }, { name: 'a text' });
+  return checked.ok ? checkHolderName(name) : checked;
 }
 
 function checkFallbacks(

@@ -58,8 +58,8 @@ export function settingsOf(
       'bad-option',
       '`log` must be an object with the methods debug, info, warn and error, such as `console` or a pino logger.',
     );
-  const given = checkExactly(options, { ...moreKinds, ...optionKinds });
-  if (!given.ok) return given;
+  const checked = checkExactly(options, { ...moreKinds, ...optionKinds });
+  if (!checked.ok) return checked;
   const {
     pools: specs = [],
     join,
@@ -97,8 +97,8 @@ function isLog(log: Log | null): boolean {
   return levels.every((level) => typeof log?.[level] === 'function');
 }
 
-function agentOptionsOf(given: AgentOptions): Result<AgentOptions> {
-  const { stateDir, runDir, tuning = {} } = given;
+function agentOptionsOf(input: AgentOptions): Result<AgentOptions> {
+  const { stateDir, runDir, tuning = {} } = input;
   if (stateDir === '') return refuse('bad-option', '`stateDir` must not be empty.');
   const unknown = Object.keys(tuning).find((key) => !tuningNames.includes(key));
   if (unknown !== undefined)
@@ -106,10 +106,10 @@ function agentOptionsOf(given: AgentOptions): Result<AgentOptions> {
       'bad-option',
       `\`tuning\` has no option "${unknown}". Available options: ${tuningNames.join(', ')}.`,
     );
-  const addresses = checkAddresses(given);
+  const addresses = checkAddresses(input);
   if (!addresses.ok) return addresses;
   const options = {
-    ...given,
+    ...input,
     stateDir: resolve(stateDir),
     ...(runDir && { runDir: resolve(runDir) }),
   };

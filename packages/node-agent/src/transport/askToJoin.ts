@@ -74,13 +74,13 @@ export async function askToJoin(
   } finally {
     await node.stop();
   }
-  if (options.signal?.aborted) return { ok: false, error: { ...givenUp, isUnheard: true } };
+  if (options.signal?.aborted) return { ok: false, error: { ...abortedRefusal, isUnheard: true } };
   const why = summary(refusals, failures, isSentOn);
   return { ok: false, error: { ...why, isUnheard: refusals.length === 0 } };
 }
 
 /** The refusal for a cancelled join. A member may already have admitted this node, so the prepared state is kept. */
-const givenUp: Refusal = {
+const abortedRefusal: Refusal = {
   code: 'aborted',
   message:
     'Cannot join: the caller stopped waiting for an answer. You can retry with the same token.',
@@ -140,14 +140,14 @@ async function ask(
 ): Promise<Answered | undefined> {
   const parsed = parseDialAddress(place);
   if (!parsed.ok) return { refusal: parsed.error, isDefinite: false };
-  const given = signal === undefined ? {} : { signal };
+  const dialOptions = signal === undefined ? {} : { signal };
   try {
-    const connection = await node.dial(parsed.value.address, given);
+    const connection = await node.dial(parsed.value.address, dialOptions);
     const member = connection.remotePeer.toString();
     if (asked.has(member)) return undefined;
     const able = beforeAsking();
     if (!able.ok) return { refusal: able.error, isDefinite: true };
-    const stream = await connection.newStream([joinWithLevelProtocol, joinProtocol], given);
+    const stream = await connection.newStream([joinWithLevelProtocol, joinProtocol], dialOptions);
     const answer = await askJoin(stream, question);
     await connection.close();
     if (!answer.ok) {

@@ -123,7 +123,7 @@ interface Rpc {
 /** The methods by which gossipsub sends. Its class has them, its interface does not. */
 interface Sending {
   sendRpc(to: MemberId, rpc: Rpc): boolean;
-  forwardMessage(...given: unknown[]): void;
+  forwardMessage(...args: unknown[]): void;
 }
 
 /**
@@ -143,10 +143,10 @@ function forwardInBatches(service: GossipSub): void {
       isSent = sendRpc(to, { subscriptions: [], messages });
     },
   });
-  sending.forwardMessage = (...given) => {
+  sending.forwardMessage = (...args) => {
     isForwarding = true;
     try {
-      forwardMessage(...given);
+      forwardMessage(...args);
     } finally {
       isForwarding = false;
     }

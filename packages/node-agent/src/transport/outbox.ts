@@ -68,10 +68,10 @@ export function createOutbox(stream: Stream, maxQueuedBytes: number): Outbox {
       const closed = new Promise((resolve) => {
         stream.addEventListener('close', resolve, { once: true });
       });
-      const giveUp = (): void => stream.abort(new Error('the peer did not read to the end'));
-      signal.addEventListener('abort', giveUp, { once: true });
+      const abort = (): void => stream.abort(new Error('the peer did not read to the end'));
+      signal.addEventListener('abort', abort, { once: true });
       await pumped;
-      await stream.close({ signal }).catch(giveUp);
+      await stream.close({ signal }).catch(abort);
       await closed;
     },
   };

@@ -86,8 +86,8 @@ export async function peer(
   return { member: keyOf(n).member, transport, messages, gossip, events, log };
 }
 
-export async function started(...given: Parameters<typeof peer>): Promise<Peer> {
-  const made = await peer(...given);
+export async function started(...args: Parameters<typeof peer>): Promise<Peer> {
+  const made = await peer(...args);
   must(await made.transport.start());
   return made;
 }

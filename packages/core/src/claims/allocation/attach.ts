@@ -124,16 +124,16 @@ function claimAll(
   const chosen: Chosen[] = [];
   for (const request of requests) {
     const outcome = choose(context, request);
-    if (!outcome.ok) return giveBack(context, held, outcome);
+    if (!outcome.ok) return rollBack(context, held, outcome);
     chosen.push(outcome.value);
     held.push(outcome.value.held);
   }
   const missing = missingAddress(required.value, held);
-  if (missing !== undefined) return giveBack(context, held, missing);
+  if (missing !== undefined) return rollBack(context, held, missing);
   // Fail if a block has lost its marker, because another container's claim of the address may have been deleted too.
   const lost = held.find(({ pool, block }) => !isMarked(context.files, context.place, pool, block));
   if (lost !== undefined) {
-    return giveBack(context, held, refuse('tidied', unmarkedText(lost.block)));
+    return rollBack(context, held, refuse('tidied', unmarkedText(lost.block)));
   }
   noteNames(context, requests, chosen);
   const key = chosen.some(({ isSecond }) => isSecond) ? undefined : context.nameKey;
@@ -142,7 +142,7 @@ function claimAll(
   // repeated ADD may already have returned their addresses.
   const ending =
     beAnswered(files, place, attachment, key) ?? endAdd(files, place, attachment, add, 'answered');
-  if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
+  if (ending === 'EEXIST') return void rollBack(context, held, cancelled());
   if (ending === 'answered' && held.every((one) => stillHolds(context, one))) {
     for (const [at, { held: one, isSecond }] of chosen.entries()) {
       // A requested address is not remembered, because its block must stay free to follow the next request.
@@ -153,7 +153,7 @@ function claimAll(
     return ok(held);
   }
   const isEnded = ending === 'answered' || ending === 'undone' || isAbsent(ending);
-  return giveBack(context, held, isEnded ? cancelled() : ioRefused(ending, 'finish the ADD'));
+  return rollBack(context, held, isEnded ? cancelled() : ioRefused(ending, 'finish the ADD'));
 }
 
 /** Records the container's display name, and binds its addresses in sticky pools to its sticky name. */
@@ -173,7 +173,7 @@ function noteNames(
 }
 
 /** Undoes the claims of a failed ADD, and returns its refusal. */
-function giveBack(context: Claiming, held: readonly HeldAddress[], refused: Refused): Refused {
+function rollBack(context: Claiming, held: readonly HeldAddress[], refused: Refused): Refused {
   undoUnused(context.files, context.place, context.attachment, held);
   return refused;
 }

@@ -244,9 +244,9 @@ export function announceName(
   files: Files,
   place: RunPlace,
   key: string,
-  given: readonly { readonly pool: OpenPool; readonly address: Address }[],
+  allocated: readonly { readonly pool: OpenPool; readonly address: Address }[],
 ): () => boolean {
-  const followed = given.filter(
+  const followed = allocated.filter(
     ({ pool, address }) =>
       readNames(files, place, pool) !== undefined &&
       keyOf(files, place, pool.name, address) === key,

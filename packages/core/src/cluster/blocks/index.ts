@@ -54,7 +54,7 @@ export {
   valueChanged,
 } from './rests.ts';
 export { applyResolutions } from './rulings.ts';
-export { borrow, giveBack, keepBorrowed, lend, reopenShared } from './shared.ts';
+export { borrow, keepBorrowed, lend, reopenShared, withdrawHandoverBlock } from './shared.ts';
 export {
   closeAllBlocks,
   closeBlock,

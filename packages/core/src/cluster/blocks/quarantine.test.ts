@@ -5,7 +5,7 @@ import { running, TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
 import { raise } from '../state/index.ts';
 import { quarantine } from './quarantine.ts';
-import { borrow, giveBack, keepBorrowed } from './shared.ts';
+import { borrow, keepBorrowed, withdrawHandoverBlock } from './shared.ts';
 import { isServing } from './shut.ts';
 import { bring } from './testBlock.ts';
 
@@ -68,7 +68,7 @@ describe('a block that a node uses during a handover', () => {
 
   it('closes if its withdrawal fails during a quarantine', () => {
     const node = running();
-    giveBack(node.turn(), borrowed);
+    withdrawHandoverBlock(node.turn(), borrowed);
     stopping(node, 'revoked');
     const turn = node.turn();
     keepBorrowed(turn, borrowed);

@@ -25,9 +25,9 @@ export function applyResolutions(turn: Turn): void {
   const { state, env } = turn;
   const { standing, waiting } = env.replica.rulings;
   if (standing.length + waiting.length === 0 || !state.booted || state.quarantined) return;
-  giveUp(turn, fallen(turn));
+  yieldPieces(turn, fallen(turn));
   for (const { body, missing } of waiting) {
-    if (missing.includes(state.member)) giveWay(turn, body);
+    if (missing.includes(state.member)) yieldAndSign(turn, body);
   }
   if (standing.length > 0 && !state.isLeaving) reopen(turn);
 }
@@ -39,7 +39,7 @@ function fallen({ state, env }: Turn): readonly Piece[] {
   );
 }
 
-function giveWay(turn: Turn, body: RulingBody): void {
+function yieldAndSign(turn: Turn, body: RulingBody): void {
   const { state, env } = turn;
   const { holdings, outbox } = estateOf(state);
   const { view } = env.replica;
@@ -53,16 +53,16 @@ function giveWay(turn: Turn, body: RulingBody): void {
     return (prefixes ?? []).map((prefix) => ({ pool, prefix }));
   };
   const held = holdings.flatMap((holding) => lost(holding.pool, holding));
-  const given = outbox.flatMap(({ record: { body: grant } }) => {
+  const lostGrants = outbox.flatMap(({ record: { body: grant } }) => {
     if (body.stands.includes(recordId(grant))) return [];
     return grant.predecessors.flatMap((record) =>
       lost(grant.pool, { prefix: grant.prefix, record }),
     );
   });
-  if (held.length > 0) return giveUp(turn, held);
+  if (held.length > 0) return yieldPieces(turn, held);
   if (!isClear) return;
   // Wait for the grants that this node is still accepting too, because they may bring space that this node must yield.
-  if (given.length > 0 || isChangeOnItsWay(state, 'accept')) return;
+  if (lostGrants.length > 0 || isChangeOnItsWay(state, 'accept')) return;
   const isSigning = isEntryOnItsWay(
     state,
     (entry) => entry.type === 'ruling' && entry.body === body,
@@ -74,7 +74,7 @@ function giveWay(turn: Turn, body: RulingBody): void {
  * Yields these prefixes. Their blocks close, and are withdrawn once their containers have ended; then the register
  * drops them, without a grant.
  */
-function giveUp(turn: Turn, pieces: readonly Piece[]): void {
+function yieldPieces(turn: Turn, pieces: readonly Piece[]): void {
   if (pieces.length === 0) return;
   for (const { pool, prefix } of pieces) {
     const inUse = [...turn.state.blocks.values()].filter(

@@ -86,7 +86,7 @@ export function closeBorrowed(turn: Turn): void {
  * Withdraws a block that this node borrowed for a handover. Call it even if the block is missing from the run
  * directory: the answer `withdrawn` then proves that the block was not wiped while a pod used it.
  */
-export function giveBack(turn: Turn, { pool, prefix }: Piece): void {
+export function withdrawHandoverBlock(turn: Turn, { pool, prefix }: Piece): void {
   enter(turn, { pool, prefix }, 'lost');
   requestBlock(turn, { type: 'withdrawBlock', pool, prefix, skipsCooldown: true });
 }

@@ -3,7 +3,7 @@ import { fakeSigner } from '../../crypto/index.ts';
 import { entryId, signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { giveUp, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
+import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
 import { latestKept } from '../guarding/index.ts';
 import { founder, wanted } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
@@ -40,7 +40,7 @@ test('a census takes over a pool whose addition only the guardians of the lost m
   const lost = [first, ...keepers.slice(1)];
   const living = others.filter((node) => !lost.includes(node));
   lose(cluster, lost);
-  expect(giveUp(living[0] as SimNode, lost)).toEqual(lost.map(() => done));
+  expect(forceForget(living[0] as SimNode, lost)).toEqual(lost.map(() => done));
   expect(living.filter(knows)).toEqual(living);
   expect(living.map(({ replica }) => replica?.has(entryId(record)))).toEqual([true, true]);
   expect(problemsOf(cluster, living)).toEqual([]);

@@ -3,7 +3,7 @@ import { covers, prefixOf } from '../../address/index.ts';
 import { notForgotten } from '../../diagnostics/index.ts';
 import { tellForget, tellGiveUp } from '../../testing/events/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { giveUp, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
+import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
 import { estateOf } from '../state/index.ts';
 
 const minute = 60_000;
@@ -19,7 +19,7 @@ describe('a census', () => {
     const [first, second] = cluster.nodes as [SimNode, SimNode];
     expect([...(first.replica?.view.ownedBy(second.member) ?? [])]).not.toHaveLength(0);
     lose(cluster, [second]);
-    expect(giveUp(first, [second])).toEqual([done]);
+    expect(forceForget(first, [second])).toEqual([done]);
     expect(problemsOf(cluster, [first])).toEqual([]);
     expect(usesOf(first)).toContain('resting');
     cluster.runUntil(cluster.nowMs + 20 * minute);
@@ -35,7 +35,7 @@ describe('a census', () => {
     const cluster = grown(2);
     const [first, second] = cluster.nodes as [SimNode, SimNode];
     lose(cluster, [second]);
-    expect(giveUp(first, [second], true)).toEqual([done]);
+    expect(forceForget(first, [second], true)).toEqual([done]);
     expect(usesOf(first)).not.toContain('resting');
   });
 
@@ -57,7 +57,7 @@ describe('a census', () => {
     );
     const lost = [heir, ...guardians.slice(0, 2)];
     lose(cluster, lost);
-    expect(giveUp(first, lost, true)).toEqual(lost.map(() => done));
+    expect(forceForget(first, lost, true)).toEqual(lost.map(() => done));
     const useOf = (block: string): string | undefined =>
       first.disk.register.estate.holdings.find(({ prefix }) =>
         covers(prefixOf(prefix), prefixOf(block)),
@@ -72,7 +72,7 @@ describe('a census', () => {
     const [first, second, ...lost] = cluster.nodes as [SimNode, SimNode, ...SimNode[]];
     expect(first.state?.register.proposing?.proposer.set.members).toHaveLength(4);
     lose(cluster, lost);
-    expect(giveUp(first, lost)).toEqual([done, done, done]);
+    expect(forceForget(first, lost)).toEqual([done, done, done]);
     expect(problemsOf(cluster, [first, second])).toEqual([]);
     const later = cluster.addNode();
     later.start();
@@ -95,7 +95,7 @@ describe('a census', () => {
       cluster.runUntil(cluster.nowMs + 30_000);
     }
     expect(lost.every(({ member }) => first.replica?.registers.isGone(member))).toBe(true);
-    const outcomes = giveUp(first, lost);
+    const outcomes = forceForget(first, lost);
     expect(outcomes.every((outcome) => outcome.startsWith('done'))).toBe(true);
     cluster.runUntil(cluster.nowMs + 2 * minute);
     expect(problemsOf(cluster, living)).toEqual([]);
@@ -122,7 +122,7 @@ describe('a census', () => {
       first.disk.register.estate.out[second.member],
     );
     lose(cluster, [second]);
-    expect(giveUp(first, [second])).toEqual([done]);
+    expect(forceForget(first, [second])).toEqual([done]);
     expect(first.disk.register.estate.outbox).toHaveLength(0);
     const back = first.disk.register.estate.holdings.find(({ prefix }) => prefix === given);
     expect(back?.use ?? 'in a larger piece').not.toBe('reserve');
@@ -151,7 +151,7 @@ describe('a census', () => {
     lose(cluster, [second, fourth]);
     cluster.links.mendAll();
     cluster.runUntil(cluster.nowMs + 1_000);
-    expect(giveUp(first, [second, fourth])).toEqual([done, done]);
+    expect(forceForget(first, [second, fourth])).toEqual([done, done]);
     expect(problemsOf(cluster, [first, third])).toEqual([]);
   });
 
@@ -171,14 +171,14 @@ describe('a census', () => {
     const cluster = grown(4);
     const [first, second, third] = cluster.nodes as [SimNode, SimNode, SimNode];
     lose(cluster, [third]);
-    expect(giveUp(first, [third])[0]).toContain(
+    expect(forceForget(first, [third])[0]).toContain(
       notForgotten('quorum-reachable', { member: third.member }),
     );
     lose(cluster, [second]);
-    expect(giveUp(first, [third])[0]).toContain(
+    expect(forceForget(first, [third])[0]).toContain(
       notForgotten('census-incomplete', { members: [second.member] }),
     );
-    expect(giveUp(first, [second, third])).toEqual([done, done]);
+    expect(forceForget(first, [second, third])).toEqual([done, done]);
   });
 
   test('fails with the name of a member that does not reply, and can be repeated', () => {
@@ -186,11 +186,11 @@ describe('a census', () => {
     const [first, second, third, fourth] = cluster.nodes as [SimNode, SimNode, SimNode, SimNode];
     lose(cluster, [third, fourth]);
     second.pausedUntilMs = cluster.nowMs + 10 * minute;
-    expect(giveUp(first, [third, fourth])[0]).toMatch(
+    expect(forceForget(first, [third, fourth])[0]).toMatch(
       /^refused: no complete answer from node-1; its addresses have not been reclaimed/,
     );
     second.pausedUntilMs = cluster.nowMs;
-    expect(giveUp(first, [third, fourth])).toEqual([done, done]);
+    expect(forceForget(first, [third, fourth])).toEqual([done, done]);
     expect(problemsOf(cluster, [first, second])).toEqual([]);
   });
 });
@@ -204,7 +204,7 @@ describe('a force-forgotten member', () => {
       const lost = size === 2 ? others : others.slice(1);
       const living = cluster.nodes.filter((node) => !lost.includes(node));
       lose(cluster, lost);
-      expect(giveUp(first, lost)).toEqual(lost.map(() => done));
+      expect(forceForget(first, lost)).toEqual(lost.map(() => done));
       const before = lost.map(({ disk }) => disk.register.estate.holdings);
       for (const node of lost) {
         node.isGone = false;
@@ -247,7 +247,7 @@ describe('a force-forgotten member', () => {
     });
     const lost = [recipient, ...guardians.slice(0, 2)];
     lose(cluster, lost);
-    expect(giveUp(first, lost)).toEqual(lost.map(() => done));
+    expect(forceForget(first, lost)).toEqual(lost.map(() => done));
     cluster.runUntil(cluster.nowMs + 5 * minute);
     const living = cluster.nodes.filter((node) => node !== donor && !lost.includes(node));
     expect(problemsOf(cluster, living)).toEqual([]);

@@ -52,13 +52,16 @@ import {
 } from './mayTake.ts';
 import { onCensus, ownedHash } from './witness.ts';
 
-type GiveUp = Extract<Input, { type: 'giveUp' }>;
+type ForceForgetInput = Extract<Input, { type: 'giveUp' }>;
 
 /** How many members a census polls at a time in a large cluster, where each poll needs a new connection. */
 const mostAsked = 64;
 
 /** An operator force-forgets members: checks the conditions, and starts the census. */
-export function onGiveUp(turn: Turn, { orders, now, allDestroyed, releaseDurable }: GiveUp): void {
+export function onForceForget(
+  turn: Turn,
+  { orders, now, allDestroyed, releaseDurable }: ForceForgetInput,
+): void {
   const named = [...new Set(orders.map(({ member }) => member))].sort();
   // An operator may repeat the command after it timed out. The running census then continues.
   const { taken } = turn.state.censuses;
@@ -178,7 +181,7 @@ function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
   }
   if (!counted.every((member) => census.answers.has(member))) return;
   if (publishAdditions(turn, census)) return startRound(census, census.stuck);
-  if (census.stuck.length > 0) return giveBack(turn, census);
+  if (census.stuck.length > 0) return restoreRegisters(turn, census);
   const unable = [...census.answers].filter(([, { isShut }]) => !isShut);
   if (unable.length > 0) return wait(turn, census, unable);
   const answers = [...census.answers.values()];
@@ -220,11 +223,11 @@ function startRound(census: Census, stuck: readonly Stuck[]): void {
  * Publishes the overrides that make each running member without a quorum its own only guardian. The census has already
  * ensured that the member's old guardians can decide nothing more.
  */
-function giveBack(turn: Turn, census: Census): void {
+function restoreRegisters(turn: Turn, census: Census): void {
   const { state, env } = turn;
-  const isGiven = ({ member, epoch }: Stuck): boolean =>
+  const isRestored = ({ member, epoch }: Stuck): boolean =>
     (env.replica.registers.givenBack(member)?.epoch ?? 0) > epoch;
-  const missing = census.stuck.filter((each) => !isGiven(each));
+  const missing = census.stuck.filter((each) => !isRestored(each));
   const overrides = missing.flatMap((each) => consentOf(turn, census, each) ?? []);
   // Restart the poll if a member that reported a lost quorum has not consented to becoming its own only guardian. It
   // may have moved to other guardians meanwhile, and would lose the writes that they decided.
@@ -265,10 +268,10 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
     const count = inherits.get(member);
     // A retired member counts as force-forgotten without a proof, because the replicated set ignores proofs about it.
     // The records that transfer its space carry the override themselves.
-    const isGivenUp = registers.isOverridden(member) || isRetired(env.replica, member);
+    const isForceForgotten = registers.isOverridden(member) || isRetired(env.replica, member);
     if (count === undefined) {
       reportEnd(turn, member, 'done', 'it was already forgotten; no register depends on it now');
-    } else if (isGivenUp && (estate.in[member] ?? 0) >= count) {
+    } else if (isForceForgotten && (estate.in[member] ?? 0) >= count) {
       reportEnd(turn, member, 'done', 'this host now owns its addresses', state.member);
     } else
       reportEnd(

@@ -9,7 +9,7 @@ export {
   censusDue,
   censusWakeMs,
   onCensusAnswer,
-  onGiveUp,
+  onForceForget,
   takeLeftovers,
 } from './heir.ts';
 export { onRelayedGrant, relayGrants } from './lostRecords.ts';

@@ -1,5 +1,5 @@
 import { assert, expect, test } from 'vitest';
-import { giveUp, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
+import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
 import { guardiansOf } from '../register/index.ts';
 
 test('a recipient gets a lost record from the guardians of its force-forgotten donor', () => {
@@ -27,7 +27,7 @@ test('a recipient gets a lost record from the guardians of its force-forgotten d
 
   const lost = others.filter(({ member }) => members.includes(member)).slice(0, 2);
   lose(cluster, lost);
-  giveUp(recipient, [donor, ...lost]);
+  forceForget(recipient, [donor, ...lost]);
   const living = others.filter((node) => !lost.includes(node));
   expect(problemsOf(cluster, living)).toEqual([]);
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import { type GiveUpOrder, signGiveUp } from '../../entries/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { giveUp, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
+import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
 import type { Message } from '../contract/index.ts';
 import { network } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
@@ -24,7 +24,9 @@ describe('a census', () => {
     const [first, second, third, ...others] = cluster.nodes as [SimNode, SimNode, SimNode];
     const lost = [first, ...others] as readonly SimNode[];
     lose(cluster, lost);
-    expect(giveUp(third, lost)).toEqual(lost.map(() => 'done: this host now owns its addresses'));
+    expect(forceForget(third, lost)).toEqual(
+      lost.map(() => 'done: this host now owns its addresses'),
+    );
     expect(problemsOf(cluster, [second, third])).toEqual([]);
     expect(cluster.violation).toBeUndefined();
   });

@@ -5,7 +5,7 @@ import { notForgotten } from '../../diagnostics/index.ts';
 import { type GiveUpOrder, isGiveUpOrdered } from '../../entries/order.ts';
 import { quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { isGivenUp, latestKept } from '../guarding/index.ts';
+import { isBarredByCensus, latestKept } from '../guarding/index.ts';
 import {
   hasSynchronized,
   isInReach,
@@ -133,7 +133,7 @@ function isTried(state: NodeState, member: MemberId): boolean {
   // Treat the longest retry pause as a failure: the guardians were asked many times, and did not answer.
   const pauseMs = state.recoveries.get(member)?.proposing.pauseMs ?? 0;
   const hasFailed = state.failedForgets.has(member) || pauseMs >= state.tuning.registerMaxMs;
-  return hasFailed || isGivenUp(state, member);
+  return hasFailed || isBarredByCensus(state, member);
 }
 
 /** True if the owner's guardians are known, and those that are not absent form a quorum. */

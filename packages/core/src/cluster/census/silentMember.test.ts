@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signAdmission } from '../../entries/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
-import { giveUp, grown, problemsOf } from '../../testing/run/lossFixtures.ts';
+import { forceForget, grown, problemsOf } from '../../testing/run/lossFixtures.ts';
 
 test('a force-forget recovers space that was granted to a member that never announced itself', () => {
   const cluster = grown(2);
@@ -18,7 +18,7 @@ test('a force-forget recovers space that was granted to a member that never anno
   cluster.runUntil(cluster.nowMs + 10_000);
   expect(first.disk.register.estate.outbox).toMatchObject([{ to: silent.member }]);
   silent.isGone = true;
-  expect(giveUp(first, [silent])).toEqual(['done: this host now owns its addresses']);
+  expect(forceForget(first, [silent])).toEqual(['done: this host now owns its addresses']);
   cluster.runUntil(cluster.nowMs + 60_000);
   expect(first.disk.register.estate.outbox).toEqual([]);
   expect(problemsOf(cluster, [first, second])).toEqual([]);

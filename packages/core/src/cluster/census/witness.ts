@@ -234,8 +234,8 @@ function refusal(of: CensusOf): CensusAnswer {
   return { ...of, isShut: false, held: [], leaving: [], additions: [], dealings: [], owned: '' };
 }
 
-function answer(turn: Turn, to: MemberId, given: CensusAnswer): CensusAnswer | undefined {
-  if (to === turn.state.member) return given;
-  send(turn, to, { type: 'censusAnswer', ...given });
+function answer(turn: Turn, to: MemberId, reply: CensusAnswer): CensusAnswer | undefined {
+  if (to === turn.state.member) return reply;
+  send(turn, to, { type: 'censusAnswer', ...reply });
   return undefined;
 }

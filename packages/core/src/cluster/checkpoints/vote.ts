@@ -76,7 +76,7 @@ export function votingDue(turn: Turn, proposals: Proposals): number {
   if (env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
   verifyLevels(turn);
   if (isComputing(turn)) return never;
-  if (!mayVote(turn)) return giveUpTurn(turn);
+  if (!mayVote(turn)) return cancelProposalTurn(turn);
   const round = proposals.roundOf(state.member);
   const voted = proposals.latestOf(state.member);
   const supported = all.find((each) => isSupported(turn, each));
@@ -110,7 +110,7 @@ function verifyLevels(turn: Turn): void {
   });
 }
 
-function giveUpTurn(turn: Turn): number {
+function cancelProposalTurn(turn: Turn): number {
   checkpointsOf(turn).turn = undefined;
   return never;
 }
@@ -306,14 +306,16 @@ function proposeDue(
 ): number {
   const { state, env } = turn;
   const slice = checkpointsOf(turn);
-  if (locked !== undefined && !isVoter(turn, locked)) return giveUpTurn(turn);
+  if (locked !== undefined && !isVoter(turn, locked)) return cancelProposalTurn(turn);
   const voters = (locked && votersOf(turn, locked)) ?? livingMembers(turn).toSorted();
   const hasAnswered = (member: MemberId): boolean => proposals.roundOf(member) >= round;
   // Propose no new round until a quorum has supported or voted in the current round. Members that are silent now would
   // not answer a new round either.
-  if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered)) return giveUpTurn(turn);
-  if (!isDue(turn) || !canTake(state)) return giveUpTurn(turn);
-  if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member))) return giveUpTurn(turn);
+  if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered))
+    return cancelProposalTurn(turn);
+  if (!isDue(turn) || !canTake(state)) return cancelProposalTurn(turn);
+  if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member)))
+    return cancelProposalTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;
   // Each new round restarts this node's wait before it proposes, but only up to one round past the last that it
   // supported. A faulty member could otherwise keep it waiting forever by proposing unacceptable rounds.

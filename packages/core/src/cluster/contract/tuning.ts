@@ -99,8 +99,8 @@ export const defaultTuning: Tuning = {
  * Fills in the default of each missing tunable, and merges the deprecated `restMs` into `forgetRestMs`. A caller that
  * spreads the public defaults passes both fields, so a field that has its default value does not override the other.
  */
-export function completeTuning({ restMs, ...given }: Partial<Tuning> = {}): Tuning {
-  const tuning = { ...defaultTuning, ...given };
+export function completeTuning({ restMs, ...overrides }: Partial<Tuning> = {}): Tuning {
+  const tuning = { ...defaultTuning, ...overrides };
   const standard = defaultTuning.forgetRestMs;
   if (restMs === undefined || restMs === standard) return tuning;
   const other = tuning.forgetRestMs === standard ? restMs : tuning.forgetRestMs;

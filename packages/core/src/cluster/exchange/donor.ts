@@ -37,7 +37,7 @@ import {
   usableShares,
 } from '../blocks/index.ts';
 import type { BlockStock, FreeHint, Message, Piece, RefusalReason } from '../contract/index.ts';
-import { isGivenUp } from '../guarding/index.ts';
+import { isBarredByCensus } from '../guarding/index.ts';
 import { readOwn } from '../register/index.ts';
 import {
   blockKey,
@@ -215,7 +215,7 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
 export function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): Why | undefined {
   const isReady = state.booted && !state.quarantined && !state.isLeaving;
   if (!isReady || state.retryAtMs !== undefined) return grantRefusal('not-ready', 'donor', {});
-  if (env.replica.registers.isGone(to) || isGivenUp(state, to))
+  if (env.replica.registers.isGone(to) || isBarredByCensus(state, to))
     return grantRefusal('not-ready', 'requester-removed', {});
   if (mayReceive(state.fences.get(pool), to)) return undefined;
   return grantRefusal('not-ready', 'fence-unconfirmed', {});
@@ -277,9 +277,9 @@ function checkCounters(
 ): { readonly why: Why; readonly acknowledged?: number } | undefined {
   const estate = estateOf(turn.state);
   const acknowledged = acknowledgedCounter(estate, from);
-  const given = estate.out[from] ?? 0;
-  if (inCounter > given) {
-    const counts = { accepted: inCounter, granted: given };
+  const grantCount = estate.out[from] ?? 0;
+  if (inCounter > grantCount) {
+    const counts = { accepted: inCounter, granted: grantCount };
     raise(turn, from, alarm('rolled-back', 'peer-ahead', { member: from, ...counts }));
     return { why: grantRefusal('rolled-back', 'ahead', counts) };
   }
@@ -314,9 +314,9 @@ const keptCost = 1 / 12;
  * not count.
  */
 function grantsInLog({ state, env }: Turn, to: MemberId): number {
-  const given = estateOf(state).out[to] ?? 0;
-  if (env.replica.checkpoint === undefined) return given;
-  return Math.min(given, env.replica.published(state.member).entries);
+  const grantCount = estateOf(state).out[to] ?? 0;
+  if (env.replica.checkpoint === undefined) return grantCount;
+  return Math.min(grantCount, env.replica.published(state.member).entries);
 }
 
 /**
@@ -329,8 +329,8 @@ function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   const { env } = turn;
   const { grantBurst, grantsPerMinute } = turn.state.tuning;
   const partner = partnerOf(turn, from);
-  const given = grantsInLog(turn, from);
-  const perMinute = grantsPerMinute / Math.max(1, given / mostAtFullPace) ** 2;
+  const grantCount = grantsInLog(turn, from);
+  const perMinute = grantsPerMinute / Math.max(1, grantCount / mostAtFullPace) ** 2;
   const refill = ((env.nowMs - partner.tokensAtMs) / 60_000) * perMinute;
   partner.tokens = Math.min(grantBurst, partner.tokens + refill);
   partner.tokensAtMs = env.nowMs;

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { type Estate, stamp } from '../../estate/index.ts';
 import type { Message } from '../contract/index.ts';
-import { announced, givenUp, granted } from '../reducer/testEntries.ts';
+import { announced, forceForgetProof, granted } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { atGeneration } from '../reducer/testSets.ts';
 import { retiredKept } from './compaction.ts';
@@ -107,7 +107,7 @@ describe('a recipient', () => {
     expect(sent(node.take({ type: 'message', from: 'a', message: grant(2) }))).toEqual([]);
     expect(node.estate.in).toEqual({});
     expect(node.alarms).toEqual(['checkpoint']);
-    node.learns(givenUp('a', 'c'));
+    node.learns(forceForgetProof('a', 'c'));
     node.waits(70_000);
     expect(node.alarms).toEqual([]);
   });

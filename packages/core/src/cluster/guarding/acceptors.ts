@@ -145,7 +145,7 @@ function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   if (ask.type !== 'enlist') return false;
   const { state, env } = turn;
   const { owner, set, previous } = ask;
-  if (isGivenUp(state, owner) || !env.replica.admissions.wasAdmitted(owner)) return false;
+  if (isBarredByCensus(state, owner) || !env.replica.admissions.wasAdmitted(owner)) return false;
   if (!mayPropose(owner, [previous], from)) return false;
   const guardian = { member: state.member, store: state.store };
   if (!isGuardian(set, guardian) || set.epoch !== ask.epoch) return false;
@@ -183,7 +183,7 @@ export function answerEarly(turn: Turn, owner: MemberId): void {
 }
 
 /** True for a member that is force-forgotten, or is about to be. No member works on its register any more. */
-export function isGivenUp(state: NodeState, member: MemberId): boolean {
+export function isBarredByCensus(state: NodeState, member: MemberId): boolean {
   return (
     isShut(estateOf(state), member) || state.censuses.answered?.of.owners.includes(member) === true
   );

@@ -8,7 +8,7 @@ export {
   dropUntouched,
   feed,
   feedAll,
-  isGivenUp,
+  isBarredByCensus,
   keptKey,
   keptNow,
   latestKept,

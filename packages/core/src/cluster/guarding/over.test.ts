@@ -3,7 +3,7 @@ import type { SignedRegister } from '../../entries/index.ts';
 import type { GuardianSet } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, founder, givenBack, network } from '../reducer/testEntries.ts';
+import { announced, founder, network, restoreProof } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { atGeneration } from '../reducer/testSets.ts';
 import { mostBegun } from './acceptors.ts';
@@ -66,7 +66,7 @@ describe("a guardian's copy of a register epoch", () => {
 
   it('can have a huge epoch number, which a Byzantine owner may choose', () => {
     const epoch = 2 ** 47;
-    node.learns(givenBack('x', epoch, 'lost'));
+    node.learns(restoreProof('x', epoch, 'lost'));
     const back = node.turn().env.replica.registers.latest('x') ?? own;
     expect(back.epoch).toBe(epoch + 1);
     expect(enlist(setOf(epoch + 2, 'g', 'h', 'x'), back)).toContain('x: ready');

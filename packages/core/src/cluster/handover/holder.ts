@@ -16,7 +16,7 @@ import { mayReceive } from '../../fence/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { closeBlock, estateFor, lend, noteReleased, reopenShared } from '../blocks/index.ts';
 import type { Input, Piece } from '../contract/index.ts';
-import { isGivenUp } from '../guarding/index.ts';
+import { isBarredByCensus } from '../guarding/index.ts';
 import {
   estateOf,
   type Intent,
@@ -56,7 +56,11 @@ function holdingAt({ holdings }: Estate, { pool, prefix }: Piece): Holding | und
 
 function isGone({ state, env }: Turn, member: MemberId): boolean {
   const { replica } = env;
-  return replica.registers.isGone(member) || isRetired(replica, member) || isGivenUp(state, member);
+  return (
+    replica.registers.isGone(member) ||
+    isRetired(replica, member) ||
+    isBarredByCensus(state, member)
+  );
 }
 
 /** True while a write that makes, cancels or fulfils the earmark of this block is pending. */

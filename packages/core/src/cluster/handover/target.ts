@@ -9,7 +9,7 @@ import { prefixOf } from '../../address/index.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { containing } from '../../estate/index.ts';
-import { borrow, giveBack, keepBorrowed } from '../blocks/index.ts';
+import { borrow, keepBorrowed, withdrawHandoverBlock } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
 import { estateOf, isOutsideZone, type Turn } from '../state/index.ts';
 import { seek } from '../supply/index.ts';
@@ -87,7 +87,7 @@ export function onEarmarked(turn: Turn, holder: MemberId, message: HandoverMessa
   if (state.blocks.has(key) || (isRequested && step.kind !== 'promised')) return;
   if (!isRequested && env.replica.view.lookup(pool, prefix)?.owner !== holder) return;
   loans.set(key, { pool, prefix, earmark: { holder, id }, lookAtMs: env.nowMs + patienceMs });
-  if (!isRequested) return giveBack(turn, message);
+  if (!isRequested) return withdrawHandoverBlock(turn, message);
   requests.delete(key);
   borrow(turn, message, request.vm);
 }
@@ -127,7 +127,7 @@ export function targetDue(turn: Turn): void {
     const pool = state.pools.get(loan.pool);
     if (block.phase !== 'borrowed') continue;
     loan.isReturning = block.used === 0;
-    if (loan.isReturning) giveBack(turn, loan);
+    if (loan.isReturning) withdrawHandoverBlock(turn, loan);
     // If the block has a new owner, request it like the block of any requested address. This happens after a
     // force-forget of the holder, whose heir does not know of the handover.
     else if (

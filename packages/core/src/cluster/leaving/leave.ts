@@ -83,16 +83,16 @@ function handOver(turn: Turn): boolean {
   if (heirs.length === 0) return false;
   const estate = estateFor(turn, 'transfer');
   const pools = [...new Set(estate.holdings.map(({ pool }) => pool))];
-  const given = pools.flatMap((pool) =>
+  const pieces = pools.flatMap((pool) =>
     wholeReserve(estate, pool).map((prefix) => ({ pool, prefix })),
   );
-  for (const { pool, prefix } of given) {
+  for (const { pool, prefix } of pieces) {
     const beside = adjacentOwner(turn, { pool, prefix });
     if (beside !== undefined && isComing(turn, beside)) continue;
     const able = recipientsOf(turn, pool, heirs);
     if (able.length > 0) grantToOneOf(turn, { pool, prefix }, able);
   }
-  return given.length > 0;
+  return pieces.length > 0;
 }
 
 /** Returns the heirs that should receive space of this pool. */

@@ -19,8 +19,8 @@ export function waitingToLeave(state: NodeState, env?: Now): Waiting {
   if (inUse > 0) return waiting('leaving', 'containers', { blocks: inUse });
   const holdDownCount = state.rests.size;
   if (holdDownCount > 0) return waiting('leaving', 'hold-down', { blocks: holdDownCount });
-  const canGive = [...state.peers.values()].some((peer) => peer.connected && !peer.isLeaving);
-  if (!canGive) return waiting('leaving', 'no-recipient', {});
+  const hasRecipient = [...state.peers.values()].some((peer) => peer.connected && !peer.isLeaving);
+  if (!hasRecipient) return waiting('leaving', 'no-recipient', {});
   return (env && waitingAsGuardian(state, env)) ?? waiting('leaving', 'handover', {});
 }
 

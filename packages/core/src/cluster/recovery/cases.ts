@@ -5,7 +5,7 @@ import type { Order } from '../../entries/order.ts';
 import type { Change, Guardian, GuardianSet } from '../../estate/index.ts';
 import { isGuardian, quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { isGivenUp, keptNow } from '../guarding/index.ts';
+import { isBarredByCensus, keptNow } from '../guarding/index.ts';
 import { isReachable, type Knowledge } from '../members/index.ts';
 import { openProposing } from '../proposing/index.ts';
 import {
@@ -52,7 +52,7 @@ export function startRecovery(
     keptNow(turn, owner)?.record.set ??
     env.replica.registers.latest(owner) ??
     (kind === 'lookUp' ? ownStore(turn, owner) : undefined);
-  if (set === undefined || owner === state.member || isGivenUp(state, owner)) return false;
+  if (set === undefined || owner === state.member || isBarredByCensus(state, owner)) return false;
   const needsHeir =
     kind === 'forget' && options.anyway !== true && isOtherHeirWanted(turn, owner, set);
   if (!isKeptHere(state, set) || needsHeir) return forwardToGuardian(turn, owner, kind, options);

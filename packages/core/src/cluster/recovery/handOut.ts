@@ -16,7 +16,12 @@ import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/index.ts';
 import type { Message, RefusalReason } from '../contract/index.ts';
 import { ownStamp, refuseRequest, whyNoHandOut } from '../exchange/index.ts';
-import { isGivenUp, keptNow, maxPartialReclaim, readsPartialReclaims } from '../guarding/index.ts';
+import {
+  isBarredByCensus,
+  keptNow,
+  maxPartialReclaim,
+  readsPartialReclaims,
+} from '../guarding/index.ts';
 import { contactWith, isOwnSealed, seemsAlive } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
 import { blockKey, estateOf, type RecoveryCase, sliceOf, type Turn } from '../state/index.ts';
@@ -59,7 +64,8 @@ export function handOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr): Why 
   if (owner === undefined || disputed || owner === state.member) return undefined;
   const { set, accepted } = keptNow(turn, owner)?.record ?? {};
   const estate = accepted?.cell.value;
-  if (!set || !estate || !isKeptHere(state, set) || isGivenUp(state, owner)) return undefined;
+  if (!set || !estate || !isKeptHere(state, set) || isBarredByCensus(state, owner))
+    return undefined;
   const contact = contactWith(turn, owner);
   if (contact === 'present') return grantRefusal('not-ready', 'owner-reachable', {});
   const use = containing(estate.holdings, pool.name, prefix)?.use;

@@ -6,7 +6,7 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { ErrandResult, Message } from '../contract/index.ts';
-import { isGivenUp, keptNow } from '../guarding/index.ts';
+import { isBarredByCensus, keptNow } from '../guarding/index.ts';
 import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
@@ -33,7 +33,8 @@ export function onForwardedRequest(
     send(turn, from, { type: 'errandDone', owner, result });
   if (owner === state.member) return answer(ownEnd(turn));
   const kept = keptNow(turn, owner)?.record;
-  const isKept = kept !== undefined && isKeptHere(state, kept.set) && !isGivenUp(state, owner);
+  const isKept =
+    kept !== undefined && isKeptHere(state, kept.set) && !isBarredByCensus(state, owner);
   if (!state.booted || state.quarantined || !isKept) {
     return answer({
       outcome: 'failed',

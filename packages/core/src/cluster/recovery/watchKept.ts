@@ -12,7 +12,7 @@ import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { certify, encodeCertificate, silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Input } from '../contract/index.ts';
-import { isGivenUp, keptNow, passOnHoldDown } from '../guarding/index.ts';
+import { isBarredByCensus, keptNow, passOnHoldDown } from '../guarding/index.ts';
 import {
   hasSynchronized,
   isDeleted,
@@ -280,7 +280,7 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
 function unguardedReason(turn: Turn, member: MemberId): ForgetRefusal {
   const { state, env } = turn;
   if (!hasSynchronized(turn)) return forgetRefusal('never-synchronized', {});
-  if (isGivenUp(state, member)) return forgetRefusal('census-begun', { member });
+  if (isBarredByCensus(state, member)) return forgetRefusal('census-begun', { member });
   const cause = env.replica.members.has(member) ? 'no-guardians' : 'never-started';
   return forgetRefusal(cause, { member });
 }

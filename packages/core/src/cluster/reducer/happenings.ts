@@ -6,7 +6,7 @@ import { answerEarly } from '../guarding/index.ts';
 import { reviewDrains } from '../leaving/index.ts';
 import { peersChanged } from '../peering/index.ts';
 import {
-  learnGiven,
+  checkRecordsForRollback,
   learnProof,
   learnReclaims,
   membersChanged,
@@ -71,7 +71,7 @@ export function dispatchEvent(turn: Turn, event: InternalEvent): void {
       // grants.
       watchDisputes(turn);
       learnReclaims(turn, event.records);
-      learnGiven(turn, event.records);
+      checkRecordsForRollback(turn, event.records);
       return retryWaiting(turn);
     case 'checkpoint':
       return onCheckpoint(turn, event.isChecked);

@@ -11,7 +11,13 @@ import {
   openingDue,
   startHoldDowns,
 } from '../blocks/index.ts';
-import { answerOwn, onCensus, onCensusAnswer, onGiveUp, onRelayedGrant } from '../census/index.ts';
+import {
+  answerOwn,
+  onCensus,
+  onCensusAnswer,
+  onForceForget,
+  onRelayedGrant,
+} from '../census/index.ts';
 import {
   hasOtherCheckpoint,
   onCheckpointNotice,
@@ -135,7 +141,7 @@ export function route(turn: Turn, input: Input): void {
     case 'forget':
       return onForget(turn, input);
     case 'giveUp':
-      return onGiveUp(turn, input);
+      return onForceForget(turn, input);
     case 'leave':
       return beginLeaving(turn);
     case 'isolated':

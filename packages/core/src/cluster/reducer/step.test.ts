@@ -9,14 +9,14 @@ import type { Input, Message } from '../contract/index.ts';
 import { TestCluster } from './testCluster.ts';
 import {
   announced,
+  forceForgetProof,
   founder,
-  givenBack,
-  givenUp,
   granted,
   guarded,
   network,
   pieceOf,
   pool,
+  restoreProof,
   wanted,
 } from './testEntries.ts';
 import { running, TestNode } from './testNode.ts';
@@ -60,7 +60,7 @@ describe('the order of the stages in a step ensures that', () => {
   it('a force-forgotten node stops before another stage queues a write', () => {
     const node = running({ member: 'b' });
     node.meets('c', 'd');
-    const did = node.learns(...announced('b', 'c', 'd'), givenUp('b', 'c'));
+    const did = node.learns(...announced('b', 'c', 'd'), forceForgetProof('b', 'c'));
     expect(did).toEqual(['storeLater', 'alarm forgotten']);
   });
 
@@ -75,7 +75,7 @@ describe('the order of the stages in a step ensures that', () => {
     const cluster = new TestCluster(['a', 'b', 'c']);
     const node = cluster.of('a');
     node.meets('d');
-    const did = node.learns(...announced('d'), givenBack('a', 2, 'c'));
+    const did = node.learns(...announced('d'), restoreProof('a', 2, 'c'));
     expect(did.slice(0, 2)).toEqual(['storeLater', 'persistAcceptor']);
   });
 
@@ -132,7 +132,7 @@ describe('the order of the stages in a step ensures that', () => {
     node.learns(...announced('a', 'm1', 'm2', 'm3', 'm4', 'm5'));
     expect(kept()).toEqual(['m1', 'm2', 'm3']);
     node.isDiskSlow = true;
-    node.learns(givenBack('a', 2, 'm1'));
+    node.learns(restoreProof('a', 2, 'm1'));
     expect(kept()).toHaveLength(1);
   });
 

@@ -38,8 +38,8 @@ import {
   ensureGuardians,
   isLookDue,
   isolationDue,
+  resumeRestoredRegister,
   rewriteDue,
-  takeBackGiven,
 } from '../register/index.ts';
 import { requestsDue } from '../requests/index.ts';
 import { alarmOf, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
@@ -107,7 +107,7 @@ const stages: readonly Stage[] = [
     because: 'the stages below open blocks for addresses that are not fenced',
   },
   {
-    does: takeBackGiven,
+    does: resumeRestoredRegister,
     because: 'a register that was given back is read before anything is written to it',
   },
   {

@@ -118,7 +118,7 @@ export function guarded(member: MemberId, next: GuardianSet): SignedRegister {
 }
 
 /** Builds the proof that a member was force-forgotten on the founder's order, with no space for its heir. */
-export function givenUp(member: MemberId, heir: MemberId): SignedRegister {
+export function forceForgetProof(member: MemberId, heir: MemberId): SignedRegister {
   const order = signGiveUp(network, fakeSigner(founder), { member, heir });
   return overriding(signOverride(network, fakeSigner(heir), order, { epoch: 1, records: [] }));
 }
@@ -127,7 +127,7 @@ export function givenUp(member: MemberId, heir: MemberId): SignedRegister {
  * Builds the proof that a member becomes its own only guardian after this epoch, because its guardian `lost` was
  * force-forgotten.
  */
-export function givenBack(
+export function restoreProof(
   member: MemberId,
   epoch: number,
   lost: MemberId,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Estate } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import type { DecidedCell } from '../../register/index.ts';
-import { givenBack } from '../reducer/testEntries.ts';
+import { restoreProof } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
 import type { Turn } from '../state/index.ts';
@@ -86,6 +86,6 @@ it('a rolled-back owner votes in the register that a census returns to it', () =
   node.start();
   finds(node, { bootNonce: 'unknown' });
   expect(node.alarms).toEqual(['abstains']);
-  node.learns(givenBack('a', 2, 'b'));
+  node.learns(restoreProof('a', 2, 'b'));
   expect(node.isBooted).toBe(true);
 });

@@ -9,7 +9,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import { type Ask, sameBallot } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
-import { isGivenUp, keptKey } from '../guarding/index.ts';
+import { isBarredByCensus, keptKey } from '../guarding/index.ts';
 import { type Knowledge, livingMembers } from '../members/index.ts';
 import { mayOpen, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
 import { guardiansOf, isKeptAlone } from './inReach.ts';
@@ -31,7 +31,9 @@ export function awaitsGreetings(state: NodeState): boolean {
 
 function hasDeparted({ state, env }: Knowledge, member: MemberId): boolean {
   const { registers, admissions } = env.replica;
-  return registers.isGone(member) || admissions.isRevoked(member) || isGivenUp(state, member);
+  return (
+    registers.isGone(member) || admissions.isRevoked(member) || isBarredByCensus(state, member)
+  );
 }
 
 /** The peers that have not sent `hello`, or none if enough have: two, and a quorum of the guardians. */

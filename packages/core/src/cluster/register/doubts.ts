@@ -32,16 +32,16 @@ export function contradicts(
 }
 
 /**
- * Runs `learnGiven` on the records that were already stored at startup: the last start may have ended before it could
+ * Runs `checkRecordsForRollback` on the records that were already stored at startup: the last start may have ended before it could
  * quarantine itself.
  */
-export function learnGivenBefore(turn: Turn): void {
+export function checkRollbackAtStart(turn: Turn): void {
   if (!isKeptHere(turn)) return;
   const { replica } = turn.env;
   // Load only the records that this node signed. No others prove a rollback, and each entry may cost a disk read.
   const ids = replica.recordsBy?.(turn.state.member) ?? replica.ids();
   const entries = ids.map((id) => replica.get(id));
-  learnGiven(
+  checkRecordsForRollback(
     turn,
     entries.flatMap((each) => (each?.type === 'ownership' ? [each] : [])),
   );
@@ -56,7 +56,7 @@ function isKeptHere({ state: { register } }: Turn): boolean {
  * Checks new records for proof of a rollback, while this node stores its register alone. If it signed a record that
  * supersedes a holding which its estate still has, it quarantines itself permanently.
  */
-export function learnGiven(turn: Turn, records: readonly SignedRecord[]): void {
+export function checkRecordsForRollback(turn: Turn, records: readonly SignedRecord[]): void {
   const { state } = turn;
   const { member } = state;
   if (!isKeptHere(turn)) return;

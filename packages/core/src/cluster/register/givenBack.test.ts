@@ -8,12 +8,12 @@ import { TestCluster } from '../reducer/testCluster.ts';
 import {
   ended,
   founder,
-  givenBack,
   granted,
   guarded,
   network,
   pieceOf,
   pool,
+  restoreProof,
 } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { sliceOf } from '../state/index.ts';
@@ -87,13 +87,13 @@ describe('a register that a census returns to its owner', () => {
   it("moves to the owner's store with its holdings unchanged", () => {
     const node = left();
     const { holds } = node;
-    node.learns(givenBack('a', 2, 'b'));
+    node.learns(restoreProof('a', 2, 'b'));
     expect([node.estate.guardians, node.holds]).toEqual([setOf(3, 'a'), holds]);
   });
 
   it('continues with a version above any that the lost guardians may have decided', () => {
     const node = left();
-    node.learns(givenBack('a', 2, 'b'));
+    node.learns(restoreProof('a', 2, 'b'));
     const { version = 0 } = node.turn().state.register.proposing?.proposer.current?.cell ?? {};
     expect(version).toBeGreaterThanOrEqual(3 * 2 ** 32);
   });
@@ -102,21 +102,21 @@ describe('a register that a census returns to its owner', () => {
     const node = left();
     const ask = { type: 'request', pool: pool.name, length: 26, needed: true } as const;
     expect(node.receive('d', { ...ask, inCounter: 0 })).not.toContain('persist');
-    expect(node.learns(givenBack('a', 2, 'b')).join()).toContain('d: grant 1');
+    expect(node.learns(restoreProof('a', 2, 'b')).join()).toContain('d: grant 1');
   });
 
   it('drops space that other members have acquired meanwhile', () => {
     const node = left();
     node.learns(granted('10.0.0.128/25', 'z'));
     expect(node.holds).toContain('10.0.0.128/25 reserve');
-    node.learns(givenBack('a', 2, 'b'));
+    node.learns(restoreProof('a', 2, 'b'));
     expect(node.holds).not.toContain('10.0.0.128/25 reserve');
   });
 
   it('keeps the remainder of a holding that was granted in part', () => {
     const node = left();
     node.learns(granted('10.0.0.128/26', 'z'));
-    node.learns(givenBack('a', 2, 'b'));
+    node.learns(restoreProof('a', 2, 'b'));
     expect(node.holds).toContain('10.0.0.192/26 reserve');
     expect(node.holds.join()).not.toContain('10.0.0.128/');
   });
@@ -125,7 +125,7 @@ describe('a register that a census returns to its owner', () => {
     const holdings = [pieceOf(granted('10.0.4.0/26', 'b'))];
     const node = new TestNode({ member: 'b', past: { guardians: setOf(2, 'c', 'd'), holdings } });
     node.start();
-    node.learns(givenBack('b', 2, 'c'));
+    node.learns(restoreProof('b', 2, 'c'));
     expect(node.holds).toEqual(['10.0.4.0/26 committed']);
   });
 
@@ -140,7 +140,7 @@ describe('a register that a census returns to its owner', () => {
       const base = baseAt(node.replica, wholeCut(node.replica)) as Base;
       adoptCheckpoint(node.replica, checkpointOf(base, 1, new Map()));
       node.start();
-      node.learns(givenBack('b', 2, 'c'));
+      node.learns(restoreProof('b', 2, 'c'));
       expect(node.estate.guardians.epoch).toBe(3);
       return heldPrefixes(node.estate).map(({ prefix }) => prefix);
     }
@@ -161,19 +161,19 @@ describe('a register that a census returns to its owner', () => {
 
   it('stays with its guardians if it has since moved to a later epoch', () => {
     const node = new TestCluster(['a', 'b', 'c', 'd']).of('a');
-    node.learns(givenBack('a', 1, 'b'));
+    node.learns(restoreProof('a', 1, 'b'));
     expect(keepersOf(node)).toEqual(setOf(3, 'a', 'b', 'c', 'd'));
   });
 
   it('stays with its guardians if the override names another store of the owner', () => {
     const node = left();
-    node.learns(givenBack('a', 2, 'b', 'older'));
+    node.learns(restoreProof('a', 2, 'b', 'older'));
     expect(keepersOf(node)).toEqual(setOf(2, 'a', 'b', 'c'));
   });
 
   it('is restored only once, and later steps leave it alone', () => {
     const node = left();
-    node.learns(givenBack('a', 2, 'b'));
+    node.learns(restoreProof('a', 2, 'b'));
     const { register } = node;
     node.waits(1);
     expect(node.register).toBe(register);
@@ -181,7 +181,7 @@ describe('a register that a census returns to its owner', () => {
 
   it('lets a node boot that was waiting for its lost guardians', () => {
     const node = waiting();
-    node.learns(givenBack(founder, 2, 'b'));
+    node.learns(restoreProof(founder, 2, 'b'));
     expect([node.isBooted, node.blocks]).toEqual([true, ['10.0.0.0/26 open']]);
   });
 });

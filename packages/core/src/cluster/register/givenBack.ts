@@ -65,7 +65,7 @@ export function ownStuck({ state, env }: Turn): Stuck {
  * Resumes storing this node's register here once a census has returned it. Called in every step, so a crash in the
  * middle does no harm.
  */
-export function takeBackGiven(turn: Turn): void {
+export function resumeRestoredRegister(turn: Turn): void {
   const { state, env } = turn;
   const set = env.replica.registers.givenBack(state.member);
   if (set === undefined || state.register.self !== undefined) return;

@@ -23,8 +23,8 @@ export {
   rewriteDue,
   withholdsVote,
 } from './copied.ts';
-export { learnGiven, learnPublished } from './doubts.ts';
-export { isStuck, ownStuck, takeBackGiven } from './givenBack.ts';
+export { checkRecordsForRollback, learnPublished } from './doubts.ts';
+export { isStuck, ownStuck, resumeRestoredRegister } from './givenBack.ts';
 export {
   ensureGuardians,
   isLookDue,

@@ -24,7 +24,7 @@ import { type Durable, estateOf, type NodeState, sliceOf, type Turn } from '../s
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { startClones } from './clones.ts';
 import { awaitsGreetings } from './copied.ts';
-import { contradicts, learnGivenBefore, learnPublished } from './doubts.ts';
+import { checkRollbackAtStart, contradicts, learnPublished } from './doubts.ts';
 import { isKeptAlone } from './inReach.ts';
 import { endHandOver, openOwn, readOwn } from './own.ts';
 import { endCopied, startCopied } from './unconfirmed.ts';
@@ -48,7 +48,7 @@ export function start(turn: Turn, input: Start): void {
   startCopied(turn, input);
   valueChanged(turn);
   openOwn(turn);
-  learnGivenBefore(turn);
+  checkRollbackAtStart(turn);
   letGoAtStart(turn);
   const isOwn = isKeptAlone(state) && input.isAlone !== true;
   own.needsConfirmation = isOwn && othersOf(turn).length > 0;

@@ -8,7 +8,7 @@ import { checkpointKeeps, endedStayEnded, notDeceived, oneCheckpoint } from './c
 import { coalesced } from './coalesced.ts';
 import { convergence, sameViews } from './convergence.ts';
 import { durableKept } from './durableKept.ts';
-import { givenByOwner } from './givenByOwner.ts';
+import { grantedByOwner } from './givenByOwner.ts';
 import { grownSafely } from './grownSafely.ts';
 import { guarded } from './guarded.ts';
 import { guestAddress } from './guestAddress.ts';
@@ -43,7 +43,7 @@ export function allCheckers(): readonly Checker[] {
     unconfirmedDisk(),
     risingVersions(),
     ownedOnce(),
-    givenByOwner(),
+    grantedByOwner(),
     liveCommitted(),
     handedOver(),
     guestAddress(),

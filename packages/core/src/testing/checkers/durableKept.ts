@@ -47,7 +47,7 @@ export function noteAnswer(node: Machine, binding: DurableBinding, confirm: () =
   if (other?.node.member === node.member && isSame(other, binding)) return;
   if (isRemoved(node) || !confirm()) return;
   const name = find(cluster.registers.of(node.member)[0]?.holdings ?? [], binding)?.name;
-  const given = { ...binding, node, name };
+  const allocation = { ...binding, node, name };
   const users = cluster.nodes.filter(
     (each) =>
       !isRemoved(each) &&
@@ -55,10 +55,10 @@ export function noteAnswer(node: Machine, binding: DurableBinding, confirm: () =
   );
   for (const problem of [
     other && conflict(other, node),
-    ...users.map((user) => conflict(given, user)),
+    ...users.map((user) => conflict(allocation, user)),
   ])
     if (problem) cluster.violated(invariant, problem);
-  answersOf(cluster).set(address, given);
+  answersOf(cluster).set(address, allocation);
   cluster.injected('durableAnswer');
 }
 
@@ -82,11 +82,11 @@ function isForceForgotten({ node, to = node.member }: Answer): boolean {
  * Describes the violation if `user` allocates a durable address that a caller already has. Undefined if a limit in
  * safety.md allows that.
  */
-function conflict(given: Answer, user: Machine): string | undefined {
-  const { node, pool, block } = given;
+function conflict(allocation: Answer, user: Machine): string | undefined {
+  const { node, pool, block } = allocation;
   const { cluster } = node;
-  if (isForceForgotten(given)) return undefined;
-  const what = `${addressOf(given)} is durable on ${node.name}, and is allocated again on ${user.name}`;
+  if (isForceForgotten(allocation)) return undefined;
+  const what = `${addressOf(allocation)} is durable on ${node.name}, and is allocated again on ${user.name}`;
   const isCloned = cluster.nodesOf(user.member).length > 1;
   const wasRestored = [...cluster.wentBack.values()].some(({ store }) =>
     store.startsWith(`${user.member}/`),
@@ -117,25 +117,29 @@ function find(
  * Updates where a durable allocation is stored after a change of this node's register. Returns a violation if the
  * change lost its binding or its name.
  */
-function follow(given: Answer, node: Machine, { holdings, outbox }: Estate): string | undefined {
+function follow(
+  allocation: Answer,
+  node: Machine,
+  { holdings, outbox }: Estate,
+): string | undefined {
   const held = find(
     holdings.filter(({ use }) => use !== 'reserve'),
-    given,
+    allocation,
   );
-  if (held && given.to === node.member) {
-    given.node = node;
+  if (held && allocation.to === node.member) {
+    allocation.node = node;
     node.cluster.injected('durableInherited');
   }
-  if (given.node.member !== node.member) return undefined;
+  if (allocation.node.member !== node.member) return undefined;
   const found =
     held ??
     find(
       outbox.map((entry) => ({ ...entry, ...entry.record.body })),
-      given,
+      allocation,
     );
   if (found === undefined) return 'a durable address';
-  if (given.name && found.name !== given.name) return 'the name of a durable address';
-  Object.assign(given, found);
+  if (allocation.name && found.name !== allocation.name) return 'the name of a durable address';
+  Object.assign(allocation, found);
   return undefined;
 }
 
@@ -173,8 +177,8 @@ export function durableKept(): Checker {
       return undefined;
     },
     claimed(node, address) {
-      const given = answersOf(node.cluster).get(address);
-      return given && conflict(given, node);
+      const allocation = answersOf(node.cluster).get(address);
+      return allocation && conflict(allocation, node);
     },
     register(node, before, after) {
       const { cluster, name } = node;
@@ -182,10 +186,14 @@ export function durableKept(): Checker {
         return `the register of ${name} binds a name or an address twice`;
       const problem = after.sealed && before && sealed(node, before, after);
       if (problem) return problem;
-      for (const given of answersOf(cluster).values()) {
-        const lost = follow(given, node, after);
-        if (lost && !isForceForgotten(given) && !cluster.isTainted(given.pool, given.block))
-          return `the register of ${name} lost ${lost} in ${given.block}`;
+      for (const allocation of answersOf(cluster).values()) {
+        const lost = follow(allocation, node, after);
+        if (
+          lost &&
+          !isForceForgotten(allocation) &&
+          !cluster.isTainted(allocation.pool, allocation.block)
+        )
+          return `the register of ${name} lost ${lost} in ${allocation.block}`;
       }
       return undefined;
     },

@@ -7,13 +7,13 @@ import type { PlainReplica } from '../../replica/plainReplica.ts';
 import type { Machine } from '../contract/index.ts';
 import { tellForget } from '../events/index.ts';
 import { bury, type SimNode } from '../machine/index.ts';
-import { giveUp, grown, lose } from '../run/lossFixtures.ts';
+import { forceForget, grown, lose } from '../run/lossFixtures.ts';
 import { hasNoQuorum, OldAllocator } from '../truth/index.ts';
 import { hasVoidAdmission, isMisledByFastClock } from '../truth/internal.ts';
 import type { Cluster } from '../world/index.ts';
 import { oneCheckpoint } from './checkpointsSafe.ts';
 import { convergence } from './convergence.ts';
-import { givenByOwner } from './givenByOwner.ts';
+import { grantedByOwner } from './givenByOwner.ts';
 import { handedOver } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
 import { notFenced } from './notFenced.ts';
@@ -44,7 +44,7 @@ function store(node: SimNode, change: Partial<Estate>): void {
 
 describe.each([
   ['S3', ownedOnce],
-  ['S8', givenByOwner],
+  ['S8', grantedByOwner],
 ] as const)(
   'checker %s, when a write gains space of a member that a force-forget named,',
   (_, create) => {
@@ -280,7 +280,7 @@ it.each([
   const { cluster, one, other } = stage(2);
   if (isForgotten) {
     lose(cluster, [other]);
-    giveUp(one, [other]);
+    forceForget(one, [other]);
     other.isGone = false;
     other.start();
     cluster.runUntil(cluster.nowMs + 60_000);
@@ -299,7 +299,7 @@ it.each([
   const holdings = [{ ...openBlock(other), pool: 'more', prefix: '10.96.0.0/26' }];
   if (isForgotten) {
     lose(cluster, [other]);
-    giveUp(one, [other]);
+    forceForget(one, [other]);
     other.isGone = false;
   }
   store(other, { holdings });
@@ -321,7 +321,7 @@ it.each([
   take(other, 'old');
   if (isShared) take(one, 'old');
   lose(cluster, [other]);
-  giveUp(one, [other]);
+  forceForget(one, [other]);
   expect(take(one, 'new')).toEqual(verdict);
 });
 

@@ -17,7 +17,7 @@ type Estate = Parameters<typeof changedHoldings>[1];
 /** The owner of each block, and the grants that the checker has seen. */
 interface Known {
   readonly owners: Map<number, string>;
-  readonly given: ReadonlyMap<string, SignedRecord>;
+  readonly grants: ReadonlyMap<string, SignedRecord>;
 }
 
 /**
@@ -25,10 +25,10 @@ interface Known {
  * only when the owner's register has a grant, signed by the owner or decided by its guardians, and the recipient
  * accepts that grant. Grants of Byzantine or rolled-back members are left to other invariants.
  */
-export function givenByOwner(): Checker {
+export function grantedByOwner(): Checker {
   const owners = new Map<number, string>();
   /** The grants seen so far, by donor, recipient and counter. */
-  const given = new Map<string, SignedRecord>();
+  const grants = new Map<string, SignedRecord>();
 
   function take(
     { cluster, member }: Machine,
@@ -60,7 +60,7 @@ export function givenByOwner(): Checker {
       // number may have gone to another member.
       if (isCensus && isNamedInCensus(node.cluster, from)) continue;
       for (let counter = (before.in[from] ?? 0) + 1; counter <= last; counter += 1) {
-        const record = given.get(`${from} ${node.member} ${counter}`);
+        const record = grants.get(`${from} ${node.member} ${counter}`);
         const problem = record && take(node, from, record);
         if (problem !== undefined) return `${node.name} accepts ${problem}`;
       }
@@ -87,11 +87,11 @@ export function givenByOwner(): Checker {
     says: 'nothing changes hands but by a grant that its owner signed',
     register(node, before, after) {
       if (before === undefined) begin(owners, node, after);
-      else inherit({ owners, given }, node, before, after);
+      else inherit({ owners, grants }, node, before, after);
       const problem = found(owners, node, before, after) ?? accept(node, before, after);
       dropWrittenOff(owners, node, changedHoldings(before, after).come);
       for (const { to, counter, record } of newEntries(before, after)) {
-        given.set(`${node.member} ${to} ${counter}`, record);
+        grants.set(`${node.member} ${to} ${counter}`, record);
       }
       return problem;
     },
@@ -183,7 +183,7 @@ function forget(known: Known, { cluster, member }: Machine, before: Estate, afte
   for (const [from, last] of Object.entries(before.in)) {
     if (isCounterDropped(before, after, from)) continue;
     for (let counter = (after.in[from] ?? 0) + 1; counter <= last; counter += 1) {
-      const record = known.given.get(`${from} ${member} ${counter}`);
+      const record = known.grants.get(`${from} ${member} ${counter}`);
       for (const block of cluster.givenUp.blocksOf(record === undefined ? [] : [record.body])) {
         if (known.owners.get(block) === member) known.owners.set(block, from);
       }

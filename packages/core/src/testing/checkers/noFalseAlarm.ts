@@ -48,7 +48,7 @@ const causes: Readonly<Record<string, readonly string[]>> = {
 /** Alarms about grants. A forgotten member that does not know it yet may raise them when its grants are taken back. */
 const trades: ReadonlySet<string> = new Set(['dispute', 'rolled-back']);
 
-function concernsGivenUp({ cluster, member }: Machine, other: MemberId | undefined): boolean {
+function involvesForgotten({ cluster, member }: Machine, other: MemberId | undefined): boolean {
   return wasGivenUp(cluster, member) || (other !== undefined && wasGivenUp(cluster, other));
 }
 
@@ -59,11 +59,11 @@ function concernsGivenUp({ cluster, member }: Machine, other: MemberId | undefin
 function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boolean {
   if (cause === 'overdue' || cause === 'unconfirmed') return true;
   if (cause === 'conflict' && node.cluster.checkpoints?.forged.size) return true;
-  if (cause === 'undone' && node.cluster.nodes.some((each) => concernsGivenUp(each, undefined)))
+  if (cause === 'undone' && node.cluster.nodes.some((each) => involvesForgotten(each, undefined)))
     return true;
   // Excuse a cloned member. It is a documented limit that a clone can grant away blocks that the original has open.
   if (cause === 'space-lost' && node.cluster.nodesOf(node.member).length > 1) return true;
-  return node.cluster.liars.size > 0 || concernsGivenUp(node, undefined);
+  return node.cluster.liars.size > 0 || involvesForgotten(node, undefined);
 }
 
 /** Checks that each alarm was preceded by a fault that can cause it. */
@@ -76,7 +76,7 @@ export function noFalseAlarm(): Checker {
       if (cause === 'block-unlisted') return `${node.name}: ${message}`;
       if (code === 'checkpoint' && isCheckpointAlarmRight(node, cause)) return undefined;
       if (causes[code]?.some((fault) => node.cluster.tried.has(fault))) return undefined;
-      if (trades.has(code) && concernsGivenUp(node, member)) return undefined;
+      if (trades.has(code) && involvesForgotten(node, member)) return undefined;
       return `${node.name} raises a false alarm (${code}): ${message}`;
     },
   };

@@ -28,12 +28,12 @@ export class NowCommands {
   /** Returns the commands that this input gives. */
   stepped(node: Machine, input: Input): readonly NowCommand[] {
     for (const [command, pending] of this.pending) this.follow(command, pending);
-    const given = commandsIn(input);
-    for (const command of given) {
+    const commands = commandsIn(input);
+    for (const command of commands) {
       this.all.push(command);
       this.pending.set(command, { node, earlier: outcomesOf(node).length, hasBegun: false });
     }
-    return given;
+    return commands;
   }
 
   /** True if a command for the member counts. `by` selects one kind of command. */

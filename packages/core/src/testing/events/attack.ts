@@ -26,9 +26,9 @@ export function attack(target: Machine, input: Input, mayEnter: boolean = false)
   const { register } = state;
   const { decided } = register;
   const waiting = new Set([...state.queue, ...decided.flatMap(intentsOf)]);
-  const given = grantsIn(state);
+  const waitingGrants = grantsIn(state);
   const isOwn = (intent: Intent): boolean =>
-    waiting.has(intent) || isAccepted(intent, given) || isVoting(intent);
+    waiting.has(intent) || isAccepted(intent, waitingGrants) || isVoting(intent);
   const isWhole = replica.size <= smallView || cluster.steps % sampled === 0;
   const view = viewOf(target, isWhole);
   const votes = votesOf(state);
@@ -102,9 +102,11 @@ function grantsIn({ partners }: NodeState): ReadonlySet<SignedRecord> {
   return new Set(all.map(({ record }) => record));
 }
 
-function isAccepted(intent: Intent, given: ReadonlySet<SignedRecord>): boolean {
+function isAccepted(intent: Intent, waitingGrants: ReadonlySet<SignedRecord>): boolean {
   return (
-    intent.kind === 'change' && intent.change.kind === 'accept' && given.has(intent.change.record)
+    intent.kind === 'change' &&
+    intent.change.kind === 'accept' &&
+    waitingGrants.has(intent.change.record)
   );
 }
 

@@ -21,10 +21,10 @@ function pickFalseMessage(
   const pool = cluster.poolNames[0] ?? '';
   const { estate } = target.disk.register;
   const hint = { left: 1_000_000, better: cluster.nodes.slice(0, 3).map(({ member }) => member) };
-  const given = estate.out[attacker.member] ?? 0;
+  const grantCounter = estate.out[attacker.member] ?? 0;
   const falseMessages: readonly FalseMessage[] = [
-    { message: { type: 'ack', counter: given + 1 + (kind % 7) } },
-    { message: { type: 'request', pool, length: 0, needed: true, inCounter: given + 1 } },
+    { message: { type: 'ack', counter: grantCounter + 1 + (kind % 7) } },
+    { message: { type: 'request', pool, length: 0, needed: true, inCounter: grantCounter + 1 } },
     { message: { type: 'request', pool: 'nowhere', length: 0, needed: true, inCounter: 0 } },
     { message: { type: 'refusal', pool, reason: 'no-reserve', message: 'no', hint }, works: true },
     {

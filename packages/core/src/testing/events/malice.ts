@@ -206,8 +206,8 @@ export const equivocate: FaultEvent = fault('equivocate', (cluster, [pick, which
   if (holding === undefined) return undefined;
   const { from, to } = cluster.space.range(pool.name, holding.prefix);
   for (let block = from; block < to; block += 1) cluster.tainted.add(block);
-  const given = cluster.space.range(pool.name, prefix);
-  for (let block = given.from; block < given.to; block += 1) {
+  const grantedBlocks = cluster.space.range(pool.name, prefix);
+  for (let block = grantedBlocks.from; block < grantedBlocks.to; block += 1) {
     cluster.keptBack.add(`${attacker.member} ${holding.record} ${block}`);
   }
   cluster.liars.add(attacker.member);

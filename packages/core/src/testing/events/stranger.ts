@@ -67,7 +67,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
   const admission = signAdmission(signer, body);
   const update = cluster.replicas.published(signer, 'strange', entryId(admission), admission);
   const about = { epoch: 9, taken: 9, given: 9 };
-  const given = grantsUnderWay(cluster)[0]?.record.body;
+  const pendingGrant = grantsUnderWay(cluster)[0]?.record.body;
   const record = signRecord(signer, {
     network,
     pool,
@@ -75,7 +75,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
     version: 9,
     predecessors: [zeros],
     kind: 'grant',
-    ...given,
+    ...pendingGrant,
     owner: member,
   });
   return {

@@ -71,7 +71,7 @@ export function check(
 ): Checked {
   mustKnow('option', Object.keys(options), [...Object.keys(ownNames), ...optionNames]);
   const { preset = plainMix, seeds = 100, nodes, lastsMs, script, shrink = {}, ...rest } = options;
-  const { faults, actions, workload, ...given } = rest;
+  const { faults, actions, workload, ...overrides } = rest;
   if (typeof preset !== 'function')
     throw new Error('preset must be a function: import mainMix from @hedgerow/node-agent/testing');
   const coverage = new Coverage();
@@ -79,7 +79,7 @@ export function check(
   for (const seed of script === undefined ? seedsOf(seeds) : [script.seed]) {
     const drawn = preset(seed);
     const each = script ?? scriptOf(drawn.script);
-    const cluster = withDefaults(given, drawn.options);
+    const cluster = withDefaults(overrides, drawn.options);
     const outcome = simulate(each, cluster);
     runs += 1;
     steps += outcome.steps;
@@ -117,11 +117,11 @@ const plainMix: Preset = (seed) => ({
  * Merges the caller's options into a preset's. A given event replaces the preset's event of the same name. Given pools
  * drop the preset's `spare` and `fillsPools`, which fit only its own pools.
  */
-function withDefaults(given: RunOptions, drawn: ClusterOptions): RunOptions {
+function withDefaults(overrides: RunOptions, drawn: ClusterOptions): RunOptions {
   const { spare: _, fillsPools: __, ...withoutPools } = drawn;
-  const options = { ...(given.pools === undefined ? drawn : withoutPools), ...given };
+  const options = { ...(overrides.pools === undefined ? drawn : withoutPools), ...overrides };
   if (drawn.faultEvents === undefined) return options;
-  const all = [...drawn.faultEvents, ...(given.faultEvents ?? given.deeds ?? [])];
+  const all = [...drawn.faultEvents, ...(overrides.faultEvents ?? overrides.deeds ?? [])];
   return { ...options, faultEvents: [...new Map(all.map((each) => [each.name, each])).values()] };
 }
 

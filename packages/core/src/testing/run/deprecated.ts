@@ -36,10 +36,10 @@ export interface DeedScript extends Omit<Script, 'events'> {
 
 /** The script with a `name` in each action that has a `deed`. */
 export function withActionNames(script: Script | DeedScript): Script {
-  const given: readonly (Action | DeedScript['events']['actions'][number])[] =
+  const inputActions: readonly (Action | DeedScript['events']['actions'][number])[] =
     script.events.actions ?? [];
-  if (given.every((action) => 'name' in action)) return script as Script;
-  const actions = given.map((action) =>
+  if (inputActions.every((action) => 'name' in action)) return script as Script;
+  const actions = inputActions.map((action) =>
     'name' in action ? action : { atMs: action.atMs, name: action.deed, args: action.args },
   );
   return { ...script, events: { ...script.events, actions } };

@@ -30,7 +30,7 @@ export function lose(cluster: Cluster, lost: readonly SimNode[]): void {
 }
 
 /** Runs `forget --unsafe` on `by`, and returns the result for each lost member. */
-export function giveUp(by: SimNode, lost: readonly SimNode[], now = false): readonly string[] {
+export function forceForget(by: SimNode, lost: readonly SimNode[], now = false): readonly string[] {
   const { cluster } = by;
   by.forgotten.length = 0;
   tellGiveUp(

@@ -71,9 +71,11 @@ export class SimGivenUp implements GivenUp {
 
 /** True if the granted space is back with the donor, or is being granted to another member. */
 function isBack({ holdings, outbox }: Estate, { record: { body } }: OutboxEntry): boolean {
-  const given = prefixOf(body.prefix);
+  const granted = prefixOf(body.prefix);
   const pieces = [...holdings, ...outbox.map(({ record }) => record.body)];
-  return pieces.some(({ pool, prefix }) => pool === body.pool && overlaps(prefixOf(prefix), given));
+  return pieces.some(
+    ({ pool, prefix }) => pool === body.pool && overlaps(prefixOf(prefix), granted),
+  );
 }
 
 /**

@@ -148,9 +148,9 @@ export class SimRegisters implements Registers<Machine> {
   private replaces(owner: string, set: GuardianSet, { epoch, sets: [lost] }: Decided): boolean {
     if (set.epoch > epoch || lost === undefined || set.members.length > 1) return false;
     const { cluster } = this;
-    const givenBack = cluster.nodesOf(owner)[0]?.replica?.registers.givenBack(owner);
+    const restoredSet = cluster.nodesOf(owner)[0]?.replica?.registers.givenBack(owner);
     const left = lost.members.filter(({ member }) => !cluster.givenUp.members.has(member));
-    if (givenBack?.epoch !== set.epoch || left.length >= quorumOf(lost)) return false;
+    if (restoredSet?.epoch !== set.epoch || left.length >= quorumOf(lost)) return false;
     cluster.excuse('linearizable', 'a change of guardians that only force-forgotten members knew');
     return true;
   }

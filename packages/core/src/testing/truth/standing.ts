@@ -3,7 +3,7 @@
  * they agree. A checker reads a node's replica only to judge what that node can know.
  */
 
-import { isGivenUp } from '../../cluster/guarding/index.ts';
+import { isBarredByCensus } from '../../cluster/guarding/index.ts';
 import { isShut } from '../../estate/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { World } from '../contract/index.ts';
@@ -55,7 +55,8 @@ export function isWrittenOff(world: World, member: string): boolean {
   // The command may have been refused, so look for its effect. Check the nodes' states as well as the registers,
   // because a node without a quorum must regain its register before it can record the census there.
   return (
-    isFenced(world, member) || world.nodes.some(({ state }) => state && isGivenUp(state, member))
+    isFenced(world, member) ||
+    world.nodes.some(({ state }) => state && isBarredByCensus(state, member))
   );
 }
 

@@ -16,9 +16,9 @@ export const defaultPools: readonly Pool[] = [
 
 /** Returns the options with each pool as an object. Throws on a string that is not a valid pool. */
 export function withParsedPools(
-  given: RunOptions,
+  options: RunOptions,
 ): ClusterOptions & { readonly pools: readonly Pool[] } {
-  const { pools, spare, ...others } = given;
+  const { pools, spare, ...others } = options;
   if (!Array.isArray(pools ?? []))
     throw new Error("pools must be a list, as in ['default=10.244.0.0/20']");
   return {

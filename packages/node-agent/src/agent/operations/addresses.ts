@@ -59,20 +59,20 @@ export function addressMethods(
     aboutLoss: () => runDirectory.loss.report(),
     async acceptLoss(options?: unknown) {
       if (ending.aborted) return stopped();
-      const given = flagsOf<{ ignoreBlind?: boolean }>([options], { ignoreBlind: flag });
-      return given.ok ? runDirectory.loss.accept(given.value.ignoreBlind) : given;
+      const result = flagsOf<{ ignoreBlind?: boolean }>([options], { ignoreBlind: flag });
+      return result.ok ? runDirectory.loss.accept(result.value.ignoreBlind) : result;
     },
     showAddress: guard(showAddress, { address: 'a text' }),
     showBlock: guard(showBlock, { block: 'a text' }),
     releaseAddress(address: string, options?: unknown) {
-      const given = flagsOf<{ force?: boolean }>([options], { force: flag });
-      return given.ok ? guardedRelease(address, given.value.force) : given;
+      const result = flagsOf<{ force?: boolean }>([options], { force: flag });
+      return result.ok ? guardedRelease(address, result.value.force) : result;
     },
     dropName: guard(dropName, { address: 'a text' }),
     allocate: async (request) => {
       if (ending.aborted) return stopped();
-      const given = await allocate(parts, request, ending);
-      return ending.aborted && !given.ok ? stopped() : given;
+      const result = await allocate(parts, request, ending);
+      return ending.aborted && !result.ok ? stopped() : result;
     },
     // A release needs only the run directory, so it also works after the agent has stopped.
     release: (held) => release(parts, held),
@@ -253,13 +253,13 @@ async function allocate(
       'unknown-pool',
       `This agent has no run directory, so it serves only durable=only pools, and ${pool} is none of them.`,
     );
-  const given = await allocateOn(allocatorContext(parts, request.attachment), {
+  const allocated = await allocateOn(allocatorContext(parts, request.attachment), {
     ...request,
     pools: [pool],
     signal: AbortSignal.any([signal, ending]),
   });
-  if (!given.ok) return given;
-  const [first] = given.value;
+  if (!allocated.ok) return allocated;
+  const [first] = allocated.value;
   return first === undefined
     ? refuse('no-space', `No address was allocated from pool ${pool}.`)
     : ok(first);

@@ -53,8 +53,8 @@ async function takeCheckpoint(
 }
 
 function checkId(id: string): Result<unknown> {
-  const given = checkOptions({ id }, { id: 'a text' });
-  if (!given.ok || /^[0-9a-f]{64}$/.test(id)) return given;
+  const checked = checkOptions({ id }, { id: 'a text' });
+  if (!checked.ok || /^[0-9a-f]{64}$/.test(id)) return checked;
   return refuse(
     'bad-option',
     'A checkpoint id has 64 lower-case hexadecimal digits, and cannot be shortened. Copy it from "hedgerow status" on a host that you trust. Nothing was changed.',

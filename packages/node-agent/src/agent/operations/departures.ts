@@ -68,9 +68,9 @@ export function departureMethods({ parts, guard }: Binding, tasks: LeaveCallees)
     planRemoval: guard(planRemoval, { request: 'an object?' }),
     aboutForget: guard(aboutForget, { member: 'a text' }),
     forget(member: string, ...flags: readonly unknown[]) {
-      const given = flagsOf<ForgetOptions>(flags, forgetKinds);
-      if (!given.ok) return given;
-      const { now = false, unsafe, order, releaseDurable } = given.value;
+      const parsedFlags = flagsOf<ForgetOptions>(flags, forgetKinds);
+      if (!parsedFlags.ok) return parsedFlags;
+      const { now = false, unsafe, order, releaseDurable } = parsedFlags.value;
       // Callers written for 0.1.0 pass `unsafe.others`. Tell them that signed orders are required now.
       if (unsafe instanceof Object && !Array.isArray(unsafe.orders))
         return refuse('input', ordersNeeded);
@@ -100,8 +100,8 @@ export function onForgotten(parts: DepartureNeeds, event: Forgotten): void {
 }
 
 function planRemoval(parts: DepartureNeeds, request: RemovalRequest = {}): Result<RemovalReport> {
-  const given = checkExactly(request, { lost: 'a list of texts?' });
-  return given.ok ? ok(removalReport(parts, request)) : given;
+  const optionsCheck = checkExactly(request, { lost: 'a list of texts?' });
+  return optionsCheck.ok ? ok(removalReport(parts, request)) : optionsCheck;
 }
 
 /** See `Agent.aboutForget`. */
@@ -151,7 +151,7 @@ export function forget(
       `The cluster has running hosts that this host does not know yet (${listed(unknown.map(shortId))}), so a removal could split it. Nothing was changed. Repair the network to them. If they are destroyed, see docs/reference/membership.md#a-token-on-a-member.`,
     );
   if (unsafe !== undefined) {
-    const begun = giveUp(parts, member, now, unsafe, releaseDurable);
+    const begun = forceForget(parts, member, now, unsafe, releaseDurable);
     return begun.ok ? ok(forgetReport(parts, member)) : begun;
   }
   if (
@@ -230,8 +230,8 @@ export function leave(
   tasks: LeaveCallees,
   options: LeaveOptions = {},
 ): Result<LeaveReport> {
-  const given = checkExactly(options, { releaseDurable: 'a number?' });
-  if (!given.ok) return given;
+  const optionsCheck = checkExactly(options, { releaseDurable: 'a number?' });
+  if (!optionsCheck.ok) return optionsCheck;
   if (parts.ranges?.chosen.length)
     return refuse(
       'ranges',
@@ -373,7 +373,7 @@ export function leaveReport(parts: DepartureNeeds): LeaveReport {
  * Starts the force-forget of `member` and of the other members that the orders name. Codes: `not-authority`, and those
  * of `findMember`.
  */
-function giveUp(
+function forceForget(
   parts: DepartureNeeds,
   member: MemberId,
   now: boolean,

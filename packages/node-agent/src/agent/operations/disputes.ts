@@ -55,7 +55,9 @@ function reportOf(
     return each.pool === pool && overlaps(prefixOf(each.prefix), place);
   });
   const having = there.filter(({ record }) => taken.has(record)).map(({ owner }) => owner);
-  const given = there.map(({ owner }) => owner).filter((owner) => !having.includes(owner));
+  const otherRecipients = there
+    .map(({ owner }) => owner)
+    .filter((owner) => !having.includes(owner));
   const alarm = parts.journal
     .after(0)
     .find((entry) => entry.records?.join() === records.join() && entry.isOver !== true);
@@ -64,7 +66,7 @@ function reportOf(
     prefix,
     signer: namedIn(parts.env, signer),
     taken: namesOf(parts, having),
-    alsoGiven: namesOf(parts, given),
+    alsoGiven: namesOf(parts, otherRecipients),
     ...(alarm === undefined ? {} : { since: alarm.time }),
   };
 }

@@ -108,8 +108,8 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
   }
   return {
     async allocateDurable(request) {
-      const given = checkExactly(request, requestKinds);
-      if (!given.ok) return given;
+      const optionsCheck = checkExactly(request, requestKinds);
+      if (!optionsCheck.ok) return optionsCheck;
       // Without `waitMs`, retry as long as the node makes progress, which any write of its register shows.
       for (let left = request.waitMs === undefined ? 11 : 0; ; left -= 1) {
         const { blocks } = parts.durable;
@@ -120,8 +120,8 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
       }
     },
     async releaseDurable(selector) {
-      const given = checkExactly(selector, selectorKinds);
-      return given.ok ? run((call) => release(call, selector), selector) : given;
+      const optionsCheck = checkExactly(selector, selectorKinds);
+      return optionsCheck.ok ? run((call) => release(call, selector), selector) : optionsCheck;
     },
     listDurable: () => run(list),
     async findDurable(query = {}) {

@@ -35,8 +35,8 @@ export function withPoolChoice(parts: Needs, methods: DurableMethods): DurableMe
    */
   const running = new Map<string, Outcome>();
   async function allocateDurable(request: DurableRequest): Outcome {
-    const given = checkExactly(request, requestKinds);
-    if (!given.ok) return given;
+    const optionsCheck = checkExactly(request, requestKinds);
+    if (!optionsCheck.ok) return optionsCheck;
     const { name, pools, fallbackPools, adopt, requested = [], signal } = request;
     if (adopt && requested.length === 0)
       return refuse('bad-option', '`adopt` needs the address that the device uses.');

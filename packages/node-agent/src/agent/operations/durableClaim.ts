@@ -35,11 +35,11 @@ export async function claimAddress(
   const claim = () =>
     allocate(context, { ...request, attachment: id, pod: labelOf(name), pools: [pool.name] });
   const requested = parseAddress(request.requested?.[0] ?? '');
-  const given = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
+  const allocated = await (adopt && requested.ok && isBlockWithheld(parts, pool, requested.value)
     ? parts.poolFiles.whileAdopting(requested.value, claim)
     : claim());
-  if (given.ok) return parseAddress(given.value[0]?.address ?? '');
-  const { code, message } = given.error;
+  if (allocated.ok) return parseAddress(allocated.value[0]?.address ?? '');
+  const { code, message } = allocated.error;
   const mayAdopt =
     !adopt && requested.ok && needsAdoption(pool, unavailableHere(parts, pool), requested.value);
   return {

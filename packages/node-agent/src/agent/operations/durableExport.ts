@@ -27,8 +27,8 @@ export async function exportFile(
   agent: DurableMethods,
   options: DurableExportOptions,
 ): Promise<Result<string>> {
-  const given = checkExactly(options, exportKinds);
-  if (!given.ok) return given;
+  const optionsCheck = checkExactly(options, exportKinds);
+  if (!optionsCheck.ok) return optionsCheck;
   const { format = 'json' } = options;
   if (format !== 'json' && format !== 'csv')
     return refuse('bad-option', `There is no format "${format}". Use json or csv.`);

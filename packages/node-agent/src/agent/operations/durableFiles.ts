@@ -71,8 +71,8 @@ export function durableFileMethods({ parts }: Binding, agent: Callees): DurableF
 
 async function importFile(context: Context, data: string | Uint8Array): Imported {
   const { parts, options } = context;
-  const given = checkExactly(options, importKinds);
-  if (!given.ok) return given;
+  const optionsCheck = checkExactly(options, importKinds);
+  if (!optionsCheck.ok) return optionsCheck;
   const { columns = {}, encoding } = options;
   const chosen = checkExactly(columns, columnKinds);
   if (!chosen.ok) return chosen;

@@ -64,8 +64,8 @@ export function withSharedNames(
 }
 
 async function allocate(parts: Needs, local: DurableMethods, request: DurableRequest): Outcome {
-  const given = checkExactly(request, requestKinds);
-  if (!given.ok) return given;
+  const optionsCheck = checkExactly(request, requestKinds);
+  if (!optionsCheck.ok) return optionsCheck;
   const named = chainsOf(request);
   if (!named.ok) return named;
   const chains = named.value;
@@ -92,8 +92,8 @@ async function allocate(parts: Needs, local: DurableMethods, request: DurableReq
 }
 
 async function release(parts: Needs, local: DurableMethods, request: DurableRelease): Outcome {
-  const given = checkExactly(request, releaseKinds);
-  if (!given.ok) return given;
+  const optionsCheck = checkExactly(request, releaseKinds);
+  if (!optionsCheck.ok) return optionsCheck;
   const { ifRevision, ...selector } = request;
   const split = byKind(parts, selector);
   if (!split.ok) return split;
@@ -121,8 +121,8 @@ async function find(
   local: DurableMethods,
   query: DurableQuery,
 ): Promise<Result<DurableList>> {
-  const given = checkExactly(query, queryKinds);
-  const split = given.ok ? byKind(parts, query) : given;
+  const optionsCheck = checkExactly(query, queryKinds);
+  const split = optionsCheck.ok ? byKind(parts, query) : optionsCheck;
   if (!split.ok) return split;
   const { shared, own } = split.value;
   if (own.pools.length === 0) return findShared(parts, shared);

@@ -6,7 +6,7 @@ import { warnOfUnknown } from '../../support/unknownOptions.ts';
 import type { Outlet } from '../runtime/outlet.ts';
 import { withRanges } from '../runtime/ownRanges.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { givesAddresses, servesUnconfirmed } from '../status/readiness.ts';
+import { isAllocatingState, servesUnconfirmed } from '../status/readiness.ts';
 import { addressMethods } from './addresses.ts';
 import { checkpointMethods } from './checkpoints.ts';
 import { clusterViewMethods } from './clusterView.ts';
@@ -57,9 +57,11 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     ...drainMethods(binding),
     ...departureMethods(binding, parts.tasks),
     untilReady: async (options = {}) => {
-      const given = checkOptions(options, { signal: 'an AbortSignal?' });
+      const optionsCheck = checkOptions(options, { signal: 'an AbortSignal?' });
       warnOfUnknown('untilReady', options, ['signal']);
-      return given.ok ? untilReady(parts, agent, ending.signal, given.value.signal) : given;
+      return optionsCheck.ok
+        ? untilReady(parts, agent, ending.signal, optionsCheck.value.signal)
+        : optionsCheck;
     },
     on,
     off,
@@ -95,7 +97,7 @@ function untilReady(
       );
     const timer = setInterval(() => servesUnconfirmed(parts) && onReady(), pollMs);
     if (ending.aborted || signal.aborted) return onAbort();
-    if (givesAddresses(agent.status().state)) return onReady();
+    if (isAllocatingState(agent.status().state)) return onReady();
     agent.on('ready', onReady);
     for (const each of [ending, signal]) each.addEventListener('abort', onAbort);
   });

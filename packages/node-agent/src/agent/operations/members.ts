@@ -36,8 +36,10 @@ export function memberMethods({ parts, guard }: Binding): MemberMethods {
     planAuthorities: guard(planAuthorities, { keys: 'a list of texts', voter: 'a text' }),
     changeKey(...flags: readonly unknown[]) {
       const kinds = { isEnd: 'true or false?', isForced: 'true or false?' } as const;
-      const given = flagsOf<{ isEnd?: boolean; isForced?: boolean }>(flags, kinds);
-      return given.ok ? guard(changeKey, kinds)(given.value.isEnd, given.value.isForced) : given;
+      const parsedFlags = flagsOf<{ isEnd?: boolean; isForced?: boolean }>(flags, kinds);
+      return parsedFlags.ok
+        ? guard(changeKey, kinds)(parsedFlags.value.isEnd, parsedFlags.value.isForced)
+        : parsedFlags;
     },
     publishMembership: guard(publishMembership, { entries: 'a list' }),
   };

@@ -68,8 +68,8 @@ export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
   return {
     migrations: () => migrationsOf(parts),
     migrate: async (step) => {
-      const given = checkOptions({ step }, { step: 'an object' });
-      if (!given.ok) return given;
+      const optionsCheck = checkOptions({ step }, { step: 'an object' });
+      if (!optionsCheck.ok) return optionsCheck;
       warnOfUnknown('migrate', step, stepOptions);
       const taken = ending.aborted ? stopped() : await migrate(parts, step, ending);
       return ending.aborted && !taken.ok ? stopped() : taken;
@@ -241,12 +241,12 @@ function readStep(
   if (!Object.hasOwn(fieldsOf, step.step)) {
     return refuse('bad-option', `step must be one of ${Object.keys(fieldsOf).join(', ')}.`);
   }
-  const given = checkOptions<Readonly<Record<string, unknown>>>(step, {
+  const optionsCheck = checkOptions<Readonly<Record<string, unknown>>>(step, {
     pool: 'a text',
     step: 'a text',
     ...fieldsOf[step.step],
   });
-  if (!given.ok) return given;
+  if (!optionsCheck.ok) return optionsCheck;
   const pool = pools.find(({ name }) => name === step.pool);
   if (pool?.durable) return refuseFence();
   if (pool !== undefined) return inPool(step, prefixOf(pool.prefix));

@@ -55,7 +55,7 @@ import type {
   PoolPlan,
   PoolReport,
 } from '../../contract/pools.ts';
-import { isGiven } from '../../host/machine/poolAddresses.ts';
+import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCount, escapeInvisible } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
@@ -309,7 +309,7 @@ function droppedWarnings(before: Pool, after: Pool, changes: readonly string[]):
 /** Warns if the former gateway becomes allocatable, because running containers still use it. */
 function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonly string[] {
   const address = parseAddress(gateway);
-  if (!address.ok || !isGiven(next, address.value)) return [];
+  if (!address.ok || !isAllocatable(next, address.value)) return [];
   return [
     `${gateway} was the gateway, and running containers still use it. Until they have stopped, prevent its allocation with "hedgerow pool set ${name} exclude+=${gateway}".`,
   ];

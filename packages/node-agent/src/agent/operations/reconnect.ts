@@ -36,8 +36,8 @@ export function reconnectMethods(
   };
 }
 
-function isRosterMember(given: RosterMember | undefined): boolean {
-  return typeof given?.member === 'string' && typeof (given.address ?? '') === 'string';
+function isRosterMember(value: RosterMember | undefined): boolean {
+  return typeof value?.member === 'string' && typeof (value.address ?? '') === 'string';
 }
 
 /** Like `Agent.reconnect`, for the next start of a stopped member. Codes: also those of a state directory. */

@@ -59,8 +59,8 @@ export async function updateShared(
 }
 
 function checkUpdate(update: DurableUpdate): Result<unknown> {
-  const given = checkExactly(update, kinds);
-  if (!given.ok) return given;
+  const optionsCheck = checkExactly(update, kinds);
+  if (!optionsCheck.ok) return optionsCheck;
   const { name, newName, value, requested = [], ifRevision = 0, waitMs = 0 } = update;
   if (newName === undefined && value === undefined && requested.length === 0)
     return refuse('bad-option', 'Specify a new value, a new name or a requested address.');

@@ -13,7 +13,7 @@ import {
 import { type FencedPool, fitIntoFile, withFence } from '@hedgerow/core/internal/fence';
 import { poolInZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
-import { isGiven } from '../../host/machine/poolAddresses.ts';
+import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { single } from '../../support/addresses.ts';
 import type { Parts, PoolFiles } from './parts.ts';
 import { excluding, type PoolSources, unavailableHere } from './poolsHere.ts';
@@ -136,7 +136,7 @@ function machinesToList(
 
 /** True if the pool file must exclude the prefix, because the pool's own settings would let containers have it. */
 function needsListing(pool: Pool, prefix: Prefix): boolean {
-  if (prefix.length === bitsOf(prefix.family)) return isGiven(pool, prefix);
+  if (prefix.length === bitsOf(prefix.family)) return isAllocatable(pool, prefix);
   return !(pool.exclude ?? []).some((each) => covers(prefixOf(each), prefix));
 }
 

@@ -184,8 +184,8 @@ export class SharedNames {
     if (this.#ports === undefined || durablePools(this.#node).length === 0) return;
     this.#viewedMs = this.#node.env.nowMs;
     const { env, shell } = this.#node;
-    const givesUpVote = this.#isLeaving || drainEndsVote({ state: shell.state, env });
-    this.#log.setView(nameLogView(this.#node, givesUpVote));
+    const stopsVoting = this.#isLeaving || drainEndsVote({ state: shell.state, env });
+    this.#log.setView(nameLogView(this.#node, stopsVoting));
     this.#timer ??= this.#timers.every(tickMs, () => this.#guarded(() => this.#tick()));
     this.#flushSoon();
   }

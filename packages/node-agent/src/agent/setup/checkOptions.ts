@@ -52,8 +52,8 @@ export const tuningNames: readonly string[] = [
 
 /** Validates the options of `createAgent`. Codes: `bad-option`, `relative-path`. */
 export function checkAgentOptions(options: AgentOptions): Result<unknown> {
-  const given = checkOptions(options, optionKinds);
-  if (!given.ok) return given;
+  const checked = checkOptions(options, optionKinds);
+  if (!checked.ok) return checked;
   warnOfUnknown('createAgent', options, Object.keys(optionKinds));
   warnOfUnknown('`tuning`', options.tuning, tuningNames);
   const http = checkHttp(options);

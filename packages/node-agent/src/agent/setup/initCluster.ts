@@ -80,8 +80,8 @@ export function initCluster(options: InitOptions): Result<Founded> {
 
 /** Like `initCluster`. With `authorityKey`, no key file is read or written. @internal */
 export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Result<Founded> {
-  const given = checkOptions(options, optionKinds);
-  if (!given.ok) return given;
+  const checked = checkOptions(options, optionKinds);
+  if (!checked.ok) return checked;
   const { stateDir, cluster, founders = [], authorities = [] } = options;
   const absolute = checkAbsolute('stateDir', stateDir);
   if (!absolute.ok) return absolute;
@@ -144,7 +144,7 @@ function withFounder(
   if (founders.some((founder) => !Array.isArray(founder?.prefixes))) return founders;
   const prefixes = pools.flatMap((pool) => {
     const { name } = pool;
-    const given = founders
+    const assignedPrefixes = founders
       .flatMap((founder) => founder.prefixes)
       .filter((part) => part.pool === name)
       .flatMap((part) => {
@@ -152,7 +152,7 @@ function withFounder(
         return parsed.ok ? [parsed.value] : [];
       });
     return ownable(pool)
-      .flatMap((part) => subtract(part, given))
+      .flatMap((part) => subtract(part, assignedPrefixes))
       .map((rest) => ({ pool: name, prefix: formatPrefix(rest) }));
   });
   const others = founders.filter((founder) => founder.member !== member);

@@ -130,8 +130,8 @@ export async function joinForKey(
 }
 
 function checkJoin(options: JoinOptions): Result<unknown> {
-  const given = checkOptions(options, optionKinds);
-  if (!given.ok) return given;
+  const checked = checkOptions(options, optionKinds);
+  if (!checked.ok) return checked;
   warnOfUnknown('joinCluster', options, Object.keys(optionKinds));
   const absolute = checkAbsolute('stateDir', options.stateDir);
   return absolute.ok ? checkInterfaces() : absolute;

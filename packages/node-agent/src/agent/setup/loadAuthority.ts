@@ -5,10 +5,10 @@ import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';
 
 /** Reads an authority's key file, for the `sign...` functions of `@hedgerow/core/entries`. Codes: `bad-option`, `key-...`. */
 export function loadAuthority(path: string, passphrase?: string): Result<Signer> {
-  const given = checkOptions<Record<string, unknown>>(
+  const checked = checkOptions<Record<string, unknown>>(
     { path, passphrase },
     { path: 'a text', passphrase: 'a text?' },
   );
-  const key = given.ok ? loadAuthorityKey(path, passphrase) : given;
+  const key = checked.ok ? loadAuthorityKey(path, passphrase) : checked;
   return key.ok ? ok(signerOf(key.value)) : key;
 }

@@ -15,7 +15,7 @@ const noContainers =
   'it serves no containers: name another pool, or allocate with `hedgerow addr add`';
 
 /** True if a node in this state allocates addresses. An `isolated` node does, from its open blocks. */
-export function givesAddresses(state: Status['state'] | undefined): boolean {
+export function isAllocatingState(state: Status['state'] | undefined): boolean {
   return state === 'ready' || state === 'isolated';
 }
 
@@ -64,7 +64,7 @@ function supplyNote(state: NodeState, pool: string): Readiness['pools'][string] 
 /** What the node waits for, apart from space. `outage` replaces the entries that it explains. */
 function reasonsOf({ state, waiting }: Status, outage: string | undefined): readonly string[] {
   const entries = waiting.filter(({ code }) => code !== 'space');
-  const phase = givesAddresses(state) ? [] : [state];
+  const phase = isAllocatingState(state) ? [] : [state];
   if (outage === undefined) return [...phase, ...entries.map(({ message }) => message)];
   const others = entries.filter((each) => !isUnanswered(each) && !followsFromOutage(each));
   return [...(state === 'joining' ? [] : phase), outage, ...others.map(({ message }) => message)];
@@ -93,7 +93,7 @@ export function readinessOf(
   }
   for (const { name } of status.sharedNames?.pools ?? [])
     pools[name] = { isDurableOnly: true, reason: noContainers };
-  const ready = givesAddresses(status.state);
+  const ready = isAllocatingState(status.state);
   const confirmed = areBlocksConfirmed(shell.state);
   const offlineUntilMs = shell.state.offline?.untilMs;
   const pinned = pinnedBlocksOf(shell.state, env).map(({ prefix }) => prefix);

@@ -5,7 +5,7 @@ import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { durablePools } from '../runtime/poolKinds.ts';
-import { givesAddresses } from './readiness.ts';
+import { isAllocatingState } from './readiness.ts';
 
 type Needs = Pick<Parts, 'env' | 'pools' | 'sharedNames' | 'shell'>;
 
@@ -27,7 +27,7 @@ export function withReplica(
   // Let the name log affect the node's state only if the node serves no containers, which do not depend on that log.
   if (parts.pools.length > 0) return { state: phase, sharedNames };
   const own = phase === 'joining' && servesWithoutGuardians(parts, status) ? 'ready' : phase;
-  if (!givesAddresses(own)) return { state: own, sharedNames };
+  if (!isAllocatingState(own)) return { state: own, sharedNames };
   if (isHandingOver) return { state: 'leaving', sharedNames };
   return { state: hasJoined ? own : 'joining', sharedNames };
 }

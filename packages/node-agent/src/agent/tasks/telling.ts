@@ -7,7 +7,7 @@ import type { Status } from '../../contract/status.ts';
 import { withKnownHosts } from '../../wording/unansweredHosts.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { givesAddresses, readinessOf } from '../status/readiness.ts';
+import { isAllocatingState, readinessOf } from '../status/readiness.ts';
 import { statusOf } from '../status/reports.ts';
 
 /** Plugins learn of a change in what the agent waits for within this time. Milliseconds. */
@@ -71,7 +71,7 @@ export function createStatusEvents(
     const before = last;
     last = state;
     if (state !== before) events.emit('state', state, before);
-    if (givesAddresses(state) && !givesAddresses(before)) events.emit('ready');
+    if (isAllocatingState(state) && !isAllocatingState(before)) events.emit('ready');
     for (const { name, free } of pools) {
       const why = waiting.find(({ code, pool }) => code === 'space' && pool === name);
       if (free.committed > 0 || why === undefined) full.delete(name);

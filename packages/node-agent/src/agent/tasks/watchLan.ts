@@ -18,7 +18,7 @@ import {
   type Standing,
   type Survey,
 } from '../../host/lan/index.ts';
-import { isGiven } from '../../host/machine/poolAddresses.ts';
+import { isAllocatable } from '../../host/machine/poolAddresses.ts';
 import { routeModeOf } from '../../host/network/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { placeIn } from '../runtime/assemble.ts';
@@ -150,7 +150,11 @@ function standings(parts: Needs): (pool: string, address: Address) => Standing {
     if (!owned.some((prefix) => contains(prefix, address))) return 'other';
     pools ??= withoutHostsHere(parts, parts.pools);
     const pool = pools.find((each) => each.name === name);
-    if (pool === undefined || !isGiven(pool, address) || isMigrating(parts.env, name, address))
+    if (
+      pool === undefined ||
+      !isAllocatable(pool, address) ||
+      isMigrating(parts.env, name, address)
+    )
       return 'other';
     return parts.runDirectory.isAllocated(placeIn(pool, address)) ? 'allocated' : 'free';
   };

@@ -46,8 +46,8 @@ export function admit(asked: Asked, token: string, names: readonly string[]): Ad
     const message = `This agent does not accept the host name "${host}". Use its IP address or localhost, also through a tunnel or a proxy.`;
     return { status: 421, message };
   }
-  const [, given = '', inside] = /^\/([^/?]*)(\/.*)?/.exec(asked.url ?? '') ?? [];
-  if (!isEqual(given, token)) {
+  const [, givenToken = '', inside] = /^\/([^/?]*)(\/.*)?/.exec(asked.url ?? '') ?? [];
+  if (!isEqual(givenToken, token)) {
     const message =
       'Open the full URL of the live map, including its token. The agent logs it at startup.';
     return { status: 403, message };
@@ -58,8 +58,10 @@ export function admit(asked: Asked, token: string, names: readonly string[]): Ad
 }
 
 /** Compares in constant time. Hashing first also hides the token's length. */
-function isEqual(given: string, token: string): boolean {
-  const [one, other] = [given, token].map((text) => createHash('sha256').update(text).digest());
+function isEqual(givenToken: string, token: string): boolean {
+  const [one, other] = [givenToken, token].map((text) =>
+    createHash('sha256').update(text).digest(),
+  );
   return one !== undefined && other !== undefined && timingSafeEqual(one, other);
 }
 

@@ -83,9 +83,9 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
 /** A server that passes only admitted requests to `handler`, with the token removed from the URL. */
 function guarded(handler: RequestListener, token: string, names: readonly string[]): Server {
   return createServer((request, response) => {
-    const { method, url, headers: given } = request;
+    const { method, url, headers: requestHeaders } = request;
     for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
-    const admitted = admit({ method, url, host: given.host }, token, names);
+    const admitted = admit({ method, url, host: requestHeaders.host }, token, names);
     if ('url' in admitted) {
       request.url = admitted.url;
       return handler(request, response);

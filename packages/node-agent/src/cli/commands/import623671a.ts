@@ -15,7 +15,7 @@ import { plural } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
 import { inFlags } from '../inFlags.ts';
-import { givenToken, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
+import { readTokenInput, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
 import { placeFile } from '../placeFile.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -178,7 +178,7 @@ async function joinStep(context: CommandContext): Promise<Result<unknown>> {
   const { joinAsFounder } = await import('../../integrations/release623671a/index.ts');
   const { decodeToken } = await import('../../identity/token/index.ts');
   const node = await untilJoined({
-    token: () => givenToken(command, io),
+    token: () => readTokenInput(command, io),
     isFile: command.opts<Flags>().tokenFile !== undefined,
     join: async (token) => {
       const read = decodeToken(token);

@@ -11,7 +11,7 @@ import { listed } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
 import { inFlags } from '../inFlags.ts';
-import { givenToken, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
+import { readTokenInput, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
 import { reconnectWith } from '../reconnect.ts';
 import { startAdvice, surroundingsOf } from '../surroundings.ts';
 import { ignoreLiveOption } from './init.ts';
@@ -46,7 +46,7 @@ export const join: CommandSpec = {
     if (!known.ok) return known;
     if (known.value !== undefined) return sayKnown(context, known.value);
     const membership = await requestAdmission(context, {
-      token: () => givenToken(command, io),
+      token: () => readTokenInput(command, io),
       isFile: tokenFile !== undefined,
       ifNeeded,
       waitMs: waitMs.value,
@@ -167,7 +167,7 @@ const revokedText: string =
 async function sayKnown(context: CommandContext, known: Born): Promise<Result<unknown>> {
   const { command, io } = context;
   const { member, network } = known;
-  const token = await givenToken(command, io);
+  const token = await readTokenInput(command, io);
   if (!token.ok && token.error.code === 'usage') return token;
   const other = await useAsMember(context, network, token);
   if (other !== undefined) return other;
@@ -213,7 +213,7 @@ export const rejoin: CommandSpec = {
     const waitMs = waitMsOf(command);
     if (!waitMs.ok) return waitMs;
     const { wait, tokenFile } = command.opts<Flags>();
-    const token = await givenToken(command, io);
+    const token = await readTokenInput(command, io);
     const usable = await checkToken(token, waitMs.value > 0);
     if (!usable.ok) return usable;
     const status = await callAgent(config.run, 'GET /v1/status');
@@ -235,7 +235,7 @@ export const rejoin: CommandSpec = {
     const damaged = damagedState(stateDir);
     const { checkBeforeJoin } = await import('../earlierCluster.ts');
     const membership = await untilJoined({
-      token: async () => (tokenFile === undefined ? token : givenToken(command, io)),
+      token: async () => (tokenFile === undefined ? token : readTokenInput(command, io)),
       isFile: tokenFile !== undefined,
       join: async (text) => {
         const clear = checkBeforeJoin(context, text);

@@ -9,7 +9,7 @@ import { nameOrId, shortId } from '../../support/text.ts';
 import { confirm, say } from '../answer.ts';
 import { show } from '../ask.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
-import { givenToken, tokenOptions } from '../joining.ts';
+import { readTokenInput, tokenOptions } from '../joining.ts';
 import { advise } from '../membershipAdvice.ts';
 import { titled } from '../text/terminal.ts';
 import type { CommandSpec } from './types.ts';
@@ -117,7 +117,7 @@ const keyRenew: CommandSpec = {
   setUp: tokenOptions,
   async run(context) {
     const { config, command, io } = context;
-    const token = await givenToken(command, io);
+    const token = await readTokenInput(command, io);
     if (!token.ok) return token;
     const { renewMember } = await import('../../agent/index.ts');
     const renewed = renewMember(config.state, token.value);

@@ -83,8 +83,8 @@ export function dialable(
   const told = listen.flatMap((address) => {
     const match = /^\/(ip4|ip6)\/([^/]+)\/tcp\/(\d+)/.exec(address);
     if (match === null) return [address];
-    const [, family, host = '', given = ''] = match;
-    const port = given === '0' ? boundPort(listening, `/${family}/`) : given;
+    const [, family, host = '', configuredPort = ''] = match;
+    const port = configuredPort === '0' ? boundPort(listening, `/${family}/`) : configuredPort;
     if (host !== '0.0.0.0' && host !== '::') return [address.replace(/\/tcp\/\d+/, `/tcp/${port}`)];
     return hosts
       .filter((each) => each.includes(':') === (family === 'ip6'))

@@ -24,7 +24,9 @@ export function ownInPools(
   pools: readonly Pool[],
   { addresses }: { readonly addresses: readonly Address[] },
 ): readonly Cidr[] {
-  return hostPrefixes(addresses.filter((address) => pools.some((pool) => isGiven(pool, address))));
+  return hostPrefixes(
+    addresses.filter((address) => pools.some((pool) => isAllocatable(pool, address))),
+  );
 }
 
 /**
@@ -42,7 +44,7 @@ export function toldIn(
 }
 
 /** True if the pool's settings allow allocating this address to a container. */
-export function isGiven(pool: Pool, address: Address): boolean {
+export function isAllocatable(pool: Pool, address: Address): boolean {
   return whyKept(pool, address) === undefined;
 }
 

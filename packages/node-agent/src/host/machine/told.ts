@@ -9,8 +9,8 @@ const unusual = /[^!-~]/gu;
 const maxName = 253;
 
 /** The configured name, or else the host name, made valid for an announcement: `my host` becomes `my-host`. */
-export function nodeName(given: string | undefined, host: string = hostname()): string {
-  return (given || host).replaceAll(unusual, '-').slice(0, maxName);
+export function nodeName(configured: string | undefined, host: string = hostname()): string {
+  return (configured || host).replaceAll(unusual, '-').slice(0, maxName);
 }
 
 /** This node's configured addresses, and those that it has bound. */

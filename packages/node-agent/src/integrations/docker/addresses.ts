@@ -59,7 +59,7 @@ export async function requestAddress(state: DriverState, said: Said): Promise<An
   }
   const address = text === '' ? undefined : parseAddress(text);
   if (address?.ok === false) return address;
-  if (mac !== '') return give(state, id, options, address?.value);
+  if (mac !== '') return allocateAddress(state, id, options, address?.value);
   return address === undefined ? refuse('no-mac', noMac) : keep(state, id, address.value);
 }
 
@@ -99,7 +99,7 @@ function keep({ allocator, kept }: DriverState, id: PoolId, address: Address): A
 }
 
 /** Allocates an address for a container. `--ip` may lie outside `--ip-range`, as with Docker's own allocator. */
-async function give(
+async function allocateAddress(
   state: DriverState,
   id: PoolId,
   options: Said,
@@ -121,7 +121,7 @@ async function give(
   const previousName = isUnknown
     ? await state.unnamed.nameFor(id, lastingMac)
     : withoutTaskId(name);
-  const given = await allocateInSubnet(state, id, {
+  const allocated = await allocateInSubnet(state, id, {
     attachment: attachmentOf(id, mac),
     pools: [id.pool],
     ...(previousName && { previousName }),
@@ -130,13 +130,13 @@ async function give(
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(name === '' ? {} : { pod: name }),
   });
-  if (isUnknown) state.unnamed.answered(given.ok ? given.value[0]?.address : undefined);
-  noteAdd(state.allocator.runDir, { isGiven: given.ok, ms: performance.now() - beganMs });
-  if (!given.ok) {
-    const { code, message } = given.error;
-    return isTemporary(state, code) ? refuseForNow(state, code, message) : given;
+  if (isUnknown) state.unnamed.answered(allocated.ok ? allocated.value[0]?.address : undefined);
+  noteAdd(state.allocator.runDir, { isGiven: allocated.ok, ms: performance.now() - beganMs });
+  if (!allocated.ok) {
+    const { code, message } = allocated.error;
+    return isTemporary(state, code) ? refuseForNow(state, code, message) : allocated;
   }
-  return ok({ Address: `${given.value[0]?.address}/${id.prefix.length}`, Data: {} });
+  return ok({ Address: `${allocated.value[0]?.address}/${id.prefix.length}`, Data: {} });
 }
 
 /**
@@ -159,11 +159,11 @@ async function allocateInSubnet(
     if (known && !fitsPool(prefix, known)) break;
     const beyond = known ? subtract(prefixOf(known.prefix), [prefix]) : [];
     const exclude = [...(request.exclude ?? []), ...beyond.map(formatPrefix)];
-    const given = await allocateWithAgent(state, { ...request, exclude });
-    if (!given.ok) return given;
+    const allocated = await allocateWithAgent(state, { ...request, exclude });
+    if (!allocated.ok) return allocated;
     const used = known ?? readPool();
-    const isInside = given.value.every(({ address }) => isIn(prefix, address));
-    if (isInside && (used === undefined || fitsPool(prefix, used))) return given;
+    const isInside = allocated.value.every(({ address }) => isIn(prefix, address));
+    if (isInside && (used === undefined || fitsPool(prefix, used))) return allocated;
     const released = allocator.release({ attachment: request.attachment });
     if (!released.ok) return released;
   }
@@ -217,9 +217,9 @@ async function allocateWithAgent(
   const { allocator, isAgentMissing } = state;
   const isLate = (): boolean => supplyOf(allocator.runDir) === 'none';
   const wait = isLate() ? { waitMs: isAgentMissing ? 0 : agentWaitMs } : {};
-  const given = await allocator.allocate({ ...request, ...wait });
-  state.isAgentMissing = !given.ok && isTemporary(state, given.error.code) && isLate();
-  return given;
+  const allocated = await allocator.allocate({ ...request, ...wait });
+  state.isAgentMissing = !allocated.ok && isTemporary(state, allocated.error.code) && isLate();
+  return allocated;
 }
 
 /**

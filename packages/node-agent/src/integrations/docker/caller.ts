@@ -119,7 +119,7 @@ function lastUnanswered(search: Search, containers: readonly Listed[]): Promise<
       left.delete(answered);
       checkRemaining();
     }).catch(reject);
-    giveUpIfCrowded(search, left).catch(reject);
+    abortOnBurst(search, left).catch(reject);
     checkRemaining();
   });
 }
@@ -144,7 +144,7 @@ async function inspectAll(
  * Ends the search if many wanted containers stay locked while Docker answers other requests, as in a second
  * `compose up`. They wait behind the open request, so waiting for them would only delay them all.
  */
-async function giveUpIfCrowded(
+async function abortOnBurst(
   { engine, signal, finish }: Search,
   unanswered: ReadonlySet<Listed>,
 ): Promise<void> {

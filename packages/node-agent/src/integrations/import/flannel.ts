@@ -51,10 +51,10 @@ export interface Delegated {
 }
 
 /**
- * Builds the configuration that flannel passes to its delegate plugin. `given` supplies this node's subnets if
+ * Builds the configuration that flannel passes to its delegate plugin. `nodeSubnets` supplies this node's subnets if
  * flannel's subnet file is missing. Code: `input`.
  */
-export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<Delegated> {
+export function delegated(file: NetworkFile, nodeSubnets: readonly Prefix[]): Result<Delegated> {
   const { path } = file;
   const read = readAs(plugin, file.main, path, 'flannel');
   if (!read.ok) return read;
@@ -67,7 +67,7 @@ export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<D
   const { FLANNEL_SUBNET, FLANNEL_IPV6_SUBNET, FLANNEL_MTU: mtu, FLANNEL_IPMASQ } = env.value;
   const subnets = hasFile
     ? [FLANNEL_SUBNET, FLANNEL_IPV6_SUBNET].flatMap((each) => each?.prefix ?? [])
-    : given;
+    : nodeSubnets;
   if (subnets.length === 0)
     return badFile(
       path,

@@ -115,14 +115,14 @@ function unlessGone<T>(path: string, read: () => T): Result<T | undefined> {
 }
 
 /**
- * Interprets a network file as host-local does. `given`: this node's subnets, if the file omits them. Code: `input`.
+ * Interprets a network file as host-local does. `nodeSubnets`: this node's subnets, if the file omits them. Code: `input`.
  */
-export function hostLocalSettings(file: Source, given: readonly Prefix[]): Result<Settings> {
+export function hostLocalSettings(file: Source, nodeSubnets: readonly Prefix[]): Result<Settings> {
   const { path } = file;
   const read = readAs(section, file.ipam, path, 'ipam');
   if (!read.ok) return read;
   const { subnet, ranges, routes, resolvConf, dns: unread } = read.value;
-  const passed = runtimeRanges(file, given);
+  const passed = runtimeRanges(file, nodeSubnets);
   if (!passed.ok) return passed;
   const written = [...passed.value, ...(subnet === undefined ? [] : [[read.value]]), ...ranges];
   if (written.length === 0)
@@ -130,7 +130,7 @@ export function hostLocalSettings(file: Source, given: readonly Prefix[]): Resul
       path,
       'ipam has no "subnet" or "ranges": if the runtime supplies them (capability ipRanges), pass this host\'s subnet with --subnet',
     );
-  const sets = setsOf(path, written, given);
+  const sets = setsOf(path, written, nodeSubnets);
   if (!sets.ok) return sets;
   const dns = resolvConf ? readResolvConf(path, resolvConf) : ok({});
   if (!dns.ok) return dns;
@@ -152,11 +152,11 @@ export function hostLocalSettings(file: Source, given: readonly Prefix[]): Resul
 /** Returns the ranges that the runtime passes as `ipRanges`. host-local puts them before the ranges of `ipam`. */
 function runtimeRanges(
   { path, main }: Source,
-  given: readonly Prefix[],
+  nodeSubnets: readonly Prefix[],
 ): Result<readonly (readonly Written[])[]> {
   const { capabilities, runtimeConfig } = main;
-  if (isFields(capabilities) && capabilities['ipRanges'] === true && given.length > 0)
-    return ok(given.map((prefix) => [{ subnet: formatPrefix(prefix) }]));
+  if (isFields(capabilities) && capabilities['ipRanges'] === true && nodeSubnets.length > 0)
+    return ok(nodeSubnets.map((prefix) => [{ subnet: formatPrefix(prefix) }]));
   const inline = isFields(runtimeConfig) ? runtimeConfig['ipRanges'] : undefined;
   return readAs(rangeSets, inline ?? undefined, path, 'runtimeConfig.ipRanges');
 }
@@ -164,14 +164,14 @@ function runtimeRanges(
 function setsOf(
   path: string,
   written: readonly (readonly Written[])[],
-  given: readonly Prefix[],
+  nodeSubnets: readonly Prefix[],
 ): Result<Settings['sets']> {
   const sets: Range[][] = [];
   for (const each of written) {
     const set: Range[] = [];
     sets.push(set);
     for (const one of each) {
-      const range = rangeOf(one, given);
+      const range = rangeOf(one, nodeSubnets);
       if (!range.ok) return badFile(path, range.error.message);
       const { subnet, first, last } = range.value;
       const text = `${formatAddress(first)}-${formatAddress(last)}`;
@@ -192,8 +192,8 @@ function setsOf(
   return ok(sets);
 }
 
-function rangeOf(written: Written, given: readonly Prefix[]): Result<Range> {
-  const found = subnetOf(written.subnet ?? '', given);
+function rangeOf(written: Written, nodeSubnets: readonly Prefix[]): Result<Range> {
+  const found = subnetOf(written.subnet ?? '', nodeSubnets);
   if (!found.ok) return found;
   const subnet = found.value;
   const text = formatPrefix(subnet);
@@ -216,12 +216,12 @@ function rangeOf(written: Written, given: readonly Prefix[]): Result<Range> {
 
 /**
  * Parses a `subnet` of host-local. Calico's placeholders `usePodCidr` and `usePodCidrIPv6` stand for the subnet of the
- * Kubernetes Node, which must be among `given`.
+ * Kubernetes Node, which must be among `nodeSubnets`.
  */
-function subnetOf(text: string, given: readonly Prefix[]): Result<Prefix> {
+function subnetOf(text: string, nodeSubnets: readonly Prefix[]): Result<Prefix> {
   if (/^usePodCidr(IPv6)?$/i.test(text)) {
     const family = /6$/.test(text) ? 6 : 4;
-    const own = given.find((prefix) => prefix.family === family);
+    const own = nodeSubnets.find((prefix) => prefix.family === family);
     const how = "`kubectl get node NAME -o jsonpath='{.spec.podCIDRs}'` prints it";
     return own
       ? ok(own)

@@ -51,7 +51,7 @@ export function readOldNetwork(
   source: Source,
   options: ReadOptions = {},
 ): Result<OldNetwork> {
-  const given: Prefix[] = [];
+  const nodeSubnets: Prefix[] = [];
   for (const text of (options.subnets ?? []).flatMap((each) => each.split(','))) {
     const prefix = cidrIn(text.trim())?.prefix;
     if (prefix === undefined)
@@ -59,16 +59,16 @@ export function readOldNetwork(
         'usage',
         `--subnet must be a CIDR such as 10.244.1.0/24, not ${JSON.stringify(text)}.`,
       );
-    given.push(prefix);
+    nodeSubnets.push(prefix);
   }
   const former = readFormerFile(conf, source, options.name);
   if (!former.ok) return former;
   const { file, isDone } = former.value;
-  const read = source === 'host-local' ? fromHostLocal(file, given) : fromWhereabouts(file);
+  const read = source === 'host-local' ? fromHostLocal(file, nodeSubnets) : fromWhereabouts(file);
   if (!read.ok) return read;
   const subnets = subnetsOf(read.value);
   const names = subnets.map(formatPrefix);
-  const unused = given.map(formatPrefix).find((each) => !names.includes(each));
+  const unused = nodeSubnets.map(formatPrefix).find((each) => !names.includes(each));
   if (unused !== undefined)
     return badFile(
       file.path,
@@ -104,13 +104,13 @@ function subnetsOf({ sets }: Settings): readonly Prefix[] {
   return [...new Map(sets.flat().map(({ subnet }) => [formatPrefix(subnet), subnet])).values()];
 }
 
-function fromHostLocal(file: NetworkFile, given: readonly Prefix[]): Result<Read> {
+function fromHostLocal(file: NetworkFile, nodeSubnets: readonly Prefix[]): Result<Read> {
   const plain =
     file.main['type'] === 'flannel'
-      ? delegated(file, given)
+      ? delegated(file, nodeSubnets)
       : ok({ file, clusterSubnets: [], notes: [] });
   if (!plain.ok) return plain;
-  const settings = hostLocalSettings(plain.value.file, given);
+  const settings = hostLocalSettings(plain.value.file, nodeSubnets);
   if (!settings.ok) return settings;
   return ok({
     ...plain.value,

@@ -34,8 +34,8 @@ type Member = Pick<NodeExport, 'member' | 'name'>;
  * of members without an export, which the operator confirms to be off. Codes: `input`, `unknown-member`,
  * `exports-missing`, `exports-conflict`.
  */
-export function divide(given: readonly NodeExport[], gone: readonly string[]): Result<Division> {
-  const exports = given.toSorted((a, b) => (a.member < b.member ? -1 : 1));
+export function divide(unsorted: readonly NodeExport[], gone: readonly string[]): Result<Division> {
+  const exports = unsorted.toSorted((a, b) => (a.member < b.member ? -1 : 1));
   const [first] = exports;
   if (first === undefined) return refuse('input', 'Specify the export of each host.');
   const refused = checkSet(first, exports) ?? checkComplete(exports, gone) ?? checkBlocks(exports);

@@ -59,9 +59,9 @@ export function foundFromExports(
     if (!fits.ok) return fits;
     // Use an existing authority key, as `init` does. It is the operator's own, or was left by a run that was killed.
     const authorityKey = authorityKeyPath(node.stateDir);
-    const given = existsSync(authorityKey) ? { authorityKey } : {};
+    const keyOption = existsSync(authorityKey) ? { authorityKey } : {};
     return importNode(node, isDry, (stateDir) =>
-      initCluster({ stateDir, cluster, pools, founders: named, ...given }),
+      initCluster({ stateDir, cluster, pools, founders: named, ...keyOption }),
     );
   });
 }

@@ -80,8 +80,8 @@ function call<Options extends object, T>(
 ): IpamResult<T> {
   const open = checkOpen(peer);
   if (!open.ok) return withPublicCode(open);
-  const given = checkExactly(options, kinds);
-  return withPublicCode(given.ok ? method() : given);
+  const checked = checkExactly(options, kinds);
+  return withPublicCode(checked.ok ? method() : checked);
 }
 
 /** Like `call`, for a method that waits. */
@@ -127,8 +127,8 @@ function release(allocations: Allocations, name: string): Result<readonly RangeA
 }
 
 function returnRange({ ranges }: Peer, allocations: Allocations, cidr: string): Result<void> {
-  const given = checkOptions({ cidr }, { cidr: 'a text' });
-  if (!given.ok) return given;
+  const checked = checkOptions({ cidr }, { cidr: 'a text' });
+  if (!checked.ok) return checked;
   const found = findRanges(ranges.stored, [cidr]);
   if (!found.ok) return found;
   const unused = checkUnused(

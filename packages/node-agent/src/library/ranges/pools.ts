@@ -39,9 +39,9 @@ export function parseRangePools(specs: readonly string[]): Result<readonly Pool[
 }
 
 /** Warns of each definition that describes neither a pool at the founding nor a present one. */
-export function warnOfOtherPools({ membership, ranges }: Peer, given: readonly Pool[]): void {
+export function warnOfOtherPools({ membership, ranges }: Peer, configured: readonly Pool[]): void {
   const known = [...must(decodeGenesis(membership.genesis)).pools, ...containerPools(ranges.node)];
-  for (const pool of given) {
+  for (const pool of configured) {
     if (known.some((each) => isDeepStrictEqual(each, pool))) continue;
     process.emitWarning(
       `openRanges: \`pools\` applies only to a new cluster, and this one lacks that definition of "${pool.name}". agent.pools() lists its pools.`,

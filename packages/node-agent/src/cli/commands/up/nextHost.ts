@@ -25,7 +25,7 @@ interface TokenChoice {
   /** True for `--json`, because scripts use one token for several hosts. */
   readonly isForScript: boolean;
   /** The token with which this host joined, if `up` may print it. */
-  readonly given: string | undefined;
+  readonly ownJoinToken: string | undefined;
 }
 
 /** Returns the operators that answer. */
@@ -55,12 +55,12 @@ export async function nextToken(
 }
 
 /** Returns the second host's own token, if it can admit the third operator. */
-function passedOn({ given = '', isForScript }: TokenChoice): NextHost {
-  const read = decodeToken(given);
+function passedOn({ ownJoinToken = '', isForScript }: TokenChoice): NextHost {
+  const read = decodeToken(ownJoinToken);
   if (!read.ok || read.value.invitation.role !== 'operator') return {};
   const usesLeft = (read.value.invitation.uses?.most ?? Infinity) - 1;
   const fits = isForScript ? usesLeft > 0 : usesLeft === 1;
-  return fits ? { token: given, admitsOperator: true } : {};
+  return fits ? { token: ownJoinToken, admitsOperator: true } : {};
 }
 
 /** Such as ", within 24 h". Empty if this host's clock leaves the token less than half an hour. */

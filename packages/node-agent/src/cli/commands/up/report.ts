@@ -191,10 +191,10 @@ async function tokenToShow(
   { token, hidesToken }: Pick<UpRequest, 'token' | 'hidesToken'>,
 ): Promise<NextHost> {
   if (hidesToken && !config.json) return {};
-  const given = hidesToken ? undefined : token?.text;
+  const ownJoinToken = hidesToken ? undefined : token?.text;
   return nextToken(roster, (terms) => keptOrNewToken(config, terms), {
     isForScript: config.json,
-    given,
+    ownJoinToken,
   });
 }
 

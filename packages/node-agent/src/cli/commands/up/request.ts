@@ -6,7 +6,7 @@ import { badTimeout } from '../../ask.ts';
 import { parseDuration } from '../../config/index.ts';
 import { defaultConfigFile, defaultStateDir } from '../../config/places.ts';
 import type { Io } from '../../io.ts';
-import { givenToken, tokenInEnvironment, waitMsOf } from '../../joining.ts';
+import { readTokenInput, tokenInEnvironment, waitMsOf } from '../../joining.ts';
 import { valuesOf } from '../../options.ts';
 import type { CommandContext } from '../types.ts';
 import { missedToken } from './missedToken.ts';
@@ -85,7 +85,7 @@ export async function readUpRequest({
     'tokenFile' in command.opts() ||
     tokenInEnvironment(io) !== undefined;
   if (!hasToken) return ok({ ...request, missedToken: missedToken(io.env) });
-  const text = await givenToken(command, io);
+  const text = await readTokenInput(command, io);
   if (!text.ok) return text;
   const token = decodeToken(text.value);
   if (!token.ok) return token;

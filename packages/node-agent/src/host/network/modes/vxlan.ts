@@ -42,9 +42,9 @@ export const vxlan: RouteMode = {
 export function deviceOf(inputs: KernelInputs): TunnelSettings {
   const { options, self, hostAddresses, tunnelAddresses, tunnelFamily, vpn = [] } = inputs;
   const standIns = ownStandIns(inputs);
-  const given = configuredEndpoints(options);
-  const family = outerFamily(given.length > 0 ? given : hostAddresses, tunnelFamily);
-  const sources = given.filter((address) => isIP(address) === family);
+  const configured = configuredEndpoints(options);
+  const family = outerFamily(configured.length > 0 ? configured : hostAddresses, tunnelFamily);
+  const sources = configured.filter((address) => isIP(address) === family);
   const source = configuredSource(options);
   const inVpn = vpn.map(({ address }) => address);
   return {

@@ -15,7 +15,7 @@ import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import { shellQuote } from '../../../support/text.ts';
-import { type HostsOfMembers, isGiven, whyKept } from '../../machine/poolAddresses.ts';
+import { type HostsOfMembers, isAllocatable, whyKept } from '../../machine/poolAddresses.ts';
 import type { Neighbourhood } from './neighbourhood.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
@@ -143,7 +143,7 @@ function routeOverlap(pool: Pool, { prefix, gateway, device }: HostRoute): Condi
  * Warns of a host address in the allocatable part of a pool, which suggests that other machines have some there too.
  */
 function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly Condition[] {
-  if (!isGiven(pool, address)) return [];
+  if (!isAllocatable(pool, address)) return [];
   return [
     warning('overlap', 'host-address', {
       ...inPool(pool),
