@@ -50,11 +50,11 @@ export function loseSilently(crowd: Crowd, count: number): number | undefined {
   const { cluster } = crowd;
   const die = allFaultEvents.find(({ name }) => name === 'die');
   const living = new Set(crowd.living);
-  const gone = (): number => [...living].filter(({ isUp }) => !isUp).length;
+  const countDead = (): number => [...living].filter(({ isUp }) => !isUp).length;
   for (let at = 3, before = 0; before < count; at += 7) {
     die?.play(cluster, [at]);
-    if (gone() > before) crowd.pass(betweenMs);
-    before = gone();
+    if (countDead() > before) crowd.pass(betweenMs);
+    before = countDead();
   }
   const dead = [...living].filter(({ isUp }) => !isUp);
   const isBack = (): boolean => {

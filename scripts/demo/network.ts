@@ -82,13 +82,13 @@ function mayComeFrom({ remotePort, localPort }: Socket, pid: number): boolean {
 
 function openFiles(pid: number): readonly string[] {
   const folder = `/proc/${pid}/fd`;
-  return unlessGone(() => readdirSync(folder)).flatMap((fd) =>
-    unlessGone(() => [readlinkSync(`${folder}/${fd}`)]),
+  return readOrEmpty(() => readdirSync(folder)).flatMap((fd) =>
+    readOrEmpty(() => [readlinkSync(`${folder}/${fd}`)]),
   );
 }
 
 /** A process may close a file, or end, while its files are listed. */
-function unlessGone(read: () => readonly string[]): readonly string[] {
+function readOrEmpty(read: () => readonly string[]): readonly string[] {
   try {
     return read();
   } catch {

@@ -49,7 +49,7 @@ export async function upgradeAndRemove(debian: Machine): Promise<void> {
   expect(stdout + stderr).toContain('kept /var/lib/hedgerow');
   const isThere = (path: string): boolean => existsSync(join(debian.root, path));
   expect(isThere('var/lib/hedgerow/hedgerow.db')).toBe(true);
-  const gone = [
+  const removedPaths = [
     'usr/bin/hedgerow',
     'usr/lib/hedgerow',
     'opt/cni/bin/hedgerow-ipam',
@@ -57,7 +57,7 @@ export async function upgradeAndRemove(debian: Machine): Promise<void> {
     'etc/hedgerow',
     'var/cache/hedgerow',
   ];
-  expect(gone.filter(isThere)).toEqual([]);
+  expect(removedPaths.filter(isThere)).toEqual([]);
 }
 
 /** Types the lines and gives the last line that was printed before the agent was started: a token, after `init`. */

@@ -6,7 +6,7 @@ import {
   clusterOf,
   die,
   endWell,
-  expectGone,
+  expectEmptyEstate,
   hour,
   reclaimMs,
   reserveOf,
@@ -66,7 +66,7 @@ describe('a dead member', () => {
       }
       cluster.tried.add('forget');
       endWell(cluster);
-      expectGone(dead);
+      expectEmptyEstate(dead);
     }
   });
 
@@ -84,7 +84,7 @@ describe('a dead member', () => {
       cluster.runUntil(cluster.nowMs + 5 * minute);
       heir.start();
       endWell(cluster);
-      expectGone(dead);
+      expectEmptyEstate(dead);
     }
   });
 
@@ -146,8 +146,8 @@ describe('a dead member', () => {
       }
       cluster.tried.add('forget');
       endWell(cluster);
-      expectGone(donor);
-      expectGone(recipient);
+      expectEmptyEstate(donor);
+      expectEmptyEstate(recipient);
     }
   });
 
@@ -201,7 +201,7 @@ it('no space leaks when one node is replaced every day for a week', () => {
     cluster.tried.add('forget');
   }
   endWell(cluster);
-  for (const node of cluster.nodes) if (node.isDead) expectGone(node);
+  for (const node of cluster.nodes) if (node.isDead) expectEmptyEstate(node);
 });
 
 /** Kills one third of thirty nodes, and checks that their reserve is reclaimed. Returns how many of them still had a quorum and an heir. */

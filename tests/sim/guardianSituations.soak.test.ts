@@ -8,7 +8,7 @@ import {
   clusterOf,
   die,
   endWell,
-  expectGone,
+  expectEmptyEstate,
   reserveOf,
   runUntil,
   spread,
@@ -74,7 +74,7 @@ describe('a guardian', () => {
     guardian.take({ type: 'leave' });
     runUntil(cluster, () => guardian.state?.hasLeft === true, 5 * minute);
     die(guardian);
-    expectGone(guardian);
+    expectEmptyEstate(guardian);
     for (const node of cluster.nodes) {
       if (node === guardian) continue;
       const sets = cluster.registers.setsOf(node.member);

@@ -51,7 +51,7 @@ export function endWell(cluster: Cluster): void {
 }
 
 /** Nothing belongs to this member, and nothing is on its way from it. */
-export function expectGone({ cluster, member }: SimNode): void {
+export function expectEmptyEstate({ cluster, member }: SimNode): void {
   for (const { holdings, outbox } of cluster.registers.of(member)) {
     expect({ holdings, outbox }).toEqual({ holdings: [], outbox: [] });
   }

@@ -139,7 +139,7 @@ function twoWentBack(all: Testing): string | undefined {
   const owner = at(cluster, 0);
   const [set] = cluster.registers.setsOf(owner.member);
   const guardians = (set?.members ?? []).flatMap(({ member }) => cluster.nodesOf(member));
-  const [late, gone, ...others] = guardians as [SimNode, SimNode, ...SimNode[]];
+  const [late, upToDate, ...others] = guardians as [SimNode, SimNode, ...SimNode[]];
   const lengths = others.map(({ disk }) => disk.history.length);
   for (const node of others) {
     node.crash('test', false);
@@ -150,7 +150,7 @@ function twoWentBack(all: Testing): string | undefined {
   cluster.links.cut(owner, late);
   owner.take({ type: 'wanted', pool: 'default' });
   wait(cluster, 10_000);
-  if (versionAt(gone, owner) <= versionAt(late, owner)) {
+  if (versionAt(upToDate, owner) <= versionAt(late, owner)) {
     return 'the situation does not come about: nothing was written';
   }
   for (const fault of ['restore', 'rollback']) cluster.tried.add(fault);
@@ -161,7 +161,7 @@ function twoWentBack(all: Testing): string | undefined {
     node.start();
   }
   wait(cluster, minute);
-  for (const node of [owner, gone]) node.crash('test', false);
+  for (const node of [owner, upToDate]) node.crash('test', false);
   cluster.links.mendAll();
   wait(cluster, 10_000);
   owner.start();

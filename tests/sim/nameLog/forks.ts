@@ -74,8 +74,9 @@ function work(world: World, machines: readonly Machine[], maxCalls = 10): void {
 
 /** A running replica must keep each name that leaves its table. */
 function checkKept({ log, member }: Machine, { changes }: NameLogOutput): void {
-  for (const gone of texts(changes.filter(({ type }) => type === 'released')))
-    if (!texts(log?.discarded).includes(gone)) throw new Violation(`${member} erased ${gone}`);
+  for (const released of texts(changes.filter(({ type }) => type === 'released')))
+    if (!texts(log?.discarded).includes(released))
+      throw new Violation(`${member} erased ${released}`);
 }
 
 function checkSettled(world: World, namesOfMajority: readonly string[]): number {

@@ -119,7 +119,7 @@ class Book implements RegisterBook {
   private readonly trust: GiveUpTrust;
   private readonly sets = new KnownSets();
   private readonly stops: KnownStops;
-  private readonly gone = new Set<MemberId>();
+  private readonly departed = new Set<MemberId>();
   readonly overridden = new Map<MemberId, GiveUpOrder>();
   private readonly back = new Map<MemberId, GuardianSet>();
   /** Certificates that no proven guardian set backs yet, by owner and epoch. */
@@ -177,7 +177,7 @@ class Book implements RegisterBook {
   }
 
   isGone(member: MemberId): boolean {
-    return this.gone.has(member) || this.retired?.has(member) === true;
+    return this.departed.has(member) || this.retired?.has(member) === true;
   }
 
   isOverridden(member: MemberId): boolean {
@@ -204,8 +204,8 @@ class Book implements RegisterBook {
   }
 
   private end(owner: MemberId): void {
-    if (!this.gone.has(owner)) this.sets.end(owner);
-    this.gone.add(sharedText(owner));
+    if (!this.departed.has(owner)) this.sets.end(owner);
+    this.departed.add(sharedText(owner));
   }
 
   /** Applies an override, which ends a register or makes its owner its only guardian. True if that is new. */
@@ -247,7 +247,7 @@ class Book implements RegisterBook {
       // Store the guardian set of epoch 1, which only `setOf` needs. The set of a later epoch is already known from the
       // previous epoch's reconfiguration.
       if (epoch === 1) this.sets.add(owner, set);
-      if (head.sealed && !this.gone.has(owner)) {
+      if (head.sealed && !this.departed.has(owner)) {
         this.end(owner);
         isNew = true;
       }

@@ -145,8 +145,8 @@ function endedIn(
   owners: readonly MemberId[],
   generation: number,
 ): Map<MemberId, number> {
-  const gone = owners.filter((owner) => registers.isGone(owner));
-  return new Map(gone.map((owner) => [owner, checkpoint?.base.ended.get(owner) ?? generation]));
+  const departed = owners.filter((owner) => registers.isGone(owner));
+  return new Map(departed.map((owner) => [owner, checkpoint?.base.ended.get(owner) ?? generation]));
 }
 
 /**

@@ -45,10 +45,10 @@ const proof = z.union([
  */
 export function membersOf623671a(updates: readonly Uint8Array[]): Result<Members623671a> {
   const announced = new Map<string, { readonly sequence: number; readonly name: string }>();
-  const gone = new Set<string>();
+  const departed = new Set<string>();
   try {
     for (const { type, body } of updates.flatMap(entriesIn)) {
-      if (type === 'register' && proof.parse(decode(body.certificate))) gone.add(body.owner);
+      if (type === 'register' && proof.parse(decode(body.certificate))) departed.add(body.owner);
       const [member, said] =
         type === 'member' ? [body.member, body] : [body.owner, { sequence: 0, name: '' }];
       if (said.sequence >= (announced.get(member)?.sequence ?? 0)) announced.set(member, said);
@@ -56,7 +56,10 @@ export function membersOf623671a(updates: readonly Uint8Array[]): Result<Members
   } catch (error) {
     return refuse('malformed-entry', `an update is not understood: ${(error as Error).message}`);
   }
-  return ok({ names: new Map([...announced].map(([member, { name }]) => [member, name])), gone });
+  return ok({
+    names: new Map([...announced].map(([member, { name }]) => [member, name])),
+    gone: departed,
+  });
 }
 
 function entriesIn(update: Uint8Array): readonly z.infer<typeof entry>[] {

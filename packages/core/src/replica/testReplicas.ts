@@ -66,8 +66,14 @@ export function contents(replica: Replica): unknown {
 export function ledgerContents({ view, registers, admissions }: Ledger): object {
   const sets = [1, 2, 3].map((epoch) => registers.setOf('silent', epoch));
   const latest = registers.latest('silent');
-  const gone = ['silent', 'lost'].map((member) => registers.isGone(member));
-  return { view: view.canonicalBytes(), sets, latest, gone, admitted: admissions.members() };
+  const departed = ['silent', 'lost'].map((member) => registers.isGone(member));
+  return {
+    view: view.canonicalBytes(),
+    sets,
+    latest,
+    gone: departed,
+    admitted: admissions.members(),
+  };
 }
 
 /** Some entries of every sort. */

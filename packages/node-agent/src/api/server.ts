@@ -108,7 +108,7 @@ async function perform(
     const where = issue?.path.join('.') || 'the input';
     return sendError(response, 400, { code: 'input', message: `${where}: ${issue?.message}.` });
   }
-  if (!isGet && (await hasGone(request.socket))) return;
+  if (!isGet && (await hasDisconnected(request.socket))) return;
   const connection = new AbortController();
   response.once('close', () => connection.abort());
   const result = await operation.run(agent, input.data, connection.signal, file);
@@ -121,7 +121,7 @@ async function perform(
  * True if the client has disconnected. A command that timed out while the agent was suspended must not take effect when
  * the agent resumes.
  */
-async function hasGone(socket: Socket): Promise<boolean> {
+async function hasDisconnected(socket: Socket): Promise<boolean> {
   // Wait two turns of the event loop, which is enough to read an end of stream that arrived with the request.
   for (let turn = 0; turn < 2; turn += 1) await new Promise((next) => setImmediate(next));
   return socket.destroyed || socket.readableEnded;

@@ -164,8 +164,8 @@ export function createHeartbeat(
       write();
     },
     beat() {
-      const isGone = files.lstat(agentPath(root)) === 'ENOENT';
-      if (isGone || uptimeSeconds() - writtenAt >= dueSeconds(limit, everySeconds)) write();
+      const isMissing = files.lstat(agentPath(root)) === 'ENOENT';
+      if (isMissing || uptimeSeconds() - writtenAt >= dueSeconds(limit, everySeconds)) write();
     },
     stop(why) {
       readiness = { ...readiness, ready: false, reasons: [why ?? stoppedReason] };

@@ -256,10 +256,10 @@ export class Libp2pTransport implements Transport {
     return last;
   }
 
-  setPeers(peers: readonly PeerAddresses[], gone?: ReadonlySet<MemberId>): void {
+  setPeers(peers: readonly PeerAddresses[], departed?: ReadonlySet<MemberId>): void {
     const members = peers.map(({ member, dial }) => [member, addressesOf(member, dial)] as const);
     this.#doorkeeper.kept = new Set(peers.map(({ member }) => member));
-    this.#redialer.setMembers(new Map(members), gone);
+    this.#redialer.setMembers(new Map(members), departed);
   }
 
   setContacts(addresses: readonly string[]): void {

@@ -48,9 +48,9 @@ export function provenKey(
     protect: (connection, options) =>
       withinStretched(handshakeTimeoutMs, async (late) => {
         // Abort as soon as the connection closes. Otherwise libp2p would count it as pending until the timeout.
-        const gone = new AbortController();
-        connection.addEventListener('close', () => gone.abort(), { once: true });
-        const signals = [late, gone.signal];
+        const closed = new AbortController();
+        connection.addEventListener('close', () => closed.abort(), { once: true });
+        const signals = [late, closed.signal];
         if (options?.signal !== undefined) signals.push(options.signal);
         const signal = AbortSignal.any(signals);
         const where = addressOf(connection);

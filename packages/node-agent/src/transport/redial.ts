@@ -137,7 +137,7 @@ export class Redialer {
   #contacts: readonly Target[] = [];
   /** Members that this node dials only because it has a message for them. */
   readonly #called = new Called();
-  #gone: ReadonlySet<MemberId> = new Set();
+  #departed: ReadonlySet<MemberId> = new Set();
   readonly #unmet = new Unmet();
   #timer: NodeJS.Timeout | undefined;
   #running = false;
@@ -168,14 +168,14 @@ export class Redialer {
   }
 
   /**
-   * Replaces the members to stay connected to, and their addresses. Members in `gone` have departed permanently, and
+   * Replaces the members to stay connected to, and their addresses. Members in `departed` have departed permanently, and
    * are not dialled at bootstrap addresses either.
    */
   setMembers(
     members: ReadonlyMap<MemberId, readonly string[]>,
-    gone: ReadonlySet<MemberId> = new Set(),
+    departed: ReadonlySet<MemberId> = new Set(),
   ): void {
-    this.#gone = gone;
+    this.#departed = departed;
     const next = new Map<MemberId, Target>();
     for (const [member, addresses] of members) {
       if (member === this.#options.self || addresses.length === 0) continue;
@@ -295,7 +295,7 @@ export class Redialer {
    */
   #usefulContacts(): readonly Target[] {
     const open = this.#contacts.filter(
-      (target) => !this.#isConnected(target) && !this.#gone.has(target.member ?? ''),
+      (target) => !this.#isConnected(target) && !this.#departed.has(target.member ?? ''),
     );
     if (open.length === 0 || !this.#hasPeer()) return open;
     const hasAll = [...this.#members.values()].every((target) => this.#isConnected(target));
@@ -310,7 +310,7 @@ export class Redialer {
     const hasPeer = this.#hasPeer();
     return [...this.#bootstrap.values()].filter(
       ({ member, isFallback }) =>
-        !(hasPeer && isFallback) && (member === undefined || !this.#gone.has(member)),
+        !(hasPeer && isFallback) && (member === undefined || !this.#departed.has(member)),
     );
   }
 

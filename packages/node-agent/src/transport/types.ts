@@ -241,10 +241,10 @@ export interface Transport {
   /** Dials these addresses now, and retries until they are connected. Resolves to the outcome of the first attempt. */
   dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>>;
   /**
-   * Sets the members to stay connected to, with their addresses. Members in `gone` have departed permanently and are
+   * Sets the members to stay connected to, with their addresses. Members in `departed` have departed permanently and are
    * never dialled. Replaces both earlier lists.
    */
-  setPeers(peers: readonly PeerAddresses[], gone?: ReadonlySet<MemberId>): void;
+  setPeers(peers: readonly PeerAddresses[], departed?: ReadonlySet<MemberId>): void;
   /** Replaces the contacts: multiaddrs that are dialled while a member is missing, beside those that members have announced. */
   setContacts(addresses: readonly string[]): void;
   /** Dials the contacts now, if a member is missing. Resolves to the failures, or to none if one of them answered. */

@@ -42,7 +42,7 @@ function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): bo
   const { probesHoldDowns, handovers } = stateOf(state);
   if (!probesHoldDowns) return false;
   if (promisedTo === undefined) return true;
-  return handovers?.earmarks.get(blockKey(pool, prefix))?.goneSinceMs !== undefined;
+  return handovers?.earmarks.get(blockKey(pool, prefix))?.departedSinceMs !== undefined;
 }
 
 /** Ends the hold-downs that have expired, unless they wait for a hold-down probe (see `onProbed`). */

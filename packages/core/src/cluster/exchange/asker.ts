@@ -326,7 +326,7 @@ export function postponeRefill({ state, env }: Turn, pool: string): void {
 }
 
 /** Stops waiting for the answer of a donor that has disconnected. */
-export function donorGone({ state, env }: Turn, member: MemberId): void {
+export function onDonorDisconnected({ state, env }: Turn, member: MemberId): void {
   for (const { round } of sliceOf(state, 'exchange').demands.values()) {
     if (round?.asked === member) round.deadlineMs = env.nowMs;
   }

@@ -107,9 +107,9 @@ function pruneRecipients(turn: Turn): void {
   const { state } = turn;
   const { out } = estateOf(state);
   if (isChangeOnItsWay(state, 'prune')) return;
-  const gone = Object.keys(out).filter((member) => isSettled(turn, member));
-  if (gone.length < mostPruned) return;
-  for (const member of gone.slice(0, mostPruned)) {
+  const departed = Object.keys(out).filter((member) => isSettled(turn, member));
+  if (departed.length < mostPruned) return;
+  for (const member of departed.slice(0, mostPruned)) {
     intend(turn, { kind: 'change', change: { kind: 'prune', member } });
   }
 }

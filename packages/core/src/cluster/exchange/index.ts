@@ -7,9 +7,9 @@ export { deferIfUnable, endDeferral, whyNotAccepting } from './ability.ts';
 export { addWanted } from './addPool.ts';
 export {
   askForSpace,
-  donorGone,
   endPause,
   forgetAnswers,
+  onDonorDisconnected,
   onRefusal,
   postponeRefill,
   resetPause,

@@ -20,9 +20,9 @@ export function reportDepartedContact(turn: Turn): void {
   const { state, env } = turn;
   const { registers } = env.replica;
   const connected = connectedPeers(turn);
-  const gone = [...connected, ...turnedAway(turn)].filter((member) => registers.isGone(member));
-  if (gone.length > 0) postpone(turn);
-  for (const owner of gone) {
+  const departed = [...connected, ...turnedAway(turn)].filter((member) => registers.isGone(member));
+  if (departed.length > 0) postpone(turn);
+  for (const owner of departed) {
     // Use the published proofs to tell whether this node guarded the owner, because this node may have deleted its copy
     // of that register long ago.
     if (!registers.hasKept(state.member, owner)) continue;

@@ -54,7 +54,7 @@ function holdingAt({ holdings }: Estate, { pool, prefix }: Piece): Holding | und
   return holdings.find((each) => each.prefix === prefix && each.pool === pool);
 }
 
-function isGone({ state, env }: Turn, member: MemberId): boolean {
+function hasDeparted({ state, env }: Turn, member: MemberId): boolean {
   const { replica } = env;
   return (
     replica.registers.isGone(member) ||
@@ -96,12 +96,12 @@ function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal 
   const isUsed = used > 0 && ['open', 'late', 'lent', 'withdrawing'].includes(phase);
   if (holding?.use !== 'committed' || length !== bitsOf(family) || !isUsed) return 'not-ready';
   if (holding.durableKeys !== undefined) return 'other-workload';
-  if (isGone(turn, target.member)) return 'not-ready';
+  if (hasDeparted(turn, target.member)) return 'not-ready';
   if (!mayReceive(state.fences.get(at.pool), target.member)) return 'not-ready';
   if (isMarkedOffline(state, at.pool, at.prefix)) return 'offline';
   const { promisedTo: other = target } = holding;
   // Ignore an earlier earmark whose target has departed, so that the VM can migrate again.
-  return isSameTarget(other, target) || isGone(turn, other.member) ? undefined : 'busy';
+  return isSameTarget(other, target) || hasDeparted(turn, other.member) ? undefined : 'busy';
 }
 
 /** Handles another node's request for the handover of an address, for which a pod of `vm` waits there. */
@@ -188,7 +188,7 @@ export function holderDue(turn: Turn): void {
     if (promisedTo === undefined || promisedTo.member === state.member) continue;
     const standing = earmarks.get(key) ?? { pool, prefix, promisedTo, remindAtMs: env.nowMs };
     earmarks.set(key, standing);
-    if (isGone(turn, promisedTo.member)) standing.goneSinceMs ??= env.nowMs;
+    if (hasDeparted(turn, promisedTo.member)) standing.departedSinceMs ??= env.nowMs;
     if (use === 'committed') advance(turn, standing);
     if (env.nowMs >= standing.remindAtMs) remind(turn, standing);
   }
@@ -205,7 +205,7 @@ function advance(turn: Turn, standing: Standing): void {
   const { used, phase } = state.blocks.get(keyOf(standing)) ?? {};
   if (used === 0) closeBlock(turn, 'moved', pool, prefix);
   if (phase !== 'withdrawn' || isWriting(state, standing)) return;
-  if (standing.goneSinceMs !== undefined)
+  if (standing.departedSinceMs !== undefined)
     return write(turn, standing, { kind: 'cancelPromise', promisedTo, rest: true });
   if (holdingAt(estateFor(turn, 'transfer'), standing) === undefined) return;
   const { length } = prefixOf(prefix);
@@ -226,13 +226,13 @@ function advance(turn: Turn, standing: Standing): void {
  */
 function remind(turn: Turn, standing: Standing): void {
   const { state, env } = turn;
-  const { promisedTo, goneSinceMs } = standing;
+  const { promisedTo, departedSinceMs } = standing;
   const { heartbeatMs, forgetRestMs } = state.tuning;
   const isConnected = state.peers.get(promisedTo.member)?.connected === true;
-  standing.remindAtMs = env.nowMs + (goneSinceMs === undefined ? remindMs : heartbeatMs);
-  if (goneSinceMs === undefined)
+  standing.remindAtMs = env.nowMs + (departedSinceMs === undefined ? remindMs : heartbeatMs);
+  if (departedSinceMs === undefined)
     tell(turn, promisedTo.member, standing, promisedTo.id, { kind: 'reminder' });
-  else if (isConnected) standing.goneSinceMs = env.nowMs;
-  else if (env.nowMs - goneSinceMs >= forgetRestMs && !isWriting(state, standing))
+  else if (isConnected) standing.departedSinceMs = env.nowMs;
+  else if (env.nowMs - departedSinceMs >= forgetRestMs && !isWriting(state, standing))
     write(turn, standing, { kind: 'cancelPromise', promisedTo });
 }

@@ -30,8 +30,8 @@ export function watchAway(turn: Turn): void {
     const { set, accepted, abstains } = keptNow(turn, owner)?.record ?? {};
     if (!set || !accepted || abstains !== undefined) continue;
     const estate = accepted.cell.value;
-    const isGone = env.replica.registers.isGone(owner);
-    if (!isAway(turn, owner) || (isGone && estate.outbox.length === 0)) continue;
+    const hasDeparted = env.replica.registers.isGone(owner);
+    if (!isAway(turn, owner) || (hasDeparted && estate.outbox.length === 0)) continue;
     if (isDeleted(state, owner)) deliverOutbox(turn, estate);
     const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
     const mayTake = (hasReserve && mayTakeFromDeleted(turn, owner)) || maySealVacated(turn, estate);

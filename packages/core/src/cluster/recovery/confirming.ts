@@ -23,8 +23,8 @@ export function noteConfirmation(
   order?: Order,
 ): void {
   const { confirming } = sliceOf(state, 'recovery');
-  const wasGone = env.replica.registers.isGone(member);
-  if (now) confirming.set(member, { order, wasGone, isForgotten: false });
+  const hadDeparted = env.replica.registers.isGone(member);
+  if (now) confirming.set(member, { order, wasGone: hadDeparted, isForgotten: false });
   else if (!confirming.get(member)?.isForgotten) confirming.delete(member);
 }
 
@@ -41,11 +41,11 @@ export function settleConfirmation({ state }: Turn, member: MemberId, isDone: bo
 export function confirmationsDue(turn: Turn): void {
   const { state, env } = turn;
   const { confirming } = sliceOf(state, 'recovery');
-  for (const [member, { order, wasGone, isForgotten }] of confirming) {
+  for (const [member, { order, wasGone: hadDeparted, isForgotten }] of confirming) {
     if (!isForgotten || !env.replica.registers.isGone(member)) continue;
     confirming.delete(member);
     const pins = env.replica.pins?.inForce().find((each) => each.member === member)?.blocks ?? [];
-    const waivers = wasGone ? [...pinnedSpace(turn, pins), ...reclaimedFrom(turn, member)] : [];
+    const waivers = hadDeparted ? [...pinnedSpace(turn, pins), ...reclaimedFrom(turn, member)] : [];
     const count = Math.max(Math.sign(pins.length), Math.ceil(waivers.length / mostPins));
     const entries = Array.from({ length: count }, (_, at) => {
       const some = waivers.slice(at * mostPins, (at + 1) * mostPins);

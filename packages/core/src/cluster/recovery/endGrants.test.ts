@@ -9,7 +9,7 @@ import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
 import { createNode, sliceOf, stateOf } from '../state/index.ts';
-import { canEndGrant, endGrantToGone } from './endGrants.ts';
+import { canEndGrant, settleGrant } from './endGrants.ts';
 
 const donor = 'giver';
 const gone = 'gone';
@@ -56,15 +56,15 @@ const as = (record: SignedRecord): SignedRecord => record;
 
 it('a donor drops the grants that a departed member had accepted only once all their records are in the set', () => {
   const turn = turnWith([entries[0]], 2);
-  expect(endGrantToGone(turn, estate, entries[0], as)).toBe(undefined);
+  expect(settleGrant(turn, estate, entries[0], as)).toBe(undefined);
   expect(turn.state.queue).toEqual([{ kind: 'publish', entries: [entries[1].record] }]);
-  const change = endGrantToGone(turnWith([entries[0], entries[1]], 2), estate, entries[0], as);
+  const change = settleGrant(turnWith([entries[0], entries[1]], 2), estate, entries[0], as);
   expect(change).toEqual({ kind: 'acknowledged', to: gone, counter: 2 });
 });
 
 it('a donor takes back a grant that a departed member had not accepted', () => {
   const turn = turnWith([...entries], 2);
-  expect(endGrantToGone(turn, estate, entries[2], as)).toBe(undefined);
+  expect(settleGrant(turn, estate, entries[2], as)).toBe(undefined);
   const [intent] = turn.state.queue;
   expect(intent).toMatchObject({
     kind: 'publish',
@@ -75,7 +75,7 @@ it('a donor takes back a grant that a departed member had not accepted', () => {
 it('a donor completes a take-back whose record is in force, but only once the recipient is retired', () => {
   const turn = turnWith([...entries], 0);
   const { view } = turn.env.replica;
-  endGrantToGone(turn, estate, entries[0], as);
+  settleGrant(turn, estate, entries[0], as);
   const [intent] = turn.state.queue;
   assert(intent?.kind === 'publish');
   const { body } = intent.entries[0] as SignedRecord;
@@ -88,7 +88,7 @@ it('a donor completes a take-back whose record is in force, but only once the re
   const shown = { ...body, record: recordId(body), disputed: false };
   const endWith = (piece: typeof shown) => {
     vi.spyOn(view, 'lookup').mockReturnValue(piece);
-    return [canEndGrant(turn, estate, entries[0]), endGrantToGone(turn, estate, entries[0], as)];
+    return [canEndGrant(turn, estate, entries[0]), settleGrant(turn, estate, entries[0], as)];
   };
   expect(endWith(shown)).toEqual([false, undefined]);
   const checkpoint = { base: { tombstones: new Set([gone]) } };
@@ -112,10 +112,10 @@ it("a donor takes back nothing below the floor of the recipient's register", () 
   const turn = below([entries[1]]);
   for (const each of entries) {
     expect(canEndGrant(turn, estate, each)).toBe(false);
-    expect(endGrantToGone(turn, estate, each, as)).toBe(undefined);
+    expect(settleGrant(turn, estate, each, as)).toBe(undefined);
   }
   expect(turn.state.queue).toEqual([]);
-  const change = endGrantToGone(below([entries[0]]), estate, entries[0], as);
+  const change = settleGrant(below([entries[0]]), estate, entries[0], as);
   expect(change).toEqual({ kind: 'acknowledged', to: gone, counter: 1 });
 });
 
@@ -140,7 +140,7 @@ describe('a guardian that has itself left', () => {
     expect(canEndGrant(turnWith([...entries], 2), sealed, entries[2])).toBe(false);
     // Its own register is sealed too, and one of its recipients may have died.
     const own = left();
-    expect(endGrantToGone(own, sealed, entries[2], as)).toBe(undefined);
+    expect(settleGrant(own, sealed, entries[2], as)).toBe(undefined);
     expect(own.state.queue).toEqual([]);
     const turn = left();
     sliceOf(turn.state, 'recovery').accepted.set(gone, { [donor]: 2 });

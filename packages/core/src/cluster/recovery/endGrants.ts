@@ -33,7 +33,7 @@ type WithVotes = (record: SignedRecord) => SignedRecord;
 export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): NextStep | undefined {
   const entry = estate.outbox.find((each) => canEndGrant(turn, estate, each));
   if (entry === undefined) return undefined;
-  const change = endGrantToGone(turn, estate, entry, withVotes);
+  const change = settleGrant(turn, estate, entry, withVotes);
   if (change === undefined)
     return { kind: 'wait', reason: `the last grant that ${entry.to} accepted` };
   return { kind: 'write', changes: [change] };
@@ -120,7 +120,7 @@ function acceptedBy({ state }: Turn, recipient: MemberId, donor: MemberId): numb
  * The change that completes or takes back one grant to a silent or departed member. Undefined while it is unknown
  * whether that member accepted it, or while a required record is not in the replicated set.
  */
-export function endGrantToGone(
+export function settleGrant(
   turn: Turn,
   estate: Estate,
   entry: OutboxEntry,

@@ -29,7 +29,7 @@ import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/ind
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { startRecovery } from './cases.ts';
 import { noteConfirmation } from './confirming.ts';
-import { canEndGrant, endGrantToGone } from './endGrants.ts';
+import { canEndGrant, settleGrant } from './endGrants.ts';
 import {
   type ForgetRefusal,
   forgetProblem,
@@ -85,13 +85,13 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   if (registers.isOverridden(owner) || isRetired(env.replica, owner)) return;
   // A seal counts even without a published proof, since the heir may have died first. Silence cannot be relied on here:
   // the owner may still run in quarantine, and send occasional messages.
-  const isGone = registers.isGone(owner) || estate.sealed === true;
+  const hasDeparted = registers.isGone(owner) || estate.sealed === true;
   const isLost =
-    isGone || isSilent(turn, owner) || isLongDead(turn, owner) || isDeleted(state, owner);
+    hasDeparted || isSilent(turn, owner) || isLongDead(turn, owner) || isDeleted(state, owner);
   const isQuiet = silentMs(turn, owner) >= silentHeartbeats * state.tuning.heartbeatMs;
   if (!isLost && !isQuiet) return;
   callGuardians(turn, owner);
-  if (!isGone) passOnHoldDown(turn, owner);
+  if (!hasDeparted) passOnHoldDown(turn, owner);
   for (const to of new Set(estate.outbox.map((entry) => entry.to))) {
     if (to === state.member && !isOwnSealed(turn)) startRecovery(turn, owner, 'collect');
     else if (isInReach(turn, to)) send(turn, to, { type: 'collect', owner });
@@ -105,13 +105,13 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   for (const { to } of estate.outbox) askSilent(turn, to);
   // Read the register if its owner has departed but this guardian missed the seal. The other guardians may all be
   // quarantined or dead, and then only this one can deliver the transfers that the seal left in the outbox.
-  const isBehind = isGone && estate.sealed !== true && isDueAgain(turn, owner);
+  const isBehind = hasDeparted && estate.sealed !== true && isDueAgain(turn, owner);
   const hasGrantsToEnd =
     isBehind || estate.outbox.some((entry) => canEndGrant(turn, estate, entry));
   // Wait until this node itself has tried to reach the owner for the reclaim delay. A guardian that was added after the
   // owner fell silent may never have had contact with it.
   const hasWaited = isReachable(state, owner) || mayBeDead(turn, missedMs(turn, owner));
-  const mayReclaim = !isGone && isSilent(turn, owner) && hasWaited && !isOwnSealed(turn);
+  const mayReclaim = !hasDeparted && isSilent(turn, owner) && hasWaited && !isOwnSealed(turn);
   if (mayReclaim && hasReserve) startRecovery(turn, owner, 'reclaim', { delayMs });
   else if (hasGrantsToEnd || hasLostGuardian(turn, owner))
     startRecovery(turn, owner, 'settle', { delayMs });
@@ -164,8 +164,8 @@ function hasLostGuardian(turn: Turn, owner: MemberId): boolean {
  */
 function setInUse(turn: Turn, owner: MemberId): GuardianSet | undefined {
   const kept = keptNow(turn, owner)?.record;
-  const isGone = turn.env.replica.registers.isGone(owner);
-  return isGone && kept?.accepted?.cell.value.outbox.length === 0 ? undefined : kept?.set;
+  const hasDeparted = turn.env.replica.registers.isGone(owner);
+  return hasDeparted && kept?.accepted?.cell.value.outbox.length === 0 ? undefined : kept?.set;
 }
 
 /** Completes or takes back this node's own outstanding grants to silent or departed members. */
@@ -178,7 +178,7 @@ function endOwnGrants(turn: Turn, entries: Estate['outbox']): void {
     // take-back that is published now could never be completed.
     if (isChangeOnItsWay(state, 'shut', ({ member }) => member === to)) continue;
     if (env.replica.registers.isGone(to)) {
-      const change = endGrantToGone(turn, estate, entry, (record) => withOwnVotes(turn, record));
+      const change = settleGrant(turn, estate, entry, (record) => withOwnVotes(turn, record));
       if (change !== undefined) intend(turn, { kind: 'change', change });
     } else askSilent(turn, to);
   }

@@ -5,7 +5,7 @@ import { acknowledgedCounter } from '../../estate/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { remindOfCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
-import { donorGone, endPause, resendNow } from '../exchange/index.ts';
+import { endPause, onDonorDisconnected, resendNow } from '../exchange/index.ts';
 import { latestKept, onOwnerLost } from '../guarding/index.ts';
 import { drainPeerLost, tellDrains } from '../leaving/index.ts';
 import { connected, disconnected, estranged, isReachable, knownMembers } from '../members/index.ts';
@@ -153,7 +153,7 @@ export function onDisconnected(turn: Turn, member: MemberId, isSilent = false): 
   disconnected(turn, member, isSilent);
   onOwnerLost(turn, member);
   dropFirstStart(turn, member);
-  donorGone(turn, member);
+  onDonorDisconnected(turn, member);
   drainPeerLost(turn, member);
 }
 

@@ -160,13 +160,13 @@ function stepsFor(node: Node, loss: Loss): readonly Removal[] {
 
 /** The members that one force-forget must name, or none if none is needed. A plain `forget` cannot remove those in `stuck`. */
 function membersToForce(node: Node, loss: Loss, stuck: readonly MemberId[]): readonly MemberId[] {
-  const isGone = (each: MemberId): boolean => node.env.replica.registers.isGone(each);
+  const hasDeparted = (each: MemberId): boolean => node.env.replica.registers.isGone(each);
   const stranded = strandedMembers(node);
   // A census that restores a quorum must also name the departed guardians of that register.
-  const ownGuardians = lostGuardians(node, loss.isAbsent).filter(isGone);
+  const ownGuardians = lostGuardians(node, loss.isAbsent).filter(hasDeparted);
   const otherGuardians = knownMembers(node)
     .flatMap((each) => missedGuardians(node, each, loss))
-    .filter((each) => isGone(each) && loss.lost.includes(each));
+    .filter((each) => hasDeparted(each) && loss.lost.includes(each));
   const causes = [
     ...stuck,
     ...fencedMembers(node),

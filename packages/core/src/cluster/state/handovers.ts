@@ -20,7 +20,7 @@ export interface Standing extends Piece {
   readonly promisedTo: HandoverTarget;
   remindAtMs: number;
   /** Since when the target is known to be forgotten. */
-  goneSinceMs?: number;
+  departedSinceMs?: number;
 }
 
 /** A handover request of this node, the migration's target, that the address's holder has not granted yet. */

@@ -60,8 +60,8 @@ export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Ste
   const isAnew = each.isNew || (each.withdrawnHere && each.goal === 'publish');
   if (note === 'removed' && !isAnew) return withdraw(each, notes, nowMs);
   if (note === 'closed' || each.where === 'draining') return withdraw(each, notes, nowMs);
-  const gone = each.where === 'absent' ? lost(each, notes) : undefined;
-  if (gone !== undefined) return gone;
+  const lossEvent = each.where === 'absent' ? lost(each, notes) : undefined;
+  if (lossEvent !== undefined) return lossEvent;
   each.isAside = each.where === 'absent';
   if (!notes.set(each.block, 'open')) return 'waiting';
   each.isAside = false;
@@ -102,8 +102,8 @@ function close(each: ModelBlock, notes: ModelNotes): Step {
 }
 
 function absent(each: ModelBlock, notes: ModelNotes): Step {
-  const gone = lost(each, notes);
-  if (gone !== undefined) return gone;
+  const lossEvent = lost(each, notes);
+  if (lossEvent !== undefined) return lossEvent;
   const isNoted = notes.get(each.block) !== undefined;
   return isNoted && !notes.set(each.block, 'removed') ? 'waiting' : withdrawn(each);
 }

@@ -80,14 +80,19 @@ export function dueToForget(
   const forget: PeerStatus[] = [];
   const due = tracked
     .filter(({ isDue, peer }) => isDue && !peer.durable)
-    .sort((a, b) => (seen.isConcurrent ? (a.key < b.key ? -1 : 1) : b.gone - a.gone));
+    .sort((a, b) =>
+      seen.isConcurrent ? (a.key < b.key ? -1 : 1) : b.absentSeconds - a.absentSeconds,
+    );
   for (const { peer, key } of due) {
     if (forgotten[key] === undefined && Object.keys(forgotten).length >= most) continue;
     forgotten[key] ??= 0;
     forget.push(peer);
   }
   return {
-    memory: { gone: Object.fromEntries(tracked.map(({ key, gone }) => [key, gone])), forgotten },
+    memory: {
+      gone: Object.fromEntries(tracked.map(({ key, absentSeconds }) => [key, absentSeconds])),
+      forgotten,
+    },
     forget,
     problems: [
       ...tracked.flatMap(durableProblem),
@@ -147,7 +152,7 @@ interface TrackedMember {
   readonly peer: PeerStatus;
   readonly key: string;
   /** For how many seconds the member has been both absent and unreachable. */
-  readonly gone: number;
+  readonly absentSeconds: number;
   readonly isDue: boolean;
 }
 
@@ -161,10 +166,11 @@ function assessMember(
   const key = keyOf(peer.member);
   const isReachable = isInContact(peer, afterMs);
   const before = memory.gone[key];
-  const isGone = evidence === 'absent' && before !== undefined && !isReachable;
-  const gone = isGone ? before + passedMs / 1000 : 0;
-  const isDue = !isReachable && (evidence === 'off' || (isGone && gone * 1000 >= afterMs));
-  return [{ peer, key, gone, isDue }];
+  const isAbsent = evidence === 'absent' && before !== undefined && !isReachable;
+  const absentSeconds = isAbsent ? before + passedMs / 1000 : 0;
+  const isDue =
+    !isReachable && (evidence === 'off' || (isAbsent && absentSeconds * 1000 >= afterMs));
+  return [{ peer, key, absentSeconds, isDue }];
 }
 
 /** A member's key in the memory. */

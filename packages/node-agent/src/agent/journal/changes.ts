@@ -61,7 +61,7 @@ function memberNews(before: Status, after: Status): readonly News[] {
   const was = membersOf(before);
   const is = membersOf(after);
   const joined = [...is].filter(([member]) => !was.has(member));
-  const gone = [...was].filter(([member]) => !is.has(member));
+  const departed = [...was].filter(([member]) => !is.has(member));
   const wasRevoked = new Set(before.peers.filter(({ revoked }) => revoked).map(memberOf));
   const revoked = after.peers.filter(({ member, revoked }) => revoked && !wasRevoked.has(member));
   return [
@@ -72,7 +72,7 @@ function memberNews(before: Status, after: Status): readonly News[] {
       ),
     ),
     ...joined.map(([member, name]) => memberEntry(member, `${name || shortId(member)} joined`)),
-    ...gone.map(([member, name]) =>
+    ...departed.map(([member, name]) =>
       memberEntry(member, `${name || shortId(member)} left or was forgotten`),
     ),
   ];
@@ -88,7 +88,9 @@ export const memberOf = ({ member }: { readonly member: MemberId }): MemberId =>
 /** The names of the current members. Omits those that left or were forgotten, even if they are still connected. */
 function membersOf({ peers }: Status): ReadonlyMap<MemberId, string> {
   return new Map(
-    peers.flatMap(({ member, name, gone }) => (gone === true ? [] : [[member, name] as const])),
+    peers.flatMap(({ member, name, gone: departed }) =>
+      departed === true ? [] : [[member, name] as const],
+    ),
   );
 }
 

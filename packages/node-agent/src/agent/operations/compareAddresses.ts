@@ -57,14 +57,14 @@ async function listMember(
   member: MemberId,
   { addresses, dockerNames }: Listing,
 ): Promise<MissingMember['reason'] | undefined> {
-  const isGone = parts.env.replica.registers.isGone(member);
+  const isDeparted = parts.env.replica.registers.isGone(member);
   let after: string | undefined;
   for (let pages = 0; pages < maxPages; pages++) {
     const reply = await askMember(parts, member, { type: 'list', name: '', after });
     if (typeof reply === 'string') return reply;
     for (const { address, pool, network, pod } of reply.rows) {
       // Skip what no operator needs to stop: a probe of `doctor`, and the tunnel of a removed host.
-      if (network === probeNetwork || (isGone && network === tunnelNetwork)) continue;
+      if (network === probeNetwork || (isDeparted && network === tunnelNetwork)) continue;
       const members = addresses.get(address)?.members ?? new Set();
       addresses.set(address, { pool, members: members.add(member) });
       if (network === 'docker' && pod) dockerNames.set(`${member} ${address}`, pod);
@@ -126,9 +126,9 @@ async function claimsOn(
       since = '',
       durable: isDurable = false,
     } = holder;
-    const isGone = parts.env.replica.registers.isGone(member);
+    const isDeparted = parts.env.replica.registers.isGone(member);
     // The machine that replaced a removed host often has the same name.
-    const node = `${isGone ? 'the forgotten host ' : ''}${nameOrId(namedIn(parts.env, member))}`;
+    const node = `${isDeparted ? 'the forgotten host ' : ''}${nameOrId(namedIn(parts.env, member))}`;
     const isOwner = ownerOf(parts, pool, address) === member;
     return [{ member, claim, node, name, since, isDurable, isOwner }];
   });

@@ -27,7 +27,7 @@ export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView 
     departure: (member) => departureOf(node, member),
     lostWith: (member) => lostWith(node, [...known], member),
     pools: new Map(pools.map((pool) => [pool.name, bookPool(pool)])),
-    isCreatorGone: pools.some(({ name }) => isCreatorGone(node, name)),
+    isCreatorGone: pools.some(({ name }) => hasCreatorDeparted(node, name)),
     allReadValues: () => membersBelow(env, env.signer.member, valueLevel).length === 0,
     isLeaving,
     isCopied: node.isCopied === true,
@@ -60,7 +60,7 @@ function lostWith(
     .filter((member) => guarded.some((owner) => registers.hasKept(member, owner)));
 }
 
-function isCreatorGone(node: ViewSources, pool: string): boolean {
+function hasCreatorDeparted(node: ViewSources, pool: string): boolean {
   const hasDeparted = (member: MemberId): boolean => departureOf(node, member) !== undefined;
   const founders = node.genesis.founders.filter(({ prefixes }) =>
     prefixes.some((each) => each.pool === pool),

@@ -156,7 +156,7 @@ export function learnPeers({
     const body = member === state.key.member ? undefined : members.get(member);
     return body === undefined ? [] : [body];
   });
-  const isGone = ({ member }: { readonly member: MemberId }): boolean =>
+  const isDeparted = ({ member }: { readonly member: MemberId }): boolean =>
     registers.isGone(member) || !admissions.isAdmitted(member);
   // Do not dial retired members either. They are not in the member list, but a token or `peers` may still name them.
   const named = [...state.store.identity.bootstrap, ...(options.peers ?? [])];
@@ -164,8 +164,8 @@ export function learnPeers({
     .flatMap((address) => memberAt(address) ?? [])
     .filter((member) => registers.isGone(member));
   transport.setPeers(
-    others.filter((each) => !isGone(each)).map(({ member, dial }) => ({ member, dial })),
-    new Set([...others.filter(isGone).map(({ member }) => member), ...retired]),
+    others.filter((each) => !isDeparted(each)).map(({ member, dial }) => ({ member, dial })),
+    new Set([...others.filter(isDeparted).map(({ member }) => member), ...retired]),
   );
   for (const member of transport.remoteAddresses().keys()) {
     if (!admissions.isRevoked(member)) continue;

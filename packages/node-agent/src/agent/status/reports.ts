@@ -200,18 +200,18 @@ function peersOf(parts: StatusSources, among?: ReadonlySet<MemberId>): readonly 
   );
   return known.sort().flatMap((member) => {
     const { connected = false } = peers.get(member) ?? {};
-    const gone = registers.isGone(member);
+    const isDeparted = registers.isGone(member);
     // List a departed member only if it is connected or tries to connect. A member that was revoked and then forgotten
     // cannot connect, but its attempts show that it still runs.
-    if (gone && !connected && !knocking.has(member)) return [];
+    if (isDeparted && !connected && !knocking.has(member)) return [];
     const name = members.get(member)?.name ?? '';
     const lastHeardMs = silentFor(parts, member);
     const apart = !connected && isApart(parts, member);
-    const revoked = !gone && admissions.isRevoked(member);
+    const revoked = !isDeparted && admissions.isRevoked(member);
     const durable = knownDurable(parts.shell.state, parts.env, member);
     const more = {
       ...(durable > 0 && { durable }),
-      ...(gone ? { gone } : {}),
+      ...(isDeparted ? { gone: isDeparted } : {}),
       ...(apart ? { apart } : {}),
       ...(revoked ? { revoked } : {}),
     };

@@ -20,7 +20,7 @@ const tables = Object.keys(nothing) as readonly (keyof Snapshot)[];
 /** The change that turns `before` into `after`; undefined if they are equal. */
 export function difference(before: Snapshot, after: Snapshot): Omit<Change, 'atMs'> | undefined {
   const set: Partial<Record<keyof Snapshot, Rows<unknown>>> = {};
-  const gone: Partial<Record<keyof Snapshot, readonly string[]>> = {};
+  const removed: Partial<Record<keyof Snapshot, readonly string[]>> = {};
   for (const table of tables) {
     // Skip a table that is the same object in both snapshots. Tables are immutable, so its rows are unchanged.
     if (before[table] === after[table]) continue;
@@ -28,11 +28,11 @@ export function difference(before: Snapshot, after: Snapshot): Omit<Change, 'atM
     const rows = Object.entries(is ?? {}).filter(([key, row]) => !isSame(was?.[key], row));
     const lost = Object.keys(was ?? {}).filter((key) => is?.[key] === undefined);
     if (rows.length > 0) set[table] = Object.fromEntries(rows);
-    if (lost.length > 0) gone[table] = lost;
+    if (lost.length > 0) removed[table] = lost;
   }
-  const isEmpty = Object.keys(set).length + Object.keys(gone).length === 0;
+  const isEmpty = Object.keys(set).length + Object.keys(removed).length === 0;
   // The cast is safe: each table's rows come from the same table of `after`.
-  return isEmpty ? undefined : { set: set as Partial<Snapshot>, gone };
+  return isEmpty ? undefined : { set: set as Partial<Snapshot>, gone: removed };
 }
 
 function isSame(one: unknown, other: unknown): boolean {

@@ -88,10 +88,10 @@ function memberRows(
 
 function healthOf(
   peer: PeerStatus | undefined,
-  isGone: boolean | undefined,
+  hasDeparted: boolean | undefined,
   nowMs: number,
 ): Pick<MemberRow, 'health' | 'silentSince'> {
-  if (isGone === true) return { health: 'gone' };
+  if (hasDeparted === true) return { health: 'gone' };
   if (peer?.connected === true) return { health: 'heard' };
   if (peer?.apart === true) return { health: 'apart' };
   if (typeof peer?.lastHeardMs !== 'number') return { health: 'silent' };

@@ -71,7 +71,7 @@ function describe(container: Container, all: readonly Network[]): Stopped {
   const named = (name: string): Network | undefined => all.find(({ Name }) => Name === name);
   const networks = names.filter((name) => named(name)?.IPAM?.Driver === 'hedgerow');
   const mode = container.HostConfig?.NetworkMode ?? '';
-  const isGone = isNetworkId(mode) && !hasId(mode) && !named(mode);
+  const isModeMissing = isNetworkId(mode) && !hasId(mode) && !named(mode);
   const isOfOther = names.some(
     (name) => !networks.includes(name) && endpoints[name]?.NetworkID === mode,
   );
@@ -84,7 +84,7 @@ function describe(container: Container, all: readonly Network[]): Stopped {
       const stored = endpoints[name]?.NetworkID;
       return stored && !hasId(stored);
     }),
-    lostMode: isGone && networks.length > 0 && !isOfOther ? mode : undefined,
+    lostMode: isModeMissing && networks.length > 0 && !isOfOther ? mode : undefined,
     removed: names.filter((name) => !named(name) && !isNetworkId(name)),
   };
 }

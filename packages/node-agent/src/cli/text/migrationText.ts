@@ -56,7 +56,7 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
   const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
   const behind = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
   const resumed = names(({ stage, held }) => stage === 'importing' && held.length > 0);
-  const gone = names(({ isGone }) => isGone);
+  const departed = names(({ isGone }) => isGone);
   const isHeld = members.some((each) => heldByContainers(each).length > 0 && !each.isGone);
   const isOnHost = members.some(({ heldByHost, isGone }) => heldByHost !== undefined && !isGone);
   const next =
@@ -79,7 +79,10 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
       state === 'ended' && isOnHost,
       `A host's address, such as the gateway on a bridge, stays fenced while the host has it. If it is permanent, run "hedgerow pool set ${pool} exclude+=ADDRESS", then "hedgerow migration release ADDRESS" on its host.`,
     ],
-    [state === 'ended' && gone !== '', `If the containers of ${gone} have ended, run ${end}.`],
+    [
+      state === 'ended' && departed !== '',
+      `If the containers of ${departed} have ended, run ${end}.`,
+    ],
   ];
   return lines.filter(([applies]) => applies).map(([, line]) => line);
 }

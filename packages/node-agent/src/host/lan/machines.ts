@@ -45,7 +45,7 @@ export function answered(
 }
 
 /** True if a foreign machine that has not answered counts as gone, so that its address can be allocated again. */
-export function isGone({ confirmFromMs, seenAtMs }: Machine, nowMs: number): boolean {
+export function isMachineGone({ confirmFromMs, seenAtMs }: Machine, nowMs: number): boolean {
   return confirmFromMs !== undefined || nowMs - seenAtMs >= rememberMs;
 }
 

@@ -9,7 +9,14 @@
 import { type Address, compareAddress, type Prefix, sizeNumber } from '@hedgerow/core/address';
 import { type Entry, type Kernel, keyOf, parseArp, type Target, targetOf } from './kernel.ts';
 import { type ArpProxy, type Link, linkOf, proxiesOn } from './links.ts';
-import { answered, confirmMs, isDue, isGone, type Machine, slowConfirmMs } from './machines.ts';
+import {
+  answered,
+  confirmMs,
+  isDue,
+  isMachineGone,
+  type Machine,
+  slowConfirmMs,
+} from './machines.ts';
 
 /**
  * How this node uses an address. `free` and `allocated` apply to addresses that the node owns, and `other` to addresses
@@ -217,7 +224,7 @@ class HostSurvey implements Survey {
       const target = [machine, ...links]
         .map(({ device }) => targetOf(address, device))
         .find((each) => linkOf(links, each) !== undefined);
-      if (target === undefined && isGone(machine, nowMs)) this.#machines.delete(text);
+      if (target === undefined && isMachineGone(machine, nowMs)) this.#machines.delete(text);
       if (target === undefined || this.#asked.has(keyOf(target))) return [];
       this.#askedAtMs.set(text, nowMs);
       return [{ ...target, pool }];
@@ -284,7 +291,7 @@ class HostSurvey implements Survey {
       if (isForeign) {
         const afterMs = isFresh ? confirmMs : slowConfirmMs;
         this.#machines.set(text, answered(known, seen(entry, pool, nowMs), afterMs));
-      } else if (known !== undefined && isGone(known, nowMs)) this.#machines.delete(text);
+      } else if (known !== undefined && isMachineGone(known, nowMs)) this.#machines.delete(text);
     }
   }
 

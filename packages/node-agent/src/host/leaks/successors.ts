@@ -32,12 +32,12 @@ export async function indexNamesakes(
 }
 
 /**
- * True if, in both leak checks, another container had a claim with the interface name and namespace inode of `gone`.
+ * True if, in both leak checks, another container had a claim with the interface name and namespace inode of `missingClaim`.
  * One check is not enough, because an ADD that is under way may yet fail on the existing interface.
  */
-export function isSucceeded(gone: NamedClaim, first: Namesakes, now: Namesakes): boolean {
+export function isSucceeded(missingClaim: NamedClaim, first: Namesakes, now: Namesakes): boolean {
   for (const [claim, container] of first)
-    if (container !== gone.attachment.containerId && now.has(claim)) return true;
+    if (container !== missingClaim.attachment.containerId && now.has(claim)) return true;
   return false;
 }
 

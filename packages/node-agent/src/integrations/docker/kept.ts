@@ -51,8 +51,8 @@ export function openKept(path: string): Result<Kept> {
     all: () => new Set(entries.map(addressOf)),
     entries: () => entries,
     add: (entry) => (entries.includes(entry) ? ok(undefined) : replace([...entries, entry])),
-    remove(gone) {
-      const next = entries.filter((entry) => !gone.includes(entry));
+    remove(removed) {
+      const next = entries.filter((entry) => !removed.includes(entry));
       return next.length === entries.length ? ok(undefined) : replace(next);
     },
   });

@@ -78,7 +78,7 @@ export function ownerFile({ container, interface: ifname }: Foreign): string {
 /** Every lease in the directory, also those outside today's ranges. Code: `input`. */
 export function readHostLocal(file: Pick<NetworkFile, 'name' | 'ipam'>): Result<Leases> {
   const where = hostLocalFolder(file);
-  const names = unlessGone(where, () => readdirSync(where));
+  const names = readIfExists(where, () => readdirSync(where));
   if (!names.ok) return names;
   const held: Foreign[] = [];
   const notes: string[] = [];
@@ -91,7 +91,7 @@ export function readHostLocal(file: Pick<NetworkFile, 'name' | 'ipam'>): Result<
       continue;
     }
     // Skip a lease file that has disappeared. Its container has ended meanwhile, which affects no other lease.
-    const text = unlessGone(path, () => readInputText(path, 'lease file'));
+    const text = readIfExists(path, () => readInputText(path, 'lease file'));
     if (!text.ok) return text;
     if (text.value === undefined) continue;
     const [container = '', ifname = 'eth0'] = text.value.trim().split(/\s+/);
@@ -105,7 +105,7 @@ export function readHostLocal(file: Pick<NetworkFile, 'name' | 'ipam'>): Result<
   return ok({ held, isFound: names.value !== undefined, where, notes });
 }
 
-function unlessGone<T>(path: string, read: () => T): Result<T | undefined> {
+function readIfExists<T>(path: string, read: () => T): Result<T | undefined> {
   try {
     return ok(read());
   } catch (error) {

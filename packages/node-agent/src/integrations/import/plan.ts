@@ -91,14 +91,18 @@ function listedStep(facts: Facts, each: Foreign): Step {
   const netns = seen ?? (found?.isUncertain ? '' : (found?.sandboxes[0]?.path ?? ''));
   const isAbsent = found?.sandboxes.length === 0;
   const step = { ...each, netns, ...(pool && { pool: pool.name }), ...(isAbsent ? {} : found) };
-  const gone = { ...step, state: 'gone', reason: 'no container of this machine has it' } as const;
+  const goneStep = {
+    ...step,
+    state: 'gone',
+    reason: 'no container of this machine has it',
+  } as const;
   if (pool === undefined)
     return isAbsent || found?.isUncertain
-      ? gone
+      ? goneStep
       : { ...step, state: 'refused', reason: 'no pool contains it' };
   if (seen === undefined && facts.onHost.includes(each.address))
     return { ...step, ...hold(facts, each.address, 'an interface of the host has it') };
-  if (isAbsent) return gone;
+  if (isAbsent) return goneStep;
   if (found?.isUncertain) return { ...step, ...classifyUncertain(facts, step, pool) };
   const note = found && {
     reason: `it is on no interface, but its sandbox ${netns || 'still'} exists`,

@@ -30,15 +30,19 @@ export interface Division {
 type Member = Pick<NodeExport, 'member' | 'name'>;
 
 /**
- * Divides the pools of a 0.1.0 cluster among its members, according to their export files. `gone` has the names or ids
+ * Divides the pools of a 0.1.0 cluster among its members, according to their export files. `stoppedMembers` has the names or ids
  * of members without an export, which the operator confirms to be off. Codes: `input`, `unknown-member`,
  * `exports-missing`, `exports-conflict`.
  */
-export function divide(unsorted: readonly NodeExport[], gone: readonly string[]): Result<Division> {
+export function divide(
+  unsorted: readonly NodeExport[],
+  stoppedMembers: readonly string[],
+): Result<Division> {
   const exports = unsorted.toSorted((a, b) => (a.member < b.member ? -1 : 1));
   const [first] = exports;
   if (first === undefined) return refuse('input', 'Specify the export of each host.');
-  const refused = checkSet(first, exports) ?? checkComplete(exports, gone) ?? checkBlocks(exports);
+  const refused =
+    checkSet(first, exports) ?? checkComplete(exports, stoppedMembers) ?? checkBlocks(exports);
   if (refused !== undefined) return refused;
   const founders = exports.map(({ member, name }) => ({ member, name, prefixes: [] as Part[] }));
   const unclaimed: Part[] = [];
@@ -107,7 +111,7 @@ function checkSet(first: NodeExport, exports: readonly NodeExport[]): Result<nev
  */
 function checkComplete(
   exports: readonly NodeExport[],
-  gone: readonly string[],
+  stoppedMembers: readonly string[],
 ): Result<never> | undefined {
   const knownMembers = exports.flatMap(({ members }) => members);
   const ended = new Set(knownMembers.filter(({ isGone }) => isGone).map(({ member }) => member));
@@ -121,7 +125,7 @@ function checkComplete(
     if (ended.has(member) || exports.some((each) => each.member === member)) continue;
     missing.set(member, { member, name: name || (missing.get(member)?.name ?? '') });
   }
-  for (const nameOrId of new Set(gone)) {
+  for (const nameOrId of new Set(stoppedMembers)) {
     const [meant, other] = [...missing.values()].filter(
       ({ member, name }) => nameOrId === member || nameOrId === name,
     );

@@ -33,7 +33,7 @@ export function pollService(self: Self): PollService {
       member: agent.member,
       isFounding: notes.value.isFounding,
       holders: notes.value.holders,
-      isAskerGone: isGone(agent, member),
+      isAskerGone: hasDeparted(agent, member),
       ...(wantsInvitation && invite(running)),
     };
     return { ...own, isEmpty: false, cluster };
@@ -45,7 +45,7 @@ export function pollService(self: Self): PollService {
 export function noteHolders({ notes }: Self, agent: Agent, members: readonly string[]): void {
   const all = new Set([...notes.value.holders, ...members]);
   // After a failed write, the other replicas still remember them.
-  notes.update({ holders: [...all].filter((member) => !isGone(agent, member)) });
+  notes.update({ holders: [...all].filter((member) => !hasDeparted(agent, member)) });
 }
 
 /** True if the agent is leaving, or has learned of its removal. */
@@ -62,7 +62,7 @@ function isEmpty(stateDir: string): boolean {
   return checkUnused(stateDir).ok && !existsSync(formerPath(stateDir));
 }
 
-function isGone(agent: Agent, member: string): boolean {
+function hasDeparted(agent: Agent, member: string): boolean {
   const report = agent.aboutForget(member);
   return report.ok && report.value.isGone;
 }
