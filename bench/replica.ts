@@ -125,8 +125,8 @@ async function memory(founder: Signer, verify: Verify): Promise<void> {
   const create = () =>
     createYjsReplica({ network, signer: founder, storeId: 's', verify, ledger: fresh() });
   const parts = partsOf(create(), founder);
-  const kept = parts.reduce((sum, part) => sum + part.length, 0);
-  const before = (await heap()) - kept;
+  const snapshotBytes = parts.reduce((sum, part) => sum + part.length, 0);
+  const before = (await heap()) - snapshotBytes;
   const loaded = create();
   const at = performance.now();
   loaded.load(parts);

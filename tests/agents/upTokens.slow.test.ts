@@ -5,7 +5,7 @@ import { must, refuse } from '@hedgerow/core';
 import { type Agent, joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { startApi } from '../../packages/node-agent/src/api/server.ts';
-import { keptOrNewToken } from '../../packages/node-agent/src/cli/commands/up/keptTokens.ts';
+import { reuseOrCreateToken } from '../../packages/node-agent/src/cli/commands/up/keptTokens.ts';
 import {
   nextToken,
   type TokenTerms,
@@ -36,7 +36,7 @@ const roster = () => ({ status: first.status(), members: first.members(), unreac
 /** Returns the token that `up` prints on the first host. */
 async function printed(reader: 'person' | 'script'): Promise<string> {
   const obtain = (terms: TokenTerms) =>
-    keptOrNewToken({ run: join(home, 'a/run'), state: join(home, 'a/state') }, terms);
+    reuseOrCreateToken({ run: join(home, 'a/run'), state: join(home, 'a/state') }, terms);
   const { token = '' } = await nextToken(roster(), obtain, {
     isForScript: reader === 'script',
     ownJoinToken: undefined,

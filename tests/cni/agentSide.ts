@@ -88,13 +88,13 @@ export function createAgentSide(): AgentSide {
 
 type NoteStore = Parameters<typeof createRunDirectory>[0]['notes'];
 
-function noteStore(kept: Map<string, string>): NoteStore {
+function noteStore(storedNotes: Map<string, string>): NoteStore {
   return {
-    notes: (prefix) => ok(new Map([...kept].filter(([name]) => name.startsWith(prefix)))),
+    notes: (prefix) => ok(new Map([...storedNotes].filter(([name]) => name.startsWith(prefix)))),
     putNotes(changes) {
       for (const [name, text] of Object.entries(changes)) {
-        if (text === undefined) kept.delete(name);
-        else kept.set(name, text);
+        if (text === undefined) storedNotes.delete(name);
+        else storedNotes.set(name, text);
       }
       return ok(undefined);
     },

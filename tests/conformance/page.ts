@@ -60,9 +60,9 @@ function formatSummary(reports: readonly Report[], groups: readonly RuleGroup[])
   const rows = reports.map((report) => {
     const cells = LEVELS.map((level) => {
       const outcomes = rules.filter((rule) => rule.level === level).map(outcomeIn(report));
-      const kept = outcomes.filter(({ kind }) => kind === 'kept').length;
+      const passedCount = outcomes.filter(({ kind }) => kind === 'kept').length;
       const claimed = outcomes.filter(({ kind }) => kind !== 'not claimed').length;
-      return `${kept} of ${claimed}`;
+      return `${passedCount} of ${claimed}`;
     });
     const { name, plugin } = report.subject;
     const version = debianVersion(plugin) ?? 'this tree';

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { moveIntoCache } from '../../scripts/setup/moveIntoCache.mjs';
 import { mustRun } from '../support/run.ts';
 
-const kept = fileURLToPath(new URL('../../.cache/kubernetes', import.meta.url));
+const cacheDir = fileURLToPath(new URL('../../.cache/kubernetes', import.meta.url));
 
 /** Versions of `@kubernetes/client-node`, by the version of Kubernetes that each is for. */
 export const clients = { '1.32': '1.0.0', '1.36': '2.0.2' } as const;
@@ -18,7 +18,7 @@ export type Check = (kind: string, value: unknown) => readonly string[];
 /** The check for one version of Kubernetes. */
 export async function schemaOf(kubernetes: keyof typeof clients): Promise<Check> {
   const version = clients[kubernetes];
-  const folder = join(kept, version);
+  const folder = join(cacheDir, version);
   if (!existsSync(folder)) await fetchClient(version, folder);
   const models = join(folder, 'package/dist/gen/models');
   const read = (type: string): string => readFileSync(join(models, `${type}.d.ts`), 'utf8');

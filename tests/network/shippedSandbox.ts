@@ -98,14 +98,14 @@ function inView({ hidden, shown, writable, protectsTunables }: View): Prefix {
     '/proc/sys',
     ...(writable ?? []).filter((path) => path.startsWith('/proc/sys/')),
   ];
-  const kept = [...shown, tree, dirname(process.execPath)].filter((path) =>
+  const reboundPaths = [...shown, tree, dirname(process.execPath)].filter((path) =>
     hidden.some((each) => path.startsWith(`${each}/`)),
   );
   const script = [
     'set -e',
-    ...kept.map((path, at) => `exec ${at + 3}<'${path}'`),
+    ...reboundPaths.map((path, at) => `exec ${at + 3}<'${path}'`),
     ...hidden.map((path) => `[ ! -d ${path} ] || mount -t tmpfs -o mode=755 none ${path}`),
-    ...kept.map(
+    ...reboundPaths.map(
       (path, at) =>
         `mkdir -p '${path}'; mount --no-canonicalize --rbind /proc/self/fd/${at + 3} '${path}'; exec ${at + 3}<&-`,
     ),

@@ -47,7 +47,7 @@ function unpack(root: string, line: string, archive: string): Promise<Ran> {
 }
 
 const suite = 'bookworm';
-const kept = fileURLToPath(new URL(`../../.cache/debian-${suite}`, import.meta.url));
+const cachedRoot = fileURLToPath(new URL(`../../.cache/debian-${suite}`, import.meta.url));
 
 /** A whole Debian 12, as small as it comes, with the package where `apt install ./hedgerow_*.deb` finds it. */
 export async function layDebian(
@@ -72,14 +72,14 @@ function plainMirror(): string {
 
 /** Resolves to a minimal Debian 12 in the cache, which callers must copy before they change it. */
 export async function bootstrappedDebian(): Promise<string> {
-  if (existsSync(kept)) return kept;
-  const aside = `${kept}.${process.pid}`;
+  if (existsSync(cachedRoot)) return cachedRoot;
+  const aside = `${cachedRoot}.${process.pid}`;
   try {
     const args = ['--variant=minbase', suite, aside, plainMirror()];
     // What it mounts in there goes with the namespace, also when it fails.
     await mustRun('unshare', ['--mount', 'debootstrap', ...args], { timeoutMs: 1_800_000 });
-    moveIntoCache(aside, kept);
-    return kept;
+    moveIntoCache(aside, cachedRoot);
+    return cachedRoot;
   } finally {
     rmSync(aside, { recursive: true, force: true });
   }

@@ -75,9 +75,9 @@ export async function withCachedTools<T>(
   work: (variables: Record<string, string>) => Promise<T>,
 ): Promise<T> {
   const copy = mkdtempSync(join(home, 'cache-'));
-  const kept = globSync(['tools/{node,pnpm}-*', 'quickjs', 'package/*'], { cwd: cache });
+  const cachedPaths = globSync(['tools/{node,pnpm}-*', 'quickjs', 'package/*'], { cwd: cache });
   // Another test may be filling the cache. An unfinished folder has a suffix after a dot, which it loses when it is complete.
-  const complete = kept.filter((path) => !/\.\w+$/.test(path));
+  const complete = cachedPaths.filter((path) => !/\.\w+$/.test(path));
   await mustRun('env', ['-C', cache, 'cp', '-a', '--reflink=auto', '--parents', ...complete, copy]);
   try {
     return await work({ HEDGE_TOOL_CACHE: copy });

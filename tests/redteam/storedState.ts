@@ -41,9 +41,9 @@ function textOf({ sum, ...row }: Record<string, unknown>): string {
   const { owner, value } = row;
   if (typeof owner !== 'string' || typeof value !== 'string')
     return JSON.stringify({ ...row, sum }, hex);
-  const kept = JSON.parse(value);
-  if (kept.promised.proposer === owner) kept.promised = 'to its owner';
-  return JSON.stringify({ ...row, value: kept });
+  const acceptor = JSON.parse(value);
+  if (acceptor.promised.proposer === owner) acceptor.promised = 'to its owner';
+  return JSON.stringify({ ...row, value: acceptor });
 }
 
 function hex(_: string, value: unknown): unknown {

@@ -3,10 +3,10 @@ import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { catchingUp } from './mutants/catchingUp.ts';
 import { deciding } from './mutants/deciding.ts';
-import { keptByBase } from './mutants/keptByBase.ts';
+import { acrossCheckpoints } from './mutants/keptByBase.ts';
 import { owedToRetired } from './mutants/owedToRetired.ts';
 
-it.each(Object.entries({ ...deciding, ...catchingUp, ...keptByBase, ...owedToRetired }))(
+it.each(Object.entries({ ...deciding, ...catchingUp, ...acrossCheckpoints, ...owedToRetired }))(
   'checkpoints keep the invariants in the situation %s',
   (_, play) => {
     expect(play(testing)).toBe(undefined);

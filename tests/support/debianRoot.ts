@@ -13,19 +13,19 @@ import { mustRun } from './run.ts';
 /** The root with these packages and all that they need. Needs root, `dpkg-deb` and a mirror. */
 export async function debianRoot(suite: string, packages: readonly string[]): Promise<string> {
   const print = createHash('sha256').update(packages.join()).digest('hex').slice(0, 8);
-  const kept = join(cache, `debian-${suite}-${print}`);
-  if (existsSync(kept)) return kept;
+  const cachedRoot = join(cache, `debian-${suite}-${print}`);
+  if (existsSync(cachedRoot)) return cachedRoot;
   const store = join(cache, `debian-${suite}-packages`);
   const turn = await takeTurn(store);
   try {
-    if (existsSync(kept)) return kept;
+    if (existsSync(cachedRoot)) return cachedRoot;
     const unpacked = await unpackMissing(store, suite, packages);
     const root = emptyFolder(join(store, 'root'));
     for (const folder of unpacked)
       await mustRun('cp', ['--archive', '--link', '--remove-destination', `${folder}/.`, root]);
     configure(root);
-    renameSync(root, kept);
-    return kept;
+    renameSync(root, cachedRoot);
+    return cachedRoot;
   } finally {
     turn.close();
   }

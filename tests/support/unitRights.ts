@@ -8,13 +8,13 @@ const units = new URL('../../scripts/package/files/', import.meta.url);
 /** Prepended to a command: takes all rights away but those that the unit leaves. */
 export function unitRights(name = 'hedgerow.service'): Prefix {
   const unit = readFileSync(new URL(name, units), 'utf8');
-  const kept = /^CapabilityBoundingSet=(.+)$/m.exec(unit)?.[1]?.split(' ') ?? [];
-  return onlyRights(kept);
+  const capabilities = /^CapabilityBoundingSet=(.+)$/m.exec(unit)?.[1]?.split(' ') ?? [];
+  return onlyRights(capabilities);
 }
 
 /** Prepended to a command: takes all capabilities away but these. */
-export function onlyRights(kept: readonly string[]): Prefix {
-  const names = kept.map((right) => `+${right.replace('CAP_', '').toLowerCase()}`);
+export function onlyRights(capabilities: readonly string[]): Prefix {
+  const names = capabilities.map((right) => `+${right.replace('CAP_', '').toLowerCase()}`);
   const set = ['-all', ...names].join(',');
   return ['setpriv', '--no-new-privs', '--inh-caps=-all', `--bounding-set=${set}`];
 }

@@ -61,13 +61,13 @@ export class Reference {
       if (own !== undefined) return exactly(pool, own, 'own');
     }
     const addresses: string[] = [];
-    for (const isKept of [false, true]) {
+    for (const isBound of [false, true]) {
       for (const pool of enabled) {
-        const found = this.#unused(pool).filter((each) => this.#names.has(each) === isKept);
+        const found = this.#unused(pool).filter((each) => this.#names.has(each) === isBound);
         addresses.push(...found);
         if (found.length === 0 || this.#hasQuota(pool, node)) continue;
         const free = pool === chain[0] ? 'free' : 'fallback';
-        return { addresses, mayRefuse: false, step: isKept ? 'kept' : free };
+        return { addresses, mayRefuse: false, step: isBound ? 'kept' : free };
       }
     }
     return { addresses, mayRefuse: true, step: 'full' };

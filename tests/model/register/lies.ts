@@ -18,7 +18,7 @@ const first = { version: 0, mark: '', value: '' };
 const invented = { version: 1, mark: '', value: 'Z' };
 
 /** True for a proposal that the cluster does not hand to the register: of neither its owner nor a guardian. */
-export function isKeptOut(keeper: Keeper, { from, body }: Post): boolean {
+export function isUnauthorized(keeper: Keeper, { from, body }: Post): boolean {
   if (!('ask' in body) || !('ballot' in body.ask)) return false;
   const { epoch } = body.ask;
   const record = keeper.records.find(({ set }) => set.epoch === epoch);

@@ -84,14 +84,14 @@ export class Moves {
     const keeper = this.names.indexOf(post.to);
     const before = state[keeper] as number;
     for (const { part, posts } of this.reactions.atKeeper(before, postId)) {
-      const kept = this.kept(state, keeper, part);
+      const storedStates = this.kept(state, keeper, part);
       if (part !== before && this.model.isLossless !== true) {
         const what = (): string => `${describePost(post)}; the answer is lost`;
-        for (const each of kept) moves.push({ state: this.settled(each, []), what });
+        for (const each of storedStates) moves.push({ state: this.settled(each, []), what });
       }
       if (part !== before && this.actorOf(post.from) < 0) {
         // The sender only forges messages, and waits for no answer.
-        for (const each of kept) {
+        for (const each of storedStates) {
           moves.push({ state: this.settled(each, []), what: () => describePost(post) });
         }
       }
@@ -102,7 +102,7 @@ export class Moves {
         const life = state[this.places.lives + actor] as number;
         for (const reaction of this.reactions.atLife(life, answer)) {
           if (reaction.part === life && reaction.posts.length === 0) continue;
-          for (const each of kept) this.live(each, actor, reaction, what, moves);
+          for (const each of storedStates) this.live(each, actor, reaction, what, moves);
         }
       }
     }

@@ -1,6 +1,6 @@
 // What each part does with each input, worked out once by the real code and remembered as numbers.
 import type { Goal, ProposerOutcome } from '@hedgerow/core/register';
-import { falseAnswers, isKeptOut, withTwins } from './lies.ts';
+import { falseAnswers, isUnauthorized, withTwins } from './lies.ts';
 import {
   atKeeper,
   atLife,
@@ -71,7 +71,7 @@ export class Reactions {
   private answers(keeper: Keeper, post: Post): readonly Reaction<Keeper>[] {
     const { model } = this;
     if (model.liar === undefined) return atKeeper(model, keeper, post);
-    if (isKeptOut(keeper, post)) return [];
+    if (isUnauthorized(keeper, post)) return [];
     return [...atKeeper(model, keeper, post), ...falseAnswers(model, keeper, post)];
   }
 

@@ -133,9 +133,9 @@ function departedGuardianRuns(all: Testing): string | undefined {
   const key = `${owner.member} ${epoch}`;
   for (const node of lost) {
     node.crash('test', false);
-    const kept = node.disk.acceptors.get(key);
-    if (kept !== undefined)
-      (node.disk.acceptors as Map<string, typeof kept>).set(key, { ...kept, abstains: 'test' });
+    const record = node.disk.acceptors.get(key);
+    if (record !== undefined)
+      (node.disk.acceptors as Map<string, typeof record>).set(key, { ...record, abstains: 'test' });
   }
   for (const node of lost) node.start();
   cluster.tried.add('leave');

@@ -219,7 +219,7 @@ function freeAddressIsSlow(all: Testing): string | undefined {
   const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
   const { cluster, old } = stage(all, { pools: [pool], linkMs: 300 });
   wait(cluster, minute);
-  const kept = old.containers.running[0]?.addresses.join() ?? '';
+  const stickyAddress = old.containers.running[0]?.addresses.join() ?? '';
   stop(cluster, 'vm');
   wait(cluster, minute);
   // Each pair has one container for the node's spare address, and one that waits for another node.
@@ -228,8 +228,9 @@ function freeAddressIsSlow(all: Testing): string | undefined {
     start(old, undefined, minute);
   }
   const got = old.containers.running.map(({ addresses }) => addresses.join());
-  if (kept === '' || got.length < 8) return 'the situation does not come about: an ADD failed';
-  return got.includes(kept)
+  if (stickyAddress === '' || got.length < 8)
+    return 'the situation does not come about: an ADD failed';
+  return got.includes(stickyAddress)
     ? 'a kept address was given away while a free one was on its way'
     : cluster.violation?.message;
 }

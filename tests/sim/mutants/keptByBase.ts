@@ -201,7 +201,7 @@ function admittedAgain(all: Testing): string | undefined {
 }
 
 /** By name. */
-export const keptByBase = {
+export const acrossCheckpoints = {
   pendingAcross,
   replayedAcross,
   coalescedAcross,

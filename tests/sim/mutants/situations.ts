@@ -26,7 +26,7 @@ import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { gossipBurst } from './gossipBurst.ts';
 import { handingOver } from './handingOver.ts';
 import { holdDowns } from './holdDowns.ts';
-import { keptByBase } from './keptByBase.ts';
+import { acrossCheckpoints } from './keptByBase.ts';
 import { censusBeforeDrop } from './lateCensus.ts';
 import { lateGrants } from './lateGrants.ts';
 import { leaves } from './leaves.ts';
@@ -83,9 +83,9 @@ function blocksRest(all: Testing): string | undefined {
   wait(cluster, 5_000);
   forget(cluster, dead, false);
   wait(cluster, 2 * minute);
-  const kept = at(cluster, 0).disk.register.estate.holdings;
+  const heirHoldings = at(cluster, 0).disk.register.estate.holdings;
   const early = committed.find(({ pool, prefix }) => {
-    return !kept.some(
+    return !heirHoldings.some(
       (each) => each.pool === pool && each.prefix === prefix && each.use === 'resting',
     );
   });
@@ -250,7 +250,7 @@ export const situations = {
   ...nearLimits,
   ...deciding,
   ...catchingUp,
-  ...keptByBase,
+  ...acrossCheckpoints,
   ...thirdHost,
 };
 

@@ -14,7 +14,7 @@ export function simulateForks(seed: number): number {
   const sizes = { tailRows: seed % 3 ? 24 : 2000, chunkRows: 8 };
   const world = new World(seed, 1, poolsOf({ prefix: '10.0.0.0/22' }), sizes);
   const { random } = world;
-  world.observe = checkKept;
+  world.observe = checkDiscardsSaved;
   const backups: [Machine, Map<string, string>][] = [];
   do {
     work(world, world.machines);
@@ -73,7 +73,7 @@ function work(world: World, machines: readonly Machine[], maxCalls = 10): void {
 }
 
 /** A running replica must keep each name that leaves its table. */
-function checkKept({ log, member }: Machine, { changes }: NameLogOutput): void {
+function checkDiscardsSaved({ log, member }: Machine, { changes }: NameLogOutput): void {
   for (const released of texts(changes.filter(({ type }) => type === 'released')))
     if (!texts(log?.discarded).includes(released))
       throw new Violation(`${member} erased ${released}`);

@@ -75,9 +75,9 @@ function create(port: DriverPort, said: unknown): Result<JsonObject> {
   if (!main.ok) return main;
   const pools = checkPools(port, network.value.name, main.value['ipam']);
   if (!pools.ok) return pools;
-  const { subnets: _, ...kept } = all;
+  const { subnets: _, ...otherFields } = all;
   // These settings turn off Podman's own address allocation and its DNS server.
-  return ok({ ...kept, dns_enabled: false, ipam_options: { driver: 'none' } });
+  return ok({ ...otherFields, dns_enabled: false, ipam_options: { driver: 'none' } });
 }
 
 /** The errors that reject a network: the IPAM plugin is missing, or reports a bad configuration (see `errorCode`). */

@@ -107,9 +107,12 @@ const justification: z.ZodType<Grounds<Estate>> = z.strictObject({
   basis,
   made: z.exactOptional(z.strictObject({ of: cell, step })),
 });
-const kept = { ...head, grounds: z.exactOptional(justification) };
-const report: z.ZodType<Report<Estate>> = z.strictObject({ ...kept, cell: z.exactOptional(cell) });
-const accepted: z.ZodType<Accepted<Estate>> = z.strictObject({ ...kept, cell });
+const acceptedFields = { ...head, grounds: z.exactOptional(justification) };
+const report: z.ZodType<Report<Estate>> = z.strictObject({
+  ...acceptedFields,
+  cell: z.exactOptional(cell),
+});
+const accepted: z.ZodType<Accepted<Estate>> = z.strictObject({ ...acceptedFields, cell });
 
 const seed: z.ZodType<Seed<Estate>> = z.strictObject({
   from: guardianSet,

@@ -16,7 +16,7 @@ import { applyBar, applyInherit, applyPublished, isShut, toPublish } from './cen
 import type { Change, Changed, Pooling } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
 import { applyDurable } from './durable.ts';
-import { boundOf, serialAfter, withBindingsKept } from './durableTransfer.ts';
+import { boundOf, openIfBound, serialAfter } from './durableTransfer.ts';
 import { applyDropCounter, counted, isBelowFloor, stamp } from './floor.ts';
 import { containing, normalise, ofUse, overlapping, without, withPart } from './holdings.ts';
 import { applyEarmark, earmarkOf, isSameTarget, openIfEarmarked } from './promises.ts';
@@ -94,7 +94,7 @@ function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use)
   if (holding.durableKeys !== undefined && !endsHoldDown)
     return refuse('not-committed', `${block} of pool ${pool} has durable addresses`);
   const part = openIfEarmarked(estate, { ...holding, prefix: block, use: to });
-  return ok({ ...estate, holdings: withPart(estate.holdings, holding, withBindingsKept(part)) });
+  return ok({ ...estate, holdings: withPart(estate.holdings, holding, openIfBound(part)) });
 }
 
 function applyYield(estate: Estate, pool: string, prefix: Cidr): Changed {
@@ -196,18 +196,26 @@ function applyAcknowledged(estate: Estate, change: Change & { kind: 'acknowledge
 function applyAddPool(estate: Estate, { record }: Pooling): Changed {
   const { body } = record;
   const { pool, prefix, version, owner } = body;
-  const kept = estate.holdings.find((each) => each.pool === pool && each.prefix === prefix);
-  const follows = version === (kept?.version ?? 0) + 1 && body.predecessors.join() === kept?.record;
+  const keystoneHolding = estate.holdings.find(
+    (each) => each.pool === pool && each.prefix === prefix,
+  );
+  const follows =
+    version === (keystoneHolding?.version ?? 0) + 1 &&
+    body.predecessors.join() === keystoneHolding?.record;
   const roots = addedRoots(record).map(holdingOf);
-  if (kept === undefined || !follows || owner !== estate.member || roots.length === 0) {
+  if (keystoneHolding === undefined || !follows || owner !== estate.member || roots.length === 0) {
     return refuse('record', `the record does not add a pool on the word of who owns ${prefix}`);
   }
   const clash = estate.holdings.find((each) => roots.some((root) => meet(each, root)));
   if (clash !== undefined) {
     return refuse('overlap', `the pool overlaps ${clash.prefix} of pool ${clash.pool}`);
   }
-  const others = estate.holdings.filter((each) => each !== kept);
-  const holdings = normalise([...others, { ...kept, version, record: recordId(body) }, ...roots]);
+  const others = estate.holdings.filter((each) => each !== keystoneHolding);
+  const holdings = normalise([
+    ...others,
+    { ...keystoneHolding, version, record: recordId(body) },
+    ...roots,
+  ]);
   return ok({ ...toPublish(estate, [record]), holdings });
 }
 

@@ -21,14 +21,14 @@ export function serialAfter(estate: Estate, moved: Bound): Pick<Estate, 'durable
 }
 
 /** Commits a holding that has durable addresses and would otherwise be reserve. */
-export function withBindingsKept(holding: Holding): Holding {
+export function openIfBound(holding: Holding): Holding {
   const mustOpen = holding.durableKeys !== undefined && holding.use === 'reserve';
   return mustOpen ? { ...holding, use: 'committed' } : holding;
 }
 
 /** Adds a holding that was accepted or taken back, with any durable addresses that it has. */
 export function withArrival(estate: Estate, holding: Holding): Estate {
-  const arrived = withBindingsKept(withUniqueKeys(estate, holding));
+  const arrived = openIfBound(withUniqueKeys(estate, holding));
   const holdings = normalise([...estate.holdings, arrived]);
   return { ...estate, holdings, ...serialAfter(estate, holding) };
 }

@@ -99,16 +99,17 @@ export function without(
   pool: string,
   prefix: Prefix,
 ): readonly Holding[] {
-  const kept: Holding[] = [];
+  const remaining: Holding[] = [];
   for (const holding of holdings) {
     const own = prefixOf(holding.prefix);
-    if (holding.pool !== pool || !(covers(own, prefix) || covers(prefix, own))) kept.push(holding);
+    if (holding.pool !== pool || !(covers(own, prefix) || covers(prefix, own)))
+      remaining.push(holding);
     else
       for (const rest of subtract(own, [prefix])) {
-        kept.push({ ...holding, prefix: formatPrefix(rest) });
+        remaining.push({ ...holding, prefix: formatPrefix(rest) });
       }
   }
-  return normalise(kept);
+  return normalise(remaining);
 }
 
 /** The holding that contains the whole of `prefix`, or undefined. */

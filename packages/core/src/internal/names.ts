@@ -3,8 +3,8 @@ export type { NameBinding } from '../cluster/contract/index.ts';
 export {
   bindingsOf,
   isFollowing,
-  keptAt,
   nameListsOf,
+  stickyBindingAt,
   vmReportsOf,
 } from '../cluster/names/index.ts';
 export { bindingsShape } from '../codec/shapes.ts';

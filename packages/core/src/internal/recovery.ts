@@ -21,5 +21,5 @@ export {
   guardedFrom,
   hasConfirmedQuorum,
   isIsolated,
-  isKeptAlone,
+  storesRegisterAlone,
 } from '../cluster/register/index.ts';

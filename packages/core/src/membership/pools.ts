@@ -302,12 +302,12 @@ export function withFormerSubnets(pool: Pool): Pool {
   const now = reservedBy(pinned, pool.prefix);
   const before = [reservedBy(pool, first), ...later.map((each) => reservedBy(pinned, each))];
   const { family } = prefixOf(first);
-  const kept = before
+  const stillReserved = before
     .flat()
     .filter((value) => !now.includes(value))
     .map((value) => ({ family, value, length: bitsOf(family) }));
-  if (kept.length === 0) return pinned;
-  const exclude = mergePrefixes([...(pool.exclude ?? []).map(prefixOf), ...kept]);
+  if (stillReserved.length === 0) return pinned;
+  const exclude = mergePrefixes([...(pool.exclude ?? []).map(prefixOf), ...stillReserved]);
   return { ...pinned, exclude: exclude.map(formatPrefix) };
 }
 

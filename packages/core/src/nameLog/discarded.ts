@@ -7,7 +7,7 @@ import type { Table } from './table.ts';
 /** Stores the names that the winning table lacks. If any change is lost, this replica will suspend allocation. */
 export function keepDiscarded({ storage }: Replica, winner: Table, winnerAt: Position): void {
   const { table, head } = storage;
-  const isKept = ({ pool, address, name, value }: BoundRow): boolean => {
+  const isInWinner = ({ pool, address, name, value }: BoundRow): boolean => {
     const other = winner.byAddress(pool, address);
     return other?.name === name && other.value === value;
   };
@@ -15,7 +15,7 @@ export function keepDiscarded({ storage }: Replica, winner: Table, winnerAt: Pos
     winner.byAddress(pool, address) !== undefined &&
     (index > winnerAt.index || authorAt(winner, index) !== authorAt(table, index));
   const rows = table.rows();
-  const lost = rows.filter((row) => row.kind === 'bound').filter((row) => !isKept(row));
+  const lost = rows.filter((row) => row.kind === 'bound').filter((row) => !isInWinner(row));
   const hasLostRelease = rows.some((row) => row.kind === 'released' && isUndone(row));
   if (lost.length === 0 && !hasLostRelease && !table.isUnverified) return;
   storage.setDiscarded(head.hasLostFork ? [...storage.discarded, ...lost] : lost);

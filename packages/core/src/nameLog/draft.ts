@@ -63,11 +63,11 @@ export class Draft {
   /** Undoes all but the first `length` changes. */
   rollBack(length: number): void {
     if (length === this.changes.length) return;
-    const kept = this.changes.splice(0).slice(0, length);
+    const keptChanges = this.changes.splice(0).slice(0, length);
     this.#addresses.clear();
     this.#names.clear();
     this.#counts.clear();
-    for (const row of kept) this.put(row);
+    for (const row of keptChanges) this.put(row);
   }
 
   /** The rows that turn the table into this draft. */

@@ -45,7 +45,7 @@ interface KnownStop {
 }
 
 /** How many epochs before the latest keep their reconfigurations in memory. */
-const keptStops = 2;
+const retainedEpochs = 2;
 
 /**
  * Hex digits that tell the reconfigurations of one epoch apart. In V8, a longer slice would keep the whole digest in
@@ -92,7 +92,7 @@ class KnownStops {
 }
 
 function isOld(epoch: number, latest: number): boolean {
-  return latest > epoch + keptStops;
+  return latest > epoch + retainedEpochs;
 }
 
 /**
@@ -173,7 +173,7 @@ class Book implements RegisterBook {
   }
 
   keptBy(guardian: Guardian): number {
-    return this.sets.keptBy(guardian);
+    return this.sets.registerCount(guardian);
   }
 
   isGone(member: MemberId): boolean {

@@ -11,16 +11,16 @@ import type { Ballot } from './types.ts';
 /**
  * Recomputes a guardian's proposal from its justification. Returns the proposed cell and the ballot of the cell that it
  * is based on, or undefined if the justification is invalid. If the guardian proposed an existing cell again unchanged,
- * pass that cell as `kept`.
+ * pass that cell as `reproposed`.
  */
 export function grounded<V, C>(
   rules: Rules<V, C>,
   { owner, set }: Pick<Asked, 'owner' | 'set'>,
   ballot: Ballot,
   { basis, made }: Grounds<V, C>,
-  kept: Cell<V> | undefined,
+  reproposed: Cell<V> | undefined,
 ): { readonly cell: Cell<V>; readonly from: Ballot } | undefined {
-  const start = made?.of ?? kept;
+  const start = made?.of ?? reproposed;
   if (start === undefined) return undefined;
   const digest = rules.digest(owner, set.epoch, start);
   const from = foundedOn(rules, { owner, set }, ballot, digest, basis);

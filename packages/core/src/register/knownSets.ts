@@ -35,7 +35,7 @@ export class KnownSets {
   /** Each guardian's number, by `guardianKey`. */
   private readonly numbers = new Map<string, number>();
   /** How many registers each guardian keeps, by its number. */
-  private readonly kept: number[] = [];
+  private readonly registerCounts: number[] = [];
 
   /** Adds a proven set. Returns false if it was already known. */
   add(owner: MemberId, set: GuardianSet): boolean {
@@ -58,7 +58,7 @@ export class KnownSets {
     return true;
   }
 
-  /** Notes that the owner has left or was forgotten. Its register no longer counts in `keptBy`. */
+  /** Notes that the owner has left or was forgotten. Its register no longer counts in `registerCount`. */
   end(owner: MemberId): void {
     const chain = this.chainOf(owner);
     this.count(chain, -1);
@@ -66,8 +66,8 @@ export class KnownSets {
   }
 
   /** The number of current members whose latest set includes this guardian. */
-  keptBy(guardian: Guardian): number {
-    return this.kept[this.numbers.get(guardianKey(guardian)) ?? -1] ?? 0;
+  registerCount(guardian: Guardian): number {
+    return this.registerCounts[this.numbers.get(guardianKey(guardian)) ?? -1] ?? 0;
   }
 
   /** All proven sets of an epoch, sorted by `setText`. */
@@ -115,7 +115,7 @@ export class KnownSets {
     const text = sets[firstFrom(epochs, epochs.at(-1) ?? 0)];
     if (text === undefined || isOver) return;
     for (const number of text.split(' ').map(Number)) {
-      this.kept[number] = (this.kept[number] ?? 0) + by;
+      this.registerCounts[number] = (this.registerCounts[number] ?? 0) + by;
     }
   }
 

@@ -149,14 +149,14 @@ export class ByzantineGuardian {
   /** Returns the other guardians' promises for a ballot, with an arbitrary one of this guardian. */
   #readings(ballot: Ballot): readonly Reading[] {
     const all = this.#asked.find((each) => each.ballot === ballot)?.readings ?? new Map();
-    const kept = [...all.values()].filter(() => this.#draw.chance(0.9));
+    const sample = [...all.values()].filter(() => this.#draw.chance(0.9));
     const guardian = { member: 'd', store: 'sd' };
     const { cell: _, ...invented } = this.#invented(ballot);
     const [proposal = invented] = this.proposals.toReversed();
     const from = this.#draw.pick(this.#ballots(ballot));
     const accepted = this.#draw.chance(0.5) ? invented : { ...proposal, from };
     const signature = this.#rules.sign(promiseStatement(owner, 1, ballot, { guardian, accepted }));
-    return [...kept, { guardian, accepted, signature }];
+    return [...sample, { guardian, accepted, signature }];
   }
 
   #ballots(ballot: Ballot): readonly [Ballot, ...Ballot[]] {

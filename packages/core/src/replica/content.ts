@@ -68,13 +68,13 @@ export class OwnContent implements Content {
         left.stranger += 1;
         continue;
       }
-      const kept = keep(place, log.at(place.client, Log.floorOf(log, place.client)));
-      const offer = log.offer(kept);
+      const retained = keep(place, log.at(place.client, Log.floorOf(log, place.client)));
+      const offer = log.offer(retained);
       if (offer === 'gap' || offer === 'taken') left[offer] += 1;
       offered(place, offer);
       if (offer !== 'new') continue;
       fresh.push(place);
-      const effect = set.add(kept, place.entry);
+      const effect = set.add(retained, place.entry);
       log.count(place, effect === undefined ? place.publisher : this.#authorOf(place));
       if (effect === undefined) continue;
       added.push(place.entry);

@@ -44,10 +44,10 @@ export const retentionGenerations = 4;
  * How many sets of guardians a checkpoint keeps per register. Verifying a record that is published late needs the
  * guardians that voted for it.
  */
-const keptSets = 8;
+const retainedSets = 8;
 
 /** How many reconfiguration proofs a checkpoint keeps per register, to seed guardians that missed one. */
-const keptProofs = 2;
+const retainedProofs = 2;
 
 /** The boundary of a checkpoint: for each log's client id, the first clock that the checkpoint does not cover. */
 export type Cut = ReadonlyMap<number, number>;
@@ -79,12 +79,12 @@ export function* fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Work<Bas
   const ended = endedIn(set.ledger, owners, generation);
   const retired = toRetire(set.ledger, owners, ended, admitted, generation);
   for (const member of retired) ended.delete(member);
-  const kept = new Map<RecordId, Uint8Array>();
+  const retained = new Map<RecordId, Uint8Array>();
   for (const [id, { entry }] of places) {
-    if (matters(set, entry, retired)) kept.set(id, encodeEntry(entry));
+    if (matters(set, entry, retired)) retained.set(id, encodeEntry(entry));
     yield 1;
   }
-  for (const { addition } of view.added) kept.set(entryId(addition), encodeEntry(addition));
+  for (const { addition } of view.added) retained.set(entryId(addition), encodeEntry(addition));
   const listed = owners.filter((owner) => !retired.has(owner));
   return {
     ...view,
@@ -96,7 +96,7 @@ export function* fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Work<Bas
     ended,
     voters: livingIn(set),
     tombstones: (previous?.base.tombstones ?? new Tombstones()).with(retired),
-    entries: new EncodedEntries(kept),
+    entries: new EncodedEntries(retained),
   };
 }
 
@@ -178,7 +178,7 @@ function toRetire(
 
 function latestSets({ registers }: Ledger, owner: MemberId): readonly GuardianSet[] {
   const latest = registers.latest(owner)?.epoch ?? 1;
-  const epochs = Array.from({ length: keptSets }, (_, at) => latest - keptSets + 1 + at);
+  const epochs = Array.from({ length: retainedSets }, (_, at) => latest - retainedSets + 1 + at);
   return epochs.flatMap((epoch) => registers.setOf(owner, epoch) ?? []);
 }
 
@@ -224,5 +224,5 @@ function proofMatters({ registers, pins }: Ledger, entry: SignedRegister): boole
   const proof = decodeProof(entry.body.certificate);
   if (!proof.ok) return false;
   const latest = registers.latest(entry.body.owner)?.epoch ?? 0;
-  return 'kind' in proof.value || proof.value.epoch >= latest - keptProofs;
+  return 'kind' in proof.value || proof.value.epoch >= latest - retainedProofs;
 }

@@ -152,9 +152,9 @@ export class YjsReplica extends CoreReplica {
     if (fault !== undefined) return refusedWhole(fault);
     const accepted = this.core.accept(places.value, prepared !== undefined, sender !== undefined);
     if (accepted.places.length === 0) return receivedOf(accepted, undefined);
-    const isKept = prepared !== undefined && prepared.length === accepted.places.length;
+    const isFullyAccepted = prepared !== undefined && prepared.length === accepted.places.length;
     const fresh = structsAt(structs.value, accepted.places);
-    return receivedOf(accepted, this.#bodies.add(fresh, isKept ? update : undefined));
+    return receivedOf(accepted, this.#bodies.add(fresh, isFullyAccepted ? update : undefined));
   }
 
   sent(update: Update, since: number = Number.POSITIVE_INFINITY): Update {
@@ -188,8 +188,8 @@ export class YjsReplica extends CoreReplica {
       const fresh = structsAt(structs, this.core.accept(opened, false, false).places);
       for (const { client, clock, stored } of fresh)
         (this.#placeAt(client, clock) as DocPlace).stored = stored;
-      const kept = fresh.filter(({ stored }) => stored === inDoc);
-      for (const part of inParts(kept, () => 0, { size: 0, count: maxUpdateEntries }))
+      const inMemory = fresh.filter(({ stored }) => stored === inDoc);
+      for (const part of inParts(inMemory, () => 0, { size: 0, count: maxUpdateEntries }))
         this.#bodies.add(part);
       places += fresh.length;
     };

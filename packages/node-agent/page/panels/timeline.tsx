@@ -1,6 +1,6 @@
 /** The timeline of the last hour: shows the changes per minute, and lets the user view any past moment. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { keptMs } from '../../src/api/map/history.ts';
+import { retentionMs } from '../../src/api/map/history.ts';
 import type { Past } from '../../src/api/map/snapshot.ts';
 import { clockText } from '../words/names.ts';
 
@@ -13,13 +13,13 @@ interface Props {
 }
 
 const minuteMs = 60_000;
-const minutes = keptMs / minuteMs;
+const minutes = retentionMs / minuteMs;
 /** The replay speed (one hour in 30 s), and the interval between its frames. */
 const [pace, stepMs] = [120, 80];
 
 export function Timeline({ past, nowMs, atMs, onAt }: Props) {
   const [isPlaying, play] = useState(false);
-  const startMs = Math.max(past.startMs, nowMs - keptMs);
+  const startMs = Math.max(past.startMs, nowMs - retentionMs);
   const next = useRef<() => void>(() => {});
   next.current = () => {
     const to = (atMs ?? startMs) + stepMs * pace;
@@ -51,10 +51,10 @@ export function Timeline({ past, nowMs, atMs, onAt }: Props) {
           min={0}
           max={1}
           step={1 / (minutes * 6)}
-          value={atMs === undefined ? 1 : 1 - (nowMs - atMs) / keptMs}
+          value={atMs === undefined ? 1 : 1 - (nowMs - atMs) / retentionMs}
           onInput={({ currentTarget }) => {
             const part = Number(currentTarget.value);
-            onAt(part >= 1 ? undefined : Math.max(startMs, nowMs - (1 - part) * keptMs));
+            onAt(part >= 1 ? undefined : Math.max(startMs, nowMs - (1 - part) * retentionMs));
           }}
         />
       </div>

@@ -13,13 +13,13 @@ import { entryText } from './text/terminal.ts';
 const stderr = 2;
 
 /** The most bytes to buffer while stderr is not writable. Further lines are dropped. */
-const mostKept = 256 * 1024;
+const maxBufferedBytes = 256 * 1024;
 
 /** Creates a log of the messages at this level and above. */
 export function createLog(level: LogLevel): Log {
   const options = { level, base: null };
   if (isatty(stderr)) return pino(options, { write: (line) => sayOn(stderr, lineText(line)) });
-  const destination = pino.destination({ dest: stderr, sync: true, maxLength: mostKept });
+  const destination = pino.destination({ dest: stderr, sync: true, maxLength: maxBufferedBytes });
   destination.on('error', () => {});
   return pino(options, destination);
 }

@@ -58,7 +58,7 @@ describe('a block in the run directory', () => {
     await told();
     take('10.0.1.5');
     open.pop()?.stop();
-    notes.kept.clear();
+    notes.entries.clear();
     const run = start({ wallMs: () => Date.now() + 3_600_000 });
     expect(run.found()).toEqual(ok([{ ...block, used: 1 }]));
     expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(true);
@@ -94,7 +94,7 @@ describe('a block in the run directory', () => {
   test('that a killed agent was closing is closed as soon as the next start finds it', () => {
     start().publish(block);
     open.pop()?.stop();
-    notes.kept.set('block default 10.0.1.0/26', `closed ${bootId}`);
+    notes.entries.set('block default 10.0.1.0/26', `closed ${bootId}`);
     expect(start().found()).toEqual(ok([{ ...block, used: 0 }]));
     expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
   });
@@ -132,7 +132,7 @@ describe('a block in the run directory', () => {
     await told();
     take('10.0.1.5');
     open.pop()?.stop();
-    notes.kept.clear();
+    notes.entries.clear();
     const run = start({ pools: [{ ...pool, name: 'another' }] });
     expect(existsSync(join(pods, 'pool.json'))).toBe(false);
     expect(run.found()).toEqual(ok([{ ...block, used: 1 }]));

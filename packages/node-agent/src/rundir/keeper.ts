@@ -64,7 +64,7 @@ export interface BlockKeeper {
 
 type Goal = 'publish' | 'reopen' | 'close' | 'withdraw';
 
-interface Kept extends BlockRef {
+interface TrackedBlock extends BlockRef {
   goal: Goal;
   /**
    * The result of the last step towards the goal. It is `found` if the block existed when the agent started, and the
@@ -105,13 +105,13 @@ export function createBlockKeeper(
 
 /** The goal of each block, and the steps towards it. */
 interface Goals extends Pick<BlockKeeper, 'find' | 'poll'> {
-  readonly blocks: ReadonlyMap<string, Kept>;
+  readonly blocks: ReadonlyMap<string, TrackedBlock>;
   aim(goal: Goal, block: BlockRef): void;
-  advance(key: string, block: Kept): void;
+  advance(key: string, block: TrackedBlock): void;
 }
 
 function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void): Goals {
-  const blocks = new Map<string, Kept>();
+  const blocks = new Map<string, TrackedBlock>();
   /**
    * The blocks that this process reported as withdrawn. Publishing one creates it anew instead of resuming its removal.
    */
@@ -120,13 +120,13 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
 
   function aim(goal: Goal, block: BlockRef): void {
     const key = keyOf(block);
-    const kept = blocks.get(key);
+    const tracked = blocks.get(key);
     // Ignore the new goal if the block was wiped or is being withdrawn. For a wiped block, report the wipe again.
-    if (kept?.outcome.kind === 'wiped') return tell(emit, kept, kept.outcome);
-    if (kept?.goal === 'withdraw' && goal !== 'withdraw') return;
+    if (tracked?.outcome.kind === 'wiped') return tell(emit, tracked, tracked.outcome);
+    if (tracked?.goal === 'withdraw' && goal !== 'withdraw') return;
     advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });
   }
-  function advance(key: string, block: Kept): void {
+  function advance(key: string, block: TrackedBlock): void {
     if (blocks.get(key)?.handover?.role === 'borrow' && !block.handover) endOffer(context, block);
     block.outcome = step(context, block, withdrawn.has(key));
     blocks.set(key, block);
@@ -140,7 +140,7 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
    * Returns a block's usage. It first tries again to move the block to its goal if the last attempt is unfinished. It
    * also does so if the block's directory or marker is missing, which detects a wipe.
    */
-  function look(key: string, block: Kept, seen: Lying | undefined): readonly BlockUsage[] {
+  function look(key: string, block: TrackedBlock, seen: Lying | undefined): readonly BlockUsage[] {
     const { kind } = block.outcome;
     // A block left by an earlier agent has no goal from the reducer yet, so act only if it has lost its marker.
     const isFound = kind === 'found' && seen?.isMarked !== false;
@@ -194,7 +194,7 @@ function closeOrLend(
   emit({ type: 'lent', pool, prefix, isUsedByVm: isLentBy(context, block, handover.vm) });
 }
 
-function asFound(context: BlockContext, { pool, prefix }: Lying): Kept {
+function asFound(context: BlockContext, { pool, prefix }: Lying): TrackedBlock {
   const borrowed = borrowedFor(context, { pool, prefix });
   return { pool, prefix, ...borrowed, goal: 'close', outcome: { kind: 'found' } };
 }
@@ -211,12 +211,12 @@ const inDoubt = { kind: 'wiped', lost: 'notes' } as const;
  * directory. That phase may be outdated: the database may have been rolled back to before the block was last opened.
  * The caller reports the wipe before the withdrawal, so that the block does not return to the reserve.
  */
-function isDoubtful({ notes }: BlockContext, block: Kept, wasWithdrawn: boolean): boolean {
+function isDoubtful({ notes }: BlockContext, block: TrackedBlock, wasWithdrawn: boolean): boolean {
   const isToOpen = block.goal === 'publish' || block.goal === 'reopen';
   return block.outcome.kind === 'withdrawn' && isToOpen && !wasWithdrawn && notes.isDirectoryLost;
 }
 
-function onItsWayOut({ pool, prefix }: BlockRef): Kept {
+function onItsWayOut({ pool, prefix }: BlockRef): TrackedBlock {
   return { pool, prefix, goal: 'withdraw', outcome: { kind: 'waiting', reason: '' } };
 }
 
@@ -238,7 +238,7 @@ function tell(
     });
 }
 
-function step(context: BlockContext, block: Kept, wasWithdrawn: boolean): BlockOutcome {
+function step(context: BlockContext, block: TrackedBlock, wasWithdrawn: boolean): BlockOutcome {
   if (block.goal === 'withdraw') return withdrawStep(context, block);
   if (block.handover?.role === 'borrow') return borrowStep(context, block, block.handover.vm);
   if (block.goal === 'close') return closeStep(context, block);
@@ -252,7 +252,7 @@ function isHalfClosed({ notes }: BlockContext, { pool, prefix, area }: Lying): b
   return area === 'blocks' && (notes.get(pool, prefix) ?? 'open') !== 'open';
 }
 
-function problemOf({ pool, prefix, goal, outcome }: Kept): readonly Diagnostic[] {
+function problemOf({ pool, prefix, goal, outcome }: TrackedBlock): readonly Diagnostic[] {
   if (outcome.kind !== 'waiting') return [];
   if (outcome.cooldownMs !== undefined) {
     const seconds = Math.ceil(outcome.cooldownMs / 1000);
@@ -266,10 +266,10 @@ function problemOf({ pool, prefix, goal, outcome }: Kept): readonly Diagnostic[]
  * True if the block has allocations right now, and so must not be withdrawn. The reducer may have requested the
  * withdrawal because of an outdated usage report.
  */
-function isInUse(context: BlockContext, kept: Kept | undefined): boolean {
-  if (kept?.outcome.kind !== 'wiped' && staysBorrowed(context, kept)) return true;
-  if (kept?.outcome.kind !== 'published') return false;
-  const { pool, prefix } = kept;
+function isInUse(context: BlockContext, tracked: TrackedBlock | undefined): boolean {
+  if (tracked?.outcome.kind !== 'wiped' && staysBorrowed(context, tracked)) return true;
+  if (tracked?.outcome.kind !== 'published') return false;
+  const { pool, prefix } = tracked;
   const seen = blockUsage(context.files, context.place, pool, prefixOf(prefix));
   return typeof seen !== 'string' && seen.some(({ used }) => used > 0);
 }

@@ -46,7 +46,7 @@ describe('after the agent is killed at any write', () => {
     let survived = false;
     for (let changes = 0; !survived; changes++) {
       rmSync(runDir, { recursive: true, force: true });
-      notes.kept.clear();
+      notes.entries.clear();
       survived = until(changes, (run) => run.publish(block));
       await told();
       start().publish(block);
@@ -59,7 +59,7 @@ describe('after the agent is killed at any write', () => {
     let survived = false;
     for (let changes = 0; !survived; changes++) {
       rmSync(runDir, { recursive: true, force: true });
-      notes.kept.clear();
+      notes.entries.clear();
       start().publish(block);
       open.pop()?.stop();
       survived = until(changes, (run) => run.withdraw(block));
@@ -75,7 +75,7 @@ describe('after the agent is killed at any write', () => {
 });
 
 describe('after the agent is killed at any write and its database is rolled back', () => {
-  const copy = (): ReadonlyMap<string, string> => new Map(notes.kept);
+  const copy = (): ReadonlyMap<string, string> => new Map(notes.entries);
 
   test.each(['publish', 'withdraw'] as const)(
     'an interrupted %s of a block is not mistaken for a wipe',
@@ -83,7 +83,7 @@ describe('after the agent is killed at any write and its database is rolled back
       let isOver = false;
       for (let changes = 0; !isOver; changes++) {
         rmSync(runDir, { recursive: true, force: true });
-        notes.kept.clear();
+        notes.entries.clear();
         const states = [copy()];
         if (goal === 'withdraw') {
           start().publish(block);
@@ -93,8 +93,8 @@ describe('after the agent is killed at any write and its database is rolled back
         isOver = until(changes, (run) => run[goal](block));
         for (const state of states) {
           await told();
-          notes.kept.clear();
-          for (const [name, text] of state) notes.kept.set(name, text);
+          notes.entries.clear();
+          for (const [name, text] of state) notes.entries.set(name, text);
           const run = start();
           run.publish(block);
           const all = await told();

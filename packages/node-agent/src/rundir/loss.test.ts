@@ -213,7 +213,7 @@ describe('after the agent is killed at any write while it accepts a wipe', () =>
       for (let changes = 0, isDone = false; !isDone; changes++) {
         await wipeAll();
         if (what === 'links') {
-          notes.kept.clear();
+          notes.entries.clear();
           start().publish(block);
           open.pop()?.stop();
           removeLinks();

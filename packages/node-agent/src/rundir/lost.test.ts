@@ -81,7 +81,7 @@ describe('a wipe of only the symbolic links in the run directory', () => {
     for (const between of [0, 2, 4, 6]) {
       for (let step = 0, isOver = false; !isOver; step++) {
         rmSync(runDir, { recursive: true, force: true });
-        notes.kept.clear();
+        notes.entries.clear();
         start().publish(block);
         take('10.0.1.5');
         open.pop()?.stop();
@@ -116,12 +116,12 @@ describe('when the database, but not the run directory, is rolled back', () => {
   /** Runs `before` and `since`, and restarts with the database as it was between the two. */
   async function goBack(before: () => void, since: () => void): Promise<RunDirectory> {
     before();
-    const kept = new Map(notes.kept);
+    const kept = new Map(notes.entries);
     since();
     for (const run of open.splice(0)) run.stop();
     await told();
-    notes.kept.clear();
-    for (const [name, text] of kept) notes.kept.set(name, text);
+    notes.entries.clear();
+    for (const [name, text] of kept) notes.entries.set(name, text);
     return start({ wallMs: () => Date.now() + 3_600_000 });
   }
 
@@ -181,7 +181,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
     const other = { pool: 'default', prefix: '10.0.2.0/26' };
     for (const isWipedFirst of [true, false]) {
       rmSync(runDir, { recursive: true, force: true });
-      notes.kept.clear();
+      notes.entries.clear();
       const run = await goBack(
         () => start().publish(block),
         () => {
@@ -206,7 +206,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
     const withdraw = (): void => open[0]?.withdraw(block);
     await goBack(() => start().publish(block), withdraw);
     open.pop()?.stop();
-    notes.kept.clear();
+    notes.entries.clear();
     notes.full = true;
     start().stop();
     notes.full = false;

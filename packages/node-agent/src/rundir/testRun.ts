@@ -28,16 +28,16 @@ export let events: RunEvent[];
 export let open: RunDirectory[];
 
 class MemoryNotes implements NoteStore {
-  readonly kept: Map<string, string> = new Map();
+  readonly entries: Map<string, string> = new Map();
   full = false;
   notes(prefix: string): Result<ReadonlyMap<string, string>> {
-    return ok(new Map([...this.kept].filter(([name]) => name.startsWith(prefix))));
+    return ok(new Map([...this.entries].filter(([name]) => name.startsWith(prefix))));
   }
   putNotes(changes: Readonly<Record<string, string | undefined>>): Result<void> {
     if (this.full) return refuse('storage', 'disk full');
     for (const [name, text] of Object.entries(changes)) {
-      if (text === undefined) this.kept.delete(name);
-      else this.kept.set(name, text);
+      if (text === undefined) this.entries.delete(name);
+      else this.entries.set(name, text);
     }
     return ok(undefined);
   }

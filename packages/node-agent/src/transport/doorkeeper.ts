@@ -68,7 +68,7 @@ export class Doorkeeper {
    * The members that this node stays connected to, including its guardians and those that it guards. They are exempt
    * from the total limit.
    */
-  kept: ReadonlySet<MemberId> = new Set();
+  permanentPeers: ReadonlySet<MemberId> = new Set();
   /** Handshakes under way by host, the oldest first. */
   readonly #pending = new Map<string, Set<MultiaddrConnection>>();
   /** The number of established connections, by `host ADDRESS` and `member ID`. */
@@ -137,7 +137,8 @@ export class Doorkeeper {
     const [ofHost = 0, ofMember = 0] = keys.map((key) => this.#open.get(key) ?? 0);
     const half = this.#limits.maxConnections / 2;
     if (ofMember >= maxPerMember) return true;
-    if (this.#openCount >= this.#limits.maxConnections && !this.kept.has(member)) return true;
+    if (this.#openCount >= this.#limits.maxConnections && !this.permanentPeers.has(member))
+      return true;
     if (!this.membership.admits(member) && (this.#openCount >= half || ofHost >= half / 2))
       return true;
     this.#count(keys, 1);

@@ -258,7 +258,7 @@ export class Libp2pTransport implements Transport {
 
   setPeers(peers: readonly PeerAddresses[], departed?: ReadonlySet<MemberId>): void {
     const members = peers.map(({ member, dial }) => [member, addressesOf(member, dial)] as const);
-    this.#doorkeeper.kept = new Set(peers.map(({ member }) => member));
+    this.#doorkeeper.permanentPeers = new Set(peers.map(({ member }) => member));
     this.#redialer.setMembers(new Map(members), departed);
   }
 

@@ -157,24 +157,24 @@ export function secureClaim(
 }
 
 /**
- * Releases the claims of a durable allocation, except the one for the address in `kept`. `former` is the allocation's
+ * Releases the claims of a durable allocation, except the one for the address in `current`. `former` is the allocation's
  * previous address, which is released even if its claim record was deleted.
  */
 export function dropClaims(
   { files, place }: Where,
   id: string,
-  kept: DurableBinding | undefined,
+  current: DurableBinding | undefined,
   former: DurableBinding | undefined,
 ): FileError {
   const attachment = attachmentOf(id);
-  const keptValue = kept && placeOfBinding(kept).address.value;
+  const currentValue = current && placeOfBinding(current).address.value;
   let error: FileError;
   for (const { claim, held } of listAttachment(files, place, attachment)?.claims ?? []) {
-    if (held === undefined || held.address.value !== keptValue)
+    if (held === undefined || held.address.value !== currentValue)
       error ??= undoClaim(files, place, attachment, claim);
   }
   const at = former && placeOfBinding(former);
-  const holder = at && at.address.value !== keptValue && holderAt(files, place, at);
+  const holder = at && at.address.value !== currentValue && holderAt(files, place, at);
   if (holder && ownerText(holder.attachment) === ownerText(attachment))
     error ??= undoClaim(files, place, attachment, holder.claim, {
       record: { ...at, candidates: [at.address] },

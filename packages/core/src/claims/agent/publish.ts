@@ -17,12 +17,12 @@ import { markBlock } from '../layout/marks.ts';
 import {
   attachmentsPath,
   blockPath,
-  keptPath,
   parseAddressName,
   poolFilePath,
   poolPath,
   poolsPath,
   type RunPlace,
+  stickyPath,
   wantedPath,
 } from '../layout/paths.ts';
 import { formatPoolFile } from '../layout/poolFile.ts';
@@ -50,7 +50,7 @@ export function publishPool(files: Files, place: RunPlace, pool: Pool, restMs: n
   );
   return (
     makeAll(files, [path, ...parts]) ??
-    publishKept(files, place, pool) ??
+    syncStickyDirectory(files, place, pool) ??
     files.writeText(poolFilePath(place, pool.name), formatPoolFile(pool, restMs))
   );
 }
@@ -59,8 +59,12 @@ export function publishPool(files: Files, place: RunPlace, pool: Pool, restMs: n
  * Creates `kept/` for a sticky pool, and removes it otherwise. ADDs update its links only while the pool is sticky, so
  * leftover links would be stale if it became sticky again.
  */
-function publishKept(files: Files, place: RunPlace, { name, prefix, stickyMs }: Pool): FileError {
-  const path = keptPath(place, name);
+function syncStickyDirectory(
+  files: Files,
+  place: RunPlace,
+  { name, prefix, stickyMs }: Pool,
+): FileError {
+  const path = stickyPath(place, name);
   if (!stickyMs) {
     for (const link of namesIn(files, path)) files.unlink(`${path}/${link}`);
     files.rmdir(path);

@@ -11,9 +11,9 @@ import {
   addressName,
   areaPath,
   cooldownPath,
-  keptPath,
   parseBlockName,
   type RunPlace,
+  stickyPath,
 } from '../layout/paths.ts';
 import { podOf } from '../layout/podName.ts';
 import type { Files } from '../types.ts';
@@ -49,7 +49,7 @@ function seenIn(files: Files, place: RunPlace, pool: string, block: Prefix): See
   const ending =
     holder && files.readlink(endingPath(place, holder.attachment, addOf(holder.claim)));
   const isUsed = typeof ending === 'object' && ending.target === 'answered';
-  const path = keptPath(place, pool, addressName(address));
+  const path = stickyPath(place, pool, addressName(address));
   const [link, made] = [files.readlink(path), files.lstat(path)];
   const launcher = holder && isUsed && launcherOf(files, place, holder.attachment);
   const at = { pool, prefix: formatPrefix(block), ...(launcher && { launcher }) };

@@ -64,7 +64,7 @@ export interface PoolClaimContext extends ClaimContext {
 interface ReuseCandidate {
   readonly address: Address;
   readonly leftMs: number;
-  readonly isKept: boolean;
+  readonly isSticky: boolean;
   readonly isPrevious: boolean;
 }
 
@@ -89,17 +89,17 @@ export function claimAny(
     if ('ok' in found) return found;
     const closed = restrictedRefusal(pool, false);
     if (closed !== undefined) return closed;
-    const cooling = found.filter(({ isKept }) => !isKept);
+    const cooling = found.filter(({ isSticky }) => !isSticky);
     // Do not count kept addresses if they follow names between nodes. The agent then decides when to reuse one, and
     // picks the oldest in the cluster.
-    const kept = names === undefined ? found.length - cooling.length : 0;
+    const stickyCount = names === undefined ? found.length - cooling.length : 0;
     const preference = cooling[0]?.isPrevious && { isPreference: true };
     const soon = { resting: cooling.length, leftMs: cooling[0]?.leftMs ?? 0, ...preference };
-    const shortage = kept > 0 ? { ...soon, kept } : soon;
+    const shortage = stickyCount > 0 ? { ...soon, kept: stickyCount } : soon;
     if (context.waitForSpace(request, shortage)) continue;
-    const mayBeKept =
+    const mayTakeSticky =
       !request.isFreeOnly && (names === undefined || context.takesFollowed !== false);
-    const last = cooling.length > 0 || !mayBeKept ? cooling : found;
+    const last = cooling.length > 0 || !mayTakeSticky ? cooling : found;
     const allowed = last.filter(({ leftMs }) => leftMs === 0 || context.takesResting !== false);
     if (allowed.length > 0 && !context.isPausing?.()) {
       const reused = claimReusable(context, pool, allowed);
@@ -163,15 +163,15 @@ function createReuseChecker(
   const seen = new Map<bigint, ReuseCandidate>();
   const look = (address: Address): ReuseCandidate => {
     const nowMs = wallMs();
-    const keptMs =
+    const stickyLeftMs =
       names === undefined
         ? keptLeft(files, place, pool, address, nowMs, nameKey)
         : followedLeft(context, pool, address, names);
     const cooldownMs = restLeft(files, place, pool, address, nowMs, attachment);
-    const isKept = keptMs > 0;
+    const isSticky = stickyLeftMs > 0;
     const isPrevious =
-      !isKept && names === undefined && isRemembered(files, place, pool.name, address);
-    return { address, leftMs: Math.max(keptMs, cooldownMs), isKept, isPrevious };
+      !isSticky && names === undefined && isRemembered(files, place, pool.name, address);
+    return { address, leftMs: Math.max(stickyLeftMs, cooldownMs), isSticky, isPrevious };
   };
   const check = (address: Address): boolean => {
     const known = seen.get(address.value) ?? look(address);
@@ -182,9 +182,9 @@ function createReuseChecker(
     const found = [...seen.values()].sort((a, b) => a.leftMs - b.leftMs);
     const previous = found.filter(({ isPrevious }) => isPrevious);
     return [
-      ...found.filter(({ leftMs, isKept, isPrevious }) => leftMs > 0 && !isKept && !isPrevious),
+      ...found.filter(({ leftMs, isSticky, isPrevious }) => leftMs > 0 && !isSticky && !isPrevious),
       ...inReuseOrder(context, pool.name, previous),
-      ...found.filter(({ isKept }) => isKept),
+      ...found.filter(({ isSticky }) => isSticky),
     ];
   };
   return { check, all };

@@ -14,7 +14,7 @@ import { answeredAs } from '../layout/ending.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { holderAt } from '../layout/list.ts';
 import { blockState } from '../layout/marks.ts';
-import { cooldownPath, keptPath, type RunPlace, wantedPath } from '../layout/paths.ts';
+import { cooldownPath, type RunPlace, stickyPath, wantedPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import { type NameLine, type NameLookup, readNames } from '../messages/namesFile.ts';
 import { ownerLine } from '../messages/owners.ts';
@@ -23,7 +23,7 @@ import type { Files } from '../types.ts';
 import { claimOne } from './claim.ts';
 import type { PoolClaimContext } from './claimWish.ts';
 import { claimBorrowed, handoverAdvice } from './handover.ts';
-import { isNewer, keptFor, keyOf, leftOf } from './kept.ts';
+import { isNewer, keyOf, leftOf, readStickyAddress } from './kept.ts';
 import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
 import { obstacleText, takenBy } from './whyNot.ts';
 
@@ -166,8 +166,8 @@ function localLine(
   key: string,
   names: NameLookup | undefined,
 ): NameLine | undefined {
-  if (names && !isNewer(files, keptPath(place, pool.name, key), names)) return undefined;
-  const address = keptFor(files, place, pool, key);
+  if (names && !isNewer(files, stickyPath(place, pool.name, key), names)) return undefined;
+  const address = readStickyAddress(files, place, pool, key);
   if (address === undefined) return undefined;
   if (names && blockState(files, place, pool.name, blockOf(pool, address)) !== 'open')
     return undefined;

@@ -16,9 +16,9 @@ import {
   addressName,
   cooldownPath,
   hashOf,
-  keptPath,
   parseAddressName,
   type RunPlace,
+  stickyPath,
 } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import type { NameLine, NameLookup } from '../messages/namesFile.ts';
@@ -38,26 +38,26 @@ export function keepFor(
   key: string | undefined,
 ): void {
   const text = addressName(address);
-  files.unlink(keptPath(place, pool, text));
+  files.unlink(stickyPath(place, pool, text));
   if (key === undefined) return;
-  const before = parseAddressName(targetOf(files, keptPath(place, pool, key)) ?? '');
+  const before = parseAddressName(targetOf(files, stickyPath(place, pool, key)) ?? '');
   if (before !== undefined) {
     if (keyOf(files, place, pool, before) === key)
-      files.unlink(keptPath(place, pool, addressName(before)));
-    files.unlink(keptPath(place, pool, key));
+      files.unlink(stickyPath(place, pool, addressName(before)));
+    files.unlink(stickyPath(place, pool, key));
   }
-  files.symlink(key, keptPath(place, pool, text));
-  files.symlink(text, keptPath(place, pool, key));
+  files.symlink(key, stickyPath(place, pool, text));
+  files.symlink(text, stickyPath(place, pool, key));
 }
 
 /** The address that the sticky name `key` last had, unless a container with another name has had it since. */
-export function keptFor(
+export function readStickyAddress(
   files: Files,
   place: RunPlace,
   pool: Pick<OpenPool, 'name' | 'prefix'>,
   key: string,
 ): Address | undefined {
-  const address = parseAddressName(targetOf(files, keptPath(place, pool.name, key)) ?? '');
+  const address = parseAddressName(targetOf(files, stickyPath(place, pool.name, key)) ?? '');
   if (address === undefined || !contains(pool.prefix, address)) return undefined;
   return keyOf(files, place, pool.name, address) === key ? address : undefined;
 }
@@ -116,20 +116,20 @@ export function followedLeft(
 }
 
 /** Removes the links of unallocated addresses that are no longer kept, and of names that have lost their address. */
-export function* sweepKept(
+export function* sweepStickyLinks(
   files: Files,
   place: RunPlace,
   pool: OpenPool,
   wallMs: number,
 ): Generator<void, void> {
-  for (const name of namesIn(files, keptPath(place, pool.name))) {
+  for (const name of namesIn(files, stickyPath(place, pool.name))) {
     yield;
     const address = parseAddressName(name);
     const isOver =
       address === undefined
-        ? keptFor(files, place, pool, name) === undefined
+        ? readStickyAddress(files, place, pool, name) === undefined
         : isForgotten(files, place, pool, address, wallMs);
-    if (isOver) files.unlink(keptPath(place, pool.name, name));
+    if (isOver) files.unlink(stickyPath(place, pool.name, name));
   }
 }
 
@@ -147,5 +147,5 @@ function isForgotten(
 
 /** The key of the name that an address is kept for, or ''. */
 export function keyOf(files: Files, place: RunPlace, pool: string, address: Address): string {
-  return targetOf(files, keptPath(place, pool, addressName(address))) ?? '';
+  return targetOf(files, stickyPath(place, pool, addressName(address))) ?? '';
 }

@@ -6,7 +6,7 @@ import type { RunPlace } from '../layout/paths.ts';
 import { podOf } from '../layout/podName.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import type { Files } from '../types.ts';
-import { keepFor, keptFor, keyOf, nameKey } from './kept.ts';
+import { keepFor, keyOf, nameKey, readStickyAddress } from './kept.ts';
 
 /** Kubernetes cuts the prefix of a generated name to 58 characters, and adds five. */
 const longestGenerated = 63;
@@ -62,7 +62,7 @@ export function* keepRunning(
     const answered = owner && answeredAs(files, place, owner);
     if (owner === undefined || answered === undefined) continue;
     const key = answered.key ?? derivedKey(owner, podOf(files, place, owner));
-    if (key !== '' && keptFor(files, place, pool, key) === undefined)
+    if (key !== '' && readStickyAddress(files, place, pool, key) === undefined)
       keepFor(files, place, pool.name, entry.address, key);
   }
 }

@@ -35,7 +35,7 @@ import { maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFi
 import { hasAllRecords } from '../layout/records.ts';
 import { endCooldown, removeOrphanedOwner, restLeft } from '../layout/resting.ts';
 import type { Files } from '../types.ts';
-import { keptLeft, sweepKept } from './kept.ts';
+import { keptLeft, sweepStickyLinks } from './kept.ts';
 import { keepRunning } from './lastingNames.ts';
 
 /** Counts the files that a sweep removed. */
@@ -153,7 +153,7 @@ function* sweepCooldowns(
       else if (isMarkerExpired(files, place, pool.value, address, wallMs()))
         endCooldown(files, place, name, address);
     }
-    yield* sweepKept(files, place, pool.value, wallMs());
+    yield* sweepStickyLinks(files, place, pool.value, wallMs());
     if (pool.value.stickyMs) yield* keepRunning(files, place, pool.value);
   }
 }

@@ -164,7 +164,7 @@ export function attachmentsPath(place: RunPlace): string {
  * The path of a sticky pool's `kept/` directory, or of one link in it. The links bind addresses to names: see
  * `kept.ts`.
  */
-export function keptPath(place: RunPlace, pool: string, name: string = ''): string {
+export function stickyPath(place: RunPlace, pool: string, name: string = ''): string {
   const path = `${place.boot}/pools/${pool}/kept`;
   return name === '' ? path : `${path}/${name}`;
 }

@@ -59,7 +59,7 @@ const unusable = removing(
 );
 
 /** Filters out single-address reserve blocks that are kept for a sticky name. */
-const kept = removing(
+const withoutSticky = removing(
   (state) => state.names?.kept,
   ({ names }, holdings) => {
     const reserve = holdings.filter(({ use }) => use === 'reserve');
@@ -118,7 +118,7 @@ const leftOut: Readonly<Record<Purpose, readonly Filter[]>> = {
   /** The space that this node may open for a requested address. */
   openNamed: [uncertain, forbidden],
   /** The space that this node may open for any container. */
-  open: [uncertain, forbidden, unusable, kept, cooling],
+  open: [uncertain, forbidden, unusable, withoutSticky, cooling],
   /** The space that this node may pass on even if containers cannot use it, as it does when it leaves. */
   transfer: [held, uncertain, unpublished],
   /** The same, for a recipient that cannot be told of cooldowns. */
@@ -128,9 +128,9 @@ const leftOut: Readonly<Record<Purpose, readonly Filter[]>> = {
   /** The space that this node counts when it reports its free addresses. This includes sticky addresses. */
   count: [held, uncertain, unpublished, forbidden, unusable],
   /** The space that this node may grant to a member that requests any free space. */
-  grant: [held, uncertain, unpublished, forbidden, unusable, fenced, kept, cooling],
+  grant: [held, uncertain, unpublished, forbidden, unusable, fenced, withoutSticky, cooling],
   /** The same, once the cooldowns have ended. */
-  grantSoon: [held, uncertain, unpublished, forbidden, unusable, fenced, kept],
+  grantSoon: [held, uncertain, unpublished, forbidden, unusable, fenced, withoutSticky],
 };
 
 /** The part of an estate that may be used for a purpose. The default is the estate that the register decided last. */

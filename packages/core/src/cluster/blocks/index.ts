@@ -64,7 +64,7 @@ export {
   isServing,
   withdrawIfEmpty,
   withdrawLongestEmpty,
-  yieldKept,
+  yieldStickyBlock,
 } from './shut.ts';
 export { closeUnlisted } from './unlisted.ts';
 export { capacityOf, sharesIn, sizeIn, usableShares } from './usable.ts';

@@ -10,7 +10,7 @@ import {
   blockKey,
   type Durable,
   estateOf,
-  isKept,
+  isSticky,
   type NodeState,
   sliceOf,
   type Turn,
@@ -58,7 +58,7 @@ export function freeCommitted(state: NodeState, pool: Pool): number {
   for (const block of state.blocks.values()) {
     const isOffline = block.phase === 'found' && isUsableOffline(state, block);
     if (block.phase !== 'open' && block.phase !== 'opening' && !isOffline) continue;
-    if (isKept(state, block.pool, block.prefix)) continue;
+    if (isSticky(state, block.pool, block.prefix)) continue;
     if (block.pool === pool.name) free += Math.max(0, block.usable - block.used);
   }
   return free;

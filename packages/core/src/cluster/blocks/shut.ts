@@ -17,8 +17,8 @@ import {
   type BlockPhase,
   blockKey,
   isAwaitedHere,
-  isKept,
   isMarkedOffline,
+  isSticky,
   type NodeState,
   type State,
   sliceOf,
@@ -111,7 +111,7 @@ export function isClosable(turn: Turn, pool: string, prefix: Cidr): boolean {
 export function isClosableOnRequest({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = state.blocks.get(blockKey(pool, prefix));
   if (block?.phase !== 'open') return false;
-  if (isKept(state, pool, prefix) || isHeld(state, pool, prefix)) return false;
+  if (isSticky(state, pool, prefix) || isHeld(state, pool, prefix)) return false;
   const openMs = env.nowMs - block.openedAtMs;
   if (openMs < leastOpenMs) return false;
   return openMs >= leastPairedMs || !awaitsLaterPool(state, pool, env.nowMs);
@@ -145,7 +145,7 @@ function emptyOf({ state, env }: Turn, pool: string, openMs: number) {
     const { prefix, openedAtMs, isAwaited, isCounted, emptySinceMs } = block;
     const isOpen = block.pool === pool && block.phase === 'open';
     if (isOpen && isMarkedOffline(state, pool, prefix)) return [];
-    if (isOpen && (isKept(state, pool, prefix) || isHeld(state, pool, prefix))) return [];
+    if (isOpen && (isSticky(state, pool, prefix) || isHeld(state, pool, prefix))) return [];
     const isOld = !isAwaited || env.nowMs - openedAtMs >= openMs;
     return isOpen && isCounted && isOld && emptySinceMs !== undefined
       ? [{ prefix, emptySinceMs }]
@@ -181,10 +181,10 @@ export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
  * the block at once, so that it can be granted on the next request. Returns false if a container on this node waits for
  * the block.
  */
-export function yieldKept(turn: Turn, { pool, prefix }: Piece): boolean {
+export function yieldStickyBlock(turn: Turn, { pool, prefix }: Piece): boolean {
   const { state } = turn;
   if (isAwaitedHere(state, pool, prefix)) return false;
-  if (!isKept(state, pool, prefix) || isMarkedOffline(state, pool, prefix)) return true;
+  if (!isSticky(state, pool, prefix) || isMarkedOffline(state, pool, prefix)) return true;
   if (state.blocks.get(blockKey(pool, prefix))?.used === 0) closeBlock(turn, 'moved', pool, prefix);
   return true;
 }

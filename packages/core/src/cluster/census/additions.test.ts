@@ -4,7 +4,7 @@ import { entryId, signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
-import { latestKept } from '../guarding/index.ts';
+import { latestAcceptor } from '../guarding/index.ts';
 import { founder, wanted } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
 import type { Census, NodeState } from '../state/index.ts';
@@ -33,7 +33,7 @@ test('a census takes over a pool whose addition only the guardians of the lost m
   const knows = ({ replica }: SimNode): boolean => replica?.pools.current.has('more') === true;
   expect(cluster.nodes.filter(knows)).toEqual([]);
   const keptBy = ({ state }: SimNode): readonly SignedRecord[] =>
-    latestKept(state as NodeState, first.member)?.record.accepted?.cell.value.unpublished ?? [];
+    latestAcceptor(state as NodeState, first.member)?.record.accepted?.cell.value.unpublished ?? [];
   const keepers = others.filter((node) => keptBy(node).length > 0);
   expect(keepers).toHaveLength(4);
   const [record] = keptBy(keepers[0] as SimNode) as [SignedRecord];

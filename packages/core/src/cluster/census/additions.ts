@@ -6,15 +6,18 @@ import { entryId } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { compareBallots } from '../../register/index.ts';
 import type { CensusOf, KeptAddition } from '../contract/index.ts';
-import { latestKept } from '../guarding/index.ts';
+import { latestAcceptor } from '../guarding/index.ts';
 import { isSigned } from '../replication/index.ts';
 import type { Census, NodeState, Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
 /** The unpublished pool additions in this node's copies of the registers of the members being force-forgotten. */
-export function keptAdditions(state: NodeState, { owners }: CensusOf): readonly KeptAddition[] {
+export function unpublishedPoolAdditions(
+  state: NodeState,
+  { owners }: CensusOf,
+): readonly KeptAddition[] {
   return owners.flatMap((owner) => {
-    const { accepted, set } = latestKept(state, owner)?.record ?? {};
+    const { accepted, set } = latestAcceptor(state, owner)?.record ?? {};
     const record = accepted?.cell.value.unpublished?.find(({ body }) => body.kind === 'pool');
     if (accepted === undefined || set === undefined || record === undefined) return [];
     return [{ record, epoch: set.epoch, ballot: accepted.ballot }];
@@ -30,13 +33,13 @@ export function keptAdditions(state: NodeState, { owners }: CensusOf): readonly 
  * `fits` rejects the addition.
  */
 export function publishAdditions(turn: Turn, { answers, owners, added }: Census): boolean {
-  const kept = [...answers.values()].flatMap(({ additions }) => additions);
+  const reported = [...answers.values()].flatMap(({ additions }) => additions);
   // Publish at most one pool addition for each member that is being force-forgotten, since a register holds only one at
   // a time. An attacker with such a member's key could otherwise prolong the census forever.
   const records = owners
     .filter((owner) => !added.has(owner))
     .flatMap((owner) => {
-      const fitting = kept.filter(
+      const fitting = reported.filter(
         ({ record }) => record.body.owner === owner && fits(turn, record),
       );
       return fitting.sort(byAge).at(-1)?.record ?? [];

@@ -11,7 +11,7 @@ import type { RecordBody, SignedRecord } from '../../entries/types.ts';
 import { encodeOverride, merklePaths, signOverride } from '../../register/index.ts';
 import { pinsOfOthers } from '../blocks/index.ts';
 import type { CensusAnswer } from '../contract/index.ts';
-import { latestKept, publishProof } from '../guarding/index.ts';
+import { latestAcceptor, publishProof } from '../guarding/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
@@ -125,8 +125,8 @@ function certified(
 ): readonly SignedRecord[] {
   const { state, env } = turn;
   const { member: owner } = order;
-  const kept = latestKept(state, owner)?.record.set.epoch ?? 1;
-  const epoch = Math.max(kept, env.replica.registers.latest(owner)?.epoch ?? 1);
+  const storedEpoch = latestAcceptor(state, owner)?.record.set.epoch ?? 1;
+  const epoch = Math.max(storedEpoch, env.replica.registers.latest(owner)?.epoch ?? 1);
   const ids = bodies.map(recordId);
   const override = signOverride(state.network, env.signer, order, { epoch, records: ids });
   publishProof(turn, owner, encodeOverride(override));

@@ -8,13 +8,13 @@ import type { MemberId } from '../../crypto/types.ts';
 import { recordId } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { OutboxEntry } from '../../estate/index.ts';
-import { latestKept } from '../guarding/index.ts';
+import { latestAcceptor } from '../guarding/index.ts';
 import { isInReach } from '../members/index.ts';
 import { ensureInSet } from '../recovery/index.ts';
 import { estateOf, send, type Turn } from '../state/index.ts';
 
 function outboxOf({ state }: Turn, donor: MemberId): readonly OutboxEntry[] {
-  return latestKept(state, donor)?.record.accepted?.cell.value.outbox ?? [];
+  return latestAcceptor(state, donor)?.record.accepted?.cell.value.outbox ?? [];
 }
 
 function publishIfHeld(turn: Turn, record: SignedRecord): void {

@@ -5,7 +5,7 @@ import { notForgotten } from '../../diagnostics/index.ts';
 import { type GiveUpOrder, isGiveUpOrdered } from '../../entries/order.ts';
 import { quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { isBarredByCensus, latestKept } from '../guarding/index.ts';
+import { isBarredByCensus, latestAcceptor } from '../guarding/index.ts';
 import {
   hasSynchronized,
   isInReach,
@@ -121,7 +121,7 @@ export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean 
  */
 function owesRetired({ state, env }: Knowledge, donor: MemberId): boolean {
   const { replica } = env;
-  const outbox = latestKept(state, donor)?.record.accepted?.cell.value.outbox ?? [];
+  const outbox = latestAcceptor(state, donor)?.record.accepted?.cell.value.outbox ?? [];
   return outbox.some(
     ({ to, record: { body } }) =>
       isRetired(replica, to) && replica.view.lookup(body.pool, body.prefix)?.owner === donor,
@@ -143,7 +143,7 @@ export function seemsToHaveQuorum(
   isAbsent: (member: MemberId) => boolean = (member) => !seemsAlive(turn, member),
 ): boolean {
   const { state, env } = turn;
-  const set = env.replica.registers.latest(owner) ?? latestKept(state, owner)?.record.set;
+  const set = env.replica.registers.latest(owner) ?? latestAcceptor(state, owner)?.record.set;
   if (set === undefined) return false;
   return set.members.filter(({ member }) => !isAbsent(member)).length >= quorumOf(set);
 }

@@ -2,7 +2,7 @@
 import { assert, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
-import { watchKept } from '../recovery/index.ts';
+import { checkGuardedRegisters } from '../recovery/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, network, pool } from '../reducer/testEntries.ts';
 import { sliceOf } from '../state/index.ts';
@@ -61,6 +61,6 @@ it('a donor publishes no take-back while it is barring the recipient', () => {
   cluster.clock.nowMs += 10_000;
   const turn = donor.turn();
   intend(turn, { kind: 'change', change: { kind: 'shut', member: 'e' } });
-  watchKept(turn);
+  checkGuardedRegisters(turn);
   expect(turn.state.queue.map(({ kind }) => kind)).toEqual(['change']);
 });

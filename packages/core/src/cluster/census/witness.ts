@@ -18,7 +18,7 @@ import {
   type Message,
   maxCounted,
 } from '../contract/index.ts';
-import { feed, latestKept } from '../guarding/index.ts';
+import { feed, latestAcceptor } from '../guarding/index.ts';
 import { isReachable, knownMembers } from '../members/index.ts';
 import { dropRecovery, ensureInSet, publishedTakeBacks, withOwnVotes } from '../recovery/index.ts';
 import { isStuck, ownStuck } from '../register/index.ts';
@@ -32,7 +32,7 @@ import {
   type Turn,
 } from '../state/index.ts';
 import { intend, isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
-import { keptAdditions } from './additions.ts';
+import { unpublishedPoolAdditions } from './additions.ts';
 import { publishAccepted } from './lostRecords.ts';
 import { apartMs, areOrdered } from './mayTake.ts';
 
@@ -188,7 +188,7 @@ function count(turn: Turn, of: CensusOf, isDone: boolean): CensusAnswer {
     };
   }
   const owned = ownedHash(turn, of);
-  const additions = keptAdditions(state, of);
+  const additions = unpublishedPoolAdditions(state, of);
   return { ...of, isShut: isDone, held, leaving, additions, dealings, owned };
 }
 
@@ -224,8 +224,8 @@ export function ownedHash(turn: Turn, { owners, stuck }: CensusOf): string {
       .sort(),
   ]);
   const epochs = stuck.map(({ member }) => {
-    const kept = latestKept(turn.state, member)?.record.set.epoch ?? 1;
-    return Math.max(kept, registers.latest(member)?.epoch ?? 1);
+    const storedEpoch = latestAcceptor(turn.state, member)?.record.set.epoch ?? 1;
+    return Math.max(storedEpoch, registers.latest(member)?.epoch ?? 1);
   });
   return sha256Hex(encode([knownMembers(turn), pieces, epochs]));
 }

@@ -22,9 +22,9 @@ export function addWanted(turn: Turn): void {
   if (request === undefined || !state.booted || state.quarantined || state.isLeaving) return;
   // Wait for guardians, as for a grant: space that only this disk records would be lost with the disk.
   if (!mayAccept(turn)) return;
-  const kept = isChangeOnItsWay(state, 'addPool') ? undefined : holdingOfKeystone(turn);
-  if (kept === undefined) return;
-  const record = adding(turn, kept, request);
+  const holding = isChangeOnItsWay(state, 'addPool') ? undefined : holdingOfKeystone(turn);
+  if (holding === undefined) return;
+  const record = adding(turn, holding, request);
   intend(turn, { kind: 'change', change: { kind: 'addPool', record } });
 }
 
@@ -42,8 +42,8 @@ function holdingOfKeystone({ state, env }: Turn): Holding | undefined {
   return shown?.record === holding?.record && shown?.disputed === false ? holding : undefined;
 }
 
-function adding({ state, env }: Turn, kept: Holding, request: SignedAddition): SignedRecord {
-  const { pool, prefix, version, record } = kept;
+function adding({ state, env }: Turn, holding: Holding, request: SignedAddition): SignedRecord {
+  const { pool, prefix, version, record } = holding;
   const signed = signRecord(env.signer, {
     network: state.network,
     pool,

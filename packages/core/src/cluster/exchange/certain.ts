@@ -20,7 +20,7 @@ import {
   isMovable,
   noteRequestedInHoldDown,
   withdrawIfEmpty,
-  yieldKept,
+  yieldStickyBlock,
 } from '../blocks/index.ts';
 import { type BlockStock, maxCounted } from '../contract/index.ts';
 import { isInReach } from '../members/index.ts';
@@ -28,8 +28,8 @@ import {
   blockKey,
   estateOf,
   isAwaitedHere,
-  isKept,
   isMarkedOffline,
+  isSticky,
   send,
   type Turn,
 } from '../state/index.ts';
@@ -88,7 +88,7 @@ export function whyNotThis(
   if (!isBlock) return grantRefusal('no-reserve', 'not-a-block', {});
   if (isMarkedOffline(turn.state, pool.name, block))
     return grantRefusal('no-reserve', 'offline', {});
-  if (!yieldKept(turn, { pool: pool.name, prefix: block }))
+  if (!yieldStickyBlock(turn, { pool: pool.name, prefix: block }))
     return grantRefusal('no-reserve', 'in-use', {});
   if (reservedBlock(usable, pool, prefix) === undefined) {
     const hasReserve =
@@ -106,15 +106,15 @@ export function whyNotThis(
 export function isContended({ state }: Turn, from: MemberId, pool: string, block: Cidr): boolean {
   if (isAwaitedHere(state, pool, block)) return true;
   const { to = from } = state.promised.get(blockKey(pool, block)) ?? {};
-  return to !== from && isKept(state, pool, block);
+  return to !== from && isSticky(state, pool, block);
 }
 
 /** True for an open, unused block that is kept for a sticky name and may move to another node. */
-export function isIdleKept({ state }: Turn, pool: string, prefix: Cidr): boolean {
+export function isIdleSticky({ state }: Turn, pool: string, prefix: Cidr): boolean {
   const key = blockKey(pool, prefix);
   const { phase, used } = state.blocks.get(key) ?? {};
   const stays = isMarkedOffline(state, pool, prefix) || state.held.has(key);
-  return phase === 'open' && used === 0 && isKept(state, pool, prefix) && !stays;
+  return phase === 'open' && used === 0 && isSticky(state, pool, prefix) && !stays;
 }
 
 /**
@@ -165,9 +165,9 @@ function checkOpenBlock(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockSt
   if (isMarkedOffline(state, name, prefix) && !isMovable(state, { pool: name, prefix }))
     return { why: grantRefusal('no-reserve', 'offline', {}) };
   const moving = grantRefusal('no-reserve', 'moving', {});
-  if (isKept(state, name, prefix)) {
+  if (isSticky(state, name, prefix)) {
     if (block?.phase === 'open') return { closes: true };
-    yieldKept(turn, { pool: name, prefix });
+    yieldStickyBlock(turn, { pool: name, prefix });
     return { why: moving };
   }
   const isClosing = block?.phase === 'withdrawing';

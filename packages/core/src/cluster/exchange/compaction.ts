@@ -6,7 +6,7 @@ import { coalesceBodies, type Estate, type Holding, lastGeneration } from '../..
 import { coalesceLevel } from '../../membership/levels.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { isHalfFull } from '../../replica/limits.ts';
-import { isKeptAlone } from '../register/index.ts';
+import { storesRegisterAlone } from '../register/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 
@@ -51,7 +51,7 @@ export function mayCoalesce({ state, env }: Turn): boolean {
   if (!state.booted || state.quarantined || state.isLeaving) return false;
   // A node without guardians does not coalesce. After a rollback it would have lost the record, and its next grant
   // would contradict that record.
-  if (isKeptAlone(state)) return false;
+  if (storesRegisterAlone(state)) return false;
   const guardians = state.register.proposing?.proposer.set.members ?? [];
   return guardians.every(({ member }) => (env.replica.levels?.of(member) ?? 0) >= coalesceLevel);
 }
@@ -77,7 +77,7 @@ const mostPruned = 64;
  * generations. A grant in flight therefore falls below the floor only after this node has accepted later ones from that
  * many donors, however long it was off or cut off.
  */
-export const retiredKept = 16;
+export const retiredCountersToKeep = 16;
 
 /** Drops from this node's register the grant counters of departed members that it no longer needs. */
 export function pruneDue(turn: Turn): void {
@@ -97,7 +97,7 @@ function pruneDonors(turn: Turn): void {
     .sort((one, other) => one.last - other.last);
   // Cap the floor at the current generation: a Byzantine donor may have claimed any, and a floor in the future would
   // lock out all new donors.
-  const floor = Math.min(retired.at(-retiredKept)?.last ?? 0, checkpoint.generation);
+  const floor = Math.min(retired.at(-retiredCountersToKeep)?.last ?? 0, checkpoint.generation);
   for (const { member } of retired.filter(({ last }) => last < floor).slice(0, mostPruned)) {
     intend(turn, { kind: 'change', change: { kind: 'dropCounter', member } });
   }

@@ -43,7 +43,7 @@ import {
   blockKey,
   estateOf,
   type Intent,
-  isKept,
+  isSticky,
   type NodeState,
   raise,
   send,
@@ -53,7 +53,7 @@ import {
 } from '../state/index.ts';
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 import { acknowledgedDueMs, noteBatch } from './batches.ts';
-import { checkRequestedBlock, isContended, isIdleKept, whyNotThis } from './certain.ts';
+import { checkRequestedBlock, isContended, isIdleSticky, whyNotThis } from './certain.ts';
 import { ownStamp } from './generations.ts';
 import { onAck, resendSoon, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
@@ -164,7 +164,7 @@ function grantRequested(
   const { why, closes } = checkRequestedBlock(turn, pool, block, seen);
   if (why !== undefined && !closes) return why;
   const isRenewal = closes && state.promised.get(blockKey(pool.name, block))?.to === to;
-  const cost = isKept(state, pool.name, block) ? keptCost : waitingCost;
+  const cost = isSticky(state, pool.name, block) ? stickyGrantTokens : waitingCost;
   if (!isRenewal && !takeToken(turn, to, cost)) return grantRefusal('too-fast', 'rate-limit', {});
   const grant = { kind: 'grant' as const, to, pool: pool.name, length: pool.blockLength };
   if (closes) closeForRequester(turn, to, pool, block);
@@ -195,9 +195,9 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   if (isWaiting && isContended(turn, from, pool.name, block))
     return refuse(grantRefusal('no-reserve', 'contended', {}));
   const closes =
-    isWaiting && (isClosable(turn, pool.name, block) || isIdleKept(turn, pool.name, block));
-  const kept = block === undefined || closes ? undefined : whyNotThis(turn, pool, block);
-  if (kept !== undefined) return refuse(kept);
+    isWaiting && (isClosable(turn, pool.name, block) || isIdleSticky(turn, pool.name, block));
+  const refusal = block === undefined || closes ? undefined : whyNotThis(turn, pool, block);
+  if (refusal !== undefined) return refuse(refusal);
   if (!takeToken(turn, from, isWaiting ? waitingCost : 1))
     return refuse(grantRefusal('too-fast', 'rate-limit', {}));
   if (closes) {
@@ -208,7 +208,7 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   if (block !== undefined) return intend(turn, { ...grant, minLeft: 0, prefix: block });
   if (isStarvedRequest(pool, message.length) && hintFor(turn, pool.name, from).left === 0)
     freeBlockForStarved(turn, pool.name, from);
-  intend(turn, { ...grant, minLeft: keptBack(turn, pool, message) });
+  intend(turn, { ...grant, minLeft: reserveToKeep(turn, pool, message) });
 }
 
 /** Returns why this node can grant nothing of the pool to a member now, or undefined if it can. */
@@ -230,7 +230,7 @@ const earmarkTimeoutMs = 5_000;
 /** Closes an open block for a container that waits on another node. The run directory keeps it open if it is in use. */
 function closeForRequester(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
   sliceOf(turn.state, 'exchange').promised.set(blockKey(name, block), { to, atMs: turn.env.nowMs });
-  closeBlock(turn, isKept(turn.state, name, block) ? 'moved' : 'spare', name, block);
+  closeBlock(turn, isSticky(turn.state, name, block) ? 'moved' : 'spare', name, block);
 }
 
 /**
@@ -255,7 +255,7 @@ export function grantEarmarkedBlock(
  * Returns how many reserve blocks the donor keeps for itself when it serves this request. It keeps none if the
  * requester is starved. While the pool is out of reserve, it grants no reserve to any other requester.
  */
-function keptBack({ state, env }: Turn, pool: Pool, { length, needed }: Request): number {
+function reserveToKeep({ state, env }: Turn, pool: Pool, { length, needed }: Request): number {
   if (isStarvedRequest(pool, length)) return 0;
   if (isOutOfReserve(state, pool.name, env.nowMs)) return Number.MAX_SAFE_INTEGER;
   return needed ? 0 : watermarksOf(state, pool).reserveBlocks;
@@ -307,7 +307,7 @@ const waitingCost = 1 / 4;
  * The tokens that the grant of one sticky address takes from the requester's rate limit. At this cost, a full default
  * bucket lets 120 dual-stack pods move from a drained node.
  */
-const keptCost = 1 / 12;
+const stickyGrantTokens = 1 / 12;
 
 /**
  * An upper bound on the grants to a member that count against the publishing limit. Those before the last checkpoint do
@@ -323,7 +323,7 @@ function grantsInLog({ state, env }: Turn, to: MemberId): number {
  * Takes `cost` from the requester's token bucket; false if it has too little. The refill slows as its grants add up.
  * Each grant is one of the 262,144 entries that this node may publish between checkpoints, and at a constant 120 a
  * minute one member would use them up in a day and a half. This way it gets about 8,000 in a day and 57,000 in a year,
- * or 2.3 times as many at `keptCost`.
+ * or 2.3 times as many at `stickyGrantTokens`.
  */
 function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   const { env } = turn;

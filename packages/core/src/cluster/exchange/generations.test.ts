@@ -4,7 +4,7 @@ import type { Message } from '../contract/index.ts';
 import { announced, forceForgetProof, granted } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { atGeneration } from '../reducer/testSets.ts';
-import { retiredKept } from './compaction.ts';
+import { retiredCountersToKeep } from './compaction.ts';
 
 const request = {
   type: 'request',
@@ -142,10 +142,10 @@ describe("a recipient's grant counters", () => {
 
   it('are dropped for retired donors, except for the most recent ones', () => {
     const estate = pruned(rising, 90);
-    expect(count(estate)).toBe(10 + retiredKept);
+    expect(count(estate)).toBe(10 + retiredCountersToKeep);
     expect(Object.keys(estate.generations ?? {})).toEqual(Object.keys(estate.in));
-    expect(estate.floor).toBe(91 - retiredKept);
-    expect(pruned(rising, retiredKept).floor).toBe(undefined);
+    expect(estate.floor).toBe(91 - retiredCountersToKeep);
+    expect(pruned(rising, retiredCountersToKeep).floor).toBe(undefined);
   });
 
   it('stay if the floor would rise above the generation in which the node was last running', () => {

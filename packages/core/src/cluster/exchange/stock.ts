@@ -16,9 +16,9 @@ import { canTake } from '../register/index.ts';
 import {
   blockKey,
   estateOf,
-  isKept,
   isMarkedOffline,
   isOutsideZone,
+  isSticky,
   type NodeState,
   send,
   type Turn,
@@ -177,7 +177,7 @@ function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Pl
   if (phase === 'closed' || phase === 'lent' || isMarkedOffline(turn.state, pool, prefix))
     return 'held';
   if (used > 0 || isHeld(turn.state, pool, prefix)) return 'stranded';
-  if (isKept(turn.state, pool, prefix)) return 'held';
+  if (isSticky(turn.state, pool, prefix)) return 'held';
   if (cooldownMs > 0) return 'cooling';
   return isClosable(turn, pool, prefix) ? 'idle' : 'moving';
 }

@@ -56,7 +56,7 @@ describe('a guardian', () => {
   it('has no value before it is seeded', () => {
     asked(node, enlist(setOf(2, 'g', 'h', 'x')));
     expect(asked(node, prepare)).toEqual(['x: refused unseeded']);
-    expect(node.kept('x')).toBe(undefined);
+    expect(node.guardedEstate('x')).toBe(undefined);
   });
 
   it.each([

@@ -29,25 +29,25 @@ import { sealsReachableOwner, withOwnerContact } from './endsHeard.ts';
 import { isOutOfPlace } from './othersChanges.ts';
 import { rulesOf, watchSeed } from './proofs.ts';
 
-type Kept = AcceptorState<Estate, Change>;
+type Acceptor = AcceptorState<Estate, Change>;
 
 /** Key of an acceptor in `state.acceptors`. */
-export function keptKey(owner: MemberId, epoch: number): string {
+export function acceptorKey(owner: MemberId, epoch: number): string {
   return `${owner} ${epoch}`;
 }
 
 /** Opens an acceptor from a stored or new record, and adds it to this node's state. */
-export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Kept {
+export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Acceptor {
   const { owner, set } = record;
-  const kept = openAcceptor<Estate, Change>(record);
+  const acceptor = openAcceptor<Estate, Change>(record);
   const own = sliceOf(state, 'guarding');
-  own.acceptors.set(keptKey(owner, set.epoch), kept);
+  own.acceptors.set(acceptorKey(owner, set.epoch), acceptor);
   const epochs = new Set([...(state.keptEpochs.get(owner) ?? []), set.epoch]);
   own.keptEpochs.set(
     owner,
     [...epochs].sort((one, other) => other - one),
   );
-  return kept;
+  return acceptor;
 }
 
 /**
@@ -56,7 +56,7 @@ export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Kept {
  */
 export function dropUntouched(state: NodeState): boolean {
   const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
-  const key = keptKey(state.member, 1);
+  const key = acceptorKey(state.member, 1);
   const initial = acceptors.get(key);
   if (initial?.record.promised.counter !== 0 || initial.flight !== undefined) return false;
   acceptors.delete(key);
@@ -68,46 +68,53 @@ export function dropUntouched(state: NodeState): boolean {
  * The latest acceptor for an owner that has a value. A later one may be empty: a change of guardians that failed
  * leaves such an acceptor behind.
  */
-export function latestKept(state: NodeState, owner: MemberId): Kept | undefined {
+export function latestAcceptor(state: NodeState, owner: MemberId): Acceptor | undefined {
   for (const epoch of state.keptEpochs.get(owner) ?? []) {
-    const kept = state.acceptors.get(keptKey(owner, epoch));
-    if (kept?.record.accepted !== undefined) return kept;
+    const acceptor = state.acceptors.get(acceptorKey(owner, epoch));
+    if (acceptor?.record.accepted !== undefined) return acceptor;
   }
   return undefined;
 }
 
-/** Like `latestKept`, but undefined if a later epoch is proven, which has other guardians. */
-export function keptNow({ state, env }: Turn, owner: MemberId): Kept | undefined {
-  const kept = latestKept(state, owner);
+/** Like `latestAcceptor`, but undefined if a later epoch is proven, which has other guardians. */
+export function currentAcceptor({ state, env }: Turn, owner: MemberId): Acceptor | undefined {
+  const acceptor = latestAcceptor(state, owner);
   const proven = env.replica.registers.latest(owner)?.epoch ?? 0;
-  return kept === undefined || proven > kept.record.set.epoch ? undefined : kept;
+  return acceptor === undefined || proven > acceptor.record.set.epoch ? undefined : acceptor;
 }
 
 /** Handles a proposer's request to this node as a guardian of a register. */
 export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): void {
-  const key = keptKey(ask.owner, ask.epoch);
-  const kept = turn.state.acceptors.get(key);
+  const key = acceptorKey(ask.owner, ask.epoch);
+  const acceptor = turn.state.acceptors.get(key);
   // Refuse a seed for an unknown epoch. Every guardian enlists before it is seeded, so this node has lost or deleted
   // its acceptor, and may already have voted in that epoch.
-  if (kept === undefined && ask.type === 'seed') return refuse(turn, from, ask, 'abstains');
-  if (kept === undefined && !enlist(turn, from, ask)) return refuse(turn, from, ask, 'unseeded');
-  if (kept && !isProposer(turn, from, ask, kept)) return refuse(turn, from, ask, 'invalid');
-  if (kept && isOutOfPlace(turn, from, ask, kept)) return;
-  if (kept && sealsReachableOwner(turn, from, ask, kept)) return refuse(turn, from, ask, 'heard');
+  if (acceptor === undefined && ask.type === 'seed') return refuse(turn, from, ask, 'abstains');
+  if (acceptor === undefined && !enlist(turn, from, ask))
+    return refuse(turn, from, ask, 'unseeded');
+  if (acceptor && !isProposer(turn, from, ask, acceptor)) return refuse(turn, from, ask, 'invalid');
+  if (acceptor && isOutOfPlace(turn, from, ask, acceptor)) return;
+  if (acceptor && sealsReachableOwner(turn, from, ask, acceptor))
+    return refuse(turn, from, ask, 'heard');
   feed(turn, key, { type: 'ask', from, ask });
   if (from === ask.owner && from !== turn.state.member && 'ballot' in ask) {
     feed(turn, key, { type: 'heard', bootNonce: ask.ballot.bootNonce });
   }
-  if (ask.type === 'seed' && kept) watchSeed(turn, kept.record, ask.seed);
+  if (ask.type === 'seed' && acceptor) watchSeed(turn, acceptor.record, ask.seed);
 }
 
 /**
  * True if the sender may propose: the owner, a guardian, or a next guardian according to a proven or locally accepted
  * reconfiguration. A next guardian may need to fetch the Stop. No other member gets a promise or a vote.
  */
-function isProposer(turn: Turn, from: MemberId, ask: Ask<Estate, Change>, kept: Kept): boolean {
+function isProposer(
+  turn: Turn,
+  from: MemberId,
+  ask: Ask<Estate, Change>,
+  acceptor: Acceptor,
+): boolean {
   if (!('ballot' in ask)) return true;
-  const { owner, set, accepted } = kept.record;
+  const { owner, set, accepted } = acceptor.record;
   const latest = turn.env.replica.registers.latest(owner);
   return mayPropose(owner, [set, accepted?.cell.next, latest], from);
 }
@@ -115,15 +122,15 @@ function isProposer(turn: Turn, from: MemberId, ask: Ask<Estate, Change>, kept: 
 /** Gives an input to one acceptor, stores what it wants stored, and sends its answers. */
 export function feed(turn: Turn, key: string, input: AcceptorInput<Estate, Change>): void {
   const { state } = turn;
-  const kept = state.acceptors.get(key);
-  if (kept === undefined) return;
-  const step = acceptorStep(rulesOf(turn), kept, input);
+  const acceptor = state.acceptors.get(key);
+  if (acceptor === undefined) return;
+  const step = acceptorStep(rulesOf(turn), acceptor, input);
   sliceOf(state, 'guarding').acceptors.set(key, step.state);
   for (const effect of step.effects) {
     if (effect.type === 'persist') {
       turn.effects.push({ type: 'persistAcceptor', record: effect.record });
     } else {
-      const answer = withOwnerContact(turn, effect.to, effect.message, kept);
+      const answer = withOwnerContact(turn, effect.to, effect.message, acceptor);
       deliver(turn, effect.to, { type: 'registerAnswer', answer });
     }
   }
@@ -152,8 +159,8 @@ function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   if (set.epoch !== previous.epoch + 1) return false;
   if (mayBeDropped(turn, owner, set.epoch)) return false;
   const known = env.replica.registers.setOf(owner, previous.epoch);
-  const kept = state.acceptors.get(keptKey(owner, previous.epoch))?.record.set;
-  const isKnown = [known, kept].some((each) => each !== undefined && sameSet(each, previous));
+  const storedSet = state.acceptors.get(acceptorKey(owner, previous.epoch))?.record.set;
+  const isKnown = [known, storedSet].some((each) => each !== undefined && sameSet(each, previous));
   if (!isKnown && !(isInitialEpoch(owner, previous) && from === owner)) {
     if (from === owner) letWait(turn, ask);
     return false;
@@ -217,10 +224,10 @@ function refuse(
     because,
     promised: seedBallot,
   };
-  const kept = latestKept(turn.state, owner);
+  const acceptor = latestAcceptor(turn.state, owner);
   deliver(turn, from, {
     type: 'registerAnswer',
-    answer: withOwnerContact(turn, from, answer, kept),
+    answer: withOwnerContact(turn, from, answer, acceptor),
   });
 }
 

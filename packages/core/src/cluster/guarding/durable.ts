@@ -4,7 +4,7 @@ import { recordId } from '../../entries/names.ts';
 import { countIn, durableCount } from '../../estate/durable.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
-import { latestKept } from './acceptors.ts';
+import { latestAcceptor } from './acceptors.ts';
 
 /**
  * Returns the member's number of durable addresses from its announcement, or from this node's copy of its register if
@@ -17,8 +17,10 @@ export function knownDurable(
 ): number {
   if (replica.registers.isGone(member)) return 0;
   const { count = 0, serial = 0 } = replica.members.get(member)?.durable ?? {};
-  const kept = latestKept(state, member)?.record.accepted?.cell.value;
-  return kept && !kept.sealed && (kept.durableSerial ?? 0) > serial ? durableCount(kept) : count;
+  const storedEstate = latestAcceptor(state, member)?.record.accepted?.cell.value;
+  return storedEstate && !storedEstate.sealed && (storedEstate.durableSerial ?? 0) > serial
+    ? durableCount(storedEstate)
+    : count;
 }
 
 /**
@@ -32,7 +34,7 @@ export function endangeredDurable(
 ): number {
   const guarded = [...state.keptEpochs.keys()]
     .filter((owner) => owner !== state.member && !env.replica.registers.isOverridden(owner))
-    .flatMap((owner) => latestKept(state, owner)?.record.accepted?.cell.value ?? []);
+    .flatMap((owner) => latestAcceptor(state, owner)?.record.accepted?.cell.value ?? []);
   const transfers = [estateOf(state), ...guarded]
     .flatMap(({ member, outbox }) =>
       outbox.filter(({ to }) => members.includes(member) || members.includes(to)),

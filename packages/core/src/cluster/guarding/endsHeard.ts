@@ -20,7 +20,7 @@ import {
 import { isTalking, mayLive, wasCutOff } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 
-type Kept = AcceptorState<Estate, Change>;
+type Acceptor = AcceptorState<Estate, Change>;
 
 /**
  * True if this guardian must refuse another member's proposal to seal a register, because it is in contact with the
@@ -32,11 +32,13 @@ export function sealsReachableOwner(
   turn: Turn,
   from: MemberId,
   ask: Ask<Estate, Change>,
-  kept: Kept,
+  acceptor: Acceptor,
 ): boolean {
   if (ask.type !== 'accept' || from === ask.owner || !isEnd(ask.body)) return false;
   if (turn.env.replica.registers.isGone(ask.owner)) return false;
-  return kept.record.accepted?.cell.value.sealed !== true && isInContact(turn, ask.owner, kept);
+  return (
+    acceptor.record.accepted?.cell.value.sealed !== true && isInContact(turn, ask.owner, acceptor)
+  );
 }
 
 function isEnd(body: Body<Estate, Change>): boolean {
@@ -53,8 +55,8 @@ export function changesOf(body: Body<Estate, Change>): readonly Change[] {
  * True if this node is in contact with the owner, lost it only a moment ago, or has missed fewer than three of its
  * heartbeats.
  */
-function isInContact(turn: Turn, owner: MemberId, kept: Kept | undefined): boolean {
-  const contact = kept?.heard;
+function isInContact(turn: Turn, owner: MemberId, acceptor: Acceptor | undefined): boolean {
+  const contact = acceptor?.heard;
   if (isTalking(turn, owner) || mayLive(turn, owner)) return true;
   return contact !== undefined && contact.silent < silentHeartbeats;
 }
@@ -66,11 +68,11 @@ export function withOwnerContact(
   turn: Turn,
   to: MemberId,
   answer: Answer<Estate>,
-  kept: Kept | undefined,
+  acceptor: Acceptor | undefined,
 ): Answer<Estate> {
   if (answer.type !== 'promise' && answer.type !== 'refused') return answer;
   if (to === answer.owner) return answer;
-  if (isInContact(turn, answer.owner, kept)) return { ...answer, heard: 'yes' };
+  if (isInContact(turn, answer.owner, acceptor)) return { ...answer, heard: 'yes' };
   return wasCutOff(turn) ? { ...answer, heard: 'unsure' } : answer;
 }
 

@@ -13,7 +13,7 @@ import type { Estate } from '../../estate/index.ts';
 import { minHoldDownMs } from '../blocks/index.ts';
 import { type Message, maxHoldDowns } from '../contract/index.ts';
 import { blockKey, estateOf, send, sliceOf, type Turn } from '../state/index.ts';
-import { keptNow } from './acceptors.ts';
+import { currentAcceptor } from './acceptors.ts';
 
 type Report = Extract<Message, { type: 'holdDown' }>;
 
@@ -50,7 +50,7 @@ export function ownHoldDown({ state, env }: Turn): Report | undefined {
  */
 export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report): void {
   const { state, env } = turn;
-  const set = keptNow(turn, owner)?.record.set;
+  const set = currentAcceptor(turn, owner)?.record.set;
   if (set === undefined) return;
   const isFirst = !state.holdDowns.has(owner);
   if (from !== owner && !(isFirst && set.members.some(({ member }) => member === from))) return;
@@ -65,7 +65,7 @@ export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report
 export function passOnHoldDown(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   const known = state.holdDowns.get(owner);
-  const set = keptNow(turn, owner)?.record.set;
+  const set = currentAcceptor(turn, owner)?.record.set;
   if (known === undefined || set === undefined || set.epoch === known.epoch) return;
   sliceOf(state, 'guarding').holdDowns.set(owner, { ...known, epoch: set.epoch });
   const blocks = [...known.untilMs].map(([record, untilMs]) => ({

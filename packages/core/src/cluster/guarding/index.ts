@@ -4,14 +4,14 @@
  * Never: answer before the state that it reports is stored.
  */
 export {
+  acceptorKey,
   answerEarly,
+  currentAcceptor,
   dropUntouched,
   feed,
   feedAll,
   isBarredByCensus,
-  keptKey,
-  keptNow,
-  latestKept,
+  latestAcceptor,
   onAsk,
   takeUp,
 } from './acceptors.ts';

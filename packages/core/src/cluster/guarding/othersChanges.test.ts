@@ -6,7 +6,7 @@ import { setOf } from '../../register/fixtures.ts';
 import type { Ask, Step } from '../../register/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { ended, granted, network } from '../reducer/testEntries.ts';
-import { latestKept } from './acceptors.ts';
+import { latestAcceptor } from './acceptors.ts';
 import { isOutOfPlace } from './othersChanges.ts';
 
 const minute = 60_000;
@@ -27,7 +27,7 @@ function isRefused(
   for (const member of `a${down}`) cluster.down(member);
   cluster.pass(silentMs);
   const turn = node.turn();
-  const kept = latestKept(turn.state, 'a');
+  const kept = latestAcceptor(turn.state, 'a');
   if (kept === undefined) throw new Error('b does not keep the register of a');
   const { epoch } = kept.record.set;
   const ballot = { counter: 9, proposer: 'c', bootNonce: 'n' };

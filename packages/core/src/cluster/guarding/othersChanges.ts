@@ -34,22 +34,24 @@ export function isOutOfPlace(
   turn: Turn,
   from: MemberId,
   ask: Ask<Estate, Change>,
-  kept: AcceptorState<Estate, Change>,
+  acceptor: AcceptorState<Estate, Change>,
 ): boolean {
   if (ask.type !== 'accept' || from === ask.owner) return false;
   const next = ask.body.kind === 'keep' ? undefined : ask.body.step?.next;
-  if (next && !mayMove(turn, kept, next)) return true;
+  if (next && !mayMove(turn, acceptor, next)) return true;
   // A record with an invalid signature can never be published, so the space that it transfers would be lost.
   const isLost = (record: SignedRecord): boolean => !isSigned(turn, record);
   return changesOf(ask.body).some(
-    (change) => !isInPlace(turn, kept.record, change) || recordsOf(change).some(isLost),
+    (change) => !isInPlace(turn, acceptor.record, change) || recordsOf(change).some(isLost),
   );
 }
 
-function mayMove(turn: Turn, kept: AcceptorState<Estate, Change>, next: GuardianSet): boolean {
-  const { owner, set } = kept.record;
+function mayMove(turn: Turn, acceptor: AcceptorState<Estate, Change>, next: GuardianSet): boolean {
+  const { owner, set } = acceptor.record;
   return (
-    isAnyLost(turn, kept) || isSubstitution(turn, set, next) || mayMoveForDrain(turn, owner, set)
+    isAnyLost(turn, acceptor) ||
+    isSubstitution(turn, set, next) ||
+    mayMoveForDrain(turn, owner, set)
   );
 }
 

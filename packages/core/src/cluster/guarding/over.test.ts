@@ -71,7 +71,7 @@ describe("a guardian's copy of a register epoch", () => {
     expect(back.epoch).toBe(epoch + 1);
     expect(enlist(setOf(epoch + 2, 'g', 'h', 'x'), back)).toContain('x: ready');
     node.waits(60_000);
-    expect(node.kept('x')).toBe(undefined);
+    expect(node.guardedEstate('x')).toBe(undefined);
   });
 
   it('is deleted when its owner is retired, and cannot be recreated', () => {

@@ -11,7 +11,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { RegisterBook } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
-import { dropRefilled, keptNow, refundAllowance } from './acceptors.ts';
+import { currentAcceptor, dropRefilled, refundAllowance } from './acceptors.ts';
 
 /** The most acceptors that one call of `dropOver` deletes, because each deletion is a separate write. */
 const atOnce = 16;
@@ -80,7 +80,7 @@ function pastOwners(turn: Turn): ReadonlySet<MemberId> {
 function hasEnded(turn: Turn, owner: MemberId): boolean {
   const { registers, view } = turn.env.replica;
   if (!registers.isGone(owner) || turn.state.recoveries.has(owner)) return false;
-  const { accepted, set } = keptNow(turn, owner)?.record ?? {};
+  const { accepted, set } = currentAcceptor(turn, owner)?.record ?? {};
   // If this node has no copy of the last epoch, wait until the view shows that all the owner's space has moved. Until
   // then, another guardian may need its seed from this node.
   if (accepted === undefined) return [...view.ownedBy(owner)].length === 0;

@@ -1,6 +1,6 @@
 import { assert, describe, expect, it } from 'vitest';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { latestKept, takeUp } from './acceptors.ts';
+import { latestAcceptor, takeUp } from './acceptors.ts';
 import { onHeartbeat } from './signs.ts';
 
 const members = ['a', 'b', 'c'];
@@ -37,7 +37,7 @@ it('a node that is not a guardian of a member ignores the start ids in its heart
 
 it("a guardian that has stopped voting says so in reply to the owner's heartbeat", () => {
   const turn = new TestCluster(members).of('b').turn();
-  const kept = latestKept(turn.state, 'a');
+  const kept = latestAcceptor(turn.state, 'a');
   assert(kept);
   takeUp(turn.state, { ...kept.record, abstains: 'rolled back' });
   onHeartbeat(turn, 'a', beat('start1'));

@@ -6,7 +6,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { seedBallot } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { deliver, send, type Turn } from '../state/index.ts';
-import { feed, keptKey, latestKept } from './acceptors.ts';
+import { acceptorKey, feed, latestAcceptor } from './acceptors.ts';
 
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 
@@ -21,7 +21,7 @@ export function onHeartbeat(turn: Turn, from: MemberId, { bootNonce, isLast }: H
  * guardians were restored one by one, months apart, it would lose its quorum unnoticed and fail at its next start.
  */
 function reportStoppedVoting(turn: Turn, owner: MemberId): void {
-  const record = latestKept(turn.state, owner)?.record;
+  const record = latestAcceptor(turn.state, owner)?.record;
   if (record?.abstains === undefined) return;
   const { guardian, promised, set } = record;
   const about = { owner, epoch: set.epoch, guardian, ballot: seedBallot, promised } as const;
@@ -39,11 +39,11 @@ export function onSign(
   from: MemberId,
   sign: { readonly type: 'heard' | 'left'; readonly bootNonce: string },
 ): void {
-  const kept = latestKept(turn.state, from);
-  if (kept === undefined) return;
+  const acceptor = latestAcceptor(turn.state, from);
+  if (acceptor === undefined) return;
   const { bootNonce } = sign;
-  feed(turn, keptKey(from, kept.record.set.epoch), { type: sign.type, bootNonce });
-  const lastContact = latestKept(turn.state, from)?.heard;
+  feed(turn, acceptorKey(from, acceptor.record.set.epoch), { type: sign.type, bootNonce });
+  const lastContact = latestAcceptor(turn.state, from)?.heard;
   if (sign.type === 'left' || lastContact === undefined || lastContact.bootNonce === bootNonce)
     return;
   for (const each of [lastContact.bootNonce, bootNonce]) {
@@ -56,8 +56,8 @@ export function onSign(
  * guardian then lets a new start of that owner write at once, which it refuses while the old start is connected.
  */
 export function onOwnerLost(turn: Turn, owner: MemberId): void {
-  const kept = latestKept(turn.state, owner);
-  if (kept?.heard === undefined) return;
-  const { bootNonce } = kept.heard;
-  feed(turn, keptKey(owner, kept.record.set.epoch), { type: 'left', bootNonce });
+  const acceptor = latestAcceptor(turn.state, owner);
+  if (acceptor?.heard === undefined) return;
+  const { bootNonce } = acceptor.heard;
+  feed(turn, acceptorKey(owner, acceptor.record.set.epoch), { type: 'left', bootNonce });
 }

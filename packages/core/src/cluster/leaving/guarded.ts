@@ -6,7 +6,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { Estate, OutboxEntry } from '../../estate/index.ts';
 import { type AcceptorRecord, quorumOf, silentHeartbeats } from '../../register/index.ts';
-import { keptNow } from '../guarding/index.ts';
+import { currentAcceptor } from '../guarding/index.ts';
 import { seemsAlive } from '../members/index.ts';
 import { isPublished } from '../replication/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
@@ -18,7 +18,7 @@ export function staysAsGuardian(turn: Turn): boolean {
   const { state, env } = turn;
   const slice = sliceOf(state, 'leaving');
   const guarded = guardedHere(turn);
-  const members = [...new Set(guarded.flatMap((kept) => awaitedFor(turn, kept)))].sort();
+  const members = [...new Set(guarded.flatMap((register) => awaitedFor(turn, register)))].sort();
   if (slice.awaitedByLeave === undefined || slice.awaitedByLeave.members.join() !== members.join())
     slice.awaitedByLeave = { members, sinceMs: env.nowMs };
   if (members.length > 0) return true;
@@ -26,7 +26,7 @@ export function staysAsGuardian(turn: Turn): boolean {
   // outbox, or the other guardians would keep trying.
   const waitedMs = env.nowMs - slice.awaitedByLeave.sinceMs;
   if (waitedMs >= silentHeartbeats * state.tuning.heartbeatMs) return false;
-  return guarded.some((kept) => reachesQuorum(turn, kept));
+  return guarded.some((register) => reachesQuorum(turn, register));
 }
 
 /**
@@ -37,12 +37,12 @@ function guardedHere(turn: Turn): readonly Guarded[] {
   const { state } = turn;
   const { registers } = turn.env.replica;
   return [...state.keptEpochs.keys()]
-    .flatMap((owner) => keptNow(turn, owner)?.record ?? [])
-    .filter((kept) => {
-      if (kept.owner === state.member) return false;
-      if (!registers.isGone(kept.owner)) return true;
-      const canVote = kept.abstains === undefined && !registers.isOverridden(kept.owner);
-      return canVote && outboxOf(kept).length > 0;
+    .flatMap((owner) => currentAcceptor(turn, owner)?.record ?? [])
+    .filter((register) => {
+      if (register.owner === state.member) return false;
+      if (!registers.isGone(register.owner)) return true;
+      const canVote = register.abstains === undefined && !registers.isOverridden(register.owner);
+      return canVote && outboxOf(register).length > 0;
     });
 }
 
@@ -50,12 +50,14 @@ function guardedHere(turn: Turn): readonly Guarded[] {
  * The members on which a register's need for this node depends. A living owner must replace this guardian. The
  * recipients of a departed owner must accept its space; without a quorum, that owner must be force-forgotten instead.
  */
-function awaitedFor(turn: Turn, kept: Guarded): readonly MemberId[] {
+function awaitedFor(turn: Turn, register: Guarded): readonly MemberId[] {
   const { registers } = turn.env.replica;
-  const { owner } = kept;
+  const { owner } = register;
   if (!registers.isGone(owner)) return [owner];
-  const pending = outboxOf(kept).filter((entry) => !isDelivered(turn, owner, entry));
-  return pending.map(({ to }) => (reachesQuorum(turn, kept) && !registers.isGone(to) ? to : owner));
+  const pending = outboxOf(register).filter((entry) => !isDelivered(turn, owner, entry));
+  return pending.map(({ to }) =>
+    reachesQuorum(turn, register) && !registers.isGone(to) ? to : owner,
+  );
 }
 
 /** True if the view shows that a transfer has taken effect, and that it is not about to be taken back. */

@@ -65,11 +65,11 @@ export function leaveDue(turn: Turn): void {
  */
 function isAboutToBeGuarded(turn: Turn): boolean {
   const { state } = turn;
-  const kept = state.register.proposing?.proposer.set.members.length ?? 1;
+  const guardianCount = state.register.proposing?.proposer.set.members.length ?? 1;
   const inReach = livingMembers(turn).filter(
     (member) => member === state.member || state.peers.get(member)?.connected,
   );
-  return kept < guardedFrom && inReach.length >= guardedFrom && !isOneStaying(state);
+  return guardianCount < guardedFrom && inReach.length >= guardedFrom && !isOneStaying(state);
 }
 
 /**

@@ -13,7 +13,7 @@ import type { Pool } from '../../pool/types.ts';
 import type { Input, Message, NameBinding, Piece } from '../contract/index.ts';
 import { seemsAlive } from '../members/index.ts';
 import { backlogOf, type Names, sliceOf, type Turn, unusableIn } from '../state/index.ts';
-import { hasOnlyKept, isOfferPending, seek } from '../supply/index.ts';
+import { hasOnlyStickyLeft, isOfferPending, seek } from '../supply/index.ts';
 import { isFollowing, keyOf, refresh } from './table.ts';
 
 /**
@@ -65,7 +65,7 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   names.shortages.set(pool.name, { sinceMs, firstMs, lastMs: env.nowMs });
   const { excluded = [] } = input;
   const isDue =
-    env.nowMs - firstMs >= lastResortMs || hasOnlyKept(state, pool.name, excluded, sinceMs);
+    env.nowMs - firstMs >= lastResortMs || hasOnlyStickyLeft(state, pool.name, excluded, sinceMs);
   if (!isDue || isCoolingDown(turn, pool)) return;
   if (isOfferPending(state, pool.name)) return;
   // Wait if a last-resort address was requested a moment ago, because it may still arrive.
@@ -88,7 +88,7 @@ function fetchLastResort(turn: Turn, names: Names, pool: Pool, excluded: readonl
  * A member has refused a block. If it is a sticky address requested as a last resort and the cause is persistent, tries
  * another at once.
  */
-export function onKeptRefused(
+export function onStickyRefused(
   turn: Turn,
   from: MemberId,
   { pool: name, block: prefix = '', cause }: Extract<Message, { type: 'refusal' }>,

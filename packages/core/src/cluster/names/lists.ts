@@ -29,9 +29,9 @@ export function nameListsOf(
 ): ReadonlyMap<string, NameList> {
   const { names } = state;
   if (names === undefined) return new Map();
-  const kept = [...names.kept.values()];
+  const bindings = [...names.kept.values()];
   const lists = [...state.pools.values()].filter(isFollowing).map(({ name }) => {
-    const lines = kept
+    const lines = bindings
       .filter(({ pool }) => pool === name)
       .map((one) => lineOf({ state, env }, one));
     return [name, { seenAtMs: names.seenAtMs, lines }] as const;

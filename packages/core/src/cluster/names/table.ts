@@ -29,7 +29,11 @@ export function bindingsOf({ names }: NodeState): readonly NameBinding[] {
 }
 
 /** Returns the unexpired binding of an address to a sticky name, if any. */
-export function keptAt({ names }: NodeState, pool: string, prefix: Cidr): NameBinding | undefined {
+export function stickyBindingAt(
+  { names }: NodeState,
+  pool: string,
+  prefix: Cidr,
+): NameBinding | undefined {
   return names?.kept.get(blockKey(pool, prefix));
 }
 
@@ -90,18 +94,19 @@ function inForce(turn: Turn, names: Names): ReadonlyMap<string, NameBinding> {
     const lead = binding.sinceMs - other.sinceMs;
     if (lead > 0 || (lead === 0 && binding.prefix <= other.prefix)) byName.set(name, binding);
   }
-  const kept = [...byName.values()].map((binding) => [keyOf(binding), binding] as const);
-  return new Map(kept.filter(([key]) => names.awaited.get(key)?.isLastResort !== true));
+  const active = [...byName.values()].map((binding) => [keyOf(binding), binding] as const);
+  return new Map(active.filter(([key]) => names.awaited.get(key)?.isLastResort !== true));
 }
 
 /** Recomputes which sticky name bindings have not expired, and tells the shell if anything changed. */
 export function refresh(turn: Turn, names: Names, isTableChanged: boolean): void {
-  const kept = inForce(turn, names);
+  const active = inForce(turn, names);
   const isSame =
-    kept.size === names.kept.size && [...kept].every(([key, one]) => names.kept.get(key) === one);
-  if (!isSame) names.kept = kept;
+    active.size === names.kept.size &&
+    [...active].every(([key, one]) => names.kept.get(key) === one);
+  if (!isSame) names.kept = active;
   if (!isSame || isTableChanged) turn.effects.push({ type: 'event', event: { type: 'names' } });
-  for (const binding of kept.values()) {
+  for (const binding of active.values()) {
     const leftMs = untilOf(turn.state, binding) - wallOf(turn);
     names.dueAtMs = Math.min(names.dueAtMs, turn.env.nowMs + leftMs);
   }

@@ -15,7 +15,7 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import { isGuardian } from '../../register/index.ts';
-import { keptNow } from '../guarding/index.ts';
+import { currentAcceptor } from '../guarding/index.ts';
 import { activeMembers, missedMs } from '../members/index.ts';
 import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 
@@ -79,7 +79,7 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
   const guardians = state.register.proposing?.proposer.set.members ?? [];
   const needed = new Set(guardians.map(({ member }) => member));
   for (const owner of state.keptEpochs.keys()) {
-    const record = registers.isGone(owner) ? undefined : keptNow(turn, owner)?.record;
+    const record = registers.isGone(owner) ? undefined : currentAcceptor(turn, owner)?.record;
     if (record !== undefined && isGuardian(record.set, state)) needed.add(owner);
   }
   if (state.rests.size > 0) {

@@ -29,7 +29,7 @@ import {
   type Versioned,
 } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
-import { keptKey, rulesOf } from '../guarding/index.ts';
+import { acceptorKey, rulesOf } from '../guarding/index.ts';
 import { hasDrains, isDeleted, isDraining, isReachable } from '../members/index.ts';
 import { deliver, estateOf, type Proposing, type Turn } from '../state/index.ts';
 
@@ -126,8 +126,8 @@ export function goBack(turn: Turn, proposing: Proposing): void {
   const { epoch, guardians } = proposing.unseeded;
   if (epoch !== set.epoch || guardians.size === 0) return;
   guardians.clear();
-  const kept = turn.state.acceptors.get(keptKey(owner, set.epoch))?.record.previous;
-  const previous = turn.env.replica.registers.setOf(owner, set.epoch - 1) ?? kept;
+  const storedSet = turn.state.acceptors.get(acceptorKey(owner, set.epoch))?.record.previous;
+  const previous = turn.env.replica.registers.setOf(owner, set.epoch - 1) ?? storedSet;
   if (previous === undefined || previous.epoch >= set.epoch) return;
   const stops = turn.env.replica.registers.stopsOf(owner, previous.epoch);
   const seed = ownStop(turn, previous, owner, stops);

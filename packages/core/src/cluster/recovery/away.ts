@@ -5,7 +5,7 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Estate, GuardianSet } from '../../estate/index.ts';
-import { isVacated, keptNow } from '../guarding/index.ts';
+import { currentAcceptor, isVacated } from '../guarding/index.ts';
 import {
   isAway,
   isDeleted,
@@ -27,7 +27,7 @@ export function watchAway(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
   for (const owner of state.keptEpochs.keys()) {
-    const { set, accepted, abstains } = keptNow(turn, owner)?.record ?? {};
+    const { set, accepted, abstains } = currentAcceptor(turn, owner)?.record ?? {};
     if (!set || !accepted || abstains !== undefined) continue;
     const estate = accepted.cell.value;
     const hasDeparted = env.replica.registers.isGone(owner);

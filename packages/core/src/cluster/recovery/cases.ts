@@ -5,7 +5,7 @@ import type { Order } from '../../entries/order.ts';
 import type { Change, Guardian, GuardianSet } from '../../estate/index.ts';
 import { isGuardian, quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { isBarredByCensus, keptNow } from '../guarding/index.ts';
+import { currentAcceptor, isBarredByCensus } from '../guarding/index.ts';
 import { isReachable, type Knowledge } from '../members/index.ts';
 import { openProposing } from '../proposing/index.ts';
 import {
@@ -49,13 +49,14 @@ export function startRecovery(
   if (kind === 'reclaim' && known?.kind === 'settle') known.kind = kind;
   if (known !== undefined && (kind !== 'forget' || known.kind === 'forget')) return true;
   const set =
-    keptNow(turn, owner)?.record.set ??
+    currentAcceptor(turn, owner)?.record.set ??
     env.replica.registers.latest(owner) ??
     (kind === 'lookUp' ? ownStore(turn, owner) : undefined);
   if (set === undefined || owner === state.member || isBarredByCensus(state, owner)) return false;
   const needsHeir =
     kind === 'forget' && options.anyway !== true && isOtherHeirWanted(turn, owner, set);
-  if (!isKeptHere(state, set) || needsHeir) return forwardToGuardian(turn, owner, kind, options);
+  if (!isSelfGuardian(state, set) || needsHeir)
+    return forwardToGuardian(turn, owner, kind, options);
   own.recoveries.set(owner, {
     owner,
     kind,
@@ -102,7 +103,7 @@ export function beginAnew(turn: Turn, recovery: RecoveryCase): void {
 }
 
 /** True if this node, with its current database, is in the set of guardians. Only they and the owner may propose. */
-export function isKeptHere({ member, store }: NodeState, set: GuardianSet): boolean {
+export function isSelfGuardian({ member, store }: NodeState, set: GuardianSet): boolean {
   return isGuardian(set, { member, store });
 }
 
@@ -162,7 +163,9 @@ export function dropRecovery({ state }: Turn, owner?: MemberId): void {
 /** The guardians of a register, as far as this node knows. */
 export function guardiansKnown(turn: Turn, owner: MemberId): GuardianSet | undefined {
   const { registers } = turn.env.replica;
-  return keptNow(turn, owner)?.record.set ?? registers.latest(owner) ?? ownStore(turn, owner);
+  return (
+    currentAcceptor(turn, owner)?.record.set ?? registers.latest(owner) ?? ownStore(turn, owner)
+  );
 }
 
 /**

@@ -139,7 +139,7 @@ describe('a node that is not a guardian of a register', () => {
     cluster.up(recipient);
     cluster.pass(3 * minute);
     expect(cluster.of(recipient).estate.in.a).toBe(inCounter + 1);
-    expect(cluster.of(guardian).kept('a')?.outbox).toEqual([]);
+    expect(cluster.of(guardian).guardedEstate('a')?.outbox).toEqual([]);
   });
 });
 

@@ -13,7 +13,7 @@ import type { ErrandResult, Message } from '../contract/index.ts';
 import { rulesOf } from '../guarding/index.ts';
 import { isInReach } from '../members/index.ts';
 import { estateOf, type ForwardedRequest, send, sliceOf, type Turn } from '../state/index.ts';
-import { guardiansKnown, isKeptHere, longestPauseMs, startRecovery } from './cases.ts';
+import { guardiansKnown, isSelfGuardian, longestPauseMs, startRecovery } from './cases.ts';
 import type { ForgetRefusal } from './forgetProblems.ts';
 import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
 import { tellForgotten } from './serving.ts';
@@ -71,7 +71,7 @@ function ask(turn: Turn, request: ForwardedRequest): void {
  */
 function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ForwardedRequest): boolean {
   const set = guardiansKnown(turn, owner);
-  if (set === undefined || !isKeptHere(turn.state, set)) return false;
+  if (set === undefined || !isSelfGuardian(turn.state, set)) return false;
   if (!startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway: true }))
     return false;
   sliceOf(turn.state, 'recovery').errands.delete(owner);

@@ -17,15 +17,15 @@ import { quorumOf } from '../../register/index.ts';
 import type { Message, RefusalReason } from '../contract/index.ts';
 import { ownStamp, refuseRequest, whyNoHandOut } from '../exchange/index.ts';
 import {
+  currentAcceptor,
   isBarredByCensus,
-  keptNow,
   maxPartialReclaim,
   readsPartialReclaims,
 } from '../guarding/index.ts';
 import { contactWith, isOwnSealed, seemsAlive } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
 import { blockKey, estateOf, type RecoveryCase, sliceOf, type Turn } from '../state/index.ts';
-import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
+import { isSelfGuardian, type NextStep, startRecovery } from './cases.ts';
 
 /** A guardian drops a request for a block if the requester has not repeated it for this long. */
 const liveMs = 2_000;
@@ -62,9 +62,9 @@ export function handOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr): Why 
   if (prefix.length !== pool.blockLength || !mayInherit(turn)) return undefined;
   const { owner, disputed } = env.replica.view.lookup(pool.name, block) ?? {};
   if (owner === undefined || disputed || owner === state.member) return undefined;
-  const { set, accepted } = keptNow(turn, owner)?.record ?? {};
+  const { set, accepted } = currentAcceptor(turn, owner)?.record ?? {};
   const estate = accepted?.cell.value;
-  if (!set || !estate || !isKeptHere(state, set) || isBarredByCensus(state, owner))
+  if (!set || !estate || !isSelfGuardian(state, set) || isBarredByCensus(state, owner))
     return undefined;
   const contact = contactWith(turn, owner);
   if (contact === 'present') return grantRefusal('not-ready', 'owner-reachable', {});

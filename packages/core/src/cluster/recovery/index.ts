@@ -14,5 +14,11 @@ export { handOut, onHandOut } from './handOut.ts';
 export { forgetsMayWork, onForwardedRequest, reportEnd } from './serving.ts';
 export { ensureInSet } from './takeIn.ts';
 export { unpublishedDue } from './unpublished.ts';
-export { leavingGrantsDue, onCollect, onForget, watchKept, withOwnVotes } from './watchKept.ts';
+export {
+  checkGuardedRegisters,
+  leavingGrantsDue,
+  onCollect,
+  onForget,
+  withOwnVotes,
+} from './watchKept.ts';
 export { onRecoveryAnswer, recoveriesDue } from './work.ts';

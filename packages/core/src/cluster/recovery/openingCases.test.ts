@@ -8,7 +8,7 @@ import { running, TestNode } from '../reducer/testNode.ts';
 import { sliceOf } from '../state/index.ts';
 import { beginAnew, dropRecovery, startRecovery } from './cases.ts';
 import { kindOf, opened, owner, told } from './testCase.ts';
-import { watchKept } from './watchKept.ts';
+import { checkGuardedRegisters } from './watchKept.ts';
 import { recoveriesDue } from './work.ts';
 
 const tuning = { heartbeatMs: 1_000, reclaimMs: 10_000 };
@@ -37,7 +37,7 @@ function guardian(estate: Partial<Estate>, more: Partial<AcceptorRecord<Estate>>
 function caseAfter(node: TestNode, heartbeats: number): string | undefined {
   node.clock.nowMs += heartbeats * tuning.heartbeatMs;
   dropRecovery(node.turn());
-  watchKept(node.turn());
+  checkGuardedRegisters(node.turn());
   return kindOf(node.turn());
 }
 

@@ -6,7 +6,7 @@ import { recordId, signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Estate } from '../../estate/index.ts';
 import { estateRules } from '../../register/index.ts';
-import { latestKept } from '../guarding/index.ts';
+import { latestAcceptor } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { granted, network } from '../reducer/testEntries.ts';
 
@@ -17,7 +17,7 @@ function poison(cluster: TestCluster, change: (estate: Estate) => Estate): void 
   const rules = estateRules(network, fakeSigner(byzantine), fakeVerify);
   const { epoch, members } = cluster.of(byzantine).estate.guardians;
   for (const { member } of members) {
-    const kept = latestKept(cluster.of(member).turn().state, byzantine)?.record;
+    const kept = latestAcceptor(cluster.of(member).turn().state, byzantine)?.record;
     if (kept?.accepted === undefined) throw new Error(`${member} does not keep the register`);
     const { version, value } = kept.accepted.cell;
     const ballot = { counter: kept.promised.counter + 9, proposer: byzantine, bootNonce: 'start1' };

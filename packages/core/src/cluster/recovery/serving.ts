@@ -6,10 +6,10 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { ErrandResult, Message } from '../contract/index.ts';
-import { isBarredByCensus, keptNow } from '../guarding/index.ts';
+import { currentAcceptor, isBarredByCensus } from '../guarding/index.ts';
 import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
-import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
+import { isSelfGuardian, type NextStep, startRecovery } from './cases.ts';
 import { settleConfirmation } from './confirming.ts';
 import { acknowledged } from './endGrants.ts';
 import {
@@ -32,10 +32,10 @@ export function onForwardedRequest(
   const answer = (result: ErrandResult): void =>
     send(turn, from, { type: 'errandDone', owner, result });
   if (owner === state.member) return answer(ownEnd(turn));
-  const kept = keptNow(turn, owner)?.record;
-  const isKept =
-    kept !== undefined && isKeptHere(state, kept.set) && !isBarredByCensus(state, owner);
-  if (!state.booted || state.quarantined || !isKept) {
+  const record = currentAcceptor(turn, owner)?.record;
+  const isGuardian =
+    record !== undefined && isSelfGuardian(state, record.set) && !isBarredByCensus(state, owner);
+  if (!state.booted || state.quarantined || !isGuardian) {
     return answer({
       outcome: 'failed',
       message: `${state.member} is not a guardian of its register`,

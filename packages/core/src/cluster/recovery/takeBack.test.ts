@@ -3,14 +3,14 @@ import { outOfService } from '../../testing/checkers/index.ts';
 import { tellGiveUp } from '../../testing/events/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { grown, lose } from '../../testing/run/lossFixtures.ts';
-import { latestKept } from '../guarding/index.ts';
+import { latestAcceptor } from '../guarding/index.ts';
 
 /** A guardian reclaimed the reserve of a stopped owner, and died before it accepted the space. The owner runs again. */
 function withUnacceptedReclaim() {
   const cluster = grown(5);
   const [owner, ...others] = cluster.nodes as [SimNode, ...SimNode[]];
   const reclaimAt = ({ state }: SimNode) =>
-    state && latestKept(state, owner.member)?.record.accepted?.cell.value.outbox[0];
+    state && latestAcceptor(state, owner.member)?.record.accepted?.cell.value.outbox[0];
   owner.crash('test', false);
   const untilMs = cluster.nowMs + 7_200_000;
   while (others.filter(reclaimAt).length < 3 && cluster.nowMs < untilMs)

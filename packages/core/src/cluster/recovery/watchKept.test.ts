@@ -13,7 +13,7 @@ const five = ['a', 'b', 'c', 'd', 'e'];
 
 describe('guardians that have lost contact with an owner', () => {
   const reserveOf = (cluster: TestCluster): readonly string[] =>
-    (cluster.of('b').kept('a')?.holdings ?? []).flatMap(({ prefix, use }) =>
+    (cluster.of('b').guardedEstate('a')?.holdings ?? []).flatMap(({ prefix, use }) =>
       use === 'reserve' ? [prefix] : [],
     );
 
@@ -24,7 +24,7 @@ describe('guardians that have lost contact with an owner', () => {
     expect(reserveOf(cluster)).not.toEqual([]);
     cluster.pass(3 * minute);
     expect(reserveOf(cluster)).toEqual([]);
-    const left = cluster.of('b').kept('a');
+    const left = cluster.of('b').guardedEstate('a');
     expect(left?.holdings).toMatchObject([{ prefix: '10.0.0.0/26', use: 'committed' }]);
     expect(Object.values(left?.out ?? {}).some((count) => count > 1)).toBe(true);
   });
@@ -46,7 +46,7 @@ describe('guardians that have lost contact with an owner', () => {
     cluster.up('b');
     cluster.pass(2 * minute);
     expect(cluster.of('b').estate.in.a).toBe(inCounter + 1);
-    expect(cluster.of('c').kept('a')?.outbox).toEqual([]);
+    expect(cluster.of('c').guardedEstate('a')?.outbox).toEqual([]);
   });
 });
 

@@ -12,7 +12,7 @@ import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { certify, encodeCertificate, silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Input } from '../contract/index.ts';
-import { isBarredByCensus, keptNow, passOnHoldDown } from '../guarding/index.ts';
+import { currentAcceptor, isBarredByCensus, passOnHoldDown } from '../guarding/index.ts';
 import {
   hasSynchronized,
   isDeleted,
@@ -40,15 +40,15 @@ import {
 } from './forgetProblems.ts';
 import { tellForgotten } from './serving.ts';
 
-/** The longest time between two runs of `watchKept`, in heartbeats. */
+/** The longest time between two runs of `checkGuardedRegisters`, in heartbeats. */
 const slack = 1.2;
 
 /** Checks every register that this node guards, and its own grants to silent or departed members. */
-export function watchKept(turn: Turn): void {
+export function checkGuardedRegisters(turn: Turn): void {
   const { state } = turn;
   if (!state.booted || state.quarantined) return;
   for (const owner of state.keptEpochs.keys()) {
-    const record = keptNow(turn, owner)?.record;
+    const record = currentAcceptor(turn, owner)?.record;
     const estate = record?.accepted?.cell.value;
     if (owner === state.member || estate === undefined) continue;
     // An acceptor that has stopped voting has a stale copy, whose work may be long done. Check it only once per reclaim
@@ -124,7 +124,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
 function callGuardians(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   if (!isLargeCluster(state) || env.replica.registers.isGone(owner)) return;
-  for (const { member } of setsKept(turn, owner).flatMap(({ members }) => members)) {
+  for (const { member } of storedGuardianSets(turn, owner).flatMap(({ members }) => members)) {
     if (member === state.member || isReachable(state, member)) continue;
     send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
   }
@@ -134,8 +134,8 @@ function callGuardians(turn: Turn, owner: MemberId): void {
  * Returns the current guardians of a register that this node guards. Also returns the next guardians if this node has
  * accepted a Stop, because the owner may have died before it seeded them.
  */
-function setsKept(turn: Turn, owner: MemberId): readonly GuardianSet[] {
-  const { set, accepted } = keptNow(turn, owner)?.record ?? {};
+function storedGuardianSets(turn: Turn, owner: MemberId): readonly GuardianSet[] {
+  const { set, accepted } = currentAcceptor(turn, owner)?.record ?? {};
   return [set, accepted?.cell.next].filter((each) => each !== undefined);
 }
 
@@ -145,7 +145,8 @@ function setsKept(turn: Turn, owner: MemberId): readonly GuardianSet[] {
 function substituteSoon(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   if (setInUse(turn, owner) === undefined) return;
-  if (setsKept(turn, owner).every((set) => substitution(turn, owner, set) === undefined)) return;
+  if (storedGuardianSets(turn, owner).every((set) => substitution(turn, owner, set) === undefined))
+    return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
   startRecovery(turn, owner, 'settle', { delayMs });
   const recovery = sliceOf(state, 'recovery').recoveries.get(owner);
@@ -163,9 +164,9 @@ function hasLostGuardian(turn: Turn, owner: MemberId): boolean {
  * is empty.
  */
 function setInUse(turn: Turn, owner: MemberId): GuardianSet | undefined {
-  const kept = keptNow(turn, owner)?.record;
+  const record = currentAcceptor(turn, owner)?.record;
   const hasDeparted = turn.env.replica.registers.isGone(owner);
-  return hasDeparted && kept?.accepted?.cell.value.outbox.length === 0 ? undefined : kept?.set;
+  return hasDeparted && record?.accepted?.cell.value.outbox.length === 0 ? undefined : record?.set;
 }
 
 /** Completes or takes back this node's own outstanding grants to silent or departed members. */

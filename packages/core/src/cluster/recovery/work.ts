@@ -25,7 +25,7 @@ import {
   wereReplaced,
 } from '../proposing/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
-import { beginAnew, isKeptHere, longestPauseMs, startRecovery } from './cases.ts';
+import { beginAnew, isSelfGuardian, longestPauseMs, startRecovery } from './cases.ts';
 import {
   type ForgetRefusal,
   forgetRefusal,
@@ -78,7 +78,7 @@ export function recoveriesDue(turn: Turn): void {
   if (!state.booted || state.quarantined) return;
   for (const recovery of [...sliceOf(state, 'recovery').recoveries.values()]) {
     if (recovery.nextAtMs !== undefined && env.nowMs >= recovery.nextAtMs) {
-      if (!isKeptHere(state, recovery.proposing.proposer.set)) {
+      if (!isSelfGuardian(state, recovery.proposing.proposer.set)) {
         handOn(turn, recovery);
         continue;
       }
@@ -135,7 +135,7 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
   // has.
   if (seen !== undefined) remember(turn, recovery.owner, { epoch: set.epoch, seen });
   if (seed !== undefined) publishSeed(turn, recovery.owner, seed);
-  const isMoved = !isKeptHere(turn.state, recovery.proposing.proposer.set);
+  const isMoved = !isSelfGuardian(turn.state, recovery.proposing.proposer.set);
   if (isMoved && (recovery.kind !== 'forget' || isEndRead(recovery))) {
     // The register has moved to other guardians, which do the remaining work.
     const { heir } = recovery.lastRead ? heirOf(turn, recovery, recovery.lastRead) : {};

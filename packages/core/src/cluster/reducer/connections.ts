@@ -6,7 +6,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import { remindOfCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { endPause, onDonorDisconnected, resendNow } from '../exchange/index.ts';
-import { latestKept, onOwnerLost } from '../guarding/index.ts';
+import { latestAcceptor, onOwnerLost } from '../guarding/index.ts';
 import { drainPeerLost, tellDrains } from '../leaving/index.ts';
 import { connected, disconnected, estranged, isReachable, knownMembers } from '../members/index.ts';
 import { compareNames } from '../names/index.ts';
@@ -15,12 +15,12 @@ import {
   confirmCopy,
   disownedOf,
   dropFirstStart,
-  isKeptAlone,
   isUnconfirmedCopy,
   learnCopied,
   learnCounters,
   memberBack,
   needsOperator,
+  storesRegisterAlone,
 } from '../register/index.ts';
 import { compareWith, endNew, receiveUpdate } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
@@ -47,7 +47,7 @@ export function askForGreetings(turn: Turn): void {
   const { booted, isInDoubt, needsConfirmation, register } = turn.state;
   const isStarting = !booted && !isInDoubt && needsConfirmation;
   if (isUnconfirmedCopy(turn.state) && !isInDoubt && !isStarting) greetAll(turn);
-  const isDoubtful = register.doubt !== undefined && isKeptAlone(turn.state);
+  const isDoubtful = register.doubt !== undefined && storesRegisterAlone(turn.state);
   // A retired node sends no `hello`, because no member would answer it.
   if ((isStarting || isDoubtful) && !isRetired(turn.env.replica, turn.state.member)) greetAll(turn);
   if (isStarting || isDoubtful) dialAllIfIsolated(turn);
@@ -60,7 +60,8 @@ export function askForGreetings(turn: Turn): void {
  */
 function dialAllIfIsolated(turn: Turn): void {
   const { state, env } = turn;
-  if (!isLargeCluster(state) || !isKeptAlone(state) || isRetired(env.replica, state.member)) return;
+  if (!isLargeCluster(state) || !storesRegisterAlone(state) || isRetired(env.replica, state.member))
+    return;
   if (env.nowMs - state.startedAtMs < state.tuning.heartbeatMs) return;
   const others = knownMembers(turn).filter((member) => member !== state.member);
   if (others.some((member) => isReachable(state, member))) return;
@@ -95,7 +96,7 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
       // Consider this node's own acceptor too: a newly seeded guardian knows the epoch before its proof is published.
       epoch: Math.max(
         registers.latest(member)?.epoch ?? 0,
-        latestKept(state, member)?.record.set.epoch ?? 0,
+        latestAcceptor(state, member)?.record.set.epoch ?? 0,
       ),
       // Report 0 to a force-forgotten member. The census took its space without writing its register, so the member's
       // own counters do not include those transfers.

@@ -40,8 +40,8 @@ import {
 } from '../exchange/index.ts';
 import { onMigration } from '../fences/index.ts';
 import {
+  acceptorKey,
   feed,
-  keptKey,
   onAsk,
   onDepartedContact,
   onHeartbeat,
@@ -51,7 +51,7 @@ import {
 import { onHandover } from '../handover/index.ts';
 import { beginLeaving, drainsDue, onDrains, orderDrains } from '../leaving/index.ts';
 import { onAnnounce, onMembership, recordContact } from '../members/index.ts';
-import { onFindVm, onKeptRefused, onNames, onVmFound } from '../names/index.ts';
+import { onFindVm, onNames, onStickyRefused, onVmFound } from '../names/index.ts';
 import {
   onCollect,
   onForget,
@@ -196,7 +196,7 @@ function onStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
 
 function onAcceptorWritten(turn: Turn, input: Extract<Input, { epoch: number }>): void {
   const type = input.type === 'acceptorPersisted' ? 'persisted' : 'persistFailed';
-  feed(turn, keptKey(input.owner, input.epoch), { type });
+  feed(turn, acceptorKey(input.owner, input.epoch), { type });
 }
 
 /** Delivers the messages between this node's own proposers and acceptors, within the current step. */
@@ -338,7 +338,7 @@ function onExchange(
     case 'refusal':
       onRefusal(turn, from, message);
       onRequestRefused(turn, from, message);
-      onKeptRefused(turn, from, message);
+      onStickyRefused(turn, from, message);
       return onOfferRefused(turn, from, message);
     case 'survey':
       return onSurvey(turn, from, message, blocks);

@@ -13,7 +13,7 @@ import type { Versioned } from '../../register/index.ts';
 import type { PlainReplica } from '../../replica/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Effect, Env, Input, Message, Tuning, Waiting } from '../contract/index.ts';
-import { latestKept } from '../guarding/index.ts';
+import { latestAcceptor } from '../guarding/index.ts';
 import {
   createNode,
   estateOf,
@@ -189,8 +189,8 @@ export class TestNode {
   }
 
   /** Returns this node's copy of the estate of a member that it guards. */
-  kept(owner: MemberId): Estate | undefined {
-    return latestKept(this.#state, owner)?.record.accepted?.cell.value;
+  guardedEstate(owner: MemberId): Estate | undefined {
+    return latestAcceptor(this.#state, owner)?.record.accepted?.cell.value;
   }
 
   /** The node's queued writes. */

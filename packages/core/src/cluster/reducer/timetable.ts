@@ -24,11 +24,11 @@ import { dropPastPeers, durableDueMs } from '../members/index.ts';
 import { namesWakeMs } from '../names/index.ts';
 import { peersChanged } from '../peering/index.ts';
 import {
+  checkGuardedRegisters,
   dropRetired,
   leavingGrantsDue,
   recoveriesDue,
   sendForwardedRequests,
-  watchKept,
 } from '../recovery/index.ts';
 import {
   beatWhenDue,
@@ -62,7 +62,7 @@ export function registersDue(turn: Turn): void {
     dropOver(turn);
     dropHoldDowns(turn);
     dropRetired(turn);
-    watchKept(turn);
+    checkGuardedRegisters(turn);
     takeLeftovers(turn);
     relayGrants(turn);
     pruneDue(turn);

@@ -10,7 +10,7 @@ import { letGo, quarantine, valueChanged } from '../blocks/index.ts';
 import { feedAll } from '../guarding/index.ts';
 import { raise, sliceOf, type Turn } from '../state/index.ts';
 import { noteRival } from './clones.ts';
-import { isKeptAlone } from './inReach.ts';
+import { storesRegisterAlone } from './inReach.ts';
 
 /** Makes the decided value this node's estate, and at once closes the blocks that it lacks. */
 function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
@@ -92,7 +92,7 @@ export function adoptRead(turn: Turn, decided: DecidedCell<Estate>): void {
   const isFirst = !register.isRead;
   register.isRead = true;
   // Only other guardians can confirm that this node was not forgotten while it was suspended. Its own disk cannot.
-  if (register.doubt === 'read' && !isKeptAlone(turn.state)) register.doubt = undefined;
+  if (register.doubt === 'read' && !storesRegisterAlone(turn.state)) register.doubt = undefined;
   if (isFirst) checkNonce(turn, decided.cell.value);
   const isKnown = !isFirst && isSame(register.value, decided);
   register.mayHoldUnknownCommits ||= !isKnown;

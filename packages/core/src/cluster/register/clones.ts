@@ -15,7 +15,7 @@ import { type DisownedStart, type Input, type Message, maxDisowned } from '../co
 import { feedAll } from '../guarding/index.ts';
 import { connectedPeers, noteAwaitsOperator } from '../members/index.ts';
 import { isClone, send, sliceOf, type Turn } from '../state/index.ts';
-import { isKeptAlone } from './inReach.ts';
+import { storesRegisterAlone } from './inReach.ts';
 import { awaitOperator, storeRecord } from './unconfirmed.ts';
 
 /** Loads what earlier starts stored about clones, and applies the operator's adoption. */
@@ -65,7 +65,9 @@ export function dropPastRivals({ state }: Turn): void {
  */
 function mayDisown({ state }: Turn): boolean {
   if (!state.booted || isClone(state)) return false;
-  return !isKeptAlone(state) || (state.clones.isGreeted === true && !state.needsConfirmation);
+  return (
+    !storesRegisterAlone(state) || (state.clones.isGreeted === true && !state.needsConfirmation)
+  );
 }
 
 /** Disowns the other starts that were reported. */

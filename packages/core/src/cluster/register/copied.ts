@@ -9,10 +9,10 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import { type Ask, sameBallot } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
-import { isBarredByCensus, keptKey } from '../guarding/index.ts';
+import { acceptorKey, isBarredByCensus } from '../guarding/index.ts';
 import { type Knowledge, livingMembers } from '../members/index.ts';
 import { mayOpen, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
-import { guardiansOf, isKeptAlone } from './inReach.ts';
+import { guardiansOf, storesRegisterAlone } from './inReach.ts';
 import { readOwn } from './own.ts';
 import { endCopied } from './unconfirmed.ts';
 
@@ -40,7 +40,7 @@ function hasDeparted({ state, env }: Knowledge, member: MemberId): boolean {
 function silentPeers(node: Knowledge): readonly MemberId[] {
   const { member, copied } = stateOf(node.state);
   const { members, quorum } = guardiansOf(node.state);
-  const all = isKeptAlone(node.state) ? livingMembers(node) : members;
+  const all = storesRegisterAlone(node.state) ? livingMembers(node) : members;
   const peers = all.filter((each) => each !== member && !hasDeparted(node, each));
   const silent = peers.filter((each) => !copied?.greeted.has(each));
   const needed = Math.max(fragileSize - 1, members.includes(member) ? quorum - 1 : quorum);
@@ -78,7 +78,7 @@ export function withholdsVote(turn: Turn, from: MemberId, ask: Ask<Estate, Chang
   const { copied, acceptors, member } = turn.state;
   if (copied === undefined) return false;
   if (!('ballot' in ask)) return copied.needsOperator;
-  const key = keptKey(ask.owner, ask.epoch);
+  const key = acceptorKey(ask.owner, ask.epoch);
   // A register that this node stores alone is confirmed by the counters in `hello`, which it must read first.
   if (acceptors.get(key)?.record.set.members.length === 1) return false;
   if (!copied.isGreeted) return true;

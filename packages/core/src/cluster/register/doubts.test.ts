@@ -43,7 +43,7 @@ describe('a peer that reports more grants than an owner with guardians knows of'
     cluster.down('a');
     cluster.pass(600_000);
     const { out: before } = cluster.of('a').estate;
-    const { out } = cluster.of('b').kept('a') ?? cluster.of('a').estate;
+    const { out } = cluster.of('b').guardedEstate('a') ?? cluster.of('a').estate;
     const heir = Object.keys(out).find((member) => out[member] !== before[member]);
     expect(heir).toBeDefined();
     cluster.up('a', heir);

@@ -36,7 +36,7 @@ export function contradicts(
  * quarantine itself.
  */
 export function checkRollbackAtStart(turn: Turn): void {
-  if (!isKeptHere(turn)) return;
+  if (!isStoredLocally(turn)) return;
   const { replica } = turn.env;
   // Load only the records that this node signed. No others prove a rollback, and each entry may cost a disk read.
   const ids = replica.recordsBy?.(turn.state.member) ?? replica.ids();
@@ -48,7 +48,7 @@ export function checkRollbackAtStart(turn: Turn): void {
 }
 
 /** True while this node stores its register alone, so that no guardian could correct a rollback. */
-function isKeptHere({ state: { register } }: Turn): boolean {
+function isStoredLocally({ state: { register } }: Turn): boolean {
   return register.proposing === undefined && !register.isGivenUp;
 }
 
@@ -59,7 +59,7 @@ function isKeptHere({ state: { register } }: Turn): boolean {
 export function checkRecordsForRollback(turn: Turn, records: readonly SignedRecord[]): void {
   const { state } = turn;
   const { member } = state;
-  if (!isKeptHere(turn)) return;
+  if (!isStoredLocally(turn)) return;
   const forgotten = records.find(
     ({ body, writer }) =>
       writer === member &&
@@ -86,7 +86,7 @@ export function learnPublished(turn: Turn): void {
   const { state, env } = turn;
   const [by] = state.register.doubtedBy;
   if (by === undefined || state.quarantined) return;
-  if (!env.replica.isFromPast || !isKeptHere(turn)) return;
+  if (!env.replica.isFromPast || !isStoredLocally(turn)) return;
   stopForGood(turn, by, alarm('rolled-back', 'own-transfers-lost', { member: by }));
 }
 

@@ -18,7 +18,7 @@ import {
 } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import { bornRecord, guardianKey, quorumOf, type Stuck, signStuck } from '../../register/index.ts';
-import { keptKey, rulesOf, takeUp } from '../guarding/index.ts';
+import { acceptorKey, rulesOf, takeUp } from '../guarding/index.ts';
 import { openProposing } from '../proposing/index.ts';
 import { estateOf, sliceOf, type Turn } from '../state/index.ts';
 import { putBack } from '../writes/index.ts';
@@ -70,7 +70,7 @@ export function resumeRestoredRegister(turn: Turn): void {
   const set = env.replica.registers.givenBack(state.member);
   if (set === undefined || state.register.self !== undefined) return;
   const known = state.register.proposing?.proposer.set.epoch ?? 1;
-  const isTaken = state.acceptors.has(keptKey(state.member, set.epoch));
+  const isTaken = state.acceptors.has(acceptorKey(state.member, set.epoch));
   if (set.epoch < known || (set.epoch === known && isTaken)) return;
   if (set.members.every(({ store }) => store === state.store)) takeBack(turn, set);
 }
@@ -82,7 +82,7 @@ function takeBack(turn: Turn, set: GuardianSet): void {
   const { register } = own;
   const value: Estate = { ...ours(env.replica.view, estateOf(state)), guardians: set };
   const version = set.epoch * versionsOfEpoch;
-  if (!state.acceptors.has(keptKey(member, set.epoch))) {
+  if (!state.acceptors.has(acceptorKey(member, set.epoch))) {
     const cell = { version, mark: '', value };
     takeUp(state, bornRecord(rulesOf(turn), member, { member, store }, cell, set.epoch));
   }

@@ -14,7 +14,7 @@ import { hasSynchronized, isDeleted, isOneStaying, isOutgoing } from '../members
 import { hurry, isBusy } from '../proposing/index.ts';
 import { isLargeCluster, mayOpen, sliceOf, type Turn } from '../state/index.ts';
 import { hasNonVoter } from './abstaining.ts';
-import { isKeptAlone } from './inReach.ts';
+import { storesRegisterAlone } from './inReach.ts';
 import { isLongLost, noteReplaced, unreachableGuardians } from './lost.ts';
 import { moveOwn } from './own.ts';
 import { needsGuardians } from './unguarded.ts';
@@ -69,7 +69,7 @@ export function ensureGuardians(turn: Turn): void {
  */
 function awaitsCheckpoint(turn: Turn): boolean {
   const { state } = turn;
-  if (!isKeptAlone(state) || hasSynchronized(turn)) return false;
+  if (!storesRegisterAlone(state) || hasSynchronized(turn)) return false;
   return [...(state.checkpoints?.reports.values() ?? [])].some(({ id }) => id !== '');
 }
 

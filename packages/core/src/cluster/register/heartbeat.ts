@@ -8,7 +8,7 @@ import { isServing } from '../blocks/index.ts';
 import { feedAll, ownHoldDown } from '../guarding/index.ts';
 import { raise, send, sliceOf, type Turn } from '../state/index.ts';
 import { noteRival, noteRivalReport } from './clones.ts';
-import { isKeptAlone } from './inReach.ts';
+import { storesRegisterAlone } from './inReach.ts';
 
 /** Sends the heartbeat when it is due, and counts one interval of silence for every member that this node guards. */
 export function beatWhenDue(turn: Turn): boolean {
@@ -47,7 +47,7 @@ export function onHeartbeatReply(turn: Turn, from: MemberId, bootNonce: string):
   const isGuardian = state.register.proposing?.proposer.set.members.some(
     ({ member }) => member === from,
   );
-  if (!isGuardian && !isKeptAlone(state)) return;
+  if (!isGuardian && !storesRegisterAlone(state)) return;
   noteRivalReport(turn);
   if (bootNonce === state.bootNonce || state.nonces.includes(bootNonce)) return;
   noteRival(turn, bootNonce);

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { type Checker, Cluster, type SimNode } from '../../testing/index.ts';
-import { keptKey } from '../guarding/index.ts';
+import { acceptorKey } from '../guarding/index.ts';
 import { guardiansOf } from './inReach.ts';
 
 /** The number of nodes that store a value of this member's register in that epoch. */
 function keepersOf(cluster: SimNode['cluster'], member: string, epoch: number): number {
   const records = cluster.nodes.map(
-    ({ state }) => state?.acceptors.get(keptKey(member, epoch))?.record,
+    ({ state }) => state?.acceptors.get(acceptorKey(member, epoch))?.record,
   );
   return records.filter((record) => record?.accepted !== undefined).length;
 }

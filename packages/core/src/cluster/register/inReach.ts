@@ -8,7 +8,7 @@ import { estateOf, type NodeState } from '../state/index.ts';
  * True while this node stores its register alone, as far as it knows: initially, or after the cluster has shrunk to two
  * members.
  */
-export function isKeptAlone({ register, member, store }: NodeState): boolean {
+export function storesRegisterAlone({ register, member, store }: NodeState): boolean {
   const set = register.proposing?.proposer.set;
   if (set === undefined || set.epoch === 1) return true;
   return set.members.every((each) => each.member === member && each.store === store);

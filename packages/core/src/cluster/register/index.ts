@@ -32,7 +32,7 @@ export {
   membersChanged,
 } from './guardians.ts';
 export { beatWhenDue, lastHeartbeat, onHeartbeatReply } from './heartbeat.ts';
-export { canTake, type Guardians, guardiansOf, isKeptAlone } from './inReach.ts';
+export { canTake, type Guardians, guardiansOf, storesRegisterAlone } from './inReach.ts';
 export {
   doubtDue,
   hasConfirmedQuorum,

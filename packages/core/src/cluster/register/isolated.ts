@@ -7,7 +7,7 @@
 import { alarm } from '../../diagnostics/index.ts';
 import { livingMembers } from '../members/index.ts';
 import { lower, type NodeState, raise, sliceOf, type Turn } from '../state/index.ts';
-import { canTake, isKeptAlone } from './inReach.ts';
+import { canTake, storesRegisterAlone } from './inReach.ts';
 import { readOwn } from './own.ts';
 
 /** True while the alarm `isolated` is raised. */
@@ -17,7 +17,7 @@ export function isIsolated({ alarms }: NodeState): boolean {
 
 /** True while a quorum is reachable and has confirmed this start. A node without guardians is its own quorum. */
 export function hasConfirmedQuorum(state: NodeState): boolean {
-  return isKeptAlone(state) || (isConfirmed(state) && canTake(state));
+  return storesRegisterAlone(state) || (isConfirmed(state) && canTake(state));
 }
 
 function isConfirmed({ booted, register }: NodeState): boolean {

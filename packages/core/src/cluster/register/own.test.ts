@@ -16,7 +16,7 @@ describe('a change to a register with guardians', () => {
     const cluster = new TestCluster(five);
     const did = cluster.does('a', wanted);
     expect(did).toEqual([...asks('accept'), 'persist', 'publishBlock 10.0.0.64/26']);
-    expect(cluster.of('b').kept('a')).toEqual(cluster.of('a').estate);
+    expect(cluster.of('b').guardedEstate('a')).toEqual(cluster.of('a').estate);
   });
 
   it('is neither stored nor acted on until a quorum is reachable', () => {
@@ -48,7 +48,7 @@ describe('a reclaim that happened while the owner was partitioned', () => {
     const cluster = new TestCluster(five, { reclaimMs: 300_000, heartbeatMs: 10_000 });
     cluster.down('a');
     cluster.pass(600_000);
-    expect(cluster.of('b').kept('a')?.holdings).toHaveLength(1);
+    expect(cluster.of('b').guardedEstate('a')?.holdings).toHaveLength(1);
     expect(cluster.of('a').holds).not.toHaveLength(1);
     return cluster;
   }
@@ -58,7 +58,7 @@ describe('a reclaim that happened while the owner was partitioned', () => {
     cluster.up('a');
     cluster.pass(20_000);
     const { estate, holds, alarms } = cluster.of('a');
-    expect(estate).toEqual(cluster.of('b').kept('a'));
+    expect(estate).toEqual(cluster.of('b').guardedEstate('a'));
     expect(holds[0]).toBe('10.0.0.0/26 committed');
     expect(holds).not.toContain('10.0.0.64/26 reserve');
     expect(alarms).toEqual([]);
@@ -80,7 +80,7 @@ describe('a reclaim that happened while the owner was partitioned', () => {
     const did = cluster.restart('a');
     expect(did.indexOf('b: prepare')).toBe(0);
     expect(did.indexOf('persist')).toBeGreaterThan(did.indexOf('b: accept'));
-    expect(cluster.of('a').estate).toEqual(cluster.of('b').kept('a'));
+    expect(cluster.of('a').estate).toEqual(cluster.of('b').guardedEstate('a'));
   });
 });
 

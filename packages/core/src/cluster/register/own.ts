@@ -20,7 +20,7 @@ import {
   type Versioned,
 } from '../../register/index.ts';
 import { openMissing, quarantine, valueChanged } from '../blocks/index.ts';
-import { dropUntouched, keptKey, publishSeed, rulesOf, takeUp } from '../guarding/index.ts';
+import { acceptorKey, dropUntouched, publishSeed, rulesOf, takeUp } from '../guarding/index.ts';
 import { hasDrains } from '../members/index.ts';
 import {
   answered,
@@ -68,7 +68,7 @@ export function openOwn(turn: Turn): void {
   const { register } = sliceOf(state, 'register');
   const stored = estateOf(state).guardians;
   const proven = env.replica.registers.latest(member);
-  const initialSet = state.acceptors.get(keptKey(member, 1))?.record.set;
+  const initialSet = state.acceptors.get(acceptorKey(member, 1))?.record.set;
   const sets = [stored.members.length > 0 ? stored : undefined, proven, initialSet];
   let latest: GuardianSet | undefined;
   for (const set of sets) if (set && set.epoch > (latest?.epoch ?? 0)) latest = set;

@@ -25,7 +25,7 @@ import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { startClones } from './clones.ts';
 import { awaitsGreetings } from './copied.ts';
 import { checkRollbackAtStart, contradicts, learnPublished } from './doubts.ts';
-import { isKeptAlone } from './inReach.ts';
+import { storesRegisterAlone } from './inReach.ts';
 import { endHandOver, openOwn, readOwn } from './own.ts';
 import { endCopied, startCopied } from './unconfirmed.ts';
 
@@ -50,7 +50,7 @@ export function start(turn: Turn, input: Start): void {
   openOwn(turn);
   checkRollbackAtStart(turn);
   letGoAtStart(turn);
-  const isOwn = isKeptAlone(state) && input.isAlone !== true;
+  const isOwn = storesRegisterAlone(state) && input.isAlone !== true;
   own.needsConfirmation = isOwn && othersOf(turn).length > 0;
   // Wait for peers before booting, because a rolled-back disk may predate the register's move to guardians. A guardian
   // publishes the proof of that move within `listenMs`.
@@ -70,7 +70,7 @@ function othersOf(turn: Turn): readonly MemberId[] {
 export function isConfirmed(state: NodeState, nowMs: number): boolean {
   if (awaitsGreetings(state)) return false;
   if (!state.register.isRead || nowMs < state.listensUntilMs) return false;
-  return !state.needsConfirmation || !isKeptAlone(state);
+  return !state.needsConfirmation || !storesRegisterAlone(state);
 }
 
 /**
@@ -79,7 +79,7 @@ export function isConfirmed(state: NodeState, nowMs: number): boolean {
  * any `hello` would be decided in an epoch that has ended.
  */
 export function awaitsConfirmation(state: NodeState): boolean {
-  return !state.booted && state.needsConfirmation && isKeptAlone(state);
+  return !state.booted && state.needsConfirmation && storesRegisterAlone(state);
 }
 
 /** Queues the write of the boot nonce once the register is confirmed. */
@@ -87,7 +87,7 @@ export function bootWhenReady(turn: Turn): void {
   const { state } = turn;
   // A proof that the register has guardians may have arrived while the boot nonce was being stored locally. That write
   // is then void.
-  if (isKeptByOthers(turn)) learnProof(turn, state.member);
+  if (hasUnnoticedGuardians(turn)) learnProof(turn, state.member);
   if (state.booted || state.isInDoubt || !isConfirmed(state, turn.env.nowMs)) return;
   if (estateOf(state).sealed || state.bootNonce === '') return;
   if (isChangeOnItsWay(state, 'boot')) return;
@@ -96,7 +96,7 @@ export function bootWhenReady(turn: Turn): void {
 
 /** Marks this start as booted and opens its blocks, now that its boot nonce is in the register. */
 export function boot(turn: Turn, durable: Durable): void {
-  if (isKeptByOthers(turn)) return;
+  if (hasUnnoticedGuardians(turn)) return;
   sliceOf(turn.state, 'register').booted = true;
   openAll(turn, durable);
 }
@@ -104,7 +104,7 @@ export function boot(turn: Turn, durable: Durable): void {
 /**
  * True if this node believes that it stores its register alone, but the replicated set proves that it has guardians.
  */
-function isKeptByOthers({ state, env }: Turn): boolean {
+function hasUnnoticedGuardians({ state, env }: Turn): boolean {
   return (
     state.register.self !== undefined && env.replica.registers.latest(state.member) !== undefined
   );
@@ -125,7 +125,7 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
   if (isListening && hash === env.replica.mark() && othersOf(turn).length < 2)
     own.listensUntilMs = 0;
   const known = register.proposing?.proposer.set.epoch ?? 0;
-  if (isKeptAlone(state) && about.epoch > known) {
+  if (storesRegisterAlone(state) && about.epoch > known) {
     // The peer knows a later epoch, so this node's register has moved to guardians. Wait for the proof, which arrives
     // when the two replicas sync.
     own.needsConfirmation = true;
@@ -143,7 +143,7 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
   own.needsConfirmation = false;
   // Conclude that this node was not forgotten only if both replicated sets are equal. A `hello` alone proves nothing,
   // because a peer sends it even after it has force-forgotten this node.
-  if (isKeptAlone(state) && hash === env.replica.mark()) register.doubt = undefined;
+  if (storesRegisterAlone(state) && hash === env.replica.mark()) register.doubt = undefined;
 }
 
 /**
@@ -151,7 +151,8 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
  * checkpoint, because members may then exist that this node's disk does not know of.
  */
 export function requireConfirmation({ state }: Turn): void {
-  if (!state.booted && isKeptAlone(state)) sliceOf(state, 'register').needsConfirmation = true;
+  if (!state.booted && storesRegisterAlone(state))
+    sliceOf(state, 'register').needsConfirmation = true;
 }
 
 /**
@@ -163,11 +164,11 @@ export function confirmIfOthersDeleted(turn: Turn): void {
   if (!awaitsConfirmation(state) || state.register.doubtedBy.size > 0) return;
   // A connected peer confirms or contradicts this start itself.
   if (connectedPeers(turn).length > 0 || state.strangers.size > 0) return;
-  const isKeptOnlyHere = (owner: MemberId): boolean =>
+  const isOnlyGuardianOf = (owner: MemberId): boolean =>
     env.replica.registers.latest(owner)?.members.every(({ member }) => member === state.member) ===
     true;
   const others = othersOf(turn);
-  if (others.length > 0 && others.every((each) => isDeleted(state, each) && isKeptOnlyHere(each)))
+  if (others.length > 0 && others.every((each) => isDeleted(state, each) && isOnlyGuardianOf(each)))
     sliceOf(state, 'register').needsConfirmation = false;
 }
 

@@ -26,8 +26,8 @@ const patienceMs = 3_000;
 
 /** True if this node stores its register alone although it knows three members or more. */
 export function lacksGuardians(known: Knowledge): boolean {
-  const kept = known.state.register.proposing?.proposer.set.members.length ?? 1;
-  return kept < guardedFrom && needsGuardians(known);
+  const guardianCount = known.state.register.proposing?.proposer.set.members.length ?? 1;
+  return guardianCount < guardedFrom && needsGuardians(known);
 }
 
 /**

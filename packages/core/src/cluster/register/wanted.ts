@@ -178,16 +178,16 @@ function lookedAt(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId
 // excess share. If all owners moved at once, they would overload the next guardians.
 
 /** A guardian of more registers than this is overloaded. It is four times the average of six. */
-const mostKept = 24;
+const maxGuardedRegisters = 24;
 
 /** Randomly picks at most one overloaded guardian of this node to be replaced. During a drain, all may be overloaded. */
 export function relieve(turn: Turn): void {
   const { state, env } = turn;
   const set = state.register.proposing?.proposer.set.members ?? [];
   const tooMany = set.find((each) => {
-    const kept = env.replica.registers.keptBy(each);
-    const isTooMany = kept > mostKept && each.member !== state.member;
-    return isTooMany && env.random() < (kept - mostKept) / kept;
+    const registerCount = env.replica.registers.keptBy(each);
+    const isTooMany = registerCount > maxGuardedRegisters && each.member !== state.member;
+    return isTooMany && env.random() < (registerCount - maxGuardedRegisters) / registerCount;
   });
   sliceOf(state, 'register').register.relieved =
     isLargeCluster(state) && !hasDrains(state) ? tooMany?.member : undefined;
@@ -195,7 +195,7 @@ export function relieve(turn: Turn): void {
 
 /** True if a guardian should get no more registers. Never in a small cluster, which may have no alternative. */
 function hasEnough({ state, env }: Turn, guardian: Guardian): boolean {
-  return isLargeCluster(state) && env.replica.registers.keptBy(guardian) >= mostKept;
+  return isLargeCluster(state) && env.replica.registers.keptBy(guardian) >= maxGuardedRegisters;
 }
 
 /** The candidates that are current guardians or not overloaded. During a drain, all of them if too few would remain. */

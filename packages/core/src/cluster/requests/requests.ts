@@ -45,7 +45,7 @@ const unansweredMs = 350;
  * The wait before the guardians are asked for a sticky address. It exceeds `unansweredMs` because such a request is
  * repeated less often.
  */
-const keptUnansweredMs = 2_000;
+const stickyOwnerTimeoutMs = 2_000;
 
 /** Starts or continues to fetch the block of an address that a plugin or program has requested in the pool `name`. */
 export function onRequested(turn: Turn, name: string, address: Cidr): void {
@@ -76,7 +76,7 @@ function askGuardians(turn: Turn, pool: Pool, request: AddressRequest): void {
   if (owner === undefined || owner === state.member) return;
   if (whyNotAccepting(turn) !== undefined) return;
   const waitedMs = Math.min(env.nowMs - request.sinceMs, silentMs(turn, owner));
-  const limitMs = isAwaitedHere(state, pool.name, block) ? keptUnansweredMs : unansweredMs;
+  const limitMs = isAwaitedHere(state, pool.name, block) ? stickyOwnerTimeoutMs : unansweredMs;
   request.isUnanswered = waitedMs >= limitMs || !seemsAlive(turn, owner);
   if (!request.isUnanswered) return;
   for (const { member } of guardiansKnown(turn, owner)?.members ?? []) {

@@ -26,7 +26,7 @@ export interface Copied {
   readonly greeted: Map<MemberId, boolean>;
   /** True once enough members have sent `hello`. */
   isGreeted: boolean;
-  /** The ballot that each acceptor had accepted at the start, by `keptKey`. */
+  /** The ballot that each acceptor had accepted at the start, by `acceptorKey`. */
   readonly ballots: ReadonlyMap<string, Ballot>;
 }
 

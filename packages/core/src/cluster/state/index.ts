@@ -26,7 +26,7 @@ export {
 } from './checkpoints.ts';
 export type { Cooldown, Drains } from './drains.ts';
 export type { Handovers, Standing } from './handovers.ts';
-export { isAwaitedHere, isKept, type Names, type VmLookup } from './names.ts';
+export { isAwaitedHere, isSticky, type Names, type VmLookup } from './names.ts';
 export {
   type Applied,
   type BlockPhase,

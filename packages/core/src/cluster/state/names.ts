@@ -75,7 +75,7 @@ interface HasNames {
  * True for a block whose one address is kept for a name. It is not free space, and moves only on a request for that
  * very block.
  */
-export function isKept({ names }: HasNames, pool: string, prefix: Cidr): boolean {
+export function isSticky({ names }: HasNames, pool: string, prefix: Cidr): boolean {
   return names?.kept.has(`${pool} ${prefix}`) === true;
 }
 

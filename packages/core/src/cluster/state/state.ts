@@ -91,7 +91,7 @@ export function createNode(options: NodeOptions): NodeState {
     startZone: options.zone ?? '',
     store,
     register: ownRegister(register),
-    ...nothingKept(rules),
+    ...initialGuarding(rules),
     recoveries: new Map(),
     errands: new Map(),
     handOuts: new Map(),
@@ -174,7 +174,7 @@ function initialSupply(): Slices['supply'] {
 }
 
 /** The initial guardian state, with no registers. */
-function nothingKept(rules: Rules<Estate, Change> | undefined): Slices['guarding'] {
+function initialGuarding(rules: Rules<Estate, Change> | undefined): Slices['guarding'] {
   return {
     acceptors: new Map(),
     keptEpochs: new Map(),

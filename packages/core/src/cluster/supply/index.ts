@@ -29,7 +29,13 @@ export {
   pinsWakeMs,
   pollPinsSoon,
 } from './pinning.ts';
-export { hasOnlyKept, isOfferPending, onOfferRefused, onStock, searchesWakeMs } from './search.ts';
+export {
+  hasOnlyStickyLeft,
+  isOfferPending,
+  onOfferRefused,
+  onStock,
+  searchesWakeMs,
+} from './search.ts';
 export { smallPoolsDue } from './small.ts';
 export { isCrumbled, seek } from './sought.ts';
 export {

@@ -102,15 +102,15 @@ export function release(turn: Turn, block: Piece): void {
  * Reopens or releases the offline blocks that have left the run directory. A block leaves after an operator has
  * accepted its loss in a wipe, if an earlier start had closed it, or to move. A reopened block is empty.
  */
-function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piece[]): void {
+function settleWithdrawn(turn: Turn, { withdrawn }: Offline, retained: readonly Piece[]): void {
   const { state } = turn;
   if (withdrawn.size === 0 || !mayOpen(state) || state.quarantined) return;
   for (const [key, block] of [...withdrawn]) {
     withdrawn.delete(key);
     if (state.blocks.get(key)?.phase !== 'withdrawn') continue;
     // A leaving node does not reopen the block, because it would withdraw it again at once. While such a node is cut
-    // off, `kept` still lists its offline blocks.
-    if (!state.isLeaving && kept.some((each) => isSame(each, block))) openAgain(turn, block);
+    // off, `retained` still lists its offline blocks.
+    if (!state.isLeaving && retained.some((each) => isSame(each, block))) openAgain(turn, block);
     else release(turn, block);
     if (!isMarkedOffline(state, block.pool, block.prefix)) grantEarmarkedBlock(turn, block, true);
   }
@@ -155,11 +155,11 @@ function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
     return state.offline.chosen.filter(
       (block) => isOpenIn(owned, block) && isMarkable(turn, block),
     );
-  const kept = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
+  const retained = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
   const ordinary = [...state.pools.keys()].flatMap((name) => {
     if (isOutsideZone(state, name)) return [];
     const count = offlineCount(state, name);
-    const ofPool = kept.filter((block) => block.pool === name && !isStatic(state, block));
+    const ofPool = retained.filter((block) => block.pool === name && !isStatic(state, block));
     if (ofPool.length >= count || isDraining(state)) return ofPool.slice(0, count);
     const others = [...state.blocks.values()]
       .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)

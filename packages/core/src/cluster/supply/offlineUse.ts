@@ -13,8 +13,8 @@ import {
   guardiansOf,
   hasRival,
   isIsolated,
-  isKeptAlone,
   isUnconfirmedCopy,
+  storesRegisterAlone,
 } from '../register/index.ts';
 import {
   blockKey,
@@ -133,7 +133,7 @@ function isContested(turn: Turn): boolean {
 
 /** True while too few members are connected to confirm this start. */
 export function isCutOff(state: NodeState): boolean {
-  if (isKeptAlone(state))
+  if (storesRegisterAlone(state))
     return state.needsConfirmation && ![...state.peers.values()].some((peer) => peer.connected);
   const { reachable, quorum } = guardiansOf(state);
   return reachable < quorum;

@@ -94,7 +94,7 @@ export function isSearching({ searches }: State, pool: string): boolean {
  * True if a survey that began at `sinceMs` or later found no free address outside `excluded`, except one that is kept
  * for a sticky name.
  */
-export function hasOnlyKept(
+export function hasOnlyStickyLeft(
   { searches }: State,
   pool: string,
   excluded: readonly Cidr[],

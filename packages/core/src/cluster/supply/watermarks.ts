@@ -41,9 +41,9 @@ import {
   backlogOf,
   blockKey,
   idlePace,
-  isKept,
   isMarkedOffline,
   isOutsideZone,
+  isSticky,
   mayOpen,
   type NodeState,
   type Pace,
@@ -182,7 +182,7 @@ export function withdrawDue(turn: Turn): void {
       // From the reserve, the previous addresses of stopped containers could go to those of another node.
       if (block.previous && block.usable > 0) continue;
       if (isMarkedOffline(state, pool.name, block.prefix) && !isStatic(state, block)) continue;
-      if (isKept(state, pool.name, block.prefix)) continue;
+      if (isSticky(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const freeAfter = free - block.usable;
       if (freeAfter < least && helps(pool, block.prefix, [])) continue;
@@ -196,7 +196,7 @@ export function withdrawDue(turn: Turn): void {
 export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn' }>): void {
   const isOwn = noteWithdrawn(turn, input.pool, input.prefix);
   // An address that is kept for a name needs no cooldown.
-  const { cooldownMs = 0 } = isKept(turn.state, input.pool, input.prefix) ? {} : input;
+  const { cooldownMs = 0 } = isSticky(turn.state, input.pool, input.prefix) ? {} : input;
   if (isOwn && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);
   if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
   // An offline block is granted only once the disk no longer lists it: see `settleWithdrawn`.

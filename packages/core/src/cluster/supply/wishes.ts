@@ -14,7 +14,7 @@ import { capacityOf } from '../blocks/index.ts';
 import {
   type BlockRequest,
   backlogOf,
-  isKept,
+  isSticky,
   type State,
   sliceOf,
   type Turn,
@@ -99,7 +99,7 @@ export function freeFor(
   let free = 0;
   for (const { pool: name, prefix, phase, usable, used, openedAtMs } of state.blocks.values()) {
     if (name !== pool.name || (phase !== 'open' && phase !== 'opening')) continue;
-    if (usable <= used || openedAtMs <= sinceMs || isKept(state, name, prefix)) continue;
+    if (usable <= used || openedAtMs <= sinceMs || isSticky(state, name, prefix)) continue;
     free += Math.max(0, Math.min(usable, usableCount(book, prefixOf(prefix), unusable)) - used);
   }
   return free;

@@ -17,10 +17,10 @@ import { canTake } from '../register/index.ts';
 import {
   estateOf,
   isCallDue,
-  isKept,
   isLargeCluster,
   isMarkedOffline,
   isOutsideZone,
+  isSticky,
   mayOpen,
   send,
   sliceOf,
@@ -59,7 +59,7 @@ function closeEmpty(turn: Turn): void {
   for (const { pool, prefix, phase, used } of state.blocks.values()) {
     if (phase !== 'open' || used > 0 || !isOutsideZone(state, pool)) continue;
     if (isMarkedOffline(state, pool, prefix)) continue;
-    closeBlock(turn, isKept(state, pool, prefix) ? 'moved' : 'spare', pool, prefix);
+    closeBlock(turn, isSticky(state, pool, prefix) ? 'moved' : 'spare', pool, prefix);
   }
 }
 

@@ -13,7 +13,7 @@ import { grownSafely } from './grownSafely.ts';
 import { guarded } from './guarded.ts';
 import { guestAddress } from './guestAddress.ts';
 import { handedOver } from './handedOver.ts';
-import { keptAnswers } from './keptAnswers.ts';
+import { allocationsSurvive } from './keptAnswers.ts';
 import { liveCommitted } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
 import { namesKnown } from './namesKnown.ts';
@@ -22,9 +22,9 @@ import { notCirculating } from './notCirculating.ts';
 import { notDrained } from './notDrained.ts';
 import { notFenced } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
-import { offlineBounded, offlineKept, offlineServed } from './offline.ts';
+import { offlineBlocksRetained, offlineBounded, offlineServed } from './offline.ts';
 import { ownedOnce } from './ownerCounts.ts';
-import { onlyPinsOpened, pinsKept } from './pins.ts';
+import { onlyPinsOpened, pinsRespected } from './pins.ts';
 import { notExcluded, withinRanges } from './poolRules.ts';
 import { noStorm, quiet } from './quiet.ts';
 import { reclaimed } from './reclaimed.ts';
@@ -47,11 +47,11 @@ export function allCheckers(): readonly Checker[] {
     liveCommitted(),
     handedOver(),
     guestAddress(),
-    offlineKept(),
+    offlineBlocksRetained(),
     offlineBounded(),
-    pinsKept(),
+    pinsRespected(),
     onlyPinsOpened(),
-    keptAnswers(),
+    allocationsSurvive(),
     unionLaws(),
     sameViews(),
     checkpointKeeps(),

@@ -34,7 +34,8 @@ export function bounded(): Checker {
       const { base, bytes } = replica.checkpoint;
       for (const member of base.ended.keys())
         endedIn.set(member, endedIn.get(member) ?? generation);
-      const problem = keptTooLong(cluster, base, endedIn) ?? tooLarge(replica, base, bytes.length);
+      const problem =
+        checkDepartedMembers(cluster, base, endedIn) ?? tooLarge(replica, base, bytes.length);
       return problem && `checkpoint ${generation} ${problem}`;
     },
     settled(cluster) {
@@ -51,7 +52,7 @@ export function bounded(): Checker {
  * Reports a member that a checkpoint still lists long after its departure. That is allowed only while the member is a
  * founder, owns space, guards a register in use, or other entries depend on its signature.
  */
-function keptTooLong(
+function checkDepartedMembers(
   { genesis }: World,
   { generation, ended, records, entries, guardians }: Base,
   endedIn: ReadonlyMap<string, number>,
@@ -69,10 +70,13 @@ function keptTooLong(
       entry.type === 'admission' || isFenceStatement(entry) ? [entry.writer] : [],
     ),
   ]);
-  const kept = [...ended.keys()].find(
+  const overdueMember = [...ended.keys()].find(
     (member) => generation - (endedIn.get(member) ?? 0) > listedGenerations && !needed.has(member),
   );
-  return kept && `still lists ${kept}, which ended in generation ${endedIn.get(kept)}`;
+  return (
+    overdueMember &&
+    `still lists ${overdueMember}, which ended in generation ${endedIn.get(overdueMember)}`
+  );
 }
 
 function isFenceStatement(entry: SignedEntry): boolean {

@@ -3,7 +3,7 @@ import type { Checker } from '../contract/index.ts';
 import { equalNumbers } from '../machine/index.ts';
 
 /** Checks that a running container keeps exactly the addresses that its ADD returned. */
-export function keptAnswers(): Checker {
+export function allocationsSurvive(): Checker {
   return {
     invariant: 'S5',
     says: 'an acknowledged allocation survives a crash of the agent or the plugin',

@@ -4,7 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import { allowedFor, sizeIn } from '../../cluster/blocks/index.ts';
-import { estateOf, isKept, isMarkedOffline, type NodeState } from '../../cluster/state/index.ts';
+import { estateOf, isMarkedOffline, isSticky, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
@@ -86,7 +86,7 @@ function availableTo(node: Machine, name: string, excluded: readonly Cidr[]): re
   const isCooling = donors.some((other) => hasCoolingBlock(other, pool, excluded));
   return donors
     .flatMap((other) => [...reserveOf(other, pool, excluded), ...idleOf(other, pool, excluded)])
-    .filter(({ prefix }) => !(isCooling && isKept(state, name, prefix)))
+    .filter(({ prefix }) => !(isCooling && isSticky(state, name, prefix)))
     .map(({ description }) => description);
 }
 

@@ -17,7 +17,7 @@ import { pinsOnDisk } from './pins.ts';
  * Checks that a node owns the offline blocks that it may use without a quorum (S11). A block leaves a register's open
  * blocks only if the owner's disk does not list it as an offline block, or if the register is sealed.
  */
-export function offlineKept(): Checker {
+export function offlineBlocksRetained(): Checker {
   return {
     invariant: 'S11',
     says: 'a node gives up no block that its disk marks as an offline block',

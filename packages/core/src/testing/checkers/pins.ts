@@ -48,7 +48,7 @@ export function onlyPinsOpened(): Checker {
 }
 
 /** Checks each change of a register against the pins on the disks of all other members, dead or alive. */
-export function pinsKept(): Checker {
+export function pinsRespected(): Checker {
   const pins = new PinsInForce();
   return {
     invariant: 'S24',

@@ -21,13 +21,13 @@ export function quiet(): Checker {
       if (cluster.quiet === undefined) return undefined;
       writes += 1;
       const mostWritten = mostQuietWrites * cluster.nodes.length;
-      if (writes <= mostWritten || isKeptVoting(cluster)) return undefined;
+      if (writes <= mostWritten || isForcedToRevote(cluster)) return undefined;
       return `${writes} writes in an idle cluster: a loop does not terminate`;
     },
     settled(cluster) {
       const { quiet: since, links, nodes, steps, nowMs } = cluster;
       if (since === undefined) return undefined;
-      if (writes > mostQuietWrites * nodes.length && isKeptVoting(cluster))
+      if (writes > mostQuietWrites * nodes.length && isForcedToRevote(cluster))
         return void cluster.excuse('L4', 'a Byzantine member keeps opening rounds of a checkpoint');
       const lastedMs = nowMs - since.sinceMs;
       let most = 16 * nodes.length;
@@ -49,7 +49,7 @@ export function quiet(): Checker {
 /**
  * True while a Byzantine member keeps proposing a checkpoint that only it voted for. Each round forces another vote.
  */
-function isKeptVoting({ checkpoints, nodes }: World): boolean {
+function isForcedToRevote({ checkpoints, nodes }: World): boolean {
   return nodes.some(({ member, replica }) => {
     if (checkpoints?.liars.has(member) !== true) return false;
     const voted = replica?.proposals?.latestOf(member);

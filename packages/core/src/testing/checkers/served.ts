@@ -83,7 +83,9 @@ function reserveSomewhere(cluster: World, pool: string, requester: NodeState): s
     const reserve = cluster.registers
       .of(member)
       .flatMap((estate) => ofUse(allowedFor('automatic', state, estate).holdings, pool, 'reserve'))
-      .filter(({ prefix }) => !isAllKept(state, pool, prefix) && !isFenced(requester, pool, prefix))
+      .filter(
+        ({ prefix }) => !isAllSticky(state, pool, prefix) && !isFenced(requester, pool, prefix),
+      )
       .find(
         ({ prefix }) => !cluster.isTainted(pool, prefix) && !hasOrphanedAllocations(state, prefix),
       );
@@ -98,11 +100,11 @@ function reserveSomewhere(cluster: World, pool: string, requester: NodeState): s
  * True if every address of the prefix is kept for a sticky name. The checker computes this itself, because a bug in the
  * reducer's filter could otherwise hide available reserve from it.
  */
-function isAllKept({ names }: NodeState, pool: string, prefix: Cidr): boolean {
-  const kept = [...(names?.kept.values() ?? [])].filter(
+function isAllSticky({ names }: NodeState, pool: string, prefix: Cidr): boolean {
+  const bindings = [...(names?.kept.values() ?? [])].filter(
     (each) => each.pool === pool && covers(prefixOf(prefix), prefixOf(each.prefix)),
   );
-  return kept.length >= sizeOf(prefixOf(prefix));
+  return bindings.length >= sizeOf(prefixOf(prefix));
 }
 
 /** True if the node must not allocate any address of the prefix, because an ended migration still holds them. */

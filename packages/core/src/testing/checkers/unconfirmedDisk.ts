@@ -13,9 +13,9 @@ export function unconfirmedDisk(): Checker {
       if (input.type === 'start')
         loaded.set(node, input.suspicion === undefined ? [] : (input.acceptors ?? []));
       for (const { owner, set, promised, abstains } of loaded.get(node) ?? []) {
-        const kept = node.state?.acceptors.get(`${owner} ${set.epoch}`);
-        if (kept === undefined || set.members.length === 1) continue;
-        const { record } = kept.flight ?? kept;
+        const acceptor = node.state?.acceptors.get(`${owner} ${set.epoch}`);
+        if (acceptor === undefined || set.members.length === 1) continue;
+        const { record } = acceptor.flight ?? acceptor;
         if (!sameBallot(record.promised, promised))
           return `${node.name} votes for ${owner} although its disk is unconfirmed`;
         // A later step may find proof of a rollback, which does end the votes.

@@ -57,11 +57,12 @@ export function movedToZone(): Checker {
   return {
     invariant: 'L12',
     says: "a node outside a pool's zones keeps no unused space of it that a member inside could accept",
-    settled: ({ nodes }) => nodes.map(keptOutside).find((problem) => problem !== undefined),
+    settled: ({ nodes }) =>
+      nodes.map(checkSpaceOutsideZone).find((problem) => problem !== undefined),
   };
 }
 
-function keptOutside(node: Machine): string | undefined {
+function checkSpaceOutsideZone(node: Machine): string | undefined {
   const { cluster, state, containers } = node;
   if (state === undefined) return undefined;
   const live = containers.running

@@ -1,6 +1,6 @@
 /** Forged control messages: `hello`, heartbeats, and messages about other members' registers, censuses and heirs. */
 import type { Input, Message } from '../../cluster/contract/index.ts';
-import { isKeptAlone } from '../../cluster/register/index.ts';
+import { storesRegisterAlone } from '../../cluster/register/index.ts';
 import { fakeVerify } from '../../crypto/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
 import { entryId, recordId, signRecord, signRegister } from '../../entries/names.ts';
@@ -147,7 +147,7 @@ function counted({ attacker, target, about }: Parties): readonly ForgedMessage[]
 }
 
 /** Forged answers that only the target's guardians may send. */
-function kept({ attacker, target }: Parties): readonly ForgedMessage[] {
+function forgedGuardianAnswers({ attacker, target }: Parties): readonly ForgedMessage[] {
   const owner = target.member;
   const { epoch } = target.disk.register.estate.guardians;
   const guardian = { member: attacker.member, store: attacker.disk.storeId };
@@ -156,7 +156,7 @@ function kept({ attacker, target }: Parties): readonly ForgedMessage[] {
   const refused = { of: 'accept', because: 'promised', promised: ballot } as const;
   const signature = new Uint8Array(64);
   // A node without guardians takes the report of a second start from any member.
-  const isHeeded = target.state !== undefined && isKeptAlone(target.state);
+  const isHeeded = target.state !== undefined && storesRegisterAlone(target.state);
   return [
     { message: { type: 'heartbeatReply', bootNonce: 'lies' }, ...(isHeeded && { works: true }) },
     { message: { type: 'registerAnswer', answer: { type: 'refused', ...about, ...refused } } },
@@ -180,7 +180,7 @@ function slanders(cluster: World, parties: Parties): readonly ForgedMessage[] {
     ...said(parties),
     ...asked(parties),
     ...counted(parties),
-    ...(keeps(cluster, attacker, target) ? [] : kept(parties)),
+    ...(keeps(cluster, attacker, target) ? [] : forgedGuardianAnswers(parties)),
   ];
 }
 

@@ -13,10 +13,13 @@ const from = 'stranger';
 const zeros = '0'.repeat(64);
 const hint = { left: 9, better: [from] };
 
-type Kept = 'register' | 'registerAnswer' | 'errand' | 'errandDone';
+type RegisterMessageType = 'register' | 'registerAnswer' | 'errand' | 'errandDone';
 
 /** One message of each type that concerns a register. */
-function aboutRegister({ member: owner, disk }: Machine): Readonly<Record<Kept, Message>> {
+function aboutRegister({
+  member: owner,
+  disk,
+}: Machine): Readonly<Record<RegisterMessageType, Message>> {
   const { epoch, members } = disk.register.estate.guardians;
   const guardian = members[0] ?? { member: owner, store: disk.storeId };
   const ballot = { counter: 1_000, proposer: from, bootNonce: 'x' };

@@ -157,7 +157,8 @@ export class ModelRunDir implements RunDir {
         this.space.numbersOf(pool.name, prefix),
       );
     });
-    if (this.space.hasRoom) this.excluded = [...this.excluded, ...keptBySubnets(this.space, pools)];
+    if (this.space.hasRoom)
+      this.excluded = [...this.excluded, ...unallocatableRanges(this.space, pools)];
   }
 
   add(
@@ -301,7 +302,7 @@ export class ModelRunDir implements RunDir {
  * Returns the numbers of the addresses in `space.spare` that lie in no pool, or that a pool's subnet reserves. `Space`
  * cannot provide them, because they change as pools grow during the run.
  */
-function keptBySubnets(space: Space, pools: PoolsByName): readonly BlockRange[] {
+function unallocatableRanges(space: Space, pools: PoolsByName): readonly BlockRange[] {
   const { spare } = space;
   if (spare === undefined) return [];
   const books = [...pools.values()].filter((pool) => liesIn(spare, pool)).map(bookPool);

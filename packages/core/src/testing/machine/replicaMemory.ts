@@ -45,8 +45,8 @@ export interface ReplicaSource {
 export class ReplicaMemory implements Handover {
   losses = 0;
   private readonly source: ReplicaSource;
-  private kept: Replica | undefined;
-  /** How many of the disk's updates the running replica, or `kept`, is known to have. */
+  private cachedReplica: Replica | undefined;
+  /** How many of the disk's updates the running replica, or `cachedReplica`, is known to have. */
   private known = 0;
   private durable: Durable | undefined;
   private spare: Spare | undefined;
@@ -63,7 +63,7 @@ export class ReplicaMemory implements Handover {
   }
 
   ended(replica: Replica): void {
-    this.kept = replica;
+    this.cachedReplica = replica;
   }
 
   lost(replica: Replica, disk: Disk, updates: readonly Update[]): void {
@@ -74,16 +74,16 @@ export class ReplicaMemory implements Handover {
     const ledger = { view, registers, admissions, pools, rulings, fences };
     const others = placesInLedger(updates).map(({ id }) => id);
     const next = others.length === 0 ? ledger : this.ledgerOf(durable, disk);
-    this.kept = durable.replica.reopened(durable.snapshot, next);
+    this.cachedReplica = durable.replica.reopened(durable.snapshot, next);
     this.known = durable.updates;
     if (others.length > 0) this.spare = { ledger, updates: durable.updates, others };
   }
 
   open(disk: Disk): Replica {
-    const replica = this.kept ?? this.load(disk);
+    const replica = this.cachedReplica ?? this.load(disk);
     // Apply the stored updates that the replica lacks, as when the agent was killed just after a write.
     for (const update of disk.updates.slice(this.known)) replica.receive(update);
-    this.kept = undefined;
+    this.cachedReplica = undefined;
     this.known = disk.updates.length;
     return replica;
   }
@@ -104,7 +104,7 @@ export class ReplicaMemory implements Handover {
   }
 
   forget(): void {
-    this.kept = undefined;
+    this.cachedReplica = undefined;
     this.durable = undefined;
     this.spare = undefined;
   }

@@ -92,11 +92,13 @@ export function check(
   return { runs, steps, simulatedMs, coverage };
 
   function scriptOf(drawn: ReturnType<Preset>['script']): Script {
-    const kept = drawn.events.actions?.filter(({ atMs }) => atMs <= (lastsMs ?? atMs));
+    const presetActions = drawn.events.actions?.filter(({ atMs }) => atMs <= (lastsMs ?? atMs));
     const events: ByChance = {
       ...drawn.events,
       ...(faults && { faults }),
-      ...((kept ?? actions) && { actions: [...(kept ?? []), ...(actions ?? [])] }),
+      ...((presetActions ?? actions) && {
+        actions: [...(presetActions ?? []), ...(actions ?? [])],
+      }),
       ...(workload && { workload }),
     };
     return { ...drawn, nodes: nodes ?? drawn.nodes, lastsMs: lastsMs ?? drawn.lastsMs, events };

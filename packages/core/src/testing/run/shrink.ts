@@ -149,8 +149,8 @@ function without(
   return left;
 }
 
-function withEvents(script: Listed, kept: ReadonlySet<Event>): Listed {
-  const all = [...kept];
+function withEvents(script: Listed, keptEvents: ReadonlySet<Event>): Listed {
+  const all = [...keptEvents];
   const actions = all.flatMap((event) => ('action' in event ? [event.action] : []));
   const net = all.flatMap((event) => ('net' in event ? [event.net] : []));
   actions.sort((a, b) => a.atMs - b.atMs);

@@ -24,14 +24,15 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
       const key = guardianKey(guardian);
       const node = byStore.get(key);
       if (node === undefined || node.isGone) return false;
-      const kept = node.disk.acceptors.get(`${member} ${set.epoch}`);
-      if (kept === undefined) return !struck.has(key);
-      const isOrphaned = kept.previous?.members.every(
+      const acceptor = node.disk.acceptors.get(`${member} ${set.epoch}`);
+      if (acceptor === undefined) return !struck.has(key);
+      const isOrphaned = acceptor.previous?.members.every(
         (each) => byStore.get(guardianKey(each))?.isGone,
       );
-      const missedSeed = kept.accepted === undefined && (struck.has(key) || isOrphaned === true);
-      if (missedSeed && !isStopKept(cluster, member, set.epoch)) return false;
-      return kept.abstains === undefined;
+      const missedSeed =
+        acceptor.accepted === undefined && (struck.has(key) || isOrphaned === true);
+      if (missedSeed && !isReconfigurationStored(cluster, member, set.epoch)) return false;
+      return acceptor.abstains === undefined;
     });
     return answering.length < quorumOf(set);
   });
@@ -52,7 +53,7 @@ function machinesByStore({ nodes }: World): ReadonlyMap<string, Machine> {
 }
 
 /** True while a living machine stores the previous epoch's final value, from which the new guardians can start. */
-function isStopKept({ nodes }: World, member: string, epoch: number): boolean {
+function isReconfigurationStored({ nodes }: World, member: string, epoch: number): boolean {
   const key = `${member} ${epoch - 1}`;
   return nodes.some(
     ({ isGone, disk }) => !isGone && disk.acceptors.get(key)?.accepted?.cell.next !== undefined,

@@ -38,7 +38,7 @@ interface Guarded {
 /** Tracks the true value of each register in one cluster. */
 export class SimRegisters implements Registers<Machine> {
   private readonly cluster: World;
-  private readonly kept = new Map<Machine, Estate>();
+  private readonly unguardedEstates = new Map<Machine, Estate>();
   private readonly guarded = new Map<string, Guarded>();
   /** The member and ballot of each write to a register that had no guardians yet. */
   private readonly alone = new Set<string>();
@@ -81,13 +81,13 @@ export class SimRegisters implements Registers<Machine> {
 
   all(): readonly Estate[] {
     const guarded = [...this.guarded.values()].flatMap(({ latest }) => latest?.estate ?? []);
-    return [...this.kept.values(), ...guarded];
+    return [...this.unguardedEstates.values(), ...guarded];
   }
 
   of(member: string): readonly Estate[] {
     const latest = this.guarded.get(member)?.latest;
     if (latest !== undefined) return [latest.estate];
-    return this.cluster.nodesOf(member).flatMap((node) => this.kept.get(node) ?? []);
+    return this.cluster.nodesOf(member).flatMap((node) => this.unguardedEstates.get(node) ?? []);
   }
 
   setsOf(member: string): readonly GuardianSet[] {
@@ -156,9 +156,9 @@ export class SimRegisters implements Registers<Machine> {
   }
 
   /** Records a new true estate for this node's member, and tells the checkers. */
-  private change(node: Machine, after: Estate, before = this.kept.get(node)): void {
-    if (this.guarded.has(node.member)) this.kept.delete(node);
-    else this.kept.set(node, after);
+  private change(node: Machine, after: Estate, before = this.unguardedEstates.get(node)): void {
+    if (this.guarded.has(node.member)) this.unguardedEstates.delete(node);
+    else this.unguardedEstates.set(node, after);
     if (before !== after) this.cluster.registered(node, before, after);
   }
 }

@@ -6,7 +6,7 @@ import { guardianKey, quorumOf } from '../../register/quorum.ts';
 import type { Disk, Machine, WentBack, World } from '../contract/index.ts';
 import { storeOf } from './limits.ts';
 
-type Kept = AcceptorRecord<Estate>;
+type StoredAcceptor = AcceptorRecord<Estate>;
 
 /**
  * True if every current and upcoming set of guardians keeps a quorum without this node. A current guardian counts only
@@ -16,7 +16,7 @@ export function canLose(cluster: World, victim: Machine): boolean {
   const left = cluster.nodes.filter((node) => node !== victim && !node.isGone && !isCopy(node));
   const byStore = new Map(left.map((node) => [storeOf(node), node]));
   const suspects = new Set([...cluster.wentBack.values()].map(({ store }) => store));
-  const isKept = cluster.nodes.every(({ member }) =>
+  const quorumsSurvive = cluster.nodes.every(({ member }) =>
     cluster.registers.setsOf(member).every((set) => {
       const alive = set.members.filter((guardian) => {
         const node = byStore.get(guardianKey(guardian));
@@ -25,16 +25,16 @@ export function canLose(cluster: World, victim: Machine): boolean {
         if (cluster.nodesOf(guardian.member).length > 1) return false;
         if (suspects.has(guardianKey(guardian)) && node?.state?.booted !== true) return false;
         if (cluster.wentBack.get(register)?.store === guardianKey(guardian)) return false;
-        const kept = node?.disk.acceptors.get(register);
-        return kept?.accepted !== undefined && kept.abstains === undefined;
+        const acceptor = node?.disk.acceptors.get(register);
+        return acceptor?.accepted !== undefined && acceptor.abstains === undefined;
       });
       return alive.length >= quorumOf(set);
     }),
   );
-  return isKept && left.every(({ disk }) => enlistedAt(cluster, disk).every(isLeft));
+  return quorumsSurvive && left.every(({ disk }) => enlistedAt(cluster, disk).every(isLeft));
 
   // True if a quorum of the next guardians is still enlisted. Otherwise the register cannot move to them.
-  function isLeft(record: Kept): boolean {
+  function isLeft(record: StoredAcceptor): boolean {
     const { set } = record;
     const alive = set.members.filter((guardian) =>
       byStore.get(guardianKey(guardian))?.disk.acceptors.has(nameOf(record)),
@@ -52,7 +52,7 @@ function isCopy(node: Machine): boolean {
  * The registers that this node has agreed to guard in a future epoch, which the current guardians may start at any
  * time.
  */
-function enlistedAt({ registers }: World, { acceptors }: Disk): readonly Kept[] {
+function enlistedAt({ registers }: World, { acceptors }: Disk): readonly StoredAcceptor[] {
   return [...acceptors.values()].filter(({ owner, set, accepted }) => {
     const sets = registers.setsOf(owner);
     return accepted === undefined && sets.every(({ epoch }) => set.epoch > epoch);
@@ -77,12 +77,12 @@ export function allowGoBack(cluster: World, victim: Machine, writes: number): bo
   const { disk } = victim;
   if (!seesLoss(victim, writes) || revivesMark(disk, writes)) return false;
   const store = storeOf(victim);
-  const kept = [...disk.acceptors.values()];
-  const isOne = (each: Kept): boolean =>
+  const acceptors = [...disk.acceptors.values()];
+  const isOne = (each: StoredAcceptor): boolean =>
     (cluster.wentBack.get(nameOf(each))?.store ?? store) === store;
-  if (!canLose(cluster, victim) || !kept.every(isOne)) return false;
+  if (!canLose(cluster, victim) || !acceptors.every(isOne)) return false;
   if (disk.forgottenBy(writes).some(({ set }) => set.members.length < survivesOne)) return false;
-  for (const record of kept) cluster.wentBack.set(nameOf(record), { store, was: record });
+  for (const record of acceptors) cluster.wentBack.set(nameOf(record), { store, was: record });
   return true;
 }
 
@@ -128,15 +128,15 @@ const fewestWithCopy = 6;
 export function allowCopy(cluster: World, victim: Machine): boolean {
   const living = new Set(cluster.nodes.filter(({ isGone }) => !isGone).map(({ member }) => member));
   if (living.size < fewestWithCopy) return false;
-  const kept = [...victim.disk.acceptors.values()].filter((each) => isCurrent(cluster, each));
-  return allowContradiction(cluster, victim, kept, true);
+  const acceptors = [...victim.disk.acceptors.values()].filter((each) => isCurrent(cluster, each));
+  return allowContradiction(cluster, victim, acceptors, true);
 }
 
 /**
  * True if the record is the node's own register in its first epoch, before it had guardians. A starting agent asks
  * other members to confirm such a register.
  */
-function isOwnInitialRegister({ member }: Machine, { owner, set }: Kept): boolean {
+function isOwnInitialRegister({ member }: Machine, { owner, set }: StoredAcceptor): boolean {
   return owner === member && set.epoch === 1;
 }
 
@@ -144,14 +144,14 @@ function isOwnInitialRegister({ member }: Machine, { owner, set }: Kept): boolea
  * True unless the epoch of this guarded register has ended. Cloning a guardian of an ended epoch does no harm, because
  * the reconfiguration is final as long as that epoch's guardians lose no state.
  */
-function isCurrent({ registers }: World, { owner, set }: Kept): boolean {
+function isCurrent({ registers }: World, { owner, set }: StoredAcceptor): boolean {
   return registers.setsOf(owner).every(({ epoch }) => set.epoch >= epoch);
 }
 
 function allowContradiction(
   cluster: World,
   victim: Machine,
-  wrong: readonly Kept[],
+  wrong: readonly StoredAcceptor[],
   isForGood: boolean,
 ): boolean {
   const { disk } = victim;
@@ -159,8 +159,8 @@ function allowContradiction(
   if (!canLose(cluster, victim) || wrong.some(({ set }) => set.members.length < survivesOne)) {
     return false;
   }
-  const kept = [...disk.acceptors.values()].filter((each) => isCurrent(cluster, each));
-  const concerned = new Set([...wrong, ...kept]);
+  const acceptors = [...disk.acceptors.values()].filter((each) => isCurrent(cluster, each));
+  const concerned = new Set([...wrong, ...acceptors]);
   for (const record of concerned) {
     const other = cluster.wentBack.get(nameOf(record));
     if (other !== undefined && other.store !== store && !hasCaughtUp(cluster, record, other)) {
@@ -176,12 +176,12 @@ function allowContradiction(
   return true;
 }
 
-function nameOf({ owner, set }: Kept): string {
+function nameOf({ owner, set }: StoredAcceptor): string {
   return `${owner} ${set.epoch}`;
 }
 
 /** True if a rolled-back guardian has since promised and accepted ballots at least as high as those that it lost. */
-function hasCaughtUp({ nodes }: World, record: Kept, { store, was }: WentBack): boolean {
+function hasCaughtUp({ nodes }: World, record: StoredAcceptor, { store, was }: WentBack): boolean {
   if (was?.accepted === undefined) return false;
   const node = nodes.find((each) => storeOf(each) === store && !each.isGone);
   const now = node?.disk.acceptors.get(nameOf(record));

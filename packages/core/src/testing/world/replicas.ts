@@ -92,12 +92,12 @@ class SimAdmissions {
   revoke(member: MemberId): readonly MembershipEntry[] {
     const { network } = this;
     const authority = fakeSigner(authorityName);
-    const kept = this.all
+    const readmissions = this.all
       .signedBy(member)
       .flatMap(({ type, body }) =>
         type === 'admission' ? [signAdmission(authority, { ...body, sequence: 2 })] : [],
       );
-    const entries = [...kept, signRevocation(authority, { network, member, sequence: 1 })];
+    const entries = [...readmissions, signRevocation(authority, { network, member, sequence: 1 })];
     for (const entry of entries) this.all.add(entry);
     return entries;
   }

@@ -98,10 +98,10 @@ export class PreSharedKeys {
       return false;
     }
     if (!env.replica.admissions.mayOrder(by) || !this.#isLater(ring, told)) return false;
-    const kept = this.#keep({ ring, by, told });
-    if (!kept.ok) log.warn({ problem: kept.error.message }, 'cannot store a new pre-shared key');
+    const saved = this.#keep({ ring, by, told });
+    if (!saved.ok) log.warn({ problem: saved.error.message }, 'cannot store a new pre-shared key');
     else this.#having.add(from);
-    return kept.ok;
+    return saved.ok;
   }
 
   /** This node's keys, if a member has sent those of an earlier generation. That member may have missed the end of a rotation. */

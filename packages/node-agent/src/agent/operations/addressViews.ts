@@ -18,7 +18,7 @@ import {
 import { blockOf, bookPool, explainReserved } from '@hedgerow/core/book';
 import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { containing } from '@hedgerow/core/estate';
-import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
+import { isFollowing, stickyBindingAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs, isHeldForPin, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
@@ -54,8 +54,8 @@ export function showAddress(
   const holder = parts.runDirectory.holder(place);
   const cooldown = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
   const cooldownLeftMs = restLeft(nodeFiles, placeOf(parts), cooldown, address, Date.now());
-  const keptLeftMs = keptLeftOf(parts, pool, address);
-  const keptFor = keptAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
+  const stickyLeftMs = stickyRemainingMs(parts, pool, address);
+  const stickyName = stickyBindingAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
   const heldMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
   const owner = ownerIn(parts, pool, address);
   // Skip the cause `hold-down`, which the report shows in separate fields.
@@ -73,7 +73,7 @@ export function showAddress(
     ...(holder === undefined && cooldownLeftMs > 0
       ? { restLeftMs: Math.round(cooldownLeftMs) }
       : {}),
-    ...(holder === undefined && keptLeftMs > 0 ? { keptLeftMs: Math.round(keptLeftMs) } : {}),
+    ...(holder === undefined && stickyLeftMs > 0 ? { keptLeftMs: Math.round(stickyLeftMs) } : {}),
     ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
     ...(isHoldDownExtended(parts.shell.state, pool.name, [place.block])
       ? { holdDownExtended: true }
@@ -81,7 +81,7 @@ export function showAddress(
     ...(isHeldForPin(parts.shell.state, pool.name, place.block)
       ? { holdDownExtended: true, holdDownPinned: true }
       : {}),
-    ...(keptFor === undefined ? {} : { keptFor }),
+    ...(stickyName === undefined ? {} : { keptFor: stickyName }),
     ...(owner === undefined ? {} : { owner }),
   });
 }
@@ -122,10 +122,10 @@ function explain(pool: Pool, unavailable: Unavailable): string | undefined {
  * For how much longer a sticky address is kept. If the pool's addresses follow their names across nodes, the reducer's
  * table of names has the answer; otherwise the run directory does.
  */
-export function keptLeftOf(parts: ViewSources, pool: Pool, address: Address): number {
+export function stickyRemainingMs(parts: ViewSources, pool: Pool, address: Address): number {
   if (!isFollowing(pool)) return keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
   const block = formatPrefix(placeIn(pool, address).block);
-  const releasedAtMs = keptAt(parts.shell.state, pool.name, block)?.releasedAtMs;
+  const releasedAtMs = stickyBindingAt(parts.shell.state, pool.name, block)?.releasedAtMs;
   return releasedAtMs === undefined ? 0 : releasedAtMs + (pool.stickyMs ?? 0) - Date.now();
 }
 

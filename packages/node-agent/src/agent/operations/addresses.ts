@@ -2,7 +2,7 @@
 import { checkOptions, must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, bitsOf, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { keptAt } from '@hedgerow/core/internal/names';
+import { stickyBindingAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { addressOptionKinds, allocate as allocateOn } from '../../allocator/allocate.ts';
@@ -209,13 +209,13 @@ function dropName(
   if (!parsed.ok) return refuse('address', parsed.error.message);
   const address = formatAddress(parsed.value);
   const prefix = `${address}/${bitsOf(parsed.value.family)}`;
-  const kept = pools.map(({ name }) => keptAt(shell.state, name, prefix)).find(Boolean);
-  if (kept === undefined) {
+  const binding = pools.map(({ name }) => stickyBindingAt(shell.state, name, prefix)).find(Boolean);
+  if (binding === undefined) {
     const why = 'Only a sticky pool of single-address blocks keeps addresses across hosts.';
     return refuse('not-kept', `${address} does not follow a name, so nothing was changed. ${why}`);
   }
-  shell.dispatch({ type: 'dropName', pool: kept.pool, prefix });
-  return ok({ address, pool: kept.pool, wasInUse: kept.releasedAtMs === undefined });
+  shell.dispatch({ type: 'dropName', pool: binding.pool, prefix });
+  return ok({ address, pool: binding.pool, wasInUse: binding.releasedAtMs === undefined });
 }
 
 // Allocation for programs that embed the agent. It uses the same claims as the plugin, so both can share a node.

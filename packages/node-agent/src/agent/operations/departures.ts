@@ -361,12 +361,13 @@ const holdsUp: ReadonlySet<string> = new Set([
 /** See `Agent.leaving`. */
 export function leaveReport(parts: DepartureNeeds): LeaveReport {
   const { own } = parts.departures;
-  const kept = parts.durable.bound.size > 0 && hasHeir(parts) && { keepsDurable: true as const };
-  if (own !== 'leaving') return { state: own, waiting: [], ...kept };
+  const durableField = parts.durable.bound.size > 0 &&
+    hasHeir(parts) && { keepsDurable: true as const };
+  if (own !== 'leaving') return { state: own, waiting: [], ...durableField };
   if (parts.shell.state.quarantined)
     return { state: 'quarantined', waiting: [], message: whyNotLeaving(parts) };
   const waiting = statusOf(parts).waiting.filter(({ code }) => holdsUp.has(code));
-  return { state: own, waiting, ...kept };
+  return { state: own, waiting, ...durableField };
 }
 
 /**

@@ -15,7 +15,7 @@ import { effectiveCooldownMs, placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { unavailableHere } from '../runtime/poolsHere.ts';
 import { categoryOf, causesAt, spaceOf, type Unavailable } from '../runtime/unavailable.ts';
-import { keptLeftOf, type ViewSources } from './addressViews.ts';
+import { stickyRemainingMs, type ViewSources } from './addressViews.ts';
 
 type Sources = ViewSources & Pick<Parts, 'durable'>;
 
@@ -72,15 +72,15 @@ export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: s
 export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
   const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
   return (yield* inventories(parts)).map(({ pool, owned, inUse, kept }) => {
-    const keptBlocks = isFollowing(pool) ? kept.open : 0n;
+    const stickyBlocks = isFollowing(pool) ? kept.open : 0n;
     return {
       pool: pool.name,
       used: capped(Object.values(inUse).reduce((sum, count) => sum + count)),
-      free: capped(owned.open - inUse.open - keptBlocks),
+      free: capped(owned.open - inUse.open - stickyBlocks),
       reserve: capped(owned.reserve - inUse.reserve),
       static: capped(owned.static - inUse.static),
       withheld: capped(owned.withheld - inUse.withheld),
-      capacity: capped(owned.open + owned.reserve - keptBlocks),
+      capacity: capped(owned.open + owned.reserve - stickyBlocks),
     };
   });
 }
@@ -126,7 +126,7 @@ function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): S
   const place = placeOf(parts);
   const cooldownPolicy = { name: pool.name, restMs: effectiveCooldownMs(parts.options, pool) };
   for (const address of releasedIn(parts, pool)) {
-    if (keptLeftOf(parts, pool, address) > 0) add(kept, address);
+    if (stickyRemainingMs(parts, pool, address) > 0) add(kept, address);
     else if (restLeft(nodeFiles, place, cooldownPolicy, address, Date.now()) > 0)
       add(cooldown, address);
     yield;

@@ -106,7 +106,7 @@ function planPool(
   const next = Pools.preview(pools, pool, properties.value);
   const [before, after] = [reportOf(parts, pool), reportOf(parts, next)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
-    const kept =
+    const growthHint =
       pool.grownFrom === undefined
         ? ''
         : ' A pool that has grown always keeps its default gateway, and excludes the addresses that its earlier subnets reserved.';
@@ -114,7 +114,7 @@ function planPool(
       pool.zone !== undefined && properties.value.disabled === null
         ? ` It serves only zone ${pool.zone.join(' and ')}. On other hosts, an older plugin calls it disabled: upgrade that plugin.`
         : '';
-    return unchanged('same', `Pool ${name} already has these properties.${kept}${zones}`);
+    return unchanged('same', `Pool ${name} already has these properties.${growthHint}${zones}`);
   }
   // Validate again, because a grown pool's retained reserved addresses count against the limit on exclusions.
   const sound = parseProperties(next, []);
@@ -231,12 +231,15 @@ function reportOf(parts: Needs, pool: Pool): PoolReport {
     ...(isQuotaWaived(state, disabled ? enabled : pool) && { isQuotaWaived: true }),
     ...outsideZoneOf(parts, pool),
     ...emptyZonesOf(parts, pool),
-    kept: keptIn(parts, pool),
+    kept: disallowedAllocations(parts, pool),
   };
 }
 
 /** Allocated addresses that the pool would no longer allocate. Blocks that cannot have one are not read. */
-function keptIn({ runDirectory, options }: Needs, pool: Pool): readonly AddressReport[] {
+function disallowedAllocations(
+  { runDirectory, options }: Needs,
+  pool: Pool,
+): readonly AddressReport[] {
   const book = bookPool(pool);
   return runDirectory.addresses((name, prefix) => {
     if (name !== pool.name) return false;

@@ -236,7 +236,7 @@ function reportOf(
  * How long the record of an expired token is kept, in milliseconds. Without this delay, a clock that runs ahead would
  * erase the use count of a token that is still valid.
  */
-const keptMs = 30 * 86_400_000;
+const expiredRetentionMs = 30 * 86_400_000;
 
 /**
  * Deletes the tokens that expired long ago and admitted only members that are now retired. Revoked tokens stay. For a
@@ -255,7 +255,8 @@ export function pruneTokens(
     const invitation = decodeInvitation(signed)?.invitation;
     if (invitation === undefined) continue;
     const retired = members.filter(isRetired);
-    const isOver = nowMs > invitation.expiresAtMs + keptMs && retired.length === members.length;
+    const isOver =
+      nowMs > invitation.expiresAtMs + expiredRetentionMs && retired.length === members.length;
     if (isOver && !isRevoked) ids.push(id);
     else if (invitation.uses === undefined) for (const member of retired) uses.push([id, member]);
   }

@@ -148,9 +148,9 @@ function loadForeign({ store }: State, log: Log): Foreign {
 
 /** Stores the foreign machines, except static neighbour entries, which count only while the kernel has them. */
 export function storeForeign({ store }: State, log: Log, machines: readonly Machine[]): void {
-  const kept = machines.filter(({ seenAtMs }) => seenAtMs > 0);
+  const dynamicMachines = machines.filter(({ seenAtMs }) => seenAtMs > 0);
   const stored = store.putNotes({
-    [foreignNote]: kept.length === 0 ? undefined : formatMachines(kept),
+    [foreignNote]: dynamicMachines.length === 0 ? undefined : formatMachines(dynamicMachines),
   });
   if (!stored.ok) log.warn({}, `cannot store the foreign machines: ${stored.error.message}`);
 }

@@ -56,10 +56,10 @@ export function contactsAfter(
   const stored = loadContacts(store);
   if (stored === undefined || madeAtMs > stored.madeAtMs)
     return { dial, named, madeAtMs, expiresAtMs };
-  const kept = { ...stored, dial: union(stored.dial, dial) };
-  if (madeAtMs < stored.madeAtMs) return kept;
+  const merged = { ...stored, dial: union(stored.dial, dial) };
+  if (madeAtMs < stored.madeAtMs) return merged;
   const untilMs = Math.max(stored.expiresAtMs, expiresAtMs);
-  return { ...kept, named: union(stored.named, named), expiresAtMs: untilMs };
+  return { ...merged, named: union(stored.named, named), expiresAtMs: untilMs };
 }
 
 function union(first: readonly string[], second: readonly string[]): readonly string[] {

@@ -85,12 +85,15 @@ export async function tunnelAddresses(
   return { addresses, isComplete: pools.every(isServed) };
 }
 
-/** Releases the tunnel device's pool addresses, except `kept`. Call it only after they were removed from the device. */
-export function releaseTunnelAddresses(node: RunDirNeeds, kept: readonly string[] = []): void {
+/** Releases the tunnel device's pool addresses, except `addressesToKeep`. Call it only after they were removed from the device. */
+export function releaseTunnelAddresses(
+  node: RunDirNeeds,
+  addressesToKeep: readonly string[] = [],
+): void {
   const { host, root, network } = allocatorContext(node);
   const place = runPlace(root, node.bootId);
   for (const { address, attachment } of claimed(node)) {
-    if (place === undefined || kept.includes(address)) continue;
+    if (place === undefined || addressesToKeep.includes(address)) continue;
     const name = { network, containerId: attachment.container, ifname: attachment.interface };
     // Skip the cooldown, because no container had the address, and a cooldown would delay `leave`.
     for (const { claim } of listAttachment(host.files, place, name)?.claims ?? [])

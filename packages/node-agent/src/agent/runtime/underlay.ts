@@ -105,7 +105,7 @@ export class Underlay {
     const working = this.#hops.remembered().map(({ address }) => address);
     if (this.#hasTunnel) this.#vpn = vpnInUse(this.#interfaces, this.#vpn, this.#source, working);
     this.#direct.update(this.#hasConfiguredVpn() ? [] : this.#hops.remembered(), isInVpn);
-    this.#family = this.#keptFamily(hostAddresses);
+    this.#family = this.#stickyFamily(hostAddresses);
     const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
     return {
       vpn: this.#vpn,
@@ -193,7 +193,7 @@ export class Underlay {
   }
 
   /** Returns the family in which the tunnel first worked. A configured address discards it. */
-  #keptFamily(hostAddresses: readonly string[]): 4 | 6 | undefined {
+  #stickyFamily(hostAddresses: readonly string[]): 4 | 6 | undefined {
     const { options, env, state } = this.#needs;
     if (!this.#hasTunnel || configuredEndpoints(options).length > 0) return undefined;
     if (this.#family !== undefined) return this.#family;

@@ -63,9 +63,9 @@ export function readArchives(stateDir: string): Result<readonly Archive[]> {
 /** Replaces the file, or removes it if no name is left. Code: `storage`. */
 export function writeArchives(stateDir: string, archives: readonly Archive[]): Result<void> {
   const path = pathIn(stateDir);
-  const kept = archives.filter(({ names }) => names.length > 0);
+  const nonEmpty = archives.filter(({ names }) => names.length > 0);
   try {
-    if (kept.length > 0) writeDurably(path, JSON.stringify(kept), 0o600);
+    if (nonEmpty.length > 0) writeDurably(path, JSON.stringify(nonEmpty), 0o600);
     else removeDurably(path);
   } catch (error) {
     return refuse('storage', `Cannot write ${path}: ${fileErrorText(error)}.`);

@@ -107,8 +107,8 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
     authorities: [...new Set([authority.member, ...authorities])].sort(),
   });
   if (!genesis.ok) return genesis;
-  const kept = former.ok ? ok(undefined) : keep(stateDir, path, authority);
-  if (!kept.ok) return kept;
+  const keySaved = former.ok ? ok(undefined) : keep(stateDir, path, authority);
+  if (!keySaved.ok) return keySaved;
   const psk = new Uint8Array(randomBytes(32));
   const proof =
     options.isMigrating === true ? initialFences(signerOf(key.value), genesis.value) : [];

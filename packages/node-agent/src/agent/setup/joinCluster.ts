@@ -105,8 +105,8 @@ export async function joinForKey(
     // Store this node's key before asking to join, so that a retry after a crash has the same key. The sponsor counts
     // each new key as another use of the token.
     beforeAsking: () => {
-      const kept = prepareKey(stateDir, key.value);
-      return kept.ok ? ok(undefined) : kept;
+      const keySaved = prepareKey(stateDir, key.value);
+      return keySaved.ok ? ok(undefined) : keySaved;
     },
   });
   if (!welcomed.ok) {

@@ -94,8 +94,8 @@ export function alarmsToTell(parts: Parts): Uint8Array {
 export function encodeAlarms(alarms: readonly NodeAlarm[]): Uint8Array {
   const codes = [...new Set(alarms.map(({ code }) => code))];
   const firsts = codes.flatMap((code) => alarms.find((each) => each.code === code) ?? []);
-  const kept = [...new Set([...firsts, ...alarms])].slice(0, maxAlarms);
-  return encode(kept.map(({ code, message }) => [code, message.slice(0, maxMessage)]));
+  const selected = [...new Set([...firsts, ...alarms])].slice(0, maxAlarms);
+  return encode(selected.map(({ code, message }) => [code, message.slice(0, maxMessage)]));
 }
 
 /** Decodes another member's alarms. Returns undefined if the bytes are malformed. */

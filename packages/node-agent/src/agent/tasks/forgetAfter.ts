@@ -6,7 +6,11 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Condition, warning, warningText } from '@hedgerow/core/internal/diagnostics';
-import { hasConfirmedQuorum, isIsolated, isKeptAlone } from '@hedgerow/core/internal/recovery';
+import {
+  hasConfirmedQuorum,
+  isIsolated,
+  storesRegisterAlone,
+} from '@hedgerow/core/internal/recovery';
 import { durationText } from '@hedgerow/core/pool';
 import * as z from 'zod';
 import {
@@ -180,7 +184,7 @@ export function watchIsolation(
   };
   const timer = every(Math.min(1_000, afterMs / 8), look);
   const leftMs = (): number | undefined => {
-    if (isKeptAlone(shell.state)) return undefined;
+    if (storesRegisterAlone(shell.state)) return undefined;
     return hasConfirmedQuorum(shell.state) ? afterMs : lastMs + afterMs - performance.now();
   };
   return {

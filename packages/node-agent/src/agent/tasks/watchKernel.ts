@@ -67,8 +67,8 @@ export function watchKernel(parts: Needs): Tasks['kernel'] {
     look: (mayReuse = false) => look(!mayReuse),
     release(text) {
       ignored = [...ignored, text];
-      const kept = parts.findings.held.filter((each) => each.text !== text);
-      publish(parts, kept);
+      const stillHeld = parts.findings.held.filter((each) => each.text !== text);
+      publish(parts, stillHeld);
     },
     start() {
       watch.isRunning = true;
@@ -111,10 +111,10 @@ async function check(parts: Needs, watch: Watch, read: Read, isFresh: boolean): 
     await sleep(settleMs);
     seen = await read(true);
     const second = await unclaimed(parts, seen);
-    const kept = parts.findings.held.filter(({ text }) => first.has(text) || second.has(text));
-    const known = new Set(kept.map(({ text }) => text));
+    const stillHeld = parts.findings.held.filter(({ text }) => first.has(text) || second.has(text));
+    const known = new Set(stillHeld.map(({ text }) => text));
     held = [
-      ...kept,
+      ...stillHeld,
       ...[...second.values()].filter(({ text }) => first.has(text) && !known.has(text)),
     ];
   }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { difference, History, keptMs, nothing } from './history.ts';
+import { difference, History, nothing, retentionMs } from './history.ts';
 import type { Snapshot } from './snapshot.ts';
 
 /** A snapshot in which these members own these pieces. */
@@ -44,7 +44,7 @@ test("the map's history merges changes older than an hour into its first snapsho
   };
   add(1, owned({ 'p a': 'alder' }));
   add(1000, owned({ 'p a': 'birch' }));
-  add(keptMs + 500, owned({ 'p a': 'birch', 'p b': 'alder' }));
+  add(retentionMs + 500, owned({ 'p a': 'birch', 'p b': 'alder' }));
   expect(history.past.changes.length).toBe(2);
   expect(history.past.startMs).toBe(500);
   expect(history.at(600)).toEqual(owned({ 'p a': 'alder' }));

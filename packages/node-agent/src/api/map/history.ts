@@ -64,11 +64,11 @@ function sizeOf({ set, gone }: Change): number {
 }
 
 /** How far back the history reaches. */
-export const keptMs: number = 3_600_000;
+export const retentionMs: number = 3_600_000;
 /** The limit on rows across all changes. It shortens the history of a busy hour to bound memory. */
 const maxRows = 50_000;
 
-/** An initial snapshot and the changes since, limited by `keptMs` and `maxRows`. */
+/** An initial snapshot and the changes since, limited by `retentionMs` and `maxRows`. */
 export class History {
   #start: Snapshot;
   #startMs: number;
@@ -108,13 +108,13 @@ export class History {
     this.#rows += sizeOf(change);
     let count = 0;
     for (const old of this.#changes) {
-      if (old.atMs >= change.atMs - keptMs && this.#rows <= maxRows) break;
+      if (old.atMs >= change.atMs - retentionMs && this.#rows <= maxRows) break;
       this.#rows -= sizeOf(old);
       count += 1;
     }
     const forgotten = this.#changes.splice(0, count);
     this.#start = applied(this.#start, forgotten);
     const cutMs = forgotten.at(-1)?.atMs ?? 0;
-    this.#startMs = Math.max(this.#startMs, cutMs, change.atMs - keptMs);
+    this.#startMs = Math.max(this.#startMs, cutMs, change.atMs - retentionMs);
   }
 }

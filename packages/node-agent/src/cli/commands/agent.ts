@@ -59,8 +59,8 @@ export const agent: CommandSpec = {
     const member = await joinAgain(config, io);
     if (!member.ok) return member;
     const log = createLog(config.logLevel);
-    const kept = keepRecordedRoutes(config.state, io.env);
-    if (!kept.ok) log.warn({}, kept.error.message);
+    const routesRecorded = keepRecordedRoutes(config.state, io.env);
+    if (!routesRecorded.ok) log.warn({}, routesRecorded.error.message);
     if (config.containerNode === 'on') {
       const accepted = await acceptRestart({ stateDir: config.state, runDir: config.run }, log);
       if (!accepted.ok) return accepted;

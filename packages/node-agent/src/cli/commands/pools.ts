@@ -138,7 +138,7 @@ export function poolsText(pools: readonly ListedPool[]): string {
       ...(pool.grownFrom === undefined ? [] : [`    grown from ${pool.grownFrom.join(', ')}`]),
       ...emptyZoneLines(pool).map((line) => `    ${line}`),
       ...remainderLines(pool).map((line) => `    ${line}`),
-      ...keptLines(pool).map((line) => `    ${line}`),
+      ...disallowedAddressLines(pool).map((line) => `    ${line}`),
       ...(pool.pins ?? []).flatMap(pinLines).map((line) => `    ${line}`),
     ])
     .concat(totalsLines(pools))
@@ -180,7 +180,7 @@ export function changedPoolText({ before, after, warnings }: PoolPlan): string {
   return [
     `Changed pool ${after.name}:`,
     ...changes,
-    ...keptLines(after),
+    ...disallowedAddressLines(after),
     ...emptyZoneLines(after),
     ...warnings,
   ].join('\n');
@@ -239,7 +239,7 @@ function remainderLines({ remaining }: ListedPool): readonly string[] {
   ];
 }
 
-function keptLines({ kept }: PoolReport): readonly string[] {
+function disallowedAddressLines({ kept }: PoolReport): readonly string[] {
   if (kept.length === 0) return [];
   return [
     'The pool no longer allows these addresses. Containers and durable names on this host keep them until they are released:',

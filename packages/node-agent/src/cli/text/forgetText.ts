@@ -127,11 +127,13 @@ function immediateReuseText(subject: string): string {
   return `${subject} can be reused immediately (--now), except any that are still in hold-down for another forgotten host.`;
 }
 
-function durableLines(report: ForgetReport, areKept: boolean): readonly string[] {
+function durableLines(report: ForgetReport, keepsAddresses: boolean): readonly string[] {
   if (!report.durable) return [];
   const addresses = `${plural(report.durable, 'durable address')} of ${nameOrId(report)}`;
   return [
-    areKept ? `That host keeps the ${addresses} allocated.` : `This releases the ${addresses}.`,
+    keepsAddresses
+      ? `That host keeps the ${addresses} allocated.`
+      : `This releases the ${addresses}.`,
   ];
 }
 

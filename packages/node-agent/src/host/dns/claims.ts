@@ -151,11 +151,11 @@ function renewed({ goneAt, ...claim }: NameClaim, present: Present): NameClaim {
   const running = present.running.get(keyOf(claim));
   if (running !== undefined)
     return { ...claim, members: running.members, hasOwnNetwork: running.hasOwnNetwork };
-  const isKept =
+  const isRetained =
     present.stopped.has(keyOf(claim)) ||
     wentWithHost({ ...claim, goneAt }, present) ||
     (goneAt === undefined && claim.members.some((member) => present.untold.has(member)));
-  return isKept ? claim : { ...claim, goneAt: goneAt ?? present.nowMs };
+  return isRetained ? claim : { ...claim, goneAt: goneAt ?? present.nowMs };
 }
 
 /**

@@ -116,8 +116,10 @@ export function servedRecords(
   const served = new Map<string, readonly NameRecord[]>();
   let remainingRecords: number = dnsLimits.records;
   for (const [member, records] of byMember) {
-    const kept = isReachable(member) ? records : records.filter(([name]) => !current.has(name));
-    const added = kept
+    const candidates = isReachable(member)
+      ? records
+      : records.filter(([name]) => !current.has(name));
+    const added = candidates
       .filter(([name, address]) => addRecord(all, name, address))
       .slice(0, remainingRecords);
     remainingRecords -= added.length;

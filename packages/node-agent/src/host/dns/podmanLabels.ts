@@ -9,7 +9,7 @@ import { isStateful } from './stateful.ts';
 /** After this long, a container whose labels have not arrived counts as having none. */
 const patienceMs = 15_000;
 /** The driver writes before the container has an address, so a file without an allocation stays this long. */
-const keptMs = 600_000;
+const retentionMs = 600_000;
 
 function ageOf(path: string): number {
   return Date.now() - (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? -Infinity);
@@ -51,7 +51,7 @@ export function prunePodmanLabels(runDir: string, containers: readonly string[])
     if (
       name.startsWith(basename(prefix)) &&
       !wanted.has(path.replace(/\.details$/, '')) &&
-      ageOf(path) > keptMs
+      ageOf(path) > retentionMs
     )
       rmSync(path, { force: true });
   }

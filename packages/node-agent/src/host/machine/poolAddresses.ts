@@ -45,16 +45,19 @@ export function toldIn(
 
 /** True if the pool's settings allow allocating this address to a container. */
 export function isAllocatable(pool: Pool, address: Address): boolean {
-  return whyKept(pool, address) === undefined;
+  return whyNotAllocatable(pool, address) === undefined;
 }
 
 /** True for an address that only the pool's `exclude` keeps from containers. */
 export function isExcluded(pool: Pool, address: Address): boolean {
-  return whyKept(pool, address) === 'pool-excluded';
+  return whyNotAllocatable(pool, address) === 'pool-excluded';
 }
 
 /** Returns why the pool's settings forbid allocating this address, or undefined if they allow it. */
-export function whyKept(pool: Pool, address: Address): ReservedReason | 'outside' | undefined {
+export function whyNotAllocatable(
+  pool: Pool,
+  address: Address,
+): ReservedReason | 'outside' | undefined {
   const book = bookPool(pool);
   if (!contains(book.prefix, address)) return 'outside';
   return reservedReason(book, blockOf(book, address), address);

@@ -17,7 +17,7 @@ import { withoutTaskId } from '@hedgerow/core/internal/podNames';
 import type { Allocation, Allocator, OpenPoolInfo, Wish } from '../../allocator/index.ts';
 import { noteAdd } from '../../rundir/addNotes.ts';
 import { supplyOf } from '../restart/retry.ts';
-import type { Kept } from './kept.ts';
+import type { Reservations } from './kept.ts';
 import { fitsPool, isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import type { UnnamedContainers } from './previous.ts';
@@ -27,7 +27,7 @@ import { partIn, type Said, textIn } from './said.ts';
 /** The state that the handlers of Docker's calls share. */
 export interface DriverState {
   readonly allocator: Allocator;
-  readonly kept: Kept;
+  readonly reservations: Reservations;
   readonly unnamed: UnnamedContainers;
   /** True if the last allocation failed because the agent was not started, or had not confirmed its blocks. */
   isAgentMissing: boolean;
@@ -83,7 +83,7 @@ function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer
 }
 
 /** Reserves a gateway or auxiliary address on this host. Makes no claim, because every host requests the same one. */
-function keep({ allocator, kept }: DriverState, id: PoolId, address: Address): Answer {
+function keep({ allocator, reservations }: DriverState, id: PoolId, address: Address): Answer {
   const { prefix, network } = id;
   const text = formatAddress(address);
   if (!contains(prefix, address)) {
@@ -94,7 +94,7 @@ function keep({ allocator, kept }: DriverState, id: PoolId, address: Address): A
   if (holder.value !== undefined) {
     return refuse('taken', `A container already has ${text}: see \`hedgerow addr show ${text}\``);
   }
-  const added = kept.add(`${text} ${network}`);
+  const added = reservations.add(`${text} ${network}`);
   return added.ok ? ok({ Address: `${text}/${prefix.length}`, Data: {} }) : added;
 }
 
@@ -107,7 +107,7 @@ async function allocateAddress(
 ): Promise<Answer> {
   const [mac, name] = [textIn(options, macOption), textIn(options, nameOption)];
   const requested = address && formatAddress(address);
-  const reserved = state.kept.all();
+  const reserved = state.reservations.all();
   if (requested !== undefined && reserved.has(requested)) {
     const why = 'is reserved by --gateway or --aux-address of a network on this host';
     return refuse('not-given', `${requested} ${why}`);
@@ -226,11 +226,14 @@ async function allocateWithAgent(
  * Releases an address only if this network or one of its containers has it. After a reboot, Docker releases addresses
  * of the previous boot, which others may have by now.
  */
-export function releaseAddress({ allocator, kept }: DriverState, said: Said): Result<object> {
+export function releaseAddress(
+  { allocator, reservations }: DriverState,
+  said: Said,
+): Result<object> {
   const id = parsePoolId(textIn(said, 'PoolID'));
   const address = textIn(said, 'Address');
   if (id === undefined || address === '') return ok({});
-  const removed = kept.remove([`${address} ${id.network}`]);
+  const removed = reservations.remove([`${address} ${id.network}`]);
   if (!removed.ok) return removed;
   const holder = allocator.holder(address);
   if (!holder.ok) return holder;

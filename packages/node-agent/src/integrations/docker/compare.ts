@@ -7,7 +7,7 @@
 import type { Result } from '@hedgerow/core';
 import type { Allocator, Held } from '../../allocator/index.ts';
 import type { Seen } from './engine.ts';
-import { addressOf, type Kept } from './kept.ts';
+import { addressOf, type Reservations } from './kept.ts';
 
 /** The result of comparing allocations and reservations with Docker's state. */
 export interface Comparison {
@@ -20,17 +20,17 @@ export interface Comparison {
 }
 
 /**
- * Finds the allocations (`held`) and reservations (`kept`) that Docker's state (`seen`) lacks. The caller must read
+ * Finds the allocations (`held`) and reservations (`reservations`) that Docker's state (`seen`) lacks. The caller must read
  * `seen` last, so that an address added in between does not look leaked.
  */
 export function compare(
   held: readonly Held[],
-  kept: Iterable<string>,
+  reservations: Iterable<string>,
   seen: Seen,
   before: ReadonlySet<string>,
 ): Comparison {
   const absent = held.filter(({ address }) => !seen.inUse.has(address));
-  const unnamed = [...kept].filter((entry) => !seen.named.has(addressOf(entry)));
+  const unnamed = [...reservations].filter((entry) => !seen.named.has(addressOf(entry)));
   return {
     left: absent.filter((one) => before.has(keyOf(one))),
     unnamed: unnamed.filter((entry) => before.has(entry)),
@@ -46,14 +46,19 @@ function keyOf({ attachment, address }: Held): string {
 /** The dependencies of the leak check. */
 interface LeakCheckContext {
   readonly allocator: Allocator;
-  readonly kept: Kept;
+  readonly reservations: Reservations;
   readonly ask: () => Promise<Result<Seen>>;
   /** Logs each released address, and each new reason why a check was skipped. */
   readonly tell: (message: string) => void;
 }
 
 /** Returns a function that runs one leak check per call. */
-export function createLook({ allocator, kept, ask, tell }: LeakCheckContext): () => Promise<void> {
+export function createLook({
+  allocator,
+  reservations,
+  ask,
+  tell,
+}: LeakCheckContext): () => Promise<void> {
   let missing: ReadonlySet<string> = new Set();
   let trouble = '';
   function say(message: string): void {
@@ -63,7 +68,7 @@ export function createLook({ allocator, kept, ask, tell }: LeakCheckContext): ()
   }
   return async () => {
     const held = allocator.list();
-    const named = kept.entries();
+    const named = reservations.entries();
     const seen = await ask();
     if (!held.ok) return say(held.error.message);
     if (!seen.ok) return say(seen.error.message);
@@ -75,7 +80,7 @@ export function createLook({ allocator, kept, ask, tell }: LeakCheckContext): ()
       if (freed.ok) tell(`released ${address}, which no Docker container uses any more`);
       else say(freed.error.message);
     }
-    const removed = kept.remove(found.unnamed);
+    const removed = reservations.remove(found.unnamed);
     if (!removed.ok) say(removed.error.message);
   };
 }

@@ -9,7 +9,7 @@ import { type DriverState, networkName, releaseAddress, requestAddress } from '.
 import { ClosedNetworks } from './closedNetworks.ts';
 import { createLook } from './compare.ts';
 import { readNetworks } from './engine.ts';
-import { openKept } from './kept.ts';
+import { openReservations } from './kept.ts';
 import { NameFollower } from './names.ts';
 import { defaultSocket } from './places.ts';
 import { releasePool, requestPool } from './pools.ts';
@@ -58,8 +58,8 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const { runDir, stateDir, engine, lookMs, log } = options;
   const allocator = openAllocator({ network: networkName, runDir });
   if (!allocator.ok) return allocator;
-  const kept = openKept(`${stateDir}/docker-kept`);
-  if (!kept.ok) return kept;
+  const reservations = openReservations(`${stateDir}/docker-kept`);
+  if (!reservations.ok) return reservations;
   const end = new AbortController();
   const startLog = new StartLog(log);
   const retry = new Retry(
@@ -68,7 +68,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   );
   const state: DriverState = {
     allocator: allocator.value,
-    kept: kept.value,
+    reservations: reservations.value,
     unnamed: new UnnamedContainers(allocator.value, networkName, engine, end.signal),
     isAgentMissing: false,
     onRefused: () => retry.request(),

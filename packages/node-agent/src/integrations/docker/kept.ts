@@ -13,7 +13,7 @@ import { mkdirDurably, writeDurably } from '../../support/disk.ts';
  * The gateways and auxiliary addresses that Docker networks reserve. An entry is a canonical address, a space and the
  * id of the network. Where the network is unknown, the entry is the address alone.
  */
-export interface Kept {
+export interface Reservations {
   /** The addresses of all entries. */
   all(): ReadonlySet<string>;
   entries(): readonly string[];
@@ -23,7 +23,7 @@ export interface Kept {
   remove(entries: readonly string[]): Result<undefined>;
 }
 
-/** Returns the address in an entry of `Kept`, without the network id. */
+/** Returns the address in an entry of `Reservations`, without the network id. */
 export function addressOf(entry: string): string {
   return entry.split(' ')[0] ?? '';
 }
@@ -32,7 +32,7 @@ export function addressOf(entry: string): string {
  * Opens the list of reserved addresses at `path`, which need not exist. A second file adds their network ids, so that
  * the list stays readable after a downgrade. Only the list decides what is reserved. Codes: `kept-io`, `kept-file`.
  */
-export function openKept(path: string): Result<Kept> {
+export function openReservations(path: string): Result<Reservations> {
   const entriesPath = `${path}-by`;
   const [listed, stored] = [readAddresses(path), readLines(entriesPath)];
   if (!listed.ok) return listed;
@@ -82,10 +82,10 @@ function readAddresses(path: string): Result<readonly string[]> {
 }
 
 /** Replaces the file atomically and durably. */
-function write(path: string, kept: ReadonlySet<string>): Result<undefined> {
+function write(path: string, lines: ReadonlySet<string>): Result<undefined> {
   try {
     mkdirDurably(dirname(path), 0o700);
-    const text = [...kept].map((address) => `${address}\n`).join('');
+    const text = [...lines].map((address) => `${address}\n`).join('');
     writeDurably(path, text, 0o600);
     return ok(undefined);
   } catch (error) {

@@ -10,7 +10,7 @@ import {
 } from '@hedgerow/core/internal/spans';
 import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
-import type { Kept } from './kept.ts';
+import type { Reservations } from './kept.ts';
 import { formatPoolId, newNetwork, parsePoolId } from './poolId.ts';
 import { parseMasked, partIn, type Said, textIn } from './said.ts';
 
@@ -59,10 +59,15 @@ export function requestPool(
 }
 
 /** Removes the network's reserved addresses. Docker releases its containers' addresses one by one. */
-export function releasePool({ kept }: { readonly kept: Kept }, said: Said): Result<object> {
+export function releasePool(
+  { reservations }: { readonly reservations: Reservations },
+  said: Said,
+): Result<object> {
   const id = parsePoolId(textIn(said, 'PoolID'));
   if (id === undefined) return ok({});
-  const removed = kept.remove(kept.entries().filter((entry) => entry.endsWith(` ${id.network}`)));
+  const removed = reservations.remove(
+    reservations.entries().filter((entry) => entry.endsWith(` ${id.network}`)),
+  );
   return removed.ok ? ok({}) : removed;
 }
 

@@ -28,6 +28,6 @@ function clean(value: unknown): unknown {
   const { items, metadata } = value;
   if (Array.isArray(items)) return { ...value, items: items.map(clean) };
   if (!isFields(metadata)) return value;
-  const kept = Object.entries(metadata).filter(([key]) => !serverFields.includes(key));
-  return { ...value, metadata: Object.fromEntries(kept) };
+  const userFields = Object.entries(metadata).filter(([key]) => !serverFields.includes(key));
+  return { ...value, metadata: Object.fromEntries(userFields) };
 }

@@ -216,7 +216,7 @@ export function isRewritable(path: string): boolean {
 }
 
 /** The path of the backup of a network's file. Runtimes ignore files with this suffix. */
-export function keptPath(path: string): string {
+export function backupPath(path: string): string {
   return `${path}.before-hedgerow`;
 }
 
@@ -231,13 +231,13 @@ export function readFormerFile(
 ): Result<{ readonly file: NetworkFile; readonly isDone: boolean }> {
   const now = readNetworkFile(path, type, name);
   if (now.ok) return ok({ file: now.value, isDone: false });
-  if (!existsSync(keptPath(path))) return now;
+  if (!existsSync(backupPath(path))) return now;
   const ours = readNetworkFile(path, 'hedgerow-ipam', name);
   if (!ours.ok) return now;
-  const kept = readNetworkFile(
-    keptPath(path),
+  const backup = readNetworkFile(
+    backupPath(path),
     type,
     name ?? (ours.value.isObject ? undefined : ours.value.name),
   );
-  return kept.ok ? ok({ file: kept.value, isDone: true }) : kept;
+  return backup.ok ? ok({ file: backup.value, isDone: true }) : backup;
 }

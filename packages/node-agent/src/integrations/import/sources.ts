@@ -10,7 +10,7 @@ import { duplicatesHere } from './duplicates.ts';
 import { type ClusterState, rangesIn, readCluster } from './fence.ts';
 import type { Fields } from './goJson.ts';
 import { locator, lookAtMachine, type Machine } from './machine.ts';
-import { keptPath } from './networkFile.ts';
+import { backupPath } from './networkFile.ts';
 import { type NewNetwork, newIpam } from './newIpam.ts';
 import { type OldNetwork, type ReadOptions, readLeases, readOldNetwork } from './oldNetwork.ts';
 import { otherNetworks, signsInFiles, signsInUse } from './otherNetworks.ts';
@@ -38,8 +38,9 @@ export function cniSource(site: Site, network: CniNetwork): Source {
     remember({ isSwitched, manualStep }) {
       // Keep an existing backup. A file of several NetworkAttachmentDefinitions is imported once for each, and only the
       // first backup has them all unchanged.
-      const isKept = isSwitched || (manualStep !== undefined && existsSync(keptPath(network.conf)));
-      return isKept ? ok(undefined) : keepOld(site, network.conf);
+      const hasBackup =
+        isSwitched || (manualStep !== undefined && existsSync(backupPath(network.conf)));
+      return hasBackup ? ok(undefined) : keepOld(site, network.conf);
     },
   };
 }
@@ -244,7 +245,7 @@ function whyUnlisted(old: OldNetwork, leases: Leases): string {
 /** Copies the network's file for `--undo` and later runs. Codes: `io`, `install`. */
 function keepOld({ placeFile }: Site, path: string): Result<void> {
   try {
-    return placeFile(keptPath(path), readFileSync(path), statSync(path).mode & 0o777);
+    return placeFile(backupPath(path), readFileSync(path), statSync(path).mode & 0o777);
   } catch (error) {
     return refuse('io', `Cannot copy ${path}: ${fileErrorText(error)}. Nothing was changed.`);
   }

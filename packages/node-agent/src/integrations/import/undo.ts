@@ -24,7 +24,7 @@ import {
 } from './fence.ts';
 import { hostLocalFolder, ownerFile } from './hostLocal.ts';
 import { locator, lookAtMachine } from './machine.ts';
-import { keptPath } from './networkFile.ts';
+import { backupPath } from './networkFile.ts';
 import { type OldNetwork, readLeases, readOldNetwork } from './oldNetwork.ts';
 import { forgetImport } from './otherNetworks.ts';
 import { isIn } from './plan.ts';
@@ -92,7 +92,7 @@ export async function undoNetwork(
   if (!isReal) return way;
   const filled = isShared ? ok(undefined) : await fillHostLocal(site, old, held);
   if (!filled.ok) return filled;
-  const cleaned = old.file.isObject ? makeAppliable(site, keptPath(network.conf)) : ok(undefined);
+  const cleaned = old.file.isObject ? makeAppliable(site, backupPath(network.conf)) : ok(undefined);
   if (!cleaned.ok) return cleaned;
   const restored = restore(network.conf);
   return restored.ok ? way : restored;
@@ -276,13 +276,13 @@ async function fillHostLocal(
  * without a fence.
  */
 function checkOnlyChange(conf: string): Result<void> {
-  const [now, before] = [conf, keptPath(conf)].map((path) => readText(path, 'network file'));
+  const [now, before] = [conf, backupPath(conf)].map((path) => readText(path, 'network file'));
   const count = (text: typeof now): number =>
     text?.ok ? text.value.split('hedgerow-ipam').length : 1;
   if (count(now) - count(before) <= 1) return ok(undefined);
   return refuse(
     'input',
-    `${conf} has several imported networks. Save this one alone as FILE, and its entry of ${keptPath(conf)} as ${keptPath('FILE')}, ` +
+    `${conf} has several imported networks. Save this one alone as FILE, and its entry of ${backupPath(conf)} as ${backupPath('FILE')}, ` +
       'then undo FILE. Nothing was changed.',
   );
 }
@@ -301,9 +301,12 @@ function makeAppliable({ placeFile }: Site, path: string): Result<void> {
 
 function restore(conf: string): Result<void> {
   try {
-    renameDurably(keptPath(conf), conf);
+    renameDurably(backupPath(conf), conf);
     return ok(undefined);
   } catch (error) {
-    return refuse('io', `Cannot restore ${conf} from ${keptPath(conf)}: ${fileErrorText(error)}.`);
+    return refuse(
+      'io',
+      `Cannot restore ${conf} from ${backupPath(conf)}: ${fileErrorText(error)}.`,
+    );
   }
 }

@@ -144,8 +144,10 @@ function prefixProblem(now: Existing, pool: Pool): string | undefined {
 
 function changesOf(pool: Pool, before: Partial<Pool>, now: Existing): readonly string[] {
   const dropped = (before.exclude ?? []).map(prefixOf);
-  const kept = now.exclude.flatMap((prefix) => subtract(prefixOf(prefix), dropped));
-  const exclude = mergePrefixes([...kept, ...(pool.exclude ?? []).map(prefixOf)]).map(formatPrefix);
+  const keptExclusions = now.exclude.flatMap((prefix) => subtract(prefixOf(prefix), dropped));
+  const exclude = mergePrefixes([...keptExclusions, ...(pool.exclude ?? []).map(prefixOf)]).map(
+    formatPrefix,
+  );
   const wanted = { ...pool, exclude: exclude.length === 0 ? undefined : exclude };
   return poolProperties.flatMap(({ key, field, format }) => {
     const value = wanted[field];

@@ -83,7 +83,7 @@ export function joinAsFounder(
 /** True when an import has replaced the database of this state directory. Works while the agent runs. */
 export function importedHere(stateDir: string): boolean {
   const path = databasePath(stateDir);
-  if (!existsSync(keptPath(stateDir)) || !existsSync(path)) return false;
+  if (!existsSync(oldDatabasePath(stateDir)) || !existsSync(path)) return false;
   // An agent may hold the lock, so read the schema from the header (sqlite.org/fileformat.html, "user version").
   const [file, version] = [openSync(path, 'r'), Buffer.alloc(4)];
   try {
@@ -94,7 +94,7 @@ export function importedHere(stateDir: string): boolean {
   }
 }
 
-function keptPath(stateDir: string): string {
+function oldDatabasePath(stateDir: string): string {
   return join(stateDir, 'hedgerow.623671a.db');
 }
 
@@ -200,8 +200,8 @@ function replaceDatabase(staging: string, { stateDir, database }: OldNode): Resu
     // Leave WAL mode, but keep the lock. SQLite finds the write-ahead log by file name, and would apply the old log to
     // the new database.
     database.exec('PRAGMA journal_mode = MEMORY');
-    removeDurably(keptPath(stateDir));
-    linkDurably(path, keptPath(stateDir));
+    removeDurably(oldDatabasePath(stateDir));
+    linkDurably(path, oldDatabasePath(stateDir));
     if (existsSync(authorityKeyPath(staging)))
       renameDurably(authorityKeyPath(staging), authorityKeyPath(stateDir));
     renameDurably(databasePath(staging), path);

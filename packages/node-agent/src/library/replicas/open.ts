@@ -99,8 +99,8 @@ async function archiveIfRemoved(self: Self, signal: AbortSignal): Promise<Result
       'This replica was removed, and `replicas` does not list it. Add its entry to join again, or stop it and erase its `stateDir`.',
     );
   self.log.info({ member }, 'this replica was removed but is listed: joining as a new member');
-  const kept = await keepNames(stateDir);
-  return kept.ok ? archive(stateDir) : kept;
+  const savedNames = await keepNames(stateDir);
+  return savedNames.ok ? archive(stateDir) : savedNames;
 }
 
 async function isListed(self: Self): Promise<boolean> {

@@ -95,13 +95,14 @@ export function checkDrainsComplete(cluster: World): string | undefined {
         ?.members.some((each) => each.member === member),
     );
     if (guarded !== undefined) return `${name} drains, and is still a guardian of ${guarded.name}`;
-    const kept = disk.register.estate.holdings.find(({ pool, prefix, use }) => {
+    const leftoverReserve = disk.register.estate.holdings.find(({ pool, prefix, use }) => {
       const { zone, durable } = state?.pools.get(pool) ?? {};
       const mayStay =
         zone || durable || state?.fences?.has(pool) || cluster.isTainted(pool, prefix);
       return use === 'reserve' && !mayStay;
     });
-    if (kept !== undefined) return `${name} drains, and still has ${kept.prefix} in reserve`;
+    if (leftoverReserve !== undefined)
+      return `${name} drains, and still has ${leftoverReserve.prefix} in reserve`;
   }
   return undefined;
 }

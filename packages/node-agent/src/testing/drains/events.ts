@@ -67,8 +67,9 @@ function stopAfterFaults(cluster: World): void {
 function evict(node: Machine): void {
   if (node.index % 2 === 0) managerOf(node.cluster).cordon(node);
   else managerOf(node.cluster).drain(node);
-  const kept = node.index % 3 === 2 ? 1 : 0;
-  for (let left = node.containers.running.length; left > kept; left -= 1) node.containers.del(0);
+  const containersToKeep = node.index % 3 === 2 ? 1 : 0;
+  for (let left = node.containers.running.length; left > containersToKeep; left -= 1)
+    node.containers.del(0);
 }
 
 /** The simulated events that drain and delete nodes. */

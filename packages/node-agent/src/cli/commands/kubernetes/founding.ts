@@ -189,8 +189,8 @@ async function found(
   { client, authoritySecret, ttlMs }: Setting,
   pools: readonly Pool[],
 ): Promise<Result<Born & { readonly token: string }>> {
-  const kept = await ensureKey(client, authoritySecret);
-  if (!kept.ok) return kept;
+  const keyStored = await ensureKey(client, authoritySecret);
+  if (!keyStored.ok) return keyStored;
   const [{ foundAside, foundingPath }, { firstToken }] = await Promise.all([
     import('../../../agent/index.ts'),
     import('../../firstToken.ts'),

@@ -120,10 +120,10 @@ function leaveStep(
   { peerCount, keepsDurable, durableCount }: DownFacts,
 ): Step {
   const { releaseDurable: count = 0 } = request;
-  const kept = keepsDurable
+  const handoverText = keepsDurable
     ? `, and pass ${plural(durableCount, 'durable address')} to another host`
     : '';
-  const release = count > 0 ? `, and release ${plural(count, 'durable address')}` : kept;
+  const release = count > 0 ? `, and release ${plural(count, 'durable address')}` : handoverText;
   const run: Step['run'] = (host) => leave(host, member, request);
   if (peerCount !== undefined && peerCount < 1)
     return { title: 'End the cluster', detail: `, because this is its last host${release}`, run };

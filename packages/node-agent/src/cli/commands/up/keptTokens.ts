@@ -21,22 +21,22 @@ interface OpenToken extends ReadToken {
 }
 
 /** Returns a kept token that has exactly these terms left, or else a new one. Fails like `POST /v1/tokens`. */
-export async function keptOrNewToken(
+export async function reuseOrCreateToken(
   { run, state }: Pick<Config, 'run' | 'state'>,
   terms: TokenTerms,
 ): Promise<Result<string>> {
   const reports = await callAgent(run, 'GET /v1/tokens');
   if (!reports.ok) return reports;
   const open = readOpenTokens(state, reports.value);
-  const kept = open.find((token) => fits(token, terms, Date.now()));
-  const made = await callAgent(run, 'POST /v1/tokens', kept ? reprintRequest(kept) : terms);
+  const reusable = open.find((token) => fits(token, terms, Date.now()));
+  const made = await callAgent(run, 'POST /v1/tokens', reusable ? reprintRequest(reusable) : terms);
   if (!made.ok) return made;
-  if (!kept) keep(state, [...open.map(encodeToken), made.value.token]);
+  if (!reusable) keep(state, [...open.map(encodeToken), made.value.token]);
   return ok(made.value.token);
 }
 
 /** Removes the kept tokens from the state directory. */
-export function removeKeptTokens(stateDir: string): void {
+export function removeSavedTokens(stateDir: string): void {
   removeDurably(pathIn(stateDir));
 }
 

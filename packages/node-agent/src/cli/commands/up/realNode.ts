@@ -28,7 +28,7 @@ import { foundCluster } from '../init.ts';
 import { joinIfNeeded, memberHere } from '../join.ts';
 import type { Caller } from '../types.ts';
 import { waitForForwarding } from './forwardingWait.ts';
-import { removeKeptTokens } from './keptTokens.ts';
+import { removeSavedTokens } from './keptTokens.ts';
 import { checkMembersCanEncrypt } from './memberVersions.ts';
 import { networkMtu } from './networkMtu.ts';
 
@@ -131,7 +131,7 @@ function archive({ run, state }: Config, directory: string): Result<unknown> {
   removeDurably(run, { recursive: true });
   removeClaims(state);
   removeCopies(state);
-  removeKeptTokens(state);
+  removeSavedTokens(state);
   mkdirDurably(directory, 0o700);
   const key = authorityKeyPath(state);
   if (existsSync(key)) renameDurably(key, authorityKeyPath(directory));

@@ -19,7 +19,7 @@ import { networkPools } from '../../system/networkPools.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { Caller, CommandContext } from '../types.ts';
 import type { UpFacts } from './facts.ts';
-import { keptOrNewToken } from './keptTokens.ts';
+import { reuseOrCreateToken } from './keptTokens.ts';
 import { liveMapLines } from './liveMap.ts';
 import { lostHosts, withoutLostHosts } from './lostHosts.ts';
 import { shortCluster } from './membership.ts';
@@ -192,7 +192,7 @@ async function tokenToShow(
 ): Promise<NextHost> {
   if (hidesToken && !config.json) return {};
   const ownJoinToken = hidesToken ? undefined : token?.text;
-  return nextToken(roster, (terms) => keptOrNewToken(config, terms), {
+  return nextToken(roster, (terms) => reuseOrCreateToken(config, terms), {
     isForScript: config.json,
     ownJoinToken,
   });

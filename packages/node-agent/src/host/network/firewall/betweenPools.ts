@@ -48,7 +48,7 @@ function rulesBetweenPools(
   if (routed.some(({ isolated }) => isolated)) {
     const sections = [separation(routed, tunnel), forgedSources(all), closed];
     const filters = joinSections(...sections, hostPackets(tunnel, all));
-    return { filters, nat: [keptSources(all, all)] };
+    return { filters, nat: [preserveSourceChain(all, all)] };
   }
   const bridges = managesForwarding ? userBridges(networks) : [];
   const bridged = all.filter((pool) =>
@@ -58,7 +58,7 @@ function rulesBetweenPools(
   const probes = probeRoutes.some((route) => route.tunnel) ? hostPackets(tunnel, all) : noRules;
   return {
     filters: joinSections(closed, probes),
-    nat: bridged.length > 0 ? [keptSources(bridged, all)] : [],
+    nat: bridged.length > 0 ? [preserveSourceChain(bridged, all)] : [],
   };
 }
 
@@ -156,7 +156,7 @@ function forgedSources(pools: readonly string[]): Section {
  * Maps connections to their own source address, ahead of the masquerading of Docker and Podman. That would give them
  * the tunnel's address, which may be in another pool.
  */
-function keptSources(from: readonly string[], to: readonly string[]): NftChain {
+function preserveSourceChain(from: readonly string[], to: readonly string[]): NftChain {
   const mappings = between(from, to).map((match) => {
     const [ip] = match.split(' ');
     return `${match} snat ${ip} to ${ip} saddr`;

@@ -71,8 +71,8 @@ export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHop
       // Prefer addresses on a local network. If there is none, let the kernel decide: it also knows point-to-point
       // links.
       const able = reach === 'on-link' && near.length > 0 ? near : others;
-      const kept = able.filter((address) => address === last);
-      const ranked = [...kept, ...near, ...able];
+      const previous = able.filter((address) => address === last);
+      const ranked = [...previous, ...near, ...able];
       const reached = ranked.find((address) => now.includes(address));
       if (reached !== undefined) remember(member, reached);
       return reached ?? ranked[0];

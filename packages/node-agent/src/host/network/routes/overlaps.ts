@@ -15,7 +15,11 @@ import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import { shellQuote } from '../../../support/text.ts';
-import { type HostsOfMembers, isAllocatable, whyKept } from '../../machine/poolAddresses.ts';
+import {
+  type HostsOfMembers,
+  isAllocatable,
+  whyNotAllocatable,
+} from '../../machine/poolAddresses.ts';
 import type { Neighbourhood } from './neighbourhood.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
@@ -39,7 +43,7 @@ export function overlapWarnings(
     const near = networks.filter((network) => overlaps(prefix, network.prefix));
     const isOld = (inner: Prefix): boolean =>
       migrating.includes(pool.name) && covers(prefix, inner);
-    const isKept = (network: HostNetwork): boolean =>
+    const isImportedBridge = (network: HostNetwork): boolean =>
       migrated.includes(pool.name) &&
       isContainerBridge(network, routers) &&
       covers(prefix, network.prefix);
@@ -53,8 +57,8 @@ export function overlapWarnings(
             ...near
               .filter((network) => !(isContainerBridge(network, routers) && isOld(network.prefix)))
               .flatMap((network) =>
-                isKept(network)
-                  ? keptBridge(pool, network)
+                isImportedBridge(network)
+                  ? leftoverBridgeWarnings(pool, network)
                   : networkOverlap(pool, network, routers),
               )
               .slice(0, maxTold),
@@ -126,7 +130,10 @@ function networkOverlap(pool: Pool, found: HostNetwork, routers: readonly Addres
  * Warns of a bridge that remains in the pool after a migration. If the pool excludes the bridge's address, the bridge
  * is meant to stay, and there is no warning.
  */
-function keptBridge(pool: Pool, { device, prefix, address }: HostNetwork): readonly Condition[] {
+function leftoverBridgeWarnings(
+  pool: Pool,
+  { device, prefix, address }: HostNetwork,
+): readonly Condition[] {
   if (pool.exclude?.some((each) => contains(prefixOf(each), address))) return [];
   const bridge = { network: formatPrefix(prefix), device, address: formatAddress(address) };
   return [
@@ -155,7 +162,7 @@ function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly Cond
 
 /** Warns of a router of this host that lies in the pool, but is not its gateway. */
 function routerProblem(pool: Pool, router: Address): readonly Condition[] {
-  const why = whyKept(pool, router);
+  const why = whyNotAllocatable(pool, router);
   if (why !== undefined && why !== 'perhaps-router' && why !== 'outside-range') return [];
   return [warning('overlap', 'router', { ...inPool(pool), address: formatAddress(router) })];
 }

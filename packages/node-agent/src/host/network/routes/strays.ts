@@ -31,14 +31,14 @@ export async function orphanedRouteWarnings(
   table: RouteTable = createRouteTable(),
   present: readonly Prefix[] = presentPools(),
 ): Promise<readonly Condition[]> {
-  const kept = [...pools.map(({ prefix }) => prefixOf(prefix)), ...present];
+  const activePools = [...pools.map(({ prefix }) => prefixOf(prefix)), ...present];
   const orphaned = (await table.list())
     .map(({ prefix }) => prefixOf(prefix))
-    .filter((prefix) => !kept.some((pool) => overlaps(pool, prefix)));
+    .filter((prefix) => !activePools.some((pool) => overlaps(pool, prefix)));
   const groups = ([4, 6] as const).flatMap((family) =>
     grouped(
       orphaned.filter((prefix) => prefix.family === family),
-      kept,
+      activePools,
     ),
   );
   return groups.slice(0, maxTold).map(orphanedRouteWarning);
@@ -50,20 +50,20 @@ function orphanedRouteWarning(group: Prefix): Condition {
   return warning('stale-routes', 'other-cluster', { prefix: text, command });
 }
 
-/** Covers the prefixes with few groups. No group overlaps `kept`, or joins prefixes into one wider than `widest`. */
-function grouped(prefixes: readonly Prefix[], kept: readonly Prefix[]): readonly Prefix[] {
+/** Covers the prefixes with few groups. No group overlaps `activePools`, or joins prefixes into one wider than `widest`. */
+function grouped(prefixes: readonly Prefix[], activePools: readonly Prefix[]): readonly Prefix[] {
   const [first, ...others] = prefixes;
   if (first === undefined) return [];
   const around = others.reduce(joined, first);
   const isNarrow =
-    around.length >= widest[around.family] && !kept.some((pool) => overlaps(pool, around));
+    around.length >= widest[around.family] && !activePools.some((pool) => overlaps(pool, around));
   const isOne = isNarrow || prefixes.some((prefix) => covers(prefix, around));
   const parts = isOne ? undefined : halves(around);
   if (parts === undefined) return [around];
   return parts.flatMap((half) =>
     grouped(
       prefixes.filter((prefix) => covers(half, prefix)),
-      kept,
+      activePools,
     ),
   );
 }

@@ -107,17 +107,19 @@ export async function planDevice(
   const found = links.find(({ ifname }) => ifname === device);
   // Keep the device only if its alias records the same settings. The kernel cannot change most of them, and does not
   // report all.
-  const kept =
+  const reusable =
     found?.address === mac && (await aliasOf(kernel, device)) === kind ? found : undefined;
-  const removal = found && !kept ? [`link delete ${device}`] : [];
+  const removal = found && !reusable ? [`link delete ${device}`] : [];
   // Set the MAC address in the call that creates the device, because udev would otherwise replace it.
-  const creation = kept
+  const creation = reusable
     ? []
     : [`link add ${device} address ${mac} type ${kind}`, `link set ${device} alias "${kind}"`];
   const mtu = mtuOf(settings, links);
-  const present = kept?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
+  const present = reusable?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
   const corrections = [
-    ...(kept?.mtu === mtu && kept.flags.includes('UP') ? [] : [`link set ${device} mtu ${mtu} up`]),
+    ...(reusable?.mtu === mtu && reusable.flags.includes('UP')
+      ? []
+      : [`link set ${device} mtu ${mtu} up`]),
     ...addresses
       .filter((address) => !present.some((each) => each.local === address))
       .map((each) => `address add ${each} dev ${device}${each.includes(':') ? ' nodad' : ''}`),
