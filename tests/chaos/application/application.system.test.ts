@@ -24,7 +24,7 @@ import {
 } from '../systemd/site.ts';
 import { Client } from './client.ts';
 import { compose, crash, installProjects, type Project, ports } from './projects.ts';
-import { deployStock, relayPort } from './stock.ts';
+import { deployStandardProject, relayPort } from './stock.ts';
 
 const binaries = [...(needs.binaries ?? []), 'curl'];
 
@@ -98,10 +98,13 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
   });
 
   it("run from unmodified Compose files and the guide's override file, without a warning", async () => {
-    await together(site, [deployStock(alder, 'blog'), deployStock(birch, 'tracker')]);
     await together(site, [
-      deployStock(alder, 'photos'),
-      deployStock(birch, 'photos', 'photos-birch'),
+      deployStandardProject(alder, 'blog'),
+      deployStandardProject(birch, 'tracker'),
+    ]);
+    await together(site, [
+      deployStandardProject(alder, 'photos'),
+      deployStandardProject(birch, 'photos', 'photos-birch'),
     ]);
     const relay = `http://${alder.address}:${relayPort}/cgi-bin/relay`;
     stock = ['blog', 'tracker', 'photos', 'photos-birch'].map(
@@ -275,7 +278,7 @@ describe.skipIf(requires({ ...needs, binaries }))('Compose projects on two hosts
       birch.sh(`${start('docker', 'ledger')}; ${start('podman', 'queue', '-v /data')}`),
     ]);
     // A second installation under the same name has its own private database.
-    await deployStock(birch, 'blog');
+    await deployStandardProject(birch, 'blog');
     for (const server of site.servers)
       for (const name of ['ledger', 'queue', 'web.blog'].map(
         (each) => `${each}.hedgerow.internal`,

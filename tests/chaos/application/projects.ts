@@ -3,7 +3,7 @@
 import { stringify } from 'yaml';
 import { openPage } from '../../callers/docPage.ts';
 import type { Server } from '../systemd/site.ts';
-import type { Stock } from './stock.ts';
+import type { StandardProject } from './stock.ts';
 
 export type Project = 'shop' | 'wiki';
 
@@ -112,7 +112,7 @@ export async function installProjects(server: Server): Promise<void> {
 /** Runs `docker compose` in the folder of a project. */
 export async function compose(
   server: Server,
-  project: Project | Stock,
+  project: Project | StandardProject,
   args: string,
 ): Promise<void> {
   await server.sh(`cd ${project}; docker compose ${args}`);

@@ -5,7 +5,7 @@ import { openPage } from '../../callers/docPage.ts';
 import type { Server } from '../systemd/site.ts';
 
 /** Docker asks `blog_default` before `hedgerow`, and the networks of the others after it. */
-export type Stock = 'blog' | 'photos' | 'tracker';
+export type StandardProject = 'blog' | 'photos' | 'tracker';
 
 /** The blog publishes this port, and relays `/cgi-bin/relay?PROJECT` to the full name of that project's `web`. */
 export const relayPort = 8083;
@@ -19,7 +19,7 @@ const server = (folder: string) => ({
 const web = { ...server('web'), volumes: ['.:/srv:ro'], depends_on: ['db'] };
 const db = { ...server('db'), volumes: ['.:/srv:ro', 'data:/data'] };
 
-const layouts: Record<Stock, object> = {
+const layouts: Record<StandardProject, object> = {
   blog: { services: { web, db } },
   photos: { name: 'photos', services: { web, db } },
   tracker: {
@@ -29,17 +29,17 @@ const layouts: Record<Stock, object> = {
 };
 
 /** The blog already has an override under the older file name, which publishes its port. The guide's lines go into that file. */
-function overrideFile(stock: Stock): string {
-  return stock === 'blog' ? 'docker-compose.override.yml' : 'compose.override.yaml';
+function overrideFile(layout: StandardProject): string {
+  return layout === 'blog' ? 'docker-compose.override.yml' : 'compose.override.yaml';
 }
 
-function override(stock: Stock, project: string): string {
+function override(layout: StandardProject, project: string): string {
   const guide = parse(openPage('how-to/docker.md').file('wiki/compose.override.yaml'));
-  const joined = { ...guide.services.app, ...(stock === 'tracker' && { networks: ['hedgerow'] }) };
+  const joined = { ...guide.services.app, ...(layout === 'tracker' && { networks: ['hedgerow'] }) };
   return stringify({
     ...guide,
-    ...(project !== stock && { name: project }),
-    services: { web: { ...(stock === 'blog' && { ports: [`${relayPort}:80`] }), ...joined } },
+    ...(project !== layout && { name: project }),
+    services: { web: { ...(layout === 'blog' && { ports: [`${relayPort}:80`] }), ...joined } },
   });
 }
 
@@ -51,21 +51,21 @@ function ask(name: string, seconds: number): string {
   return `timeout ${seconds} wget -SO- http://${name}/cgi-bin/visit 2>&1 | grep -o 'Answered-By: .*'`;
 }
 
-/** Installs and starts a stock file in the folder `stock`. `project` is the name of this installation. */
-export async function deployStock(
+/** Installs and starts a stock file in the folder `layout`. `project` is the name of this installation. */
+export async function deployStandardProject(
   host: Server,
-  stock: Stock,
-  project: string = stock,
+  layout: StandardProject,
+  project: string = layout,
 ): Promise<void> {
   const files = {
-    'compose.yaml': stringify({ ...layouts[stock], volumes: { data: {} } }),
-    [overrideFile(stock)]: override(stock, project),
+    'compose.yaml': stringify({ ...layouts[layout], volumes: { data: {} } }),
+    [overrideFile(layout)]: override(layout, project),
     'web/cgi-bin/relay': cgi(ask('web.$QUERY_STRING.hedgerow.internal', 4)),
     'web/cgi-bin/visit': cgi(ask('db', 1), `echo Answered-By: ${project}/web`),
     'db/cgi-bin/visit': cgi(`echo Answered-By: ${project}/db`),
   };
   const writes = Object.entries(files).map(([path, text]) => `cat >${path} <<'END'\n${text}\nEND`);
-  await host.sh(`mkdir -p ${stock}/{web,db}/cgi-bin; cd ${stock}
+  await host.sh(`mkdir -p ${layout}/{web,db}/cgi-bin; cd ${layout}
     ${writes.join('\n')}
     chmod +x */cgi-bin/*
     docker compose up -d; sync -f .`);

@@ -2,7 +2,11 @@
 
 export { chainOf } from '../claims/allocation/choose.ts';
 export { Patience, type Pause } from '../claims/allocation/patience.ts';
-export { type BlockStock, blockStock, countFreeForRequest } from '../claims/allocation/stock.ts';
+export {
+  type BlockStock,
+  countFreeByBlock,
+  countFreeForRequest,
+} from '../claims/allocation/stock.ts';
 export { agentSocketPath, noSpaceMessage, noSpaceNotes } from '../claims/allocation/whyNoSpace.ts';
 export { shorten } from '../claims/messages/agentFile.ts';
 export { startWaitMs, wasJustStarted } from '../claims/messages/starting.ts';

@@ -23,7 +23,7 @@ export function absentRunDirectory(
     defer: () => nothing,
     close: nothing,
     withdraw: ({ pool, prefix }) => onEvent({ type: 'withdrawn', pool, prefix }),
-    stock: () => [],
+    countFree: () => [],
     setReadiness: nothing,
     setPrevious: nothing,
     hasExpired: () => false,

@@ -13,7 +13,7 @@ import {
 } from '@hedgerow/core/claims';
 import { type BlockUsage, type Input, usageEveryMs } from '@hedgerow/core/cluster';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
-import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
+import { type BlockStock, countFreeByBlock } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import type { GcReport } from '../contract/addresses.ts';
 import { addressesSeen, machineNamespaces, type Namespaces } from '../host/leaks/index.ts';
@@ -102,7 +102,7 @@ export interface RunDirectory extends RunAddresses {
   /** Removes a block once it is empty and past its cooldown. Emits `withdrawn`, or `published` if it is in use. */
   withdraw(block: BlockRef): void;
   /** Counts the free addresses in each block of a pool now, omitting `excluded`. `only` selects a single block. */
-  stock(pool: string, excluded: readonly Cidr[], only?: Cidr): readonly BlockStock[];
+  countFree(pool: string, excluded: readonly Cidr[], only?: Cidr): readonly BlockStock[];
   /** Updates agent.json, from which plugins take the reasons for a failed allocation. */
   setReadiness(readiness: Readiness): void;
   /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
@@ -192,7 +192,7 @@ function start(
   return {
     found: keeper.find,
     ...blockRequests(keeper, lookSoon),
-    stock: stockIn(context),
+    countFree: createFreeCounter(context),
     setReadiness: followed(heartbeat.set, ({ pools }) => waiters.setNotes(pools)),
     hasExpired: heartbeat.hasExpired,
     ...createRunAddresses(files, place, namespaces, upkeep.claims, options.durable),
@@ -236,9 +236,9 @@ function heartbeatOf(options: RunDirectoryOptions, bootId: string): Heartbeat {
   return createHeartbeat(files, runDir, identity, uptimeSeconds, onStoodStill);
 }
 
-function stockIn({ files, place, wallMs }: BlockContext): RunDirectory['stock'] {
+function createFreeCounter({ files, place, wallMs }: BlockContext): RunDirectory['countFree'] {
   return (pool, excluded, only) =>
-    blockStock(
+    countFreeByBlock(
       files,
       place,
       pool,

@@ -46,7 +46,7 @@ import {
   writeVmReport,
 } from '@hedgerow/core/internal/nameFiles';
 import { isFollowing } from '@hedgerow/core/internal/names';
-import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
+import { type BlockStock, countFreeByBlock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Disk, Machine, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
@@ -181,7 +181,13 @@ export class ClaimsRunDir implements RunDir {
   }
 
   stock(pool: string, excluded: readonly Cidr[]): readonly BlockStock[] {
-    return blockStock(this.files, this.place, pool, excluded.map(prefixOf), this.parts.wallMs());
+    return countFreeByBlock(
+      this.files,
+      this.place,
+      pool,
+      excluded.map(prefixOf),
+      this.parts.wallMs(),
+    );
   }
 
   agentStarted(): readonly BlockUsage[] {

@@ -33,7 +33,7 @@ export interface BlockStock {
  * Counts the free addresses outside `excluded` in each block of a pool, or in the block `only` if that is given. Blocks
  * that cannot be read are left out.
  */
-export function blockStock(
+export function countFreeByBlock(
   files: Files,
   place: RunPlace,
   name: string,

@@ -21,7 +21,7 @@ export {
   maxSurveyExcluded,
   mostHoldings,
   type Piece,
-  type Stock,
+  type SurveyAnswer,
 } from './messages.ts';
 export { checkpointTuning, completeTuning, defaultTuning, type Tuning } from './tuning.ts';
 export type {

@@ -37,7 +37,7 @@ export type RefusalReason =
  * An owner's report of the blocks that it can spare for a container that waits on another node. The counts are free
  * addresses that it cannot offer.
  */
-export interface Stock {
+export interface SurveyAnswer {
   /** The reserve blocks that the owner would grant. `idle` lists the unused open blocks that it would grant. */
   readonly reserve: readonly Cidr[];
   readonly idle: readonly Cidr[];
@@ -169,7 +169,7 @@ export type Message =
       readonly excluded: readonly Cidr[];
     }
   /** Answers the `survey` message with this id, with the blocks that the sender can spare. */
-  | ({ readonly type: 'stock'; readonly pool: string; readonly id: number } & Stock)
+  | ({ readonly type: 'stock'; readonly pool: string; readonly id: number } & SurveyAnswer)
   | {
       readonly type: 'grant';
       /** The checkpoint generation in which the donor wrote the grant. */

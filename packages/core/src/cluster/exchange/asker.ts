@@ -46,7 +46,7 @@ import { foundNothing, isLeftOut, markOutOfReserve, oneAddress } from './scarce.
 type Refusal = Extract<Message, { type: 'refusal' }>;
 
 /** The most donors that this node asks in one round if it only refills its reserve. */
-const maxAskedInStock = 3;
+const maxRefillDonors = 3;
 
 /**
  * The limit on donors that a round of requests for space dials in a large cluster when a block is needed. Each costs a
@@ -182,7 +182,7 @@ function pickDonor(
   mayOwn: (member: MemberId) => boolean = () => true,
 ): MemberId | undefined {
   const { state, env } = turn;
-  if (!round.needed && round.tried.size >= maxAskedInStock) return undefined;
+  if (!round.needed && round.tried.size >= maxRefillDonors) return undefined;
   const estate = estateOf(state);
   const isBound = isTradedOut(estate);
   const mayAsk = (member: MemberId): boolean =>

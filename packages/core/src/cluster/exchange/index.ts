@@ -34,5 +34,5 @@ export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './o
 export { dropPastPartners } from './partners.ts';
 export { graceMs, isOutOfReserve } from './scarce.ts';
 export { isStalled } from './stalled.ts';
-export { blocksFor, bounded, onSurvey, stockOf } from './stock.ts';
+export { blocksFor, bounded, buildSurveyAnswer, onSurvey } from './stock.ts';
 export { acknowledge, dropPassedOn, isTakeable, onGrant, retryWaiting } from './taker.ts';

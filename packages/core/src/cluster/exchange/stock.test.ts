@@ -2,25 +2,25 @@ import { expect, it } from 'vitest';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { pool } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
-import { stockOf } from './stock.ts';
+import { buildSurveyAnswer } from './stock.ts';
 
 it('a survey reply counts a withdrawn block as soon available, although it was full at the last usage report', () => {
   const node = running();
   const [{ prefix = '', usable = 0 } = {}] = node.turn().state.blocks.values();
   node.take({ type: 'usage', blocks: [{ pool: pool.name, prefix, used: usable }] });
-  const before = stockOf(node.turn(), pool, []).moving;
+  const before = buildSurveyAnswer(node.turn(), pool, []).moving;
   node.isDiskSlow = true;
   node.take({ type: 'withdrawn', pool: pool.name, prefix });
-  expect(stockOf(node.turn(), pool, []).moving).toBeGreaterThan(before);
+  expect(buildSurveyAnswer(node.turn(), pool, []).moving).toBeGreaterThan(before);
 });
 
 it('a survey reply counts a committed block as soon available before it opens', () => {
   const cluster = new TestCluster(['a', 'b', 'c']);
   cluster.pass(10_000);
   const node = cluster.of('a');
-  const before = stockOf(node.turn(), pool, []).moving;
+  const before = buildSurveyAnswer(node.turn(), pool, []).moving;
   node.isDiskSlow = true;
   cluster.does('a', { type: 'wanted', pool: pool.name });
   cluster.pass(500);
-  expect(stockOf(node.turn(), pool, []).moving).toBeGreaterThan(before);
+  expect(buildSurveyAnswer(node.turn(), pool, []).moving).toBeGreaterThan(before);
 });

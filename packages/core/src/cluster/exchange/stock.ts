@@ -11,7 +11,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { cooldownsWakeMs, estateFor, isClosable, isHeld, sizeIn } from '../blocks/index.ts';
-import { type BlockStock, type Message, maxOffers, type Stock } from '../contract/index.ts';
+import { type BlockStock, type Message, maxOffers, type SurveyAnswer } from '../contract/index.ts';
 import { canTake } from '../register/index.ts';
 import {
   blockKey,
@@ -42,24 +42,24 @@ export function onSurvey(
   const pool = turn.state.pools.get(name);
   if (pool === undefined || !turn.state.booted) return;
   partnerOf(turn, from).surveyedAtMs = turn.env.nowMs;
-  const stock = stockOf(turn, pool, excluded.map(prefixOf), seen);
-  send(turn, from, { type: 'stock', pool: name, id, ...stock });
+  const answer = buildSurveyAnswer(turn, pool, excluded.map(prefixOf), seen);
+  send(turn, from, { type: 'stock', pool: name, id, ...answer });
 }
 
 /**
  * Counts this node's free addresses outside `excluded`. Without the run directory's current state (`seen`), it uses the
  * last usage report, which may be a second old.
  */
-export function stockOf(
+export function buildSurveyAnswer(
   turn: Turn,
   pool: Pool,
   excluded: readonly Prefix[],
   seen: readonly BlockStock[] = [],
-): Stock {
+): SurveyAnswer {
   const { state, env } = turn;
   const estate = estateOf(state);
   const mayGrant = !state.quarantined && !state.isLeaving && canTake(state);
-  const { idle, ...counts } = stockInBlocks(turn, pool, excluded, seen, mayGrant);
+  const { idle, ...counts } = countFreeInBlocks(turn, pool, excluded, seen, mayGrant);
   const usable = estateFor(turn, 'count');
   const spare = estateFor(turn, 'grant');
   const area = usableBlocks(bookPool(pool), excluded);
@@ -101,9 +101,9 @@ export function stockOf(
 function withCoolingReserve(
   { state, env }: Turn,
   { name }: Pool,
-  inBlocks: Pick<Stock, 'cooling' | 'cooldownMs'>,
+  inBlocks: Pick<SurveyAnswer, 'cooling' | 'cooldownMs'>,
   inReserve: bigint,
-): Pick<Stock, 'cooling' | 'cooldownMs'> {
+): Pick<SurveyAnswer, 'cooling' | 'cooldownMs'> {
   const leftMs = Math.max(1, Math.ceil(cooldownsWakeMs(state, name) - env.nowMs));
   return {
     cooling: bounded(inReserve + BigInt(inBlocks.cooling)),
@@ -135,13 +135,13 @@ export function blocksFor(
   return blocks;
 }
 
-function stockInBlocks(
+function countFreeInBlocks(
   turn: Turn,
   pool: Pool,
   excluded: readonly Prefix[],
   seen: readonly BlockStock[],
   mayGrant: boolean,
-): Omit<Stock, 'reserve' | 'owned'> {
+): Omit<SurveyAnswer, 'reserve' | 'owned'> {
   const book = bookPool(pool);
   const byPrefix = new Map(seen.map((each) => [each.prefix, each]));
   const counts = { moving: 0, cooling: 0, stranded: 0, held: 0 };

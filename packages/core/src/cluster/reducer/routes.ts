@@ -93,7 +93,7 @@ import {
   onPins,
   onPinsStored,
   onPublished,
-  onStock,
+  onSurveyAnswer,
   onUsage,
   onWanted,
   onWiped,
@@ -343,7 +343,7 @@ function onExchange(
     case 'survey':
       return onSurvey(turn, from, message, blocks);
     case 'stock':
-      return onStock(turn, from, message);
+      return onSurveyAnswer(turn, from, message);
     case 'ack':
       return onAck(turn, from, message);
     case 'resend':

@@ -6,7 +6,7 @@ import type { Change, Estate, Guardian } from '../../estate/index.ts';
 import type { HandoverTarget } from '../../estate/types.ts';
 import type { DecidedCell, SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import type { Message, OfflineMarks, Piece, Stock } from '../contract/index.ts';
+import type { Message, OfflineMarks, Piece, SurveyAnswer } from '../contract/index.ts';
 import type { Proposing } from './cases.ts';
 
 /** A pending write. A grant's prefix and record are computed from the estate at the time of the write. */
@@ -339,13 +339,13 @@ export interface Survey {
   readonly unasked: MemberId[];
   /** When each owner was asked. */
   readonly asked: Map<MemberId, number>;
-  readonly answers: Map<MemberId, Stock>;
+  readonly answers: Map<MemberId, SurveyAnswer>;
   /** Offered blocks that have not been requested. The lowest rank is requested first. */
   offers: { readonly donor: MemberId; readonly block: Cidr; readonly rank: number }[];
 }
 
-/** Why no owner offered a block. The counts are the sums of those in `Stock`. */
-export interface Shortage extends Pick<Stock, 'cooling' | 'stranded' | 'held'> {
+/** Why no owner offered a block. The counts are the sums of those in `SurveyAnswer`. */
+export interface Shortage extends Pick<SurveyAnswer, 'cooling' | 'stranded' | 'held'> {
   readonly kind: 'full' | 'stranded' | 'cooldown' | 'unreachable';
   /** The members that have the free addresses counted here, or the owners that are unreachable. */
   readonly members: readonly MemberId[];

@@ -33,7 +33,7 @@ export {
   hasOnlyStickyLeft,
   isOfferPending,
   onOfferRefused,
-  onStock,
+  onSurveyAnswer,
   searchesWakeMs,
 } from './search.ts';
 export { smallPoolsDue } from './small.ts';

@@ -95,13 +95,13 @@ export function planSupply(supply: Supply): Plan {
 function needOf({ state, pool, nowMs }: Supply): Need {
   const free = freeCommitted(state, pool);
   const marks = watermarksOf(state, pool);
-  const mayStockUp = !isOutOfReserve(state, pool.name, nowMs) && !isDraining(state);
+  const mayOpenAhead = !isOutOfReserve(state, pool.name, nowMs) && !isDraining(state);
   const hasFewFree = free < marks.lowFree;
   const isNeeded = state.wanted.has(pool.name) || !hasOpen(state, pool);
-  const isShort = isNeeded || (mayStockUp && hasFewFree);
+  const isShort = isNeeded || (mayOpenAhead && hasFewFree);
   const mark = lowMark(state.paces.get(pool.name) ?? idlePace, marks, nowMs);
-  const lacking = mayStockUp ? mark - free : 0;
-  const needsOffline = mayStockUp && lacksOffline(state, pool);
+  const lacking = mayOpenAhead ? mark - free : 0;
+  const needsOffline = mayOpenAhead && lacksOffline(state, pool);
   return {
     isShort,
     isDue: isShort || lacking > 0 || needsOffline,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { waiting } from '../../diagnostics/index.ts';
 import { isClosable } from '../blocks/index.ts';
-import type { Message, Stock } from '../contract/index.ts';
-import { stockOf } from '../exchange/index.ts';
+import type { Message, SurveyAnswer } from '../contract/index.ts';
+import { buildSurveyAnswer } from '../exchange/index.ts';
 import { founder, granted, pool, root } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { sliceOf } from '../state/index.ts';
@@ -75,7 +75,7 @@ it('a survey reply counts reserve whose record is not in the set yet as soon ava
   ];
   const turn = running({ past: { holdings } }).turn();
   // It has begun to open the first block.
-  expect(stockOf(turn, pool, [])).toMatchObject({ reserve: [], moving: 62 + 64 });
+  expect(buildSurveyAnswer(turn, pool, [])).toMatchObject({ reserve: [], moving: 62 + 64 });
 });
 
 const none = { reserve: [], idle: [], moving: 0, cooling: 0, cooldownMs: 0, stranded: 0, held: 0 };
@@ -92,7 +92,7 @@ function beginSurvey(node: TestNode): number {
   return id;
 }
 
-it.each<[string, Partial<Stock>, string]>([
+it.each<[string, Partial<SurveyAnswer>, string]>([
   ['has nothing', {}, 'full'],
   ['owns less than the view says', { owned: 65_472 }, 'requesting'],
   ['is closing a block', { moving: 1 }, 'requesting'],

@@ -14,14 +14,14 @@ import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor, sharesIn } from '../blocks/index.ts';
-import { type Message, maxSurveyExcluded, type Stock } from '../contract/index.ts';
+import { type Message, maxSurveyExcluded, type SurveyAnswer } from '../contract/index.ts';
 import {
   askForThis,
   bounded,
+  buildSurveyAnswer,
   deferIfUnable,
   leastBatch,
   resetPause,
-  stockOf,
 } from '../exchange/index.ts';
 import { answerMs, isInReach, isReachable } from '../members/index.ts';
 import {
@@ -283,17 +283,17 @@ function request(
 }
 
 /** Records an owner's answer about the blocks that it can spare. */
-export function onStock(
+export function onSurveyAnswer(
   turn: Turn,
   from: MemberId,
-  stock: Extract<Message, { type: 'stock' }>,
+  answer: Extract<Message, { type: 'stock' }>,
 ): void {
   const { state, env } = turn;
   for (const { pool, survey } of sliceOf(state, 'supply').searches.values()) {
-    if (pool !== stock.pool || survey?.id !== stock.id) continue;
+    if (pool !== answer.pool || survey?.id !== answer.id) continue;
     if (!survey.asked.has(from) || survey.answers.has(from)) continue;
-    survey.answers.set(from, stock);
-    for (const [rank, blocks] of [stock.reserve, stock.idle].entries()) {
+    survey.answers.set(from, answer);
+    for (const [rank, blocks] of [answer.reserve, answer.idle].entries()) {
       // Rank the offers at random, so that nodes which search at the same time choose different blocks.
       for (const block of blocks.filter((each) => isOwner(turn, from, pool, each)))
         survey.offers.push({ donor: from, block, rank: rank + env.random() });
@@ -349,12 +349,12 @@ function shortageOf(
 ): Shortage | undefined {
   const { state, env } = turn;
   const { view } = env.replica;
-  const stocks = new Map(survey.answers).set(state.member, stockOf(turn, pool, excluded));
+  const stocks = new Map(survey.answers).set(state.member, buildSurveyAnswer(turn, pool, excluded));
   const all = [...stocks.values()];
   const sum = (key: 'cooling' | 'stranded' | 'held' | 'moving'): number =>
-    all.reduce((total, stock) => total + stock[key], 0);
-  const having = (has: (stock: Stock) => boolean): readonly MemberId[] =>
-    [...stocks].flatMap(([member, stock]) => (has(stock) ? [member] : [])).sort();
+    all.reduce((total, answer) => total + answer[key], 0);
+  const having = (has: (answer: SurveyAnswer) => boolean): readonly MemberId[] =>
+    [...stocks].flatMap(([member, answer]) => (has(answer) ? [member] : [])).sort();
   if (sum('moving') > 0 || all.some(({ reserve, idle }) => reserve.length + idle.length > 0))
     return undefined;
   const facts = {

@@ -76,11 +76,11 @@ function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
 }
 
 function isIdle({ run, state, cluster }: Machine, { name }: Pool, block: Cidr): boolean {
-  const stock = run.stock?.(name, [], cluster.nowMs).find(({ prefix }) => prefix === block);
+  const usage = run.stock?.(name, [], cluster.nowMs).find(({ prefix }) => prefix === block);
   if (state === undefined) return false;
   if (isMarkedOffline(state, name, block) && !isMovable(state, { pool: name, prefix: block }))
     return false;
-  return stock?.used === 0 && stock.cooldownMs === 0;
+  return usage?.used === 0 && usage.cooldownMs === 0;
 }
 
 /** True if a quorum of the owner's guardians runs, and all of them can read a partial reclaim. */

@@ -275,7 +275,7 @@ export class SimNode implements Machine {
   }
 
   /** Adds the run directory's current free addresses to a message that asks about them, as the real agent does. */
-  private withStock(input: Input): Input {
+  private withFreeAddresses(input: Input): Input {
     if (input.type !== 'message') return input;
     const { message } = input;
     if (message.type !== 'survey' && !(message.type === 'request' && message.isRequested))
@@ -303,7 +303,7 @@ export class SimNode implements Machine {
     cluster.stepping(this, what);
     let effects: readonly Effect[];
     try {
-      effects = step(running.state, this.withStock(input), running.env).effects;
+      effects = step(running.state, this.withFreeAddresses(input), running.env).effects;
     } catch (error) {
       cluster.violated('own', `${this.name} threw at ${what}: ${(error as Error).stack}`);
       return;

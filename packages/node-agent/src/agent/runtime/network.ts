@@ -128,12 +128,12 @@ function requestHandlers(
  */
 function blocksAskedBy(
   message: Message,
-  { shell, runDirectory: { stock } }: Parts,
-): ReturnType<RunDirectory['stock']> | undefined {
+  { shell, runDirectory: { countFree } }: Parts,
+): ReturnType<RunDirectory['countFree']> | undefined {
   if (!('pool' in message) || !shell.state.pools.has(message.pool)) return undefined;
-  if (message.type === 'survey') return stock(message.pool, message.excluded);
+  if (message.type === 'survey') return countFree(message.pool, message.excluded);
   const isRequested = message.type === 'request' && message.isRequested === true;
-  return isRequested && message.block ? stock(message.pool, [], message.block) : undefined;
+  return isRequested && message.block ? countFree(message.pool, [], message.block) : undefined;
 }
 
 /** How long a revoked member stays connected, so that it can receive its revocation. */
