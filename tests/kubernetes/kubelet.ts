@@ -154,10 +154,10 @@ function environment(
     },
   );
   // By it the run finds processes that were left behind.
-  const mark = Object.entries(process.env).filter(([name]) => name.startsWith('TEST_RUN'));
+  const runMarkers = Object.entries(process.env).filter(([name]) => name.startsWith('TEST_RUN'));
   const access = [`KUBERNETES_SERVICE_HOST=${api.address}`, 'KUBERNETES_SERVICE_PORT=6443'];
-  const marked = mark.map(([name, value]) => `${name}=${value}`);
-  return ['env', '-i', 'PATH=/usr/bin:/bin', ...access, ...marked, ...declared];
+  const markerVariables = runMarkers.map(([name, value]) => `${name}=${value}`);
+  return ['env', '-i', 'PATH=/usr/bin:/bin', ...access, ...markerVariables, ...declared];
 }
 
 function rights({ securityContext }: Container): readonly string[] {

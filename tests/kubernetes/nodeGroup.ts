@@ -22,12 +22,12 @@ const serviceAddress = '10.96.0.90';
 const unreportedMs = 240_000;
 
 /** What each tool sets on a Node before it evicts the pods. */
-const marks = {
+const cordonCommands = {
   kubectl: 'kubectl cordon $node',
   autoscaler: 'kubectl taint node $node ToBeDeletedByClusterAutoscaler=1:NoSchedule',
   karpenter: 'kubectl taint node $node karpenter.sh/disrupted:NoSchedule',
 };
-type Tool = keyof typeof marks;
+type Tool = keyof typeof cordonCommands;
 
 /** The machines of a lab that has Hedgerow as its pod network. */
 export class NodeGroup {
@@ -71,7 +71,7 @@ export class NodeGroup {
       tool === 'kubectl'
         ? 'kubectl drain $node --ignore-daemonsets --delete-emptydir-data --force'
         : "kubectl delete pods -A --field-selector spec.nodeName=$node -l 'app.kubernetes.io/component!=agent,app!=logs'";
-    await this.#lab.sh(`node=${name}\n${marks[tool]}\n${evict}`);
+    await this.#lab.sh(`node=${name}\n${cordonCommands[tool]}\n${evict}`);
   }
 
   /** Destroys machines and deletes their Nodes. It also deletes their pods, which Kubernetes does a minute later. */
@@ -93,7 +93,7 @@ export class NodeGroup {
 
   /** Replaces the three machines, each with another tool. A successor with a new name starts first. */
   async replaceAll(successors: readonly NodeName[]): Promise<void> {
-    const tools = Object.keys(marks) as readonly Tool[];
+    const tools = Object.keys(cordonCommands) as readonly Tool[];
     for (const [at, name] of this.names.entries()) {
       const successor = successors[at] as NodeName;
       if (successor !== name) await this.add(successor);

@@ -17,13 +17,13 @@ export interface Leftover {
 
 /** Called by vitest once before all tests; what it returns is called once after them. */
 export default function setup(): () => Promise<void> {
-  const mark = `${MARK}=${randomUUID()}`;
-  process.env[MARK] = mark.slice(MARK.length + 1);
+  const marker = `${MARK}=${randomUUID()}`;
+  process.env[MARK] = marker.slice(MARK.length + 1);
   return async () => {
     // The kernel may still be ending the processes of the last worker's namespace.
     const deadline = Date.now() + GRACE_MS;
-    while (leftovers(mark).length > 0 && Date.now() < deadline) await sleep(100);
-    const left = leftovers(mark);
+    while (leftovers(marker).length > 0 && Date.now() < deadline) await sleep(100);
+    const left = leftovers(marker);
     for (const { pid } of left) kill(pid);
     if (left.length === 0) return;
     const list = left.map(({ pid, command }) => `  ${pid} ${command}`).join('\n');
@@ -32,11 +32,11 @@ export default function setup(): () => Promise<void> {
 }
 
 /** Processes with this variable in the environment they were started with, but for vitest's own workers. */
-export function leftovers(mark: string): readonly Leftover[] {
+export function leftovers(marker: string): readonly Leftover[] {
   if (!existsSync('/proc/self/environ')) return [];
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))
-    .filter((name) => read(name, 'environ').split('\0').includes(mark))
+    .filter((name) => read(name, 'environ').split('\0').includes(marker))
     .map((name) => ({
       pid: Number(name),
       command: read(name, 'cmdline').replaceAll('\0', ' ').trim(),

@@ -18,15 +18,15 @@ export async function madeOnce(
 ): Promise<string> {
   const print = createHash('sha256').update(inputs.join()).digest('hex').slice(0, 8);
   const folder = join(cache, 'tools', `${name}-${print}`);
-  const mark = join(folder, '.complete');
-  if (existsSync(mark)) return folder;
+  const completeMarker = join(folder, '.complete');
+  if (existsSync(completeMarker)) return folder;
   const turn = await takeTurn(folder);
   try {
-    if (existsSync(mark)) return folder;
+    if (existsSync(completeMarker)) return folder;
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder, { recursive: true });
     await make(folder);
-    writeFileSync(mark, '');
+    writeFileSync(completeMarker, '');
     return folder;
   } finally {
     turn.close();

@@ -76,7 +76,7 @@ function started({ containers, cluster }: SimNode, count: number = 1): number {
   return containers.running.length - before;
 }
 
-const marksOf = ({ disk }: SimNode): string[] =>
+const offlinePrefixes = ({ disk }: SimNode): string[] =>
   (disk.offline?.blocks ?? []).map(({ prefix }) => prefix);
 
 /** What the checkers found, or else the first complaint whose condition holds. */
@@ -142,7 +142,7 @@ function loweredUnstored(all: Testing): string | undefined {
   restart(edge);
   wait(cluster, 5 * minute);
   const open = edge.disk.register.estate.holdings.filter(({ use }) => use === 'committed');
-  return verdict(cluster, [marksOf(edge).length > 0 || open.length > 1, 'the blocks stay']);
+  return verdict(cluster, [offlinePrefixes(edge).length > 0 || open.length > 1, 'the blocks stay']);
 }
 
 /** A leaving node keeps its offline blocks while it cannot store their list, and does not use them after a reboot. */
@@ -168,7 +168,7 @@ function leftUnstored(all: Testing): string | undefined {
 /** Containers wait on another node, and the pool has nothing left but offline blocks. */
 function keptThoughScarce(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
-  const before = marksOf(edge).join();
+  const before = offlinePrefixes(edge).join();
   const withdrawing = new Set<string>();
   for (let round = 0; round < 30; round += 1) {
     started(at(cluster, 0), 60);
@@ -179,7 +179,7 @@ function keptThoughScarce(all: Testing): string | undefined {
   return verdict(
     cluster,
     [at(cluster, 0).containers.failures === 0, 'the situation does not come about: space is left'],
-    [marksOf(edge).join() !== before, 'a node gave up an offline block'],
+    [offlinePrefixes(edge).join() !== before, 'a node gave up an offline block'],
     [withdrawing.size > 0 || openedMs.some((ms) => ms > minute), 'an offline block was withdrawn'],
   );
 }
@@ -236,10 +236,10 @@ function copyWithMarks(all: Testing): string | undefined {
 /** An older version, which has no offline blocks, has run in between. */
 function downgraded(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
-  const marks = edge.disk.offline;
+  const offlineRecord = edge.disk.offline;
   restart(edge);
   edge.crash('crash', false);
-  edge.disk.offline = marks;
+  edge.disk.offline = offlineRecord;
   reboot(edge, 1_000);
   return verdict(cluster, [started(edge) > 0, 'marks count that a later start has not kept']);
 }
@@ -261,7 +261,7 @@ function wipedOffline(all: Testing, more?: More): string | undefined {
 /** A start closes all blocks, and the next one of the same boot is trusted: the offline blocks stay the same. */
 function closedAndReopened(all: Testing, more?: More): string | undefined {
   const { cluster, edge } = stage(all, more);
-  const before = marksOf(edge);
+  const before = offlinePrefixes(edge);
   edge.crash('crash', false);
   for (const prefix of before) edge.run.aim('close', 'default', prefix);
   restart(edge);
@@ -269,14 +269,14 @@ function closedAndReopened(all: Testing, more?: More): string | undefined {
   const isOpen = before.every(
     (each) => edge.state?.blocks.get(`default ${each}`)?.phase === 'open',
   );
-  const isSame = marksOf(edge).join() === before.join();
+  const isSame = offlinePrefixes(edge).join() === before.join();
   return verdict(cluster, [!isOpen || !isSame, 'closed offline blocks do not open again']);
 }
 
 /** A container on another node requests an address in an empty offline block. */
 function keptThoughRequested(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
-  const [prefix] = marksOf(edge);
+  const [prefix] = offlinePrefixes(edge);
   if (prefix === undefined) return 'the situation does not come about: there is no offline block';
   const requested = prefix.replace(/(\d+)\/\d+$/, (_, last) => `${Number(last) + 5}/32`);
   const { member: from, disk } = at(cluster, 1);

@@ -2,7 +2,7 @@
 import type { Situation } from './situations.ts';
 import { type Mutant, mutant, shownIn } from './types.ts';
 
-const marks = 'cluster/supply/offlineMarks.ts';
+const recordFile = 'cluster/supply/offlineMarks.ts';
 const use = 'cluster/supply/offlineUse.ts';
 
 const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
@@ -21,7 +21,7 @@ export const offline: readonly Mutant[] = [
     'rebootedAlone',
     'offlineNotFilled',
     'a node opens no block just to have its offline blocks',
-    marks,
+    recordFile,
     'return count < offlineCount(state, name);',
     'return false;',
   ),
@@ -37,7 +37,7 @@ export const offline: readonly Mutant[] = [
     'rebootedOften',
     'offlineRenewedUnconfirmed',
     'a start without a quorum renews the confirmation',
-    marks,
+    recordFile,
     '{ ...stored, seenAtMs:',
     '{ ...stored, confirmedAtMs: wallMs, seenAtMs:',
   ),
@@ -69,7 +69,7 @@ export const offline: readonly Mutant[] = [
     'leftUnstored',
     'offlineReleasedMarked',
     'a block returns to the reserve before its mark is gone',
-    marks,
+    recordFile,
     'if (isMarkedOffline(turn.state, pool, prefix))',
     'if (false)',
   ),
@@ -77,7 +77,7 @@ export const offline: readonly Mutant[] = [
     'leftUnstored',
     'offlineFailureIgnored',
     'a failed write of the marks counts as stored',
-    marks,
+    recordFile,
     'if (failure === undefined) offline.stored',
     'if (true) offline.stored',
   ),
@@ -85,7 +85,7 @@ export const offline: readonly Mutant[] = [
     'leftUnstored',
     'offlineKeptOnLeave',
     'a leaving node keeps its marks',
-    marks,
+    recordFile,
     'state.isLeaving ? [] : choose(',
     'choose(',
   ),
@@ -137,7 +137,7 @@ export const offline: readonly Mutant[] = [
     'disownedWithMarks',
     'offlineDoubtForgotten',
     'a quarantine leaves the confirmation on disk',
-    marks,
+    recordFile,
     '{ blocks, start, seenAtMs, ...(pinned && !state.isInDoubt && { pinned }) }',
     'stored',
   ),
@@ -161,7 +161,7 @@ export const offline: readonly Mutant[] = [
     'closedAndReopened',
     'offlineNotReopened',
     'an offline block that was closed stays out of use',
-    marks,
+    recordFile,
     'if (!state.isLeaving && kept.some((each) => isSame(each, block))) openAgain(turn, block);',
     'if (false);',
   ),

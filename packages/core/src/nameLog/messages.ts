@@ -13,7 +13,7 @@ export interface Batch {
 }
 
 /** The highest index for which a voter is known to have stored an entry or a vote. */
-export interface Mark extends Voter {
+export interface VoterProgress extends Voter {
   readonly index: number;
 }
 
@@ -27,7 +27,7 @@ export interface Header {
   /** True if the sender leads, or is in contact with a leader. */
   readonly hasLeader: boolean;
   /** One mark for each voter of the sender's table. Release 0.3.0 sends none. */
-  readonly marks?: readonly Mark[] | undefined;
+  readonly marks?: readonly VoterProgress[] | undefined;
   /** True while the sender's store may be an outdated copy. */
   readonly isUnconfirmed?: boolean | undefined;
 }

@@ -26,7 +26,7 @@ export class PoolTable {
       this.byAddress.set(row.address, row);
       this.byName.set(row.name, row);
     }
-    this.#mark(row);
+    this.#updateBitmap(row);
   }
 
   /** Restores the order of `released` after rows were loaded in any order. */
@@ -45,7 +45,7 @@ export class PoolTable {
     }
   }
 
-  #mark({ kind, address }: AddressRow): void {
+  #updateBitmap({ kind, address }: AddressRow): void {
     const { value } = must(parseAddress(address));
     const group = groupOf(value);
     const before = this.#groups.get(group) ?? 0n;

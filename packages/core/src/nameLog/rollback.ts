@@ -4,20 +4,27 @@
  * message looks like a rollback.
  */
 import type { MemberId } from '../crypto/types.ts';
-import type { Mark, Message } from './messages.ts';
+import type { Message, VoterProgress } from './messages.ts';
 import { type Replica, stepDown } from './replica.ts';
 import type { Voter } from './types.ts';
 
 /** Raises the marks by what a message shows. If this replica is below its own mark, it becomes a new store. */
-export function noteMarks(replica: Replica, from: MemberId, message: Message): void {
+export function recordVoterProgress(replica: Replica, from: MemberId, message: Message): void {
   const { storage } = replica;
   const { at, accepted, marks: known = [] } = storage.head;
   const sender = { member: from, store: message.store, index: storedIndexIn(message) };
   const all = [...known, ...(message.marks ?? []), sender];
-  if (markOf(all, replica.self) > (accepted?.entry ?? at).index) becomeNewStore(replica);
-  const marks = storage.table.voters.map((voter) => ({ ...voter, index: markOf(all, voter) }));
-  if (marks.length !== known.length || marks.some((mark) => mark.index > markOf(known, mark)))
-    storage.update({ marks });
+  if (highestStoredIndex(all, replica.self) > (accepted?.entry ?? at).index)
+    becomeNewStore(replica);
+  const voterProgress = storage.table.voters.map((voter) => ({
+    ...voter,
+    index: highestStoredIndex(all, voter),
+  }));
+  if (
+    voterProgress.length !== known.length ||
+    voterProgress.some((progress) => progress.index > highestStoredIndex(known, progress))
+  )
+    storage.update({ marks: voterProgress });
 }
 
 /** Only some messages wait for the disk. The others may name a position that a crash undoes. */
@@ -26,8 +33,13 @@ function storedIndexIn(message: Message): number {
   return message.type === 'state' ? message.at.index : 0;
 }
 
-function markOf(marks: readonly Mark[], { member, store }: Voter): number {
-  const own = marks.filter((mark) => mark.member === member && mark.store === store);
+function highestStoredIndex(
+  voterProgress: readonly VoterProgress[],
+  { member, store }: Voter,
+): number {
+  const own = voterProgress.filter(
+    (progress) => progress.member === member && progress.store === store,
+  );
   return Math.max(0, ...own.map(({ index }) => index));
 }
 

@@ -20,7 +20,7 @@ import {
   stepDown,
 } from './replica.ts';
 import { isIdle, missesSleepingLeader, noteActivity, renewSleep } from './rest.ts';
-import { noteMarks } from './rollback.ts';
+import { recordVoterProgress } from './rollback.ts';
 import { isSamePosition } from './rows.ts';
 import { onLead, onVote, voteDue } from './voting.ts';
 
@@ -29,7 +29,7 @@ export function handle(replica: Replica, from: MemberId, message: Message): void
   const { storage } = replica;
   if (from !== replica.self.member) notePeer(replica, from, message);
   noteActivity(replica, from, message);
-  noteMarks(replica, from, message);
+  recordVoterProgress(replica, from, message);
   if (replica.peers.get(from)?.isRival && !settlesFork(replica, message))
     return rejectRival(replica, from, message);
   if (message.type === 'fork') return;

@@ -2,7 +2,7 @@
  * The layout on disk: one head, and one key per row. A row's key begins with a generation. A snapshot is written as a
  * new generation in many small writes, and takes effect atomically when the head names it.
  */
-import type { Mark } from './messages.ts';
+import type { VoterProgress } from './messages.ts';
 import { type Accepted, type BoundRow, keyOf, type Position, type Row } from './rows.ts';
 import { Table } from './table.ts';
 
@@ -20,7 +20,7 @@ export interface Head {
   readonly hasForked?: boolean;
   /** True from then until the table is verified again. */
   readonly hasLostFork?: boolean;
-  readonly marks?: readonly Mark[];
+  readonly marks?: readonly VoterProgress[];
   /** Extends the database's id after a rollback, so that the replica counts as another voter. */
   readonly storeSuffix?: string;
 }

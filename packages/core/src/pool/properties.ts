@@ -79,7 +79,7 @@ export function ownable(pool: Pool): readonly Prefix[] {
  */
 export function withLiftableExclusions(pool: Pool): Pool {
   if (pool.exclude === undefined || pool.blockLength !== fittedBlockLength(pool)) return pool;
-  const marked: Pool = { ...pool, ownsExcluded: true };
+  const withFlag: Pool = { ...pool, ownsExcluded: true };
   const textOf = (each: Pool): string => ownable(each).map(formatPrefix).join();
-  return textOf(marked) === textOf(pool) ? pool : marked;
+  return textOf(withFlag) === textOf(pool) ? pool : withFlag;
 }

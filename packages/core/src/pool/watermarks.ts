@@ -33,6 +33,6 @@ export function watermarksProblem({ lowFree, highFree }: Watermarks): string | u
   const low = lowFree ?? defaultWatermarks.lowFree;
   const high = highFree ?? defaultWatermarks.highFree;
   if (low <= high) return undefined;
-  const marks = `low-free is ${low}${lowFree === undefined ? ' by default' : ''} and high-free ${high}${highFree === undefined ? ' by default' : ''}`;
-  return `${marks}: hosts would open and close blocks endlessly; low-free must not exceed high-free`;
+  const valuesText = `low-free is ${low}${lowFree === undefined ? ' by default' : ''} and high-free ${high}${highFree === undefined ? ' by default' : ''}`;
+  return `${valuesText}: hosts would open and close blocks endlessly; low-free must not exceed high-free`;
 }

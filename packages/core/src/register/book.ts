@@ -40,7 +40,7 @@ interface Told {
 interface KnownStop {
   readonly epoch: number;
   /** The first digits of the reconfiguration's digest. */
-  readonly mark: string;
+  readonly digestPrefix: string;
   readonly place: Told['place'];
 }
 
@@ -51,7 +51,7 @@ const retainedEpochs = 2;
  * Hex digits that tell the reconfigurations of one epoch apart. In V8, a longer slice would keep the whole digest in
  * memory.
  */
-const markLength = 12;
+const digestPrefixLength = 12;
 
 /**
  * Keeps the reconfigurations of each register's last few epochs, to seed guardians that missed one. No guardian asks
@@ -69,12 +69,12 @@ class KnownStops {
     const { owner, epoch } = certificate;
     if (isOld(epoch, latest)) return;
     const known = this.stops.get(owner) ?? [];
-    const mark = digestShown(this.network, certificate).slice(0, markLength);
-    if (known.some((each) => each.epoch === epoch && each.mark === mark)) return;
+    const digestPrefix = digestShown(this.network, certificate).slice(0, digestPrefixLength);
+    if (known.some((each) => each.epoch === epoch && each.digestPrefix === digestPrefix)) return;
     // Drop old reconfigurations to bound memory: a long-lived member changes guardians often, and each reconfiguration
     // has several votes.
     const others = known.filter((each) => !isOld(each.epoch, latest));
-    this.stops.set(sharedText(owner), appended(others, { epoch, mark, place }));
+    this.stops.set(sharedText(owner), appended(others, { epoch, digestPrefix, place }));
   }
 
   of(owner: MemberId, epoch: number, latest: number): readonly StopProof[] {

@@ -17,7 +17,7 @@ import { finish } from '../work.ts';
 import { Successor } from './adopt.ts';
 import { type Accepted, ReplicaCore } from './core.ts';
 import { defaultDiffBytes, maxLogs, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
-import { Log, logMarkLength, withoutCutProof } from './log.ts';
+import { Log, logChecksumLength, withoutCutProof } from './log.ts';
 import { Roster } from './roster.ts';
 import { EntrySet } from './set.ts';
 import type { Place, Portion, Received, Replica, Sender, Update, Vector, Volume } from './types.ts';
@@ -194,7 +194,7 @@ export abstract class CoreReplica implements Replica {
   }
 
   mark(): string {
-    return this.core.log.mark() + this.hash().slice(logMarkLength);
+    return this.core.log.mark() + this.hash().slice(logChecksumLength);
   }
 
   vector(): Vector {

@@ -20,7 +20,7 @@ interface Run {
 export type Offer = 'new' | 'known' | 'gap' | 'taken';
 
 /** The length of the checksum that `Log.mark` returns, in hex digits. */
-export const logMarkLength = 16;
+export const logChecksumLength = 16;
 
 /** The logs of all publishers. */
 export class Log {
@@ -29,7 +29,7 @@ export class Log {
   /** The number of logs of each publisher. */
   readonly #counts = new Map<MemberId, number>();
   /** Two order-independent checksums of all filled log positions, which the method `mark` combines. */
-  #marks: readonly [number, number] = [0, 0];
+  #checksums: readonly [number, number] = [0, 0];
   #size = 0;
   /** Cache of `vector()`, cleared when a position is added. */
   #vector: ReadonlyMap<number, number> | undefined;
@@ -40,7 +40,7 @@ export class Log {
     for (const [client, run] of other.#runs) log.#runs.set(client, { ...run });
     for (const [publisher, volume] of other.#volumes) log.#volumes.set(publisher, volume);
     for (const [publisher, count] of other.#counts) log.#counts.set(publisher, count);
-    log.#marks = other.#marks;
+    log.#checksums = other.#checksums;
     log.#size = other.#size;
     return log;
   }
@@ -93,10 +93,10 @@ export class Log {
     run.places = appended(run.places, place);
     run.length += 1;
     this.#runs.set(place.client, run);
-    const [one, other] = this.#marks;
-    this.#marks = [
-      (one + markOf(place, 0x9e3779b1)) >>> 0,
-      (other + markOf(place, 0x85ebca77)) >>> 0,
+    const [one, other] = this.#checksums;
+    this.#checksums = [
+      (one + positionHash(place, 0x9e3779b1)) >>> 0,
+      (other + positionHash(place, 0x85ebca77)) >>> 0,
     ];
     return 'new';
   }
@@ -145,7 +145,9 @@ export class Log {
    * nothing.
    */
   mark(): string {
-    return this.#marks.map((each) => each.toString(16).padStart(logMarkLength / 2, '0')).join('');
+    return this.#checksums
+      .map((each) => each.toString(16).padStart(logChecksumLength / 2, '0'))
+      .join('');
   }
 
   /** For each publisher the first missing clock, as it is now. */
@@ -187,13 +189,13 @@ export class Log {
 }
 
 /** A 32-bit hash of a position's clock and all 53 bits of its client id. */
-function markOf({ client, clock }: Place, salt: number): number {
-  let mark = salt;
+function positionHash({ client, clock }: Place, salt: number): number {
+  let hash = salt;
   for (const part of [client, client / 2 ** 32, clock]) {
-    mark = Math.imul(mark ^ (part >>> 0), 0x2c1b3c6d);
-    mark ^= mark >>> 15;
+    hash = Math.imul(hash ^ (part >>> 0), 0x2c1b3c6d);
+    hash ^= hash >>> 15;
   }
-  return Math.imul(mark, 0x297a2d39) >>> 0;
+  return Math.imul(hash, 0x297a2d39) >>> 0;
 }
 
 // A founder's log is always accepted. Any other log must begin with entries that prove its publisher's admission from

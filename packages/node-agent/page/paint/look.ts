@@ -7,7 +7,7 @@ export interface Look {
   readonly background: string;
   readonly text: string;
   readonly alarm: string;
-  readonly mark: string;
+  readonly highlight: string;
   readonly font: string;
   /** Patterns over a member's colour: lines for cooldown or hold-down, a lattice for disputes, dots for unreachable. */
   readonly cooldownPattern: CanvasPattern | string;
@@ -28,7 +28,7 @@ export function readLook(context: CanvasRenderingContext2D, theme: Theme): Look 
     background: read('--ground'),
     text: read('--text'),
     alarm,
-    mark: read('--mark'),
+    highlight: read('--mark'),
     font: read('--font'),
     cooldownPattern: patternOf(context, ink(0.5), (tile) => {
       tile.moveTo(-2, 6);

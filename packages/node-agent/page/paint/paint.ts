@@ -24,7 +24,7 @@ export function paint(context: CanvasRenderingContext2D, picture: Picture, scale
   paintBlocks(context, picture);
   paintDisputes(context, picture, seen);
   paintNames(context, picture, seen);
-  paintMarks(context, picture);
+  paintHighlights(context, picture);
 }
 
 function seenAreas({ scene, frame, camera, size }: Picture): readonly Seen[] {
@@ -112,18 +112,18 @@ function paintDisputes(
   }
 }
 
-function paintMarks(
+function paintHighlights(
   context: CanvasRenderingContext2D,
-  { marks, frame, camera, look }: Picture,
+  { highlights, frame, camera, look }: Picture,
 ): void {
-  for (const { rect, kind, untilMs = Number.POSITIVE_INFINITY } of marks) {
+  for (const { rect, kind, untilMs = Number.POSITIVE_INFINITY } of highlights) {
     const at = onScreen(frame, camera, rect);
     context.globalAlpha = Math.min(1, Math.max(0, (untilMs - Date.now()) / fadeMs));
     // Two contrasting lines, one within the other, are visible on every colour.
     context.strokeStyle = look.background;
     context.lineWidth = kind === 'pointer' ? 3 : 5;
     outline(context, at, 0);
-    context.strokeStyle = kind === 'fresh' ? look.mark : look.text;
+    context.strokeStyle = kind === 'fresh' ? look.highlight : look.text;
     context.lineWidth = kind === 'pointer' ? 1 : 2;
     if (kind === 'pin') context.setLineDash([3, 2]);
     outline(context, at, 0);

@@ -24,7 +24,7 @@ export interface Picture {
   cellsIn(block: Block): readonly Cell[] | undefined;
   /** The selected member. All others are faded. */
   readonly chosen: MemberId | undefined;
-  readonly marks: readonly Mark[];
+  readonly highlights: readonly Highlight[];
 }
 
 /** An address as it is drawn. */
@@ -43,7 +43,7 @@ export interface Seen {
 }
 
 /** An outline that highlights a prefix on the map. */
-export interface Mark {
+export interface Highlight {
   readonly rect: Rect;
   /** `pointer`: under the mouse. `cursor`: selected. `fresh`: just transferred to another member. `pin`: pinned. */
   readonly kind: 'pointer' | 'cursor' | 'fresh' | 'pin';

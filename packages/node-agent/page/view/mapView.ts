@@ -144,7 +144,7 @@ export class MapView {
       this.#told.frame();
       const view = { size: this.#size, frame: this.#frame, camera: this.#camera };
       paint(this.#context, { ...this.#shown, ...view }, devicePixelRatio);
-      const isFading = this.#shown.marks.some(({ untilMs = 0 }) => untilMs > Date.now());
+      const isFading = this.#shown.highlights.some(({ untilMs = 0 }) => untilMs > Date.now());
       if (isFading) setTimeout(() => this.draw(), fadeStepMs);
     });
   }

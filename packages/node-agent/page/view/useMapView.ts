@@ -5,7 +5,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Cells } from '../feed/cells.ts';
 import { rectOf } from '../map/hilbert.ts';
 import { type Look, readLook } from '../paint/look.ts';
-import type { Mark } from '../paint/picture.ts';
+import type { Highlight } from '../paint/picture.ts';
 import type { MapProps } from '../types.ts';
 import { nameOf } from '../words/names.ts';
 import { MapView, type Shown } from './mapView.ts';
@@ -68,16 +68,16 @@ function shownOf(props: MapProps, look: Look, cells: Cells, pointed: Prefix | un
     // Single addresses are known only for the local node, and only for the present.
     cellsIn: (block) => (isPast || block.told !== undefined ? undefined : cells.in(block)),
     chosen: choice.member,
-    marks: marksOf(props, pointed),
+    highlights: buildHighlights(props, pointed),
   };
 }
 
-function marksOf(
+function buildHighlights(
   { scene, snapshot, fresh, choice }: MapProps,
   pointed: Prefix | undefined,
-): readonly Mark[] {
+): readonly Highlight[] {
   const { pool, name } = scene;
-  const marks: Mark[] = fresh
+  const marks: Highlight[] = fresh
     .filter((move) => move.pool === name)
     .map(({ prefix, untilMs }) => ({
       rect: rectOf(pool, prefixOf(prefix)),

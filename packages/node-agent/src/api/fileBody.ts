@@ -28,8 +28,8 @@ export function splitFileBody(
   const members: string[] = [];
   let size = 0;
   let file: Buffer | undefined;
-  const hasMark = body.toString('utf8', 0, 3) === '\ufeff';
-  for (const item of jsonItems(body.subarray(hasMark ? 3 : 0), '{}')) {
+  const hasBom = body.toString('utf8', 0, 3) === '\ufeff';
+  for (const item of jsonItems(body.subarray(hasBom ? 3 : 0), '{}')) {
     const [opening] = /^"data"\s*:\s*"/.exec(item.toString('latin1', 0, 256)) ?? [];
     size += (opening ?? item).length + 1;
     if (size > maxFieldBytes) return undefined;

@@ -191,11 +191,11 @@ function unknownCommand(group: Command, typed: string): string {
   return `There is no command "${nameOf(group)} ${typed}".${all}`;
 }
 
-function didYouMean(typed: string, known: readonly string[], mark = ''): string {
+function didYouMean(typed: string, known: readonly string[], prefix = ''): string {
   if (known.length === 0) return '';
-  const plain = known.map((each) => each.slice(mark.length));
+  const plain = known.map((each) => each.slice(prefix.length));
   const guess = suggest(typed, plain);
-  return guess === undefined ? '' : ` Did you mean ${mark}${guess}?`;
+  return guess === undefined ? '' : ` Did you mean ${prefix}${guess}?`;
 }
 
 function excess(command: Command): string {

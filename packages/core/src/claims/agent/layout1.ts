@@ -37,7 +37,7 @@ export function convertLayout1(
     for (const block of unmarkedBlocks(files, place, pool.name))
       error ??= markBlock(files, place, pool.name, block);
   }
-  error ??= markAnswered(files, place) ?? completeRecords(files, place);
+  error ??= markAllAnswered(files, place) ?? completeRecords(files, place);
   // Set the run directory's count of block journal entries to 1, which is one more than the new database has. The agent
   // then trusts the blocks that it finds in the run directory.
   error ??= unlessThere(files.symlink('1', notesPath(place)));
@@ -48,7 +48,7 @@ export function convertLayout1(
  * Marks existing allocations as answered. Otherwise a repeated ADD would mistake the claims of a running container for
  * those of a killed ADD, and release them.
  */
-function markAnswered(files: Files, place: RunPlace): FileError {
+function markAllAnswered(files: Files, place: RunPlace): FileError {
   const listed = listAttachments(files, place);
   if (typeof listed === 'string') return listed;
   for (const { attachment, claims } of listed) {

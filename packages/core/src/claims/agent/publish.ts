@@ -37,8 +37,8 @@ import type { FileError, FileErrorCode, Files } from '../types.ts';
 export function openPlace(files: Files, place: RunPlace): FileError {
   const isNew = files.lstat(poolsPath(place)) === 'ENOENT';
   const made = makeAll(files, [place.boot, attachmentsPath(place), wantedPath(place)]);
-  const marked = isNew ? completeRecords(files, place) : undefined;
-  if (made !== undefined || marked !== undefined) return made ?? marked;
+  const markerError = isNew ? completeRecords(files, place) : undefined;
+  if (made !== undefined || markerError !== undefined) return made ?? markerError;
   return makeAll(files, [poolsPath(place)]);
 }
 

@@ -57,8 +57,10 @@ function seenIn(files: Files, place: RunPlace, pool: string, block: Prefix): See
     return isUsed ? { ...at, key: '', sinceMs: 0 } : undefined;
   const named = { ...at, key: link.target, sinceMs: wholeMs(made.mtimeMs) };
   if (isUsed) return named;
-  const mark = files.lstat(cooldownPath(place, pool, address));
-  return typeof mark === 'string' ? undefined : { ...named, releasedAtMs: wholeMs(mark.mtimeMs) };
+  const marker = files.lstat(cooldownPath(place, pool, address));
+  return typeof marker === 'string'
+    ? undefined
+    : { ...named, releasedAtMs: wholeMs(marker.mtimeMs) };
 }
 
 function launcherOf(files: Files, place: RunPlace, attachment: Attachment): SeenName['launcher'] {

@@ -171,8 +171,8 @@ function localLine(
   if (address === undefined) return undefined;
   if (names && blockState(files, place, pool.name, blockOf(pool, address)) !== 'open')
     return undefined;
-  const mark = files.lstat(cooldownPath(place, pool.name, address));
-  const untilMs = typeof mark === 'string' ? 0 : mark.mtimeMs + (pool.stickyMs ?? 0);
+  const marker = files.lstat(cooldownPath(place, pool.name, address));
+  const untilMs = typeof marker === 'string' ? 0 : marker.mtimeMs + (pool.stickyMs ?? 0);
   return { address, key, untilMs, state: 'released', node: '' };
 }
 

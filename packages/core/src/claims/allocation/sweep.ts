@@ -144,12 +144,12 @@ function* sweepCooldowns(
     const path = poolPath(place, name);
     const read = files.readText(poolFilePath(place, name), maxPoolFileBytes);
     const pool = typeof read === 'string' ? undefined : parsePoolFile(read.text);
-    const marks = files.readdir(`${path}/resting`);
-    if (pool?.ok !== true || typeof marks === 'string') continue;
-    for (const mark of marks) {
+    const markers = files.readdir(`${path}/resting`);
+    if (pool?.ok !== true || typeof markers === 'string') continue;
+    for (const marker of markers) {
       yield;
-      const address = parseAddressName(mark);
-      if (address === undefined) removeOrphanedOwner(files, place, name, mark);
+      const address = parseAddressName(marker);
+      if (address === undefined) removeOrphanedOwner(files, place, name, marker);
       else if (isMarkerExpired(files, place, pool.value, address, wallMs()))
         endCooldown(files, place, name, address);
     }

@@ -16,25 +16,25 @@ import { areas, isAbsent } from './entry.ts';
 import {
   areaPath,
   blockPath,
-  markPath,
-  marksPath,
+  markerPath,
+  markersPath,
   parseBlockName,
   type RunPlace,
 } from './paths.ts';
 
 /** Creates a block's marker, unless it exists. Call it before creating the block's directory. */
 export function markBlock(files: Files, place: RunPlace, pool: string, block: Prefix): FileError {
-  return unlessThere(files.symlink('published', markPath(place, pool, block)));
+  return unlessThere(files.symlink('published', markerPath(place, pool, block)));
 }
 
 /** Removes the marker of a withdrawn block. `ENOENT` means that another process deleted it. */
 export function unmarkBlock(files: Files, place: RunPlace, pool: string, block: Prefix): FileError {
-  return files.unlink(markPath(place, pool, block));
+  return files.unlink(markerPath(place, pool, block));
 }
 
 /** True if the block has its marker, which shows that no cleanup job has deleted its claims. */
 export function isMarked(files: Files, place: RunPlace, pool: string, block: Prefix): boolean {
-  const stat = files.lstat(markPath(place, pool, block));
+  const stat = files.lstat(markerPath(place, pool, block));
   return typeof stat !== 'string' && stat.kind === 'symlink';
 }
 
@@ -44,7 +44,7 @@ export function markedBlocks(
   place: RunPlace,
   pool: string,
 ): ReadonlySet<string> | FileErrorCode {
-  const names = files.readdir(marksPath(place, pool));
+  const names = files.readdir(markersPath(place, pool));
   if (typeof names !== 'string') return new Set(names);
   return isAbsent(names) ? new Set() : names;
 }

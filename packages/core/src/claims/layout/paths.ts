@@ -125,13 +125,13 @@ export function blockPath(place: RunPlace, pool: string, area: Area, block: Pref
 }
 
 /** The directory with the markers of a pool's blocks: see `marks.ts`. */
-export function marksPath(place: RunPlace, pool: string): string {
+export function markersPath(place: RunPlace, pool: string): string {
   return `${place.boot}/pools/${pool}/marks`;
 }
 
 /** The path of a block's marker, whether the block is open or closing: see `marks.ts`. */
-export function markPath(place: RunPlace, pool: string, block: Prefix): string {
-  return `${marksPath(place, pool)}/${blockName(block)}`;
+export function markerPath(place: RunPlace, pool: string, block: Prefix): string {
+  return `${markersPath(place, pool)}/${blockName(block)}`;
 }
 
 /** The path of a symlink whose target counts the block journal entries that the agent has written on this boot. */
@@ -173,7 +173,7 @@ export function stickyPath(place: RunPlace, pool: string, name: string = ''): st
  * The path of the marker that no claim records were deleted, created with this boot's directory. If it is missing, an
  * entry without a record may belong to a running container. Its name is not a valid network name.
  */
-export function recordsMarkPath(place: RunPlace): string {
+export function recordsMarkerPath(place: RunPlace): string {
   return `${attachmentsPath(place)}/_complete`;
 }
 

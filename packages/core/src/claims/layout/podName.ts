@@ -13,7 +13,7 @@ import type { RunPlace } from './paths.ts';
  * This suffix and an ADD's id name the link that stores a container's display name. No claim id has the suffix, because
  * no ADD makes that many claims.
  */
-const mark = 'ffff';
+const podNameSuffix = 'ffff';
 const endings: ReadonlySet<string> = new Set<Ending>(['answered', 'undone']);
 
 /** Stores the display name. If that fails, lists show the container's id. */
@@ -24,7 +24,7 @@ export function namePod(
   add: string,
   pod: string,
 ): void {
-  files.symlink(pod, endingPath(place, attachment, `${add}${mark}`));
+  files.symlink(pod, endingPath(place, attachment, `${add}${podNameSuffix}`));
 }
 
 /** The link that lists a container's DNS aliases is named like the outcome of an ADD with this made-up id. */
@@ -61,7 +61,7 @@ export function calledText(attachment: Attachment, pod: string | undefined): str
 export function podOf(files: Files, place: RunPlace, attachment: Attachment): string | undefined {
   const path = attachmentPath(place, attachment);
   for (const name of namesIn(files, path)) {
-    if (!isEnding(name) || !name.includes(`${mark}.`)) continue;
+    if (!isEnding(name) || !name.includes(`${podNameSuffix}.`)) continue;
     const read = files.readlink(`${path}/${name}`);
     // Skip a link whose target is an ADD's outcome, such as `answered`. Links to display names are recognized by the
     // suffix `ffff`, but one ADD id in 65536 has that suffix too.

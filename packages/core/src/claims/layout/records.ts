@@ -11,7 +11,7 @@ import type { FileError, Files } from '../types.ts';
 import { unlessThere } from './access.ts';
 import { networkPath } from './attachment.ts';
 import { listEntries, ownerOf } from './list.ts';
-import { knownNetworkPath, type RunPlace, recordsMarkPath } from './paths.ts';
+import { knownNetworkPath, type RunPlace, recordsMarkerPath } from './paths.ts';
 
 /**
  * Declares that no claim record is missing, so that an allocated address without one may be released. Call it only for
@@ -19,12 +19,12 @@ import { knownNetworkPath, type RunPlace, recordsMarkPath } from './paths.ts';
  * `giveUpRecords`.
  */
 export function completeRecords(files: Files, place: RunPlace): FileError {
-  return unlessThere(files.symlink('published', recordsMarkPath(place)));
+  return unlessThere(files.symlink('published', recordsMarkerPath(place)));
 }
 
 /** True if there is no sign that claim records were deleted from outside Hedgerow. */
 export function areRecordsComplete(files: Files, place: RunPlace): boolean {
-  return files.lstat(recordsMarkPath(place)) !== 'ENOENT';
+  return files.lstat(recordsMarkerPath(place)) !== 'ENOENT';
 }
 
 /** Like `areRecordsComplete`, but first marks the records as incomplete if this network's directory is missing. */
@@ -38,8 +38,8 @@ export function hasAllRecords(files: Files, place: RunPlace, network: string): b
 export function openNetwork(files: Files, place: RunPlace, network: string): FileError {
   const error = files.mkdir(networkPath(place, network));
   if (error !== undefined) return unlessThere(error);
-  const marked = files.symlink('published', knownNetworkPath(place, network));
-  if (marked === 'EEXIST') missRecords(files, place);
+  const markerError = files.symlink('published', knownNetworkPath(place, network));
+  if (markerError === 'EEXIST') missRecords(files, place);
   return undefined;
 }
 
@@ -57,5 +57,5 @@ export function giveUpRecords(files: Files, place: RunPlace): FileError {
 }
 
 function missRecords(files: Files, place: RunPlace): void {
-  files.unlink(recordsMarkPath(place));
+  files.unlink(recordsMarkerPath(place));
 }

@@ -6,7 +6,7 @@
  */
 import { covers, prefixOf } from '../../address/index.ts';
 import type { Piece } from '../contract/index.ts';
-import { blockKey, markedOffline, type NodeState } from '../state/index.ts';
+import { blockKey, type NodeState, recordedOfflineBlocks } from '../state/index.ts';
 import { capacityOf } from './usable.ts';
 
 /**
@@ -23,7 +23,7 @@ export function isStatic({ pools, offline }: NodeState, { pool: name, prefix }: 
 export function isMovable(state: NodeState, block: Piece): boolean {
   if (isStatic(state, block)) return true;
   if (!state.offline?.isFitted) return false;
-  const first = markedOffline(state).find(
+  const first = recordedOfflineBlocks(state).find(
     (each) => each.pool === block.pool && !isStatic(state, each),
   );
   return first?.prefix !== block.prefix;

@@ -10,7 +10,7 @@ import { signRuling } from '../../entries/index.ts';
 import { recordId } from '../../entries/names.ts';
 import type { RulingBody } from '../../entries/types.ts';
 import type { Piece } from '../contract/index.ts';
-import { blockKey, estateOf, markedOffline, sliceOf, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, recordedOfflineBlocks, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay, isEntryOnItsWay, isYielding } from '../writes/index.ts';
 import { estateFor } from './estateFor.ts';
 import { updateOrphanAlarm } from './letGo.ts';
@@ -82,10 +82,10 @@ function yieldPieces(turn: Turn, pieces: readonly Piece[]): void {
     );
     for (const block of inUse) closeBlock(turn, 'foreign', pool, block.prefix);
     if (inUse.length > 0 || isYielding(turn.state, pool, prefix)) continue;
-    const isMarked = markedOffline(turn.state).some(
+    const isOffline = recordedOfflineBlocks(turn.state).some(
       (block) => block.pool === pool && overlaps(prefixOf(block.prefix), prefixOf(prefix)),
     );
-    if (isMarked) continue;
+    if (isOffline) continue;
     intend(turn, { kind: 'change', change: { kind: 'yield', pool, prefix } });
   }
   updateOrphanAlarm(turn);

@@ -17,7 +17,7 @@ import {
   type BlockPhase,
   blockKey,
   isAwaitedHere,
-  isMarkedOffline,
+  isOfflineBlock,
   isSticky,
   type NodeState,
   type State,
@@ -104,7 +104,7 @@ const leastPairedMs = 1_500;
  * this node's last open block can qualify.
  */
 export function isClosable(turn: Turn, pool: string, prefix: Cidr): boolean {
-  return !isMarkedOffline(turn.state, pool, prefix) && isClosableOnRequest(turn, pool, prefix);
+  return !isOfflineBlock(turn.state, pool, prefix) && isClosableOnRequest(turn, pool, prefix);
 }
 
 /** Like `isClosable`, but also true for an offline block. The caller checks that it is movable. */
@@ -144,7 +144,7 @@ function emptyOf({ state, env }: Turn, pool: string, openMs: number) {
   return [...state.blocks.values()].flatMap((block) => {
     const { prefix, openedAtMs, isAwaited, isCounted, emptySinceMs } = block;
     const isOpen = block.pool === pool && block.phase === 'open';
-    if (isOpen && isMarkedOffline(state, pool, prefix)) return [];
+    if (isOpen && isOfflineBlock(state, pool, prefix)) return [];
     if (isOpen && (isSticky(state, pool, prefix) || isHeld(state, pool, prefix))) return [];
     const isOld = !isAwaited || env.nowMs - openedAtMs >= openMs;
     return isOpen && isCounted && isOld && emptySinceMs !== undefined
@@ -184,7 +184,7 @@ export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
 export function yieldStickyBlock(turn: Turn, { pool, prefix }: Piece): boolean {
   const { state } = turn;
   if (isAwaitedHere(state, pool, prefix)) return false;
-  if (!isSticky(state, pool, prefix) || isMarkedOffline(state, pool, prefix)) return true;
+  if (!isSticky(state, pool, prefix) || isOfflineBlock(state, pool, prefix)) return true;
   if (state.blocks.get(blockKey(pool, prefix))?.used === 0) closeBlock(turn, 'moved', pool, prefix);
   return true;
 }

@@ -28,15 +28,15 @@ const grantWaitMs = 400;
 const acceptWaitMs = 700;
 
 /** Adds a request for a block to its sender's batch of requests. Ignores a request without the `batch` field. */
-export function noteBatch(turn: Turn, from: MemberId, { batch: mark, block }: Request): void {
+export function noteBatch(turn: Turn, from: MemberId, { batch: position, block }: Request): void {
   const { env } = turn;
-  if (mark === undefined || block === undefined) return;
+  if (position === undefined || block === undefined) return;
   const partner = partnerOf(turn, from);
   if (partner.batch === undefined || env.nowMs - partner.batch.atMs >= acceptWaitMs)
     partner.batch = { atMs: env.nowMs, blocks: [], isComplete: false };
   // Limit the batch to the most that a donor offers: `maxOffers` reserve blocks, and as many open ones.
   if (partner.batch.blocks.length < 2 * maxOffers) partner.batch.blocks.push(block);
-  partner.batch.isComplete = mark === 'last';
+  partner.batch.isComplete = position === 'last';
 }
 
 /**

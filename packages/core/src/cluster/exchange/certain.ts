@@ -28,7 +28,7 @@ import {
   blockKey,
   estateOf,
   isAwaitedHere,
-  isMarkedOffline,
+  isOfflineBlock,
   isSticky,
   send,
   type Turn,
@@ -86,7 +86,7 @@ export function whyNotThis(
   const usable = estateFor(turn, 'grantNamed');
   const isBlock = prefix.length === pool.blockLength;
   if (!isBlock) return grantRefusal('no-reserve', 'not-a-block', {});
-  if (isMarkedOffline(turn.state, pool.name, block))
+  if (isOfflineBlock(turn.state, pool.name, block))
     return grantRefusal('no-reserve', 'offline', {});
   if (!yieldStickyBlock(turn, { pool: pool.name, prefix: block }))
     return grantRefusal('no-reserve', 'in-use', {});
@@ -113,7 +113,7 @@ export function isContended({ state }: Turn, from: MemberId, pool: string, block
 export function isIdleSticky({ state }: Turn, pool: string, prefix: Cidr): boolean {
   const key = blockKey(pool, prefix);
   const { phase, used } = state.blocks.get(key) ?? {};
-  const stays = isMarkedOffline(state, pool, prefix) || state.held.has(key);
+  const stays = isOfflineBlock(state, pool, prefix) || state.held.has(key);
   return phase === 'open' && used === 0 && isSticky(state, pool, prefix) && !stays;
 }
 
@@ -162,7 +162,7 @@ function checkOpenBlock(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockSt
   const block = state.blocks.get(blockKey(name, prefix));
   const { used = 0, cooldownMs = 0 } = seen ?? { used: block?.used };
   if (used > 0) return { why: grantRefusal('no-reserve', 'in-use', {}) };
-  if (isMarkedOffline(state, name, prefix) && !isMovable(state, { pool: name, prefix }))
+  if (isOfflineBlock(state, name, prefix) && !isMovable(state, { pool: name, prefix }))
     return { why: grantRefusal('no-reserve', 'offline', {}) };
   const moving = grantRefusal('no-reserve', 'moving', {});
   if (isSticky(state, name, prefix)) {

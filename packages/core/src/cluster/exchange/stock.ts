@@ -16,7 +16,7 @@ import { canTake } from '../register/index.ts';
 import {
   blockKey,
   estateOf,
-  isMarkedOffline,
+  isOfflineBlock,
   isOutsideZone,
   isSticky,
   type NodeState,
@@ -174,7 +174,7 @@ function countFreeInBlocks(
 /** Classifies a block's free addresses for the answer to a survey, for example as stranded or in cooldown. */
 function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Place {
   const { pool, prefix, phase } = block;
-  if (phase === 'closed' || phase === 'lent' || isMarkedOffline(turn.state, pool, prefix))
+  if (phase === 'closed' || phase === 'lent' || isOfflineBlock(turn.state, pool, prefix))
     return 'held';
   if (used > 0 || isHeld(turn.state, pool, prefix)) return 'stranded';
   if (isSticky(turn.state, pool, prefix)) return 'held';

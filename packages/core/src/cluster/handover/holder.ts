@@ -20,7 +20,7 @@ import { isBarredByCensus } from '../guarding/index.ts';
 import {
   estateOf,
   type Intent,
-  isMarkedOffline,
+  isOfflineBlock,
   type NodeState,
   type Standing,
   type Turn,
@@ -98,7 +98,7 @@ function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal 
   if (holding.durableKeys !== undefined) return 'other-workload';
   if (hasDeparted(turn, target.member)) return 'not-ready';
   if (!mayReceive(state.fences.get(at.pool), target.member)) return 'not-ready';
-  if (isMarkedOffline(state, at.pool, at.prefix)) return 'offline';
+  if (isOfflineBlock(state, at.pool, at.prefix)) return 'offline';
   const { promisedTo: other = target } = holding;
   // Ignore an earlier earmark whose target has departed, so that the VM can migrate again.
   return isSameTarget(other, target) || hasDeparted(turn, other.member) ? undefined : 'busy';
@@ -164,7 +164,7 @@ export function settle(turn: Turn, at: Piece): void {
   if (holding?.use !== 'committed')
     return isWithdrawn ? noteReleased(turn, at.pool, at.prefix) : undefined;
   if (!isWithdrawn) return reopenShared(turn, at);
-  if (!isChanging(state, at, ['release']) && !isMarkedOffline(state, at.pool, at.prefix))
+  if (!isChanging(state, at, ['release']) && !isOfflineBlock(state, at.pool, at.prefix))
     intend(turn, { kind: 'change', change: { kind: 'release', pool: at.pool, block: at.prefix } });
 }
 

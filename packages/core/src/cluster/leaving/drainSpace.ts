@@ -16,7 +16,7 @@ import { canTake } from '../register/index.ts';
 import {
   estateOf,
   isAwaitedHere,
-  isMarkedOffline,
+  isOfflineBlock,
   mayOpen,
   sliceOf,
   type Turn,
@@ -50,7 +50,7 @@ function withdrawEmpty(turn: Turn): void {
   for (const block of state.blocks.values()) {
     const { pool, prefix, phase, emptySinceMs, openedAtMs } = block;
     if (phase !== 'open' || emptySinceMs === undefined || hasDurable(state, block)) continue;
-    if (isMarkedOffline(state, pool, prefix) || isAwaitedHere(state, pool, prefix)) continue;
+    if (isOfflineBlock(state, pool, prefix) || isAwaitedHere(state, pool, prefix)) continue;
     const wasUsed = emptySinceMs > openedAtMs;
     const dueMs = wasUsed ? emptySinceMs : openedAtMs + (block.isAwaited ? graceMs : leastOpenMs);
     if (env.nowMs < dueMs) retryAt(turn, dueMs);

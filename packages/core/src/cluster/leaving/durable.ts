@@ -6,7 +6,7 @@ import type { Holding } from '../../estate/index.ts';
 import { estateFor, knowsDurable } from '../blocks/index.ts';
 import { knownDurable } from '../guarding/index.ts';
 import { isDurableInheritable } from '../members/index.ts';
-import { blockKey, estateOf, isMarkedOffline, type NodeState, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, isOfflineBlock, type NodeState, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
 /**
@@ -43,7 +43,7 @@ export function passOnDurable(
 
 function isWithdrawn(state: NodeState, { pool, prefix, use, promisedTo }: Holding): boolean {
   if (use !== 'committed' || promisedTo !== undefined) return false;
-  if (isMarkedOffline(state, pool, prefix)) return false;
+  if (isOfflineBlock(state, pool, prefix)) return false;
   return state.blocks.get(blockKey(pool, prefix))?.phase === 'withdrawn';
 }
 

@@ -42,7 +42,7 @@ import {
   type BlockState,
   type Demand,
   estateOf,
-  isMarkedOffline,
+  isOfflineBlock,
   isOutsideZone,
   isSetOutdated,
   mayOpen,
@@ -119,7 +119,7 @@ export function areBlocksConfirmed(state: NodeState): boolean {
 export function shownHoldings(state: NodeState, nowMs: number): readonly Holding[] {
   const { holdings } = estateOf(state);
   if (isServingOffline(state))
-    return holdings.filter(({ pool, prefix }) => isMarkedOffline(state, pool, prefix));
+    return holdings.filter(({ pool, prefix }) => isOfflineBlock(state, pool, prefix));
   return state.booted || isConfirmed(state, nowMs) ? holdings : [];
 }
 

@@ -45,10 +45,10 @@ import { requestsDue } from '../requests/index.ts';
 import { alarmOf, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
 import {
   ensureAll,
-  offlineMarksDue,
   offlineUseDue,
   pinsDue,
   smallPoolsDue,
+  updateOfflineRecord,
 } from '../supply/index.ts';
 import { copyDue } from './connections.ts';
 import { dispatchEvent } from './happenings.ts';
@@ -139,7 +139,7 @@ const stages: readonly Stage[] = [
     because: 'the record of the offline blocks pins only what the latest statement lists',
   },
   {
-    does: offlineMarksDue,
+    does: updateOfflineRecord,
     because: 'the stages above decide what is in doubt, excluded, fenced or yielded',
   },
   {

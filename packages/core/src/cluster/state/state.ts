@@ -326,7 +326,7 @@ export function unusableIn(
 }
 
 /** Returns the offline blocks that are recorded on disk, or whose record is being written. */
-export function markedOffline({ offline }: Pick<NodeState, 'offline'>): readonly Piece[] {
+export function recordedOfflineBlocks({ offline }: Pick<NodeState, 'offline'>): readonly Piece[] {
   return [...(offline?.stored?.blocks ?? []), ...(offline?.writing?.blocks ?? [])];
 }
 
@@ -334,9 +334,9 @@ export function markedOffline({ offline }: Pick<NodeState, 'offline'>): readonly
  * True if the disk records this block as an offline block, or is about to. It must then stay among the register's open
  * blocks.
  */
-export function isMarkedOffline(state: NodeState, pool: string, prefix: Cidr): boolean {
+export function isOfflineBlock(state: NodeState, pool: string, prefix: Cidr): boolean {
   if (state.offline === undefined) return false;
-  return markedOffline(state).some((each) => each.pool === pool && each.prefix === prefix);
+  return recordedOfflineBlocks(state).some((each) => each.pool === pool && each.prefix === prefix);
 }
 
 /** Key of a block in `state.blocks`. */

@@ -8,9 +8,9 @@
 export { eligibleBlock, ineligibleBlocks, onChosen, usableChosen } from './chosen.ts';
 export { offlineCount } from './offlineCount.ts';
 export {
-  offlineMarksDue,
   onOfflineStored,
   startOffline,
+  updateOfflineRecord,
 } from './offlineMarks.ts';
 export {
   isCutOff,

@@ -26,7 +26,7 @@ export function offlineCount(state: NodeState, name: string): number {
   if (chosen) return chosen.filter((block) => block.pool === name).length;
   const pool = state.pools.get(name);
   if (!isFitted || pool === undefined) return count;
-  const marked = stayingOffline(state).filter(
+  const offlineBlocks = stayingOffline(state).filter(
     (block) => block.pool === name && !isStatic(state, block),
   );
   const { blocks, addresses } = capacityOf(pool);
@@ -36,24 +36,31 @@ export function offlineCount(state: NodeState, name: string): number {
     addresses <= blocks ||
     sliceOf(state, 'supply').small.has(name);
   const limit = isSmall ? 0 : Math.min(count, Math.floor(blocks * largestShare));
-  if (marked.length >= limit) return Math.min(count, marked.length);
+  if (offlineBlocks.length >= limit) return Math.min(count, offlineBlocks.length);
   let freeAddresses = 0;
-  for (const { prefix } of marked) {
+  for (const { prefix } of offlineBlocks) {
     const block = state.blocks.get(blockKey(name, prefix));
     // Keep the current number of offline blocks until all are open again after a reboot, because their usage is unknown
     // until then.
-    if (block === undefined) return marked.length;
+    if (block === undefined) return offlineBlocks.length;
     freeAddresses += block.usable;
   }
   for (const block of state.blocks.values())
     if (block.pool === name && !isStatic(state, block))
       freeAddresses -= Math.max(block.used, block.previous ?? 0);
-  return marked.length + (freeAddresses > 0 && !missesContainers(state, name, marked) ? 0 : 1);
+  return (
+    offlineBlocks.length +
+    (freeAddresses > 0 && !missesContainers(state, name, offlineBlocks) ? 0 : 1)
+  );
 }
 
 /** True if a container runs outside the offline blocks, so that its address would not return after a boot without peers. */
-function missesContainers(state: NodeState, name: string, marked: readonly Piece[]): boolean {
+function missesContainers(
+  state: NodeState,
+  name: string,
+  offlineBlocks: readonly Piece[],
+): boolean {
   return [...state.blocks.values()]
     .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
-    .some(({ prefix, used }) => used > 0 && !marked.some((each) => each.prefix === prefix));
+    .some(({ prefix, used }) => used > 0 && !offlineBlocks.some((each) => each.prefix === prefix));
 }

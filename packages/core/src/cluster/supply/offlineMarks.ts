@@ -18,7 +18,7 @@ import { isOnlyMoved } from '../register/index.ts';
 import {
   blockKey,
   estateOf,
-  isMarkedOffline,
+  isOfflineBlock,
   isOutsideZone,
   lower,
   mayOpen,
@@ -59,11 +59,11 @@ export function startOffline({ state, env }: Turn, input: Extract<Input, { type:
 }
 
 /** Stores the record of offline blocks if it changed. Reopens or releases those that have left the run directory. */
-export function offlineMarksDue(turn: Turn): void {
+export function updateOfflineRecord(turn: Turn): void {
   const { state, env } = turn;
   const { offline } = sliceOf(state, 'supply');
   if (offline === undefined) return;
-  const next = nextMarks(turn, offline);
+  const next = nextOfflineRecord(turn, offline);
   settleWithdrawn(turn, offline, next?.blocks ?? []);
   if (offline.writing !== undefined || env.nowMs < (offline.retryAtMs ?? 0)) return;
   offline.retryAtMs = undefined;
@@ -93,7 +93,7 @@ export function release(turn: Turn, block: Piece): void {
   if (hasDurable(turn.state, block))
     return turn.state.isLeaving ? undefined : openAgain(turn, block);
   const { pool, prefix } = block;
-  if (isMarkedOffline(turn.state, pool, prefix))
+  if (isOfflineBlock(turn.state, pool, prefix))
     sliceOf(turn.state, 'supply').offline?.withdrawn.set(blockKey(pool, prefix), block);
   else intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
 }
@@ -112,12 +112,12 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, retained: readonly 
     // off, `retained` still lists its offline blocks.
     if (!state.isLeaving && retained.some((each) => isSame(each, block))) openAgain(turn, block);
     else release(turn, block);
-    if (!isMarkedOffline(state, block.pool, block.prefix)) grantEarmarkedBlock(turn, block, true);
+    if (!isOfflineBlock(state, block.pool, block.prefix)) grantEarmarkedBlock(turn, block, true);
   }
 }
 
 /** The record of offline blocks that the disk should have now. */
-function nextMarks(turn: Turn, { stored }: Offline): OfflineMarks | undefined {
+function nextOfflineRecord(turn: Turn, { stored }: Offline): OfflineMarks | undefined {
   const { state, env } = turn;
   const { wallMs = 0 } = env;
   // An unconfirmed state directory opens no offline block, so a changed machine id need not void the record.
@@ -146,7 +146,7 @@ function isNews(state: NodeState, stored: OfflineMarks | undefined, next: Offlin
 }
 
 /** Chooses the offline blocks of each pool: the current ones that still qualify, then other open blocks, those with containers first. */
-function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
+function choose(turn: Turn, recorded: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const estate = estateOf(state);
   const holdings = estate.holdings.filter(({ use }) => use === 'committed');
@@ -155,7 +155,7 @@ function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
     return state.offline.chosen.filter(
       (block) => isOpenIn(owned, block) && isMarkable(turn, block),
     );
-  const retained = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
+  const retained = recorded.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
   const ordinary = [...state.pools.keys()].flatMap((name) => {
     if (isOutsideZone(state, name)) return [];
     const count = offlineCount(state, name);
@@ -170,7 +170,7 @@ function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
       .map(({ pool, prefix }) => ({ pool, prefix }));
     return [...ofPool, ...others].slice(0, count);
   });
-  const chosen = [...ordinary, ...chooseStatic(turn, marked)];
+  const chosen = [...ordinary, ...chooseStatic(turn, recorded)];
   if (!isDraining(state)) return chosen;
   // A draining node keeps only the offline blocks that containers still use.
   return chosen.filter(({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.used !== 0);
@@ -179,20 +179,20 @@ function choose(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
 /** True if a block that the program has chosen may become an offline block, or stay one. */
 function isMarkable(turn: Turn, block: Piece): boolean {
   const { state } = turn;
-  if (isMarkedOffline(state, block.pool, block.prefix)) return !isYielded(turn, block);
+  if (isOfflineBlock(state, block.pool, block.prefix)) return !isYielded(turn, block);
   return state.blocks.get(blockKey(block.pool, block.prefix))?.phase === 'open';
 }
 
 /** Chooses the static offline blocks: the current ones, then the others in which a container has a fixed address. */
-function chooseStatic(turn: Turn, marked: readonly Piece[]): readonly Piece[] {
+function chooseStatic(turn: Turn, recorded: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const { count = 0, isFitted, pins } = state.offline ?? {};
   if (count === 0 || !(isFitted || pins)) return [];
   const inUse = [...state.blocks.values()]
     .filter(({ phase, used, usable }) => phase === 'open' && used > 0 && usable === 0)
-    .filter((block) => !marked.some((each) => isSame(each, block)))
+    .filter((block) => !recorded.some((each) => isSame(each, block)))
     .map(({ pool, prefix }) => ({ pool, prefix }));
-  const blocks = [...marked, ...inUse]
+  const blocks = [...recorded, ...inUse]
     .filter((block) => isStatic(state, block) && !isYielded(turn, block))
     .filter((block) => isOpenIn(estateFor(turn, 'openNamed'), block));
   // Skip sticky pools, because a VM's address must be able to move while it is in use.
@@ -225,7 +225,7 @@ export function lacksOffline(state: NodeState, { name }: Pool): boolean {
   let count = 0;
   for (const { pool, prefix, phase, usable } of state.blocks.values()) {
     if (pool !== name || usable === 0) continue;
-    if (phase === 'open' || isMarkedOffline(state, pool, prefix)) count += 1;
+    if (phase === 'open' || isOfflineBlock(state, pool, prefix)) count += 1;
   }
   return count < offlineCount(state, name);
 }

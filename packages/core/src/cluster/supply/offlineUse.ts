@@ -105,7 +105,8 @@ export function offlineUseDue(turn: Turn): void {
   const term = offlineTerm(state, env);
   const waitMs = isCutOff(state) ? patienceMs : connectedPatienceMs;
   const hasWaited = env.nowMs - (offline.cutOffSinceMs ?? env.nowMs) >= waitMs;
-  if (hasWaited && term.state === 'valid' && openMarked(turn)) offline.untilMs = term.untilMs;
+  if (hasWaited && term.state === 'valid' && openOfflineBlocks(turn))
+    offline.untilMs = term.untilMs;
   else if (offline.untilMs !== undefined) offline.untilMs = 0;
   if (offline.pins && (hasWaited || offline.hasOpenedPins))
     offline.hasOpenedPins = openPinned(turn);
@@ -145,7 +146,7 @@ export function isCutOff(state: NodeState): boolean {
  * blocks in the run directory. Opening offline blocks sets the time until which plugins may allocate, and that time
  * would wrongly apply to the other blocks too.
  */
-function openMarked(turn: Turn): boolean {
+function openOfflineBlocks(turn: Turn): boolean {
   const { state, env } = turn;
   const { pinned } = state.offline?.stored ?? {};
   const blocks = offlineBlocksOf(state, env).filter(

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defaultTuning } from '../contract/index.ts';
 import { idlePace } from '../state/index.ts';
-import { halfLifeMs, leadMs, lowMark, quicken } from './pace.ts';
+import { halfLifeMs, leadMs, lowWatermark, quicken } from './pace.ts';
 
 const marks = { lowFree: 16, highFree: 160 };
 const lead = 3_000;
@@ -32,7 +32,7 @@ describe('the estimated demand for addresses', () => {
 
 describe('the low watermark', () => {
   const markAfter = (taken: number, passedMs = 0): number =>
-    lowMark(quicken(idlePace, taken, 0, lead), marks, passedMs);
+    lowWatermark(quicken(idlePace, taken, 0, lead), marks, passedMs);
 
   it('is lowFree while few addresses are allocated', () => {
     expect([markAfter(0), markAfter(16)]).toEqual([16, 16]);
@@ -54,11 +54,11 @@ describe('the low watermark with default settings', () => {
     let pace = idlePace;
     const end = 10 * lead;
     for (let nowMs = 0; nowMs <= end; nowMs += 500) pace = quicken(pace, 1, nowMs, lead);
-    const mark = lowMark(pace, defaultTuning, end);
+    const mark = lowWatermark(pace, defaultTuning, end);
     expect(mark).toBeGreaterThanOrEqual((2 * lead) / 1_000);
     expect(mark).toBeLessThan((2 * lead) / 1_000 + 5);
-    expect(lowMark(pace, defaultTuning, end + halfLifeMs)).toBe(Math.ceil(pace.headroom / 2));
-    expect(lowMark(pace, defaultTuning, end + 20 * halfLifeMs)).toBe(defaultTuning.lowFree);
+    expect(lowWatermark(pace, defaultTuning, end + halfLifeMs)).toBe(Math.ceil(pace.headroom / 2));
+    expect(lowWatermark(pace, defaultTuning, end + 20 * halfLifeMs)).toBe(defaultTuning.lowFree);
   });
 
   it('stays between lowFree and highFree for any demand, even if the clock jumps', () => {
@@ -68,7 +68,7 @@ describe('the low watermark with default settings', () => {
       fc.property(fc.array(event), tuning, fc.integer(), (events, marks, atMs) => {
         let pace = idlePace;
         for (const { taken, nowMs } of events) pace = quicken(pace, taken, nowMs, lead);
-        const mark = lowMark(pace, marks, atMs);
+        const mark = lowWatermark(pace, marks, atMs);
         expect(mark).toBeGreaterThanOrEqual(marks.lowFree);
         expect(mark).toBeLessThanOrEqual(Math.max(marks.lowFree, marks.highFree));
       }),

@@ -44,7 +44,7 @@ function headroomAt({ headroom, atMs }: Pace, nowMs: number): number {
  * The number of free addresses below which a block opens: `lowFree`, raised by the allocation rate up to `highFree`.
  * Blocks are withdrawn only while `highFree` remain, so a withdrawal never triggers another opening.
  */
-export function lowMark(
+export function lowWatermark(
   pace: Pace,
   { lowFree, highFree }: Pick<Tuning, 'lowFree' | 'highFree'>,
   nowMs: number,

@@ -23,7 +23,7 @@ import { blocksFor, isOutOfReserve } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import { fencedIn, idlePace, type State, watermarksOf } from '../state/index.ts';
 import { lacksOffline } from './offlineMarks.ts';
-import { lowMark } from './pace.ts';
+import { lowWatermark } from './pace.ts';
 import { isSearching } from './search.ts';
 import { batchOf, blocksWith, hasPlenty, isConfined, maxBlocksAtOnce, pickFor } from './wishes.ts';
 
@@ -58,7 +58,7 @@ interface Need {
   readonly isShort: boolean;
   /** A block should be opened if the reserve has one. */
   readonly isDue: boolean;
-  /** How many more free addresses the node needs to reach `lowMark`. */
+  /** How many more free addresses the node needs to reach `lowWatermark`. */
   readonly lacking: number;
   readonly hasFewFree: boolean;
   readonly needsOffline: boolean;
@@ -94,13 +94,13 @@ export function planSupply(supply: Supply): Plan {
  */
 function needOf({ state, pool, nowMs }: Supply): Need {
   const free = freeCommitted(state, pool);
-  const marks = watermarksOf(state, pool);
+  const watermarks = watermarksOf(state, pool);
   const mayOpenAhead = !isOutOfReserve(state, pool.name, nowMs) && !isDraining(state);
-  const hasFewFree = free < marks.lowFree;
+  const hasFewFree = free < watermarks.lowFree;
   const isNeeded = state.wanted.has(pool.name) || !hasOpen(state, pool);
   const isShort = isNeeded || (mayOpenAhead && hasFewFree);
-  const mark = lowMark(state.paces.get(pool.name) ?? idlePace, marks, nowMs);
-  const lacking = mayOpenAhead ? mark - free : 0;
+  const threshold = lowWatermark(state.paces.get(pool.name) ?? idlePace, watermarks, nowMs);
+  const lacking = mayOpenAhead ? threshold - free : 0;
   const needsOffline = mayOpenAhead && lacksOffline(state, pool);
   return {
     isShort,

@@ -276,8 +276,8 @@ function request(
   }
   const lastBlocks = new Map(chosen.map(({ donor, block }) => [donor, block]));
   for (const { donor, block } of chosen) {
-    const mark = lastBlocks.get(donor) === block ? 'last' : 'more';
-    askForThis(turn, pool, block, true, false, isBatched ? mark : undefined);
+    const position = lastBlocks.get(donor) === block ? 'last' : 'more';
+    askForThis(turn, pool, block, true, false, isBatched ? position : undefined);
   }
   return coming + chosen.length > 0;
 }

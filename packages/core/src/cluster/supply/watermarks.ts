@@ -41,7 +41,7 @@ import {
   backlogOf,
   blockKey,
   idlePace,
-  isMarkedOffline,
+  isOfflineBlock,
   isOutsideZone,
   isSticky,
   mayOpen,
@@ -53,7 +53,7 @@ import {
 } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { release } from './offlineMarks.ts';
-import { leadMs, lowMark, quicken } from './pace.ts';
+import { leadMs, lowWatermark, quicken } from './pace.ts';
 import { planSupply } from './plan.ts';
 import { beginSearch, searchesDue } from './search.ts';
 import { onDemandDue, smallPoolsDue } from './small.ts';
@@ -173,15 +173,15 @@ export function withdrawDue(turn: Turn): void {
   if (state.quarantined) return;
   for (const pool of state.pools.values()) {
     let free = freeCommitted(state, pool);
-    const marks = watermarksOf(state, pool);
-    const mark = lowMark(paceOf(state, pool.name), marks, env.nowMs);
-    const least = Math.max(marks.highFree, mark);
+    const watermarks = watermarksOf(state, pool);
+    const threshold = lowWatermark(paceOf(state, pool.name), watermarks, env.nowMs);
+    const least = Math.max(watermarks.highFree, threshold);
     for (const block of state.blocks.values()) {
       if (block.pool !== pool.name || block.phase !== 'open') continue;
       if (block.emptySinceMs === undefined) continue;
       // From the reserve, the previous addresses of stopped containers could go to those of another node.
       if (block.previous && block.usable > 0) continue;
-      if (isMarkedOffline(state, pool.name, block.prefix) && !isStatic(state, block)) continue;
+      if (isOfflineBlock(state, pool.name, block.prefix) && !isStatic(state, block)) continue;
       if (isSticky(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const freeAfter = free - block.usable;
@@ -200,7 +200,7 @@ export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn
   if (isOwn && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);
   if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
   // An offline block is granted only once the disk no longer lists it: see `settleWithdrawn`.
-  if (isOwn && isMarkedOffline(turn.state, input.pool, input.prefix)) return;
+  if (isOwn && isOfflineBlock(turn.state, input.pool, input.prefix)) return;
   grantEarmarkedBlock(turn, input, isOwn);
 }
 

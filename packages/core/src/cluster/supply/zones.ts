@@ -18,7 +18,7 @@ import {
   estateOf,
   isCallDue,
   isLargeCluster,
-  isMarkedOffline,
+  isOfflineBlock,
   isOutsideZone,
   isSticky,
   mayOpen,
@@ -58,7 +58,7 @@ function closeEmpty(turn: Turn): void {
   const { state } = turn;
   for (const { pool, prefix, phase, used } of state.blocks.values()) {
     if (phase !== 'open' || used > 0 || !isOutsideZone(state, pool)) continue;
-    if (isMarkedOffline(state, pool, prefix)) continue;
+    if (isOfflineBlock(state, pool, prefix)) continue;
     closeBlock(turn, isSticky(state, pool, prefix) ? 'moved' : 'spare', pool, prefix);
   }
 }

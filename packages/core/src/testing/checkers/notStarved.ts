@@ -4,7 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import { allowedFor, sizeIn } from '../../cluster/blocks/index.ts';
-import { estateOf, isMarkedOffline, isSticky, type NodeState } from '../../cluster/state/index.ts';
+import { estateOf, isOfflineBlock, isSticky, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
@@ -128,7 +128,7 @@ function idleOf(
   if (state === undefined) return [];
   return (run.stock?.(pool.name, excluded, cluster.nowMs) ?? [])
     .filter(({ used, free, cooldownMs }) => used === 0 && free > 0 && cooldownMs === 0)
-    .filter(({ prefix }) => !isMarkedOffline(state, pool.name, prefix))
+    .filter(({ prefix }) => !isOfflineBlock(state, pool.name, prefix))
     .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} open and unused` }));
 }

@@ -23,11 +23,11 @@ export function offlineBlocksRetained(): Checker {
     says: 'a node gives up no block that its disk marks as an offline block',
     register({ cluster, member }, before, after) {
       const [node, ...copies] = cluster.nodesOf(member);
-      const marked = node?.disk.offline?.blocks ?? [];
-      if (marked.length === 0 || copies.length > 0 || after.sealed) return undefined;
+      const offlineBlocks = node?.disk.offline?.blocks ?? [];
+      if (offlineBlocks.length === 0 || copies.length > 0 || after.sealed) return undefined;
       if (cluster.liars.has(member) || isNamedInCensus(cluster, member)) return undefined;
       const { gone, come } = changedHoldings(before, after);
-      const lost = marked.find(({ pool, prefix }) => {
+      const lost = offlineBlocks.find(({ pool, prefix }) => {
         const isIt = (each: (typeof gone)[number]): boolean =>
           each.use === 'committed' && each.pool === pool && each.prefix === prefix;
         return gone.some(isIt) && !come.some(isIt);

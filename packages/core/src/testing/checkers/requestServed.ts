@@ -5,7 +5,7 @@ import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
 import { allowedFor, isMovable } from '../../cluster/blocks/index.ts';
-import { blockKey, estateOf, isMarkedOffline } from '../../cluster/state/index.ts';
+import { blockKey, estateOf, isOfflineBlock } from '../../cluster/state/index.ts';
 import { containing, type Estate } from '../../estate/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -78,7 +78,7 @@ function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
 function isIdle({ run, state, cluster }: Machine, { name }: Pool, block: Cidr): boolean {
   const usage = run.stock?.(name, [], cluster.nowMs).find(({ prefix }) => prefix === block);
   if (state === undefined) return false;
-  if (isMarkedOffline(state, name, block) && !isMovable(state, { pool: name, prefix: block }))
+  if (isOfflineBlock(state, name, block) && !isMovable(state, { pool: name, prefix: block }))
     return false;
   return usage?.used === 0 && usage.cooldownMs === 0;
 }

@@ -63,14 +63,14 @@ export class SimDisk implements Disk {
     const copies = { earlierStarts, clones, isCopied, ...moved };
     const nonces = this.attempt(bootNonce);
     const acceptors = [...this.acceptors.values()];
-    const marks = this.offline === undefined ? {} : { offlineMarks: this.offline };
+    const offlineFields = this.offline === undefined ? {} : { offlineMarks: this.offline };
     return {
       type: 'start',
       register: this.register,
       bootNonce,
       nonces,
       acceptors,
-      ...marks,
+      ...offlineFields,
       ...copies,
     };
   }

@@ -13,7 +13,7 @@ export interface ModelBlock {
   readonly prefix: Cidr;
   where: 'absent' | 'open' | 'draining';
   /** True if the block's marker exists, which shows that no wipe has deleted its claims. */
-  isMarked: boolean;
+  hasMarker: boolean;
   /** The block was prepared but not yet opened, so no container has an address in it. */
   isAside: boolean;
   /** True if the block was in reserve until this agent process decided to open it. */
@@ -43,7 +43,7 @@ type Step = 'closed' | 'waiting' | Exclude<RunEvent, { readonly type: 'usage' | 
 
 /** Moves a block one step towards its block goal, and returns the result of that step. */
 export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Step {
-  if (each.where !== 'absent' && !each.isMarked) {
+  if (each.where !== 'absent' && !each.hasMarker) {
     each.where = 'draining';
     return wiped(each, 'entries');
   }
@@ -65,7 +65,7 @@ export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Ste
   each.isAside = each.where === 'absent';
   if (!notes.set(each.block, 'open')) return 'waiting';
   each.isAside = false;
-  each.isMarked = true;
+  each.hasMarker = true;
   each.where = 'open';
   return { type: 'published', pool: each.pool, prefix: each.prefix };
 }
@@ -74,7 +74,7 @@ export function advance(each: ModelBlock, notes: ModelNotes, nowMs: number): Ste
 function lost(each: ModelBlock, notes: ModelNotes): Step | undefined {
   const note = notes.get(each.block);
   if (each.isAside || note === 'removed') return undefined;
-  if (note !== undefined || each.isMarked) return wiped(each, 'block');
+  if (note !== undefined || each.hasMarker) return wiped(each, 'block');
   return notes.isDirectoryLost && !each.isNew ? wiped(each, 'notes') : undefined;
 }
 
@@ -111,7 +111,7 @@ function absent(each: ModelBlock, notes: ModelNotes): Step {
 function withdrawn(each: ModelBlock): Step {
   each.where = 'absent';
   each.isAside = false;
-  each.isMarked = false;
+  each.hasMarker = false;
   return { type: 'withdrawn', pool: each.pool, prefix: each.prefix };
 }
 

@@ -96,7 +96,7 @@ export class ModelRunDir implements RunDir {
   poll(nowMs: number): readonly RunEvent[] {
     const events = this.events.splice(0);
     for (const each of this.directories) {
-      if (each.where !== 'absent' && !each.isMarked) each.goal ??= 'close';
+      if (each.where !== 'absent' && !each.hasMarker) each.goal ??= 'close';
       if (each.goal === undefined || each.told) continue;
       const step = advance(each, this.notes, nowMs);
       if (step === 'waiting') continue;
@@ -216,7 +216,7 @@ export class ModelRunDir implements RunDir {
   tidy(): void {
     this.notes.wipe();
     for (const each of this.directories) {
-      each.isMarked = false;
+      each.hasMarker = false;
       each.used = 0;
       each.untilMs.forEach((untilMs, at) => {
         if (untilMs === taken) each.untilMs[at] = 0;
@@ -232,7 +232,7 @@ export class ModelRunDir implements RunDir {
     const start = this.searchStart();
     for (let step = 0; step < directories.length; step += 1) {
       const each = directories[(start + step) % directories.length] as Directory;
-      if (each.pool !== pool || each.where !== 'open' || !each.isMarked) continue;
+      if (each.pool !== pool || each.where !== 'open' || !each.hasMarker) continue;
       if (onlyBlocks?.includes(each.prefix) === false) continue;
       const addresses = this.space.addressesOf(each.block);
       if (each.used >= addresses.length) continue;
@@ -278,7 +278,7 @@ export class ModelRunDir implements RunDir {
         pool,
         prefix,
         where: 'absent',
-        isMarked: false,
+        hasMarker: false,
         isAside: false,
         isNew: false,
         withdrawnHere: false,

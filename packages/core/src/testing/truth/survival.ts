@@ -75,7 +75,7 @@ const survivesOne = 4;
  */
 export function allowGoBack(cluster: World, victim: Machine, writes: number): boolean {
   const { disk } = victim;
-  if (!seesLoss(victim, writes) || revivesMark(disk, writes)) return false;
+  if (!seesLoss(victim, writes) || restoresOfflineBlock(disk, writes)) return false;
   const store = storeOf(victim);
   const acceptors = [...disk.acceptors.values()];
   const isOne = (each: StoredAcceptor): boolean =>
@@ -95,7 +95,7 @@ function seesLoss({ containers, disk }: Machine, writes: number): boolean {
 }
 
 /** True if, after the rollback, the disk would list an offline block that the node has since dropped. */
-function revivesMark({ history, offline }: Disk, writes: number): boolean {
+function restoresOfflineBlock({ history, offline }: Disk, writes: number): boolean {
   const before = history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
   return before.some(
     ({ pool, prefix }) =>
@@ -108,7 +108,7 @@ function revivesMark({ history, offline }: Disk, writes: number): boolean {
  * longer guard the same register.
  */
 export function allowGoBackAgain(cluster: World, victim: Machine, writes: number): boolean {
-  if (!seesLoss(victim, writes) || revivesMark(victim.disk, writes)) return false;
+  if (!seesLoss(victim, writes) || restoresOfflineBlock(victim.disk, writes)) return false;
   const forgotten = victim.disk
     .forgottenBy(writes)
     .filter((each) => !isOwnInitialRegister(victim, each));

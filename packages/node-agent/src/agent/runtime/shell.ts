@@ -28,7 +28,7 @@ export interface StoragePorts {
   /** Stores this guardian's record of a register, durably. A refusal changed nothing. */
   persistAcceptor(record: AcceptorRecord<Estate>): Result<void>;
   /** Stores the list of offline blocks durably. A refusal changes nothing. */
-  persistOffline(marks: OfflineMarks): Result<void>;
+  persistOffline(offlineBlocks: OfflineMarks): Result<void>;
   /** Replaces the stored checkpoint and stores the update, in one durable transaction. A refusal changed nothing. */
   persistCheckpoint(bytes: Uint8Array, update?: Update): Result<void>;
   /** Deletes this guardian's record of an epoch, but only once all updates given to `storeLater` are durable. */

@@ -27,8 +27,8 @@ export function startOf(parts: Parts): Result<Start> {
   if (!acceptors.ok) return acceptors;
   const durable = parts.durable.load(register.estate);
   if (!durable.ok) return durable;
-  const marks = loadOfflineMarks(state.store);
-  if (!marks.ok) return marks;
+  const offlineBlocks = loadOfflineBlocks(state.store);
+  if (!offlineBlocks.ok) return offlineBlocks;
   const clones = loadClones(state.store);
   if (!clones.ok) return clones;
   const repeated = repeatedOverrides(state.store, options);
@@ -61,7 +61,7 @@ export function startOf(parts: Parts): Result<Start> {
     isAdopted: options.adopt === true && !repeated.value.includes('adopt'),
     isCopied: parts.isCopied,
     ...offline,
-    ...(marks.value === undefined ? {} : { offlineMarks: marks.value }),
+    ...(offlineBlocks.value === undefined ? {} : { offlineMarks: offlineBlocks.value }),
     probesHoldDowns: options.holdDownProbe !== 'off',
     names: loadNames(state.store),
     ...(alone && !(isUnconfirmed && repeated.value.includes('alone')) ? { isAlone: true } : {}),
@@ -178,10 +178,10 @@ export function whyIdIsNeeded(
   return offlineBlocks > 0 ? 'a copy would allocate from the same offline blocks' : undefined;
 }
 
-const marksNote = 'offline blocks';
+const offlineBlocksNote = 'offline blocks';
 
 const blocksShape = z.array(z.object({ pool: z.string(), prefix: z.string() }));
-const marksShape = z.object({
+const offlineBlocksSchema = z.object({
   blocks: blocksShape,
   pinned: blocksShape.exactOptional(),
   start: z.string(),
@@ -190,19 +190,22 @@ const marksShape = z.object({
 });
 
 /** Loads the list of offline blocks. A damaged note counts as no list, so no block opens without a quorum. */
-function loadOfflineMarks(notes: Notes): Result<OfflineMarks | undefined> {
-  const note = notes.note(marksNote);
+function loadOfflineBlocks(notes: Notes): Result<OfflineMarks | undefined> {
+  const note = notes.note(offlineBlocksNote);
   if (!note.ok) return note;
   try {
-    return ok(note.value === undefined ? undefined : marksShape.parse(JSON.parse(note.value)));
+    return ok(
+      note.value === undefined ? undefined : offlineBlocksSchema.parse(JSON.parse(note.value)),
+    );
   } catch {
     return ok(undefined);
   }
 }
 
 /** Stores the list of offline blocks durably. */
-export function storeOfflineMarks(notes: Notes, marks: OfflineMarks): Result<void> {
+export function storeOfflineBlocks(notes: Notes, offlineBlocks: OfflineMarks): Result<void> {
   return notes.putNotes({
-    [marksNote]: marks.blocks.length === 0 ? undefined : JSON.stringify(marks),
+    [offlineBlocksNote]:
+      offlineBlocks.blocks.length === 0 ? undefined : JSON.stringify(offlineBlocks),
   });
 }

@@ -33,7 +33,7 @@ class Copies {
   readonly #timer = every(retryMs, () => this.#work());
   #isRunning = false;
   #isConfirmed: boolean;
-  #isMarked = false;
+  #isMarkerRenewed = false;
   #areOverridesStored = false;
   #unstored: CloneRecord | undefined;
   #hasFailed = false;
@@ -60,7 +60,7 @@ class Copies {
   stop(): void {
     this.#isRunning = false;
     // Replace the marker, so that backups of this run become recognizable.
-    this.#isMarked = false;
+    this.#isMarkerRenewed = false;
     this.#work();
   }
 
@@ -81,11 +81,11 @@ class Copies {
       this.#unstored = undefined;
     this.#isConfirmed ||= this.#checkPeers();
     if (this.#isConfirmed)
-      this.#isMarked ||= this.#succeeds(renewMarker(options.stateDir, state.store));
+      this.#isMarkerRenewed ||= this.#succeeds(renewMarker(options.stateDir, state.store));
     // An override counts as used only once its effect is stored, so that a failed start can be repeated.
-    if (!this.#unstored && (this.#isMarked || !this.#isConfirmed))
+    if (!this.#unstored && (this.#isMarkerRenewed || !this.#isConfirmed))
       this.#areOverridesStored ||= this.#succeeds(storeOverrides(state.store, options));
-    const isDone = !this.#unstored && this.#isMarked && this.#areOverridesStored;
+    const isDone = !this.#unstored && this.#isMarkerRenewed && this.#areOverridesStored;
     if (this.#isRunning && !isDone) this.#timer.start();
     else this.#timer.stop();
   }

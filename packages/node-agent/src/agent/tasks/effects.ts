@@ -17,7 +17,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { followOwnSpace } from '../runtime/routing.ts';
 import type { ShellPorts, StoragePorts } from '../runtime/shell.ts';
 import type { Tasks } from '../runtime/tasks.ts';
-import { type Start, storeOfflineMarks } from '../setup/start.ts';
+import { type Start, storeOfflineBlocks } from '../setup/start.ts';
 import { withNames } from '../status/reports.ts';
 import { type FailedVotes, watchFailedVotes } from './failedVotes.ts';
 
@@ -100,7 +100,7 @@ function storagePorts(parts: Needs, failedVotes: FailedVotes): StoragePorts {
       failedVotes.report(stored.error.message);
       return stored;
     },
-    persistOffline: (marks) => storeOfflineMarks(state.store, marks),
+    persistOffline: (offlineBlocks) => storeOfflineBlocks(state.store, offlineBlocks),
     persistCheckpoint: (bytes, update) => {
       lateStore.flush();
       const stored = state.store.persistCheckpoint(bytes, update && bytesOf(update));

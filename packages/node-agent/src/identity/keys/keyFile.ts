@@ -176,16 +176,16 @@ function checkKeyFile(path: string, use: Use): ReturnType<typeof refuse<KeyFault
 }
 
 /** The first line of an encrypted key file. A different encryption scheme needs a different line. */
-const mark = Buffer.from('hedgerow-sealed-key/1\n');
+const magicHeader = Buffer.from('hedgerow-sealed-key/1\n');
 const lengths = { salt: 16, nonce: 12, tag: 16 } as const;
-const headLength = mark.length + lengths.salt + lengths.nonce + lengths.tag;
+const headLength = magicHeader.length + lengths.salt + lengths.nonce + lengths.tag;
 
 /** The parameters of scrypt. They make each guess of the passphrase cost about 64 MB and 0.1 to 0.2 seconds. */
 const scrypt = { N: 2 ** 16, r: 8, p: 1, maxmem: 2 ** 27 };
 
 /** True if the bytes are a key that is encrypted with a passphrase. */
 export function isSealed(bytes: Uint8Array): boolean {
-  return Buffer.from(bytes).subarray(0, mark.length).equals(mark);
+  return Buffer.from(bytes).subarray(0, magicHeader.length).equals(magicHeader);
 }
 
 /**
@@ -195,22 +195,25 @@ export function isSealed(bytes: Uint8Array): boolean {
 export function seal(bytes: Uint8Array, passphrase: string): Uint8Array {
   const salt = randomBytes(lengths.salt);
   const nonce = randomBytes(lengths.nonce);
-  const cipher = createCipheriv('aes-256-gcm', keyOf(passphrase, salt), nonce).setAAD(mark);
+  const cipher = createCipheriv('aes-256-gcm', keyOf(passphrase, salt), nonce).setAAD(magicHeader);
   const closed = Buffer.concat([cipher.update(bytes), cipher.final()]);
-  return Buffer.concat([mark, salt, nonce, cipher.getAuthTag(), closed]);
+  return Buffer.concat([magicHeader, salt, nonce, cipher.getAuthTag(), closed]);
 }
 
 /** Decrypts the result of `seal`. Undefined if the passphrase is wrong or the file was modified. */
 export function unseal(sealed: Uint8Array, passphrase: string): Uint8Array | undefined {
   if (!isSealed(sealed) || sealed.length <= headLength) return undefined;
-  const rest = Buffer.from(sealed).subarray(mark.length);
+  const rest = Buffer.from(sealed).subarray(magicHeader.length);
   const salt = rest.subarray(0, lengths.salt);
   const nonce = rest.subarray(lengths.salt, lengths.salt + lengths.nonce);
-  const tag = rest.subarray(lengths.salt + lengths.nonce, headLength - mark.length);
+  const tag = rest.subarray(lengths.salt + lengths.nonce, headLength - magicHeader.length);
   const cipher = createDecipheriv('aes-256-gcm', keyOf(passphrase, salt), nonce);
-  cipher.setAAD(mark).setAuthTag(tag);
+  cipher.setAAD(magicHeader).setAuthTag(tag);
   try {
-    return Buffer.concat([cipher.update(rest.subarray(headLength - mark.length)), cipher.final()]);
+    return Buffer.concat([
+      cipher.update(rest.subarray(headLength - magicHeader.length)),
+      cipher.final(),
+    ]);
   } catch {
     return undefined;
   }

@@ -38,7 +38,7 @@ const maxAddressChars = 400;
 export const maxDialAddresses = 32;
 
 const version = 2;
-const mark = `hedgerow${version}-`;
+const tokenPrefix = `hedgerow${version}-`;
 const maxTokenCharacters = 24 * 1024;
 /** The number of lines of the longest token when it is wrapped at 24 columns. */
 const maxPieces = 1024;
@@ -55,7 +55,7 @@ const shape = z.tuple([
 /** The text of a token. */
 export function encodeToken({ psk, dial, signed, bearer }: JoinToken): string {
   const fields = [psk, [...dial], signed, bearer ?? null];
-  return mark + Buffer.from(encode([...fields, checksum(fields)])).toString('base64url');
+  return tokenPrefix + Buffer.from(encode([...fields, checksum(fields)])).toString('base64url');
 }
 
 /**
@@ -77,7 +77,7 @@ function joinPieces(text: string): string {
     const [piece = ''] = /^[\w-]*/.exec(word) ?? [];
     token += piece;
     if (piece !== word || token.length > maxTokenCharacters) break;
-    if (decodeFields(token.slice(mark.length)) !== undefined) break;
+    if (decodeFields(token.slice(tokenPrefix.length)) !== undefined) break;
   }
   return token;
 }
@@ -85,8 +85,8 @@ function joinPieces(text: string): string {
 /** Reads a token out of a text, as `findToken` does. Refusals: `token-malformed`, `token-version`, `token-truncated`. */
 export function decodeToken(text: string): Result<ReadToken> {
   const trimmed = findToken(text);
-  if (!trimmed.startsWith(mark)) return refuseForeign(trimmed);
-  const body = trimmed.slice(mark.length);
+  if (!trimmed.startsWith(tokenPrefix)) return refuseForeign(trimmed);
+  const body = trimmed.slice(tokenPrefix.length);
   if (trimmed.length > maxTokenCharacters) {
     return refuse(
       'token-malformed',
@@ -136,7 +136,7 @@ function refuseForeign(text: string): Result<never> {
   }
   return refuse(
     'token-malformed',
-    `This is not a join token: a token begins with "${mark}". Copy it from the output of "hedgerow up", "hedgerow init" or "hedgerow token create" on a host of the cluster.`,
+    `This is not a join token: a token begins with "${tokenPrefix}". Copy it from the output of "hedgerow up", "hedgerow init" or "hedgerow token create" on a host of the cluster.`,
   );
 }
 

@@ -22,7 +22,7 @@ export interface PoolId {
  * Each new network id begins with these digits. They distinguish it from most ids of release 0.1.1, which drew all
  * eight digits at random.
  */
-const currentMark = 'ff';
+const networkIdPrefix = 'ff';
 
 /**
  * True if a network with this subnet can use the pool. One that was created in an earlier cluster may lie outside it,
@@ -37,12 +37,12 @@ export function fitsPool(
 
 /** A random id for a new network. */
 export function newNetwork(): string {
-  return currentMark + randomBytes(3).toString('hex');
+  return networkIdPrefix + randomBytes(3).toString('hex');
 }
 
-/** True for a network that release 0.1.1 created. It misses the one in 256 whose id begins with `currentMark`. */
+/** True for a network that release 0.1.1 created. It misses the one in 256 whose id begins with `networkIdPrefix`. */
 export function isOfRelease({ network }: PoolId): boolean {
-  return !network.startsWith(currentMark);
+  return !network.startsWith(networkIdPrefix);
 }
 
 /**

@@ -26,8 +26,8 @@ export function exportNode(places: Places, isDry: boolean): Promise<Result<Expor
     const fits = checkFounding(exported, foundersSeenFrom(exported));
     if (!fits.ok) return fits;
     if (isDry) return ok({ exported, addresses });
-    const mark = (): void => database.exec(`PRAGMA user_version = ${exportedSchema}`);
-    const marked = durably(database, databasePath(places.stateDir), mark);
+    const markExported = (): void => database.exec(`PRAGMA user_version = ${exportedSchema}`);
+    const marked = durably(database, databasePath(places.stateDir), markExported);
     const converted = marked.ok ? convertRunDirectory(place, exported) : marked;
     return converted.ok ? ok({ exported, addresses }) : converted;
   });

@@ -60,12 +60,12 @@ async function attempt(
   if (step.type === 'wait') return step.why;
   // The members must learn this replica's entry before it joins, or they could not remove it after another lost volume.
   if (toldEntry !== notes.value.entry) return 'This replica has just found its entry.';
-  const marked = notes.update({
+  const saved = notes.update({
     isFounding: step.type === 'found' || step.isFounding,
     // The replicas that saw a former holder may lose their volumes before it is removed.
     holders: [...new Set(clustersIn(poll).flatMap(({ holders }) => holders))],
   });
-  if (!marked.ok) return marked;
+  if (!saved.ok) return saved;
   if (step.type === 'found') {
     if (founding.pools.length === 0)
       return refuse('bad-option', 'A new cluster needs `pools`, such as ["vpn=10.8.0.0/20"].');

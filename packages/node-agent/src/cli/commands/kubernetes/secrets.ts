@@ -188,9 +188,10 @@ function reconcile(
   const mayRestore = dataKey === tokenKey || (isReplaced && annotations[noteKey] !== 'offline');
   const value = live.data?.[dataKey] || (mayRestore ? saved : undefined);
   const copy = value || (isOffline ? undefined : saved);
-  const mark = (copy ?? note) === undefined ? {} : { [backupKey]: backup.metadata.name };
+  const backupAnnotation =
+    (copy ?? note) === undefined ? {} : { [backupKey]: backup.metadata.name };
   return {
-    live: { data: { [dataKey]: value }, annotations: { [noteKey]: note, ...mark } },
+    live: { data: { [dataKey]: value }, annotations: { [noteKey]: note, ...backupAnnotation } },
     copy: { data: { [dataKey]: copy }, annotations: { [noteKey]: note } },
   };
 }
