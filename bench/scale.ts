@@ -13,7 +13,7 @@ import {
   largestWave,
   membersPerSponsor,
 } from './scale/fleet.ts';
-import { patienceMs } from './scale/member.ts';
+import { operationTimeoutMs } from './scale/member.ts';
 import { table } from './tables.ts';
 
 const { values } = parseArgs({
@@ -124,7 +124,7 @@ Each has its own PID namespace, so it scans no other processes. Their files are 
 The others start in waves of up to ${largestWave}, at a lower priority. Then a third are replaced, in waves that first depart and then join: one in twenty
 of those is killed and removed with \`forget --now\`, and the others leave. Then another third are killed and started again at once.
 A step ends when every agent is ready and has allocated ${addressesPerRound} more addresses, which is one block. A duplicate address fails the run.
-An operation is retried for ${patienceMs / 1000} s. Then it counts as failed, and the step ends without it. Memory is the median at the end of a step.
+An operation is retried for ${operationTimeoutMs / 1000} s. Then it counts as failed, and the step ends without it. Memory is the median at the end of a step.
 All agents share the machine's CPUs, so elapsed times grow with their number. CPU is the mean over the agents, and includes their idle work during the step.
 Every agent verifies and stores every member's entries, and a step of a larger cluster changes more members, so one row divides by their number.
 The last two rows are taken in both clusters together, two minutes after the last step. On two cores, 150 agents are still busy then; [their idle cost](#idle-cost-by-cluster-size) is measured separately.

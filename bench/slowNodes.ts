@@ -37,8 +37,8 @@ The first write after that needs the slow guardian, which must catch up. The goa
 
 ${head}`);
 for (const pauseMs of [400, 0]) {
-  const pace = pauseMs === 0 ? 'a burst' : `writes with pauses of ${pauseMs} ms`;
-  const labels = [`first write after ${pace}, s`, 'median of the next five, s'];
+  const loadLabel = pauseMs === 0 ? 'a burst' : `writes with pauses of ${pauseMs} ms`;
+  const labels = [`first write after ${loadLabel}, s`, 'median of the next five, s'];
   await compare(labels, 1, (cleanup, programs) => timeWrites(cleanup, programs, pauseMs));
 }
 section.print(`

@@ -22,7 +22,7 @@ const { values } = parseArgs({
   },
 });
 const release = '0.2.0';
-const patienceMs = 120_000;
+const agentTimeoutMs = 120_000;
 const idleSeconds = Number(values.idle);
 const cleanup = createCleanup();
 
@@ -79,7 +79,10 @@ function cpuOfProcess(pid: number): number {
 /** Starts the founder's agent, runs both commands, and stops the agent. */
 async function measureOnce({ program, founder, samples }: Build): Promise<void> {
   const args = ['agent', ...placesOf(founder), '--listen', founder.address];
-  const agent = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'], timeout: patienceMs });
+  const agent = spawn(program, args, {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    timeout: agentTimeoutMs,
+  });
   const ended = once(agent, 'exit');
   try {
     // One line says that the agent is ready, and one that its API listens. Their order varies.

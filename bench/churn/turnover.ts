@@ -17,7 +17,7 @@ import { Crowd } from '../crowd/crowd.ts';
 export const dayMs = 3_600_000;
 
 /** The hold-down lasts one such day. Heartbeats keep their default of a minute. */
-const pace = { heartbeatMs: 60_000, syncMs: 300_000, reclaimMs: 600_000, forgetRestMs: dayMs };
+const timers = { heartbeatMs: 60_000, syncMs: 300_000, reclaimMs: 600_000, forgetRestMs: dayMs };
 
 /** The settings of a run. */
 export interface TurnoverOptions {
@@ -46,7 +46,7 @@ export class Turnover {
     const options = { featureLevels: [coalesceLevel], ...cluster };
     this.crowd = new Crowd(nodes, 1, {
       isOneByOne: true,
-      pace: { ...pace, ...tuning },
+      pace: { ...timers, ...tuning },
       options,
     });
     this.crowd.serveAll();

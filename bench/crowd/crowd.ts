@@ -12,21 +12,21 @@ import { progress } from '../page.ts';
 import { Tally } from './tally.ts';
 
 /** The heartbeat interval, and the silence after which other members reclaim a node's reserve. */
-export type Pace = Pick<Tuning, 'heartbeatMs' | 'reclaimMs'>;
+export type LivenessTimers = Pick<Tuning, 'heartbeatMs' | 'reclaimMs'>;
 
 /** How many members a token names: its creator, and others that can admit joining nodes. */
 const tokenPlaces = 4;
 const pools = [
   { name: 'default', prefix: '10.0.0.0/12', blockLength: 26, subnet: 'pool' },
 ] as const;
-const patienceMs = 600_000;
+const defaultTimeoutMs = 600_000;
 
 /** How the nodes join. */
 export interface Coming {
   /** All start at once, or one after the other when this one has: then they share what they have, which takes far less memory and time. */
   readonly isOneByOne?: boolean;
   /** Defaults to an agent's default timers. */
-  readonly pace?: Pace;
+  readonly pace?: LivenessTimers;
   /** Overrides of the cluster's options. */
   readonly options?: ClusterOptions;
 }
@@ -39,7 +39,7 @@ export class Crowd {
   readonly tally: Tally;
   readonly cluster: Cluster;
   readonly linkMs: number;
-  readonly pace: Pace;
+  readonly pace: LivenessTimers;
   /** When each node could give its first address, virtual milliseconds. */
   readonly servedMs = new Map<SimNode, number>();
   /** The join time of each node that was added after the start. */
@@ -100,7 +100,11 @@ export class Crowd {
   }
 
   /** Checks the condition every `stepMs` of virtual time. Returns the time until it held, or undefined on a timeout. */
-  until(isSo: () => boolean, stepMs: number, mostMs: number = patienceMs): number | undefined {
+  until(
+    isSo: () => boolean,
+    stepMs: number,
+    mostMs: number = defaultTimeoutMs,
+  ): number | undefined {
     const { nowMs } = this.cluster;
     while (!isSo()) {
       if (this.cluster.nowMs - nowMs >= mostMs) return undefined;

@@ -18,7 +18,7 @@ import { decodeUpdate, encodeUpdate, encodeVector } from '../../packages/core/sr
 import { usageOf } from '../../tests/support/processUsage.ts';
 import { until } from '../../tests/support/until.ts';
 import type { MadeUp } from '../synthetic.ts';
-import { type Cost, type Joined, patienceMs, type Subject, startSubject } from './subject.ts';
+import { type Cost, type Joined, type Subject, startSubject, waitTimeoutMs } from './subject.ts';
 import { joinedAt, replicaOf, updateOf, type Voters } from './voters.ts';
 
 /** How many votes are on their way at a time. */
@@ -60,7 +60,7 @@ async function syncUntil(subject: Subject, replica: Replica, isDone: () => boole
       askAtMs = performance.now() + 20_000;
       return false;
     },
-    patienceMs,
+    waitTimeoutMs,
   );
 }
 
@@ -158,7 +158,7 @@ export async function asJoining(
 /** Restarts the node, and returns its resident memory in MB once it has had time to collect garbage. */
 export async function residentAfterRestart(joined: Joined, idleMs: number): Promise<number> {
   const agent = joined.node.start('--hold-down-probe', 'off');
-  await until('the agent answers', () => agent.status(), patienceMs);
+  await until('the agent answers', () => agent.status(), waitTimeoutMs);
   await sleep(idleMs);
   return usageOf(agent.pid).residentMb;
 }

@@ -11,7 +11,7 @@ import { until } from '../../tests/support/until.ts';
 import { founderTransport } from '../synthetic.ts';
 import type { Voters } from './voters.ts';
 
-export const patienceMs = 1_800_000;
+export const waitTimeoutMs = 1_800_000;
 
 /** A node that has joined, and whose agent has not run yet. */
 export interface Joined {
@@ -56,7 +56,7 @@ export async function startSubject(
     until(
       message,
       () => readFileSync(place.logFile, 'utf8').includes(`"msg":"${message}"`),
-      patienceMs,
+      waitTimeoutMs,
     );
   await untilLogged('running');
   let answers = 0;
@@ -86,7 +86,7 @@ export async function startSubject(
     transport,
     send,
     untilLogged,
-    ping: async () => void (await until('the agent answers', isAnswered, patienceMs)),
+    ping: async () => void (await until('the agent answers', isAnswered, waitTimeoutMs)),
     measure: (work) => measure(agent.pid, stallFile, work),
   };
 }

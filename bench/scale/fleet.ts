@@ -7,7 +7,7 @@ import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts'
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { createNode } from '../../tests/support/testNode.ts';
 import { median, progress } from '../page.ts';
-import { isolated, Member, patienceMs } from './member.ts';
+import { isolated, Member, operationTimeoutMs } from './member.ts';
 
 /** The size of a block, so that every round makes each agent write its register. */
 export const addressesPerRound = 16;
@@ -44,7 +44,7 @@ async function createToken({ node }: Member, ...flags: readonly string[]): Promi
 export class Fleet {
   /** Has one element for each retry. */
   readonly retried: Operation[] = [];
-  /** The operations that did not succeed within `patienceMs`. */
+  /** The operations that did not succeed within `operationTimeoutMs`. */
   readonly failed: Operation[] = [];
   /** Describes each allocation of an address that was in use. */
   readonly duplicates: string[] = [];
@@ -151,13 +151,13 @@ export class Fleet {
     return [...this.#members].slice(sponsors, sponsors + Math.round(this.#size / 3));
   }
 
-  /** Repeats the work until it succeeds or `patienceMs` has passed. Returns whether it succeeded. */
+  /** Repeats the work until it succeeds or `operationTimeoutMs` has passed. Returns whether it succeeded. */
   async #retry(
     operation: Operation,
     { name }: Member,
     work: () => Promise<unknown>,
   ): Promise<boolean> {
-    const deadlineMs = performance.now() + patienceMs;
+    const deadlineMs = performance.now() + operationTimeoutMs;
     while (!this.#isStopped) {
       try {
         await work();

@@ -7,7 +7,7 @@ import { mustRun } from '../../tests/support/run.ts';
 import { hedgerow, type TestNode } from '../../tests/support/testNode.ts';
 
 /** How long one operation may take before it counts as failed. */
-export const patienceMs = 300_000;
+export const operationTimeoutMs = 300_000;
 /** Gives a program its own PID namespace, so that it does not scan the processes of the other agents. */
 export const isolated: Prefix = ['unshare', '--pid', '--kill-child', '--mount-proc'];
 
@@ -83,7 +83,8 @@ export class Member {
     const beganMs = performance.now();
     while (this.#exitCode === undefined && !isDone()) {
       const waitedMs = performance.now() - beganMs;
-      if (waitedMs > patienceMs) throw new Error(`not finished after ${patienceMs / 1000} s`);
+      if (waitedMs > operationTimeoutMs)
+        throw new Error(`not finished after ${operationTimeoutMs / 1000} s`);
       this.usage();
       await sleep(Math.min(2000, 200 + waitedMs / 20));
     }

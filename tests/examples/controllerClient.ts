@@ -13,7 +13,7 @@ interface Peer {
 
 /** The pause before each request, which leaves CPU time to the replicas. */
 const pauseMs = 250;
-const patienceMs = 300_000;
+const requestTimeoutMs = 300_000;
 
 export const newKey = (): string => randomBytes(32).toString('base64');
 
@@ -41,12 +41,12 @@ export class ControllerClient {
   ): Promise<{ status: number; text: string }> {
     const [command = '', ...args] = this.#curl;
     if (body !== undefined) args.push('--data', JSON.stringify(body));
-    const timeout = AbortSignal.timeout(patienceMs);
+    const timeout = AbortSignal.timeout(requestTimeoutMs);
     for (;;) {
       await sleep(pauseMs);
       const url = `http://${hosts[this.#attempts++ % hosts.length]}${path}`;
       const { code, stdout } = await run(command, [...args, '--request', method, url], {
-        timeoutMs: patienceMs,
+        timeoutMs: requestTimeoutMs,
       });
       const status = Number(stdout.slice(-3));
       if (code === 0 && status !== 503) return { status, text: stdout.slice(0, -3) };

@@ -13,7 +13,7 @@ import { until } from '../support/until.ts';
 import { slowly } from './lab/controlPlane.ts';
 import { hedgerowArchive } from './lab/images.ts';
 import { importing, type NodeName } from './lab/lab.ts';
-import { patienceMs } from './lab/machine.ts';
+import { commandTimeoutMs } from './lab/machine.ts';
 import { labNeeds } from './lab/tools.ts';
 import { sharedLab, timeout } from './sharedLab.ts';
 import {
@@ -49,7 +49,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
       const facts = Object.entries({ name, ...wanted }) as [keyof MemberReport, unknown][];
       return all.find((member) => facts.every(([key, value]) => member[key] === value));
     };
-    return until(`${name} has ${JSON.stringify(wanted)}`, () => slowly(look), patienceMs);
+    return until(`${name} has ${JSON.stringify(wanted)}`, () => slowly(look), commandTimeoutMs);
   };
   const clusterId = async (): Promise<string> =>
     JSON.parse(await lab().eventually(`${hedgerowOn('worker-1')} status --json`)).network;
@@ -67,7 +67,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     const env = { APT_CONFIG: join(lab().home, 'apt.conf') };
     writeFileSync(env.APT_CONFIG, 'Dir::State::status "/dev/null";\n');
     if (!existsSync(archive))
-      await mustRun(process.execPath, build, { env, timeoutMs: patienceMs });
+      await mustRun(process.execPath, build, { env, timeoutMs: commandTimeoutMs });
     const tags = `localhost/hedgerow:0.1.0 localhost/hedgerow:${release}`;
     await lab().provision(`${importing(archive)}\nctr --namespace k8s.io images tag ${tags}`);
     await lab().provision(importing(await hedgerowArchive(join(lab().home, 'images'))));

@@ -11,7 +11,7 @@ import { requires } from '../support/requires.ts';
 import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { controlAddress, kubeconfigOf, slowly, startControlPlane } from './lab/controlPlane.ts';
-import { boot, type Machine, patienceMs } from './lab/machine.ts';
+import { boot, commandTimeoutMs, type Machine } from './lab/machine.ts';
 import { fetchTools, labNeeds } from './lab/tools.ts';
 import { timeout } from './sharedLab.ts';
 import { kubectlHedgerow as kubectl } from './workload.ts';
@@ -41,7 +41,7 @@ describe.skipIf(requires({ ...labNeeds, release }))("the chart's objects", { tim
 
   const sh = (script: string): Promise<string> => control.sh(`cd ${home}\n${script}`);
   const eventually = (script: string): Promise<string> =>
-    until(script, () => slowly(() => sh(script)), patienceMs);
+    until(script, () => slowly(() => sh(script)), commandTimeoutMs);
   const keyIn = (name = 'hedgerow-authority'): Promise<string> =>
     sh(`${kubectl} get secret ${name} --output 'jsonpath={.data.authority\\.key}'`);
   /** The manager's first duty. On a node that is no member, it could found a second cluster. */

@@ -9,7 +9,13 @@ import { dist } from '../../scripts/setup/paths.mjs';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
-import { copyRepository, expectMainJob, patienceMs, runAsUser, withCachedTools } from './user.ts';
+import {
+  commandTimeoutMs,
+  copyRepository,
+  expectMainJob,
+  runAsUser,
+  withCachedTools,
+} from './user.ts';
 
 describe.skipIf(requires({ binaries: ['git', 'gcc'] }))('a global install from a git URL', () => {
   const cleanup = createCleanup();
@@ -21,7 +27,7 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))('a global install from a
     const url = `git+file://${await copyRepository(join(home, 'repository'))}`;
     const install = ['npm', 'install', '--global', '--prefer-offline', '--prefix', prefix, url];
     await withCachedTools(home, (variables) => runAsUser(home, install, variables));
-  }, patienceMs);
+  }, commandTimeoutMs);
 
   it('runs an agent and allocates an address, and keeps a code cache', async () => {
     await expectMainJob(home, join(prefix, 'bin'));

@@ -17,7 +17,7 @@ import { unpackImage } from './image.ts';
 import { createMachine } from './machine.ts';
 import { layBare, layDebian } from './roots.ts';
 import { install, upgradeAndRemove } from './story.ts';
-import { expectMainJob, installInProject, patienceMs } from './user.ts';
+import { commandTimeoutMs, expectMainJob, installInProject } from './user.ts';
 
 const isWhole = process.env['WHOLE_DEBIAN'] === '1';
 const binaries = ['dpkg-deb', 'readelf', 'gcc', 'ip', ...(isWhole ? ['debootstrap'] : [])];
@@ -39,10 +39,10 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
       compression: 0,
       out,
     });
-  }, patienceMs);
+  }, commandTimeoutMs);
 
   it('install and form a cluster on minimal machines, and can be upgraded and removed', {
-    timeout: patienceMs,
+    timeout: commandTimeoutMs,
   }, async () => {
     const lan = await createLan(cleanup);
     const made = { archive, debian };
@@ -57,7 +57,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
 
   if (isSoak())
     it('include an npm tarball whose programs and library work without install scripts', {
-      timeout: patienceMs,
+      timeout: commandTimeoutMs,
     }, async () => {
       const specs = ['--ignore-scripts', '--offline', tarball];
       await expectMainJob(home, await installInProject(join(home, 'project'), specs));
@@ -68,7 +68,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
 
   if (isSoak())
     it('include a container image that runs, with its bill of materials and licences', {
-      timeout: patienceMs,
+      timeout: commandTimeoutMs,
     }, async () => {
       const root = await unpackImage(image, join(home, 'image'));
       const { stdout } = await mustRun('chroot', [root, '/usr/bin/hedgerow', '--version']);

@@ -6,7 +6,7 @@ import type { Namespace } from '../support/namespaces.ts';
 import { shellIn } from '../support/subnets.ts';
 import type { BareHost } from './bareHost.ts';
 
-const patience = { timeout: 90_000, interval: 500 };
+const pollOptions = { timeout: 90_000, interval: 500 };
 const serve = '--stop-signal KILL busybox httpd -f -h /etc';
 
 /** Returns the options with which Compose starts the service `queue` of a project. */
@@ -21,7 +21,7 @@ function queueOf(project: string): string {
 /** Polls until a script prints this text, on standard output or as an error. */
 function expectOutput(host: BareHost, script: string, text: string | RegExp): Promise<void> {
   return expect
-    .poll(async () => (await host.try(`exec 2>&1; ${script}`)).stdout, patience)
+    .poll(async () => (await host.try(`exec 2>&1; ${script}`)).stdout, pollOptions)
     .toMatch(text);
 }
 

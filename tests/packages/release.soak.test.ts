@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';
-import { copyRepository, patienceMs, runAsUser, tryAsUser, withCachedTools } from './user.ts';
+import { commandTimeoutMs, copyRepository, runAsUser, tryAsUser, withCachedTools } from './user.ts';
 
 const binaries = ['git', 'gcc', 'dpkg-deb', 'readelf'];
 const options = ['--arch', process.arch, '--compression', '1'];
 
-describe.skipIf(requires({ binaries }))('a release', { timeout: patienceMs }, () => {
+describe.skipIf(requires({ binaries }))('a release', { timeout: commandTimeoutMs }, () => {
   const cleanup = createCleanup();
   afterAll(() => cleanup.run());
   let [home, repository] = ['', ''];

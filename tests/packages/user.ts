@@ -10,7 +10,7 @@ import { freePort } from '../support/freePort.ts';
 import { mustRun, type Ran, run } from '../support/run.ts';
 
 /** Builds copy and compress hundreds of megabytes: a busy machine may take many minutes. */
-export const patienceMs = 1_800_000;
+export const commandTimeoutMs = 1_800_000;
 
 /** PATH without what the set-up added, so `node` is the installed one: Node 20 on CI. */
 const userPath = (process.env['PATH'] ?? '')
@@ -39,7 +39,7 @@ export function tryAsUser(
   variables: Record<string, string> = {},
 ): Promise<Ran> {
   const [command = '', ...args] = [...asUser(folder, variables), ...words];
-  return run(command, args, { timeoutMs: patienceMs });
+  return run(command, args, { timeoutMs: commandTimeoutMs });
 }
 
 /** Runs a command as the user and returns its output. It must succeed. */

@@ -13,7 +13,7 @@ import { freePort } from '../support/freePort.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, hedgerowIpam, networkOf } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
-import { installInProject, patienceMs } from './user.ts';
+import { commandTimeoutMs, installInProject } from './user.ts';
 
 const cleanup = createCleanup();
 afterAll(() => cleanup.run());
@@ -139,5 +139,5 @@ test.skipIf(requires({ root: true, netns: true }))(
     expect(problems).toEqual([]);
     expect([sections.size, holders.size]).toEqual([1_000, 2_000]);
   },
-  patienceMs,
+  commandTimeoutMs,
 );

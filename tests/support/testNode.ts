@@ -33,7 +33,7 @@ export interface Programs {
 export const thisBuild: Programs = { hedgerow, hedgerowIpam };
 
 /** How long an ADD waits for space unless a test says otherwise: longer than a busy machine needs for a grant. */
-const patienceMs = 20_000;
+const defaultAddWaitMs = 20_000;
 
 /** A directory for one test, removed by `cleanup`. */
 export function createHome(cleanup: Cleanup): string {
@@ -123,7 +123,7 @@ export async function createNode(
       return agent;
     },
     cni(verb, containerId, options = {}) {
-      const config = networkOf(runDir, { waitMs: patienceMs, ...options });
+      const config = networkOf(runDir, { waitMs: defaultAddWaitMs, ...options });
       return callCni({ plugin: hedgerowIpam, verb, containerId, config });
     },
   };

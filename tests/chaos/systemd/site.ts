@@ -43,7 +43,7 @@ export interface Site {
 const extraPackages = ['dnsmasq-base', 'libfaketime', 'nginx', 'redis-server'];
 
 /** Recovery may take three heartbeats of a minute each, after which an agent gives up a silent connection. */
-const patienceMs = 240_000;
+const recoveryTimeoutMs = 240_000;
 
 /** A user waits this long before repeating a refused command. */
 export const retryMs = 8_000;
@@ -153,7 +153,7 @@ export async function settle(
     site.failure.signal.throwIfAborted();
     if (problems.length === 0) return;
     const waitedMs = performance.now() - beganMs;
-    if (waitedMs > patienceMs) throw new Error(problems.join('; '));
+    if (waitedMs > recoveryTimeoutMs) throw new Error(problems.join('; '));
     await sleep(Math.max(shortestPauseMs, waitedMs / 10));
   }
 }

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../support/until.ts';
-import { type Machine, patienceMs } from './machine.ts';
+import { commandTimeoutMs, type Machine } from './machine.ts';
 
 /** The address of the control machine. It is also the nodes' default router, but forwards nothing. */
 export const controlAddress = '192.0.2.254';
@@ -41,7 +41,7 @@ export async function startControlPlane(
   control.start('etcd', ['--data-dir=/var/lib/etcd', '--unsafe-no-fsync', '--log-level=error']);
   // The API server exits if etcd does not answer within 20 s.
   const listens = (): Promise<string> => control.sh(': </dev/tcp/127.0.0.1/2379');
-  await until('etcd listens', listens, patienceMs);
+  await until('etcd listens', listens, commandTimeoutMs);
   const crash = control.start(
     'kube-apiserver',
     flags({
@@ -63,7 +63,10 @@ export async function startControlPlane(
     }),
   );
   const isReady = (): Promise<string> => control.sh('kubectl get --raw /readyz');
-  await Promise.race([crash, until('the API server is ready', () => slowly(isReady), patienceMs)]);
+  await Promise.race([
+    crash,
+    until('the API server is ready', () => slowly(isReady), commandTimeoutMs),
+  ]);
   // One instance of each runs, and a starved one must not lose an election.
   const shared = { kubeconfig: kubeconfigOf(home, 'admin'), 'leader-elect': false };
   control.start('kube-scheduler', flags({ ...shared, 'secure-port': 0 }));

@@ -10,7 +10,7 @@ import { mustRun } from '../../support/run.ts';
 import { until } from '../../support/until.ts';
 import { controlAddress, kubeconfigOf, slowly, startControlPlane } from './controlPlane.ts';
 import { busyboxArchive } from './images.ts';
-import { boot, type Machine, patienceMs } from './machine.ts';
+import { boot, commandTimeoutMs, type Machine } from './machine.ts';
 import { fetchTools } from './tools.ts';
 import { startKubelet, startRuntime } from './worker.ts';
 
@@ -100,7 +100,7 @@ export async function startLab(cleanup: Cleanup, network: Network = 'cloud'): Pr
     home,
     control,
     sh,
-    eventually: (script) => until(script, () => slowly(() => sh(script)), patienceMs),
+    eventually: (script) => until(script, () => slowly(() => sh(script)), commandTimeoutMs),
     node: (name) => nodes.get(name) ?? isOff(name),
     async provision(script) {
       provisions.push(script);

@@ -39,7 +39,7 @@ export interface MachineOptions {
 }
 
 /** How long one command may take. A busy machine needs minutes for what an idle one does in seconds. */
-export const patienceMs = 600_000;
+export const commandTimeoutMs = 600_000;
 
 const systemPath = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 const namespaces = ['--net', '--mount', '--pid', '--uts', '--ipc', '--cgroup'];
@@ -78,9 +78,9 @@ export async function boot(options: MachineOptions): Promise<Machine> {
     pid,
     enter,
     powerOff,
-    try: (text) => run(shell, [...bash, text], { timeoutMs: patienceMs }),
+    try: (text) => run(shell, [...bash, text], { timeoutMs: commandTimeoutMs }),
     async sh(text) {
-      const ran = await mustRun(shell, [...bash, text], { timeoutMs: patienceMs });
+      const ran = await mustRun(shell, [...bash, text], { timeoutMs: commandTimeoutMs });
       return ran.stdout.trim();
     },
     start: (program, args) =>

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { until } from '../../support/until.ts';
 import { type ControlPlane, controlAddress, flags, kubeconfigOf } from './controlPlane.ts';
 import { busyboxImage } from './images.ts';
-import { type Machine, patienceMs } from './machine.ts';
+import { commandTimeoutMs, type Machine } from './machine.ts';
 
 /** containerd 1.6 to 2.1 all read version 2. Root in a container may lack the right to lower OOM scores, and Debian's builds look for
  * plugins in /usr/lib/cni. */
@@ -40,7 +40,10 @@ export async function startRuntime(node: Machine, home: string): Promise<void> {
   writeFileSync(config, containerdConfig(baseSpec));
   const crash = node.start('containerd', ['--config', config, '--log-level', 'warn']);
   const answers = (): Promise<string> => node.sh('ctr version');
-  await Promise.race([crash, until(`containerd answers on ${node.name}`, answers, patienceMs)]);
+  await Promise.race([
+    crash,
+    until(`containerd answers on ${node.name}`, answers, commandTimeoutMs),
+  ]);
 }
 
 /** Starts the kubelet and kube-proxy. The kubelet registers the Node. Rejects when one of them exits. */

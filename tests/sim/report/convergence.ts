@@ -18,7 +18,7 @@ export interface Convergence {
 
 const pool = { name: 'default', prefix: '10.32.0.0/16', blockLength: 26, subnet: 'pool' as const };
 const settleMs = 300_000;
-const patienceMs = 3_600_000;
+const timeoutMs = 3_600_000;
 
 /** A cluster with a clock that starts when a record enters the first set, and ends when all have it. */
 class Watch {
@@ -48,11 +48,11 @@ class Watch {
   /** Lets time pass until all sets are equal. */
   wait(): number {
     const { cluster } = this;
-    const untilMs = cluster.nowMs + patienceMs;
+    const untilMs = cluster.nowMs + timeoutMs;
     while (this.equalMs === undefined && cluster.nowMs < untilMs) {
       cluster.runUntil(cluster.nowMs + 1_000);
     }
-    if (this.equalMs === undefined) throw new Error(`sets differ after ${patienceMs} ms`);
+    if (this.equalMs === undefined) throw new Error(`sets differ after ${timeoutMs} ms`);
     return this.equalMs;
   }
 

@@ -122,7 +122,7 @@ export const add: Verb = (request) => {
   };
   const guest = findGuest(port, context, agent, [...now.values()], skipped);
   const held = attach({ ...context, guest }, chains.map(withFallbacks));
-  waiting.patience?.requester.end();
+  waiting.budget?.requester.end();
   noteAdd(request, place, held.ok);
   if (!held.ok) return refused(waiting, held.error, chains);
   request.onUndelivered(() => takeBack(port.files, place, attachment.value, held.value));
@@ -162,14 +162,14 @@ function previousNameOf(
 
 /** The answer to an ADD that got no address. */
 function refused(
-  { port, place, patience }: Waiting,
+  { port, place, budget }: Waiting,
   error: AttachRefusal,
   chains: Chains,
 ): CniResult<never> {
   const poolRequest = chains
     .flat()
     .find(({ pool, requested }) => pool.name === error.pool && !requested);
-  const shortage = poolRequest && patience?.shortageOf(place, poolRequest);
+  const shortage = poolRequest && budget?.shortageOf(place, poolRequest);
   return refusalOf(port, place, error, chains, shortage);
 }
 

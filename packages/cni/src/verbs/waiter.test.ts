@@ -64,7 +64,7 @@ test('without a running agent, a waiting ADD polls once a second, and finally le
   const { sleeps, waiting, tickets } = stage(true);
   const wait = waiter(waiting, 2_500);
   while (wait(request, none)) expect(tickets()).toEqual(['default@1000000-ab']);
-  waiting.patience?.requester.end();
+  waiting.budget?.requester.end();
   expect([sleeps, tickets()]).toEqual([[1_000, 1_000, 500], []]);
 });
 

@@ -13,8 +13,8 @@ import {
 import {
   agentSocketPath,
   BlockRequester,
-  Patience,
   ticketsPath,
+  WaitBudget,
 } from '@hedgerow/core/internal/noSpace';
 import type { Port, PortTicket } from '../port.ts';
 
@@ -36,12 +36,12 @@ export interface Waiting {
   readonly mayExtend?: boolean;
   /**
    * The state of the wait. It is created at the first wait, so ADDs that never wait do not pay for it. The caller must
-   * call `patience.asker.end()`.
+   * call `budget.asker.end()`.
    */
-  patience?: Patience<PortTicket>;
+  budget?: WaitBudget<PortTicket>;
 }
 
-/** Returns a function that sleeps and returns true, or returns false when `Patience` ends the wait. `waitMs` covers all pools of one ADD. */
+/** Returns a function that sleeps and returns true, or returns false when `WaitBudget` ends the wait. `waitMs` covers all pools of one ADD. */
 export function waiter(
   waiting: Waiting,
   waitMs: number,
@@ -51,18 +51,18 @@ export function waiter(
   let mayExtend = waiting.mayExtend;
   let isServed: boolean | undefined;
   return (request, shortage) => {
-    waiting.patience ??= new Patience(port, () => port.nowMs(), new BlockRequester(port), waitMs);
-    const { patience } = waiting;
-    const pause = patience.pause(place, agent, request, shortage);
+    waiting.budget ??= new WaitBudget(port, () => port.nowMs(), new BlockRequester(port), waitMs);
+    const { budget } = waiting;
+    const pause = budget.pause(place, agent, request, shortage);
     if (!pause) return false;
     const { ticket, dueInMs, leftMs } = pause;
     isServed ??= agent?.wakesWaiters === true && isRunning(port, agent);
     const sleepMs = isServed && !request.requested ? longestSleepMs : dueInMs;
     if (leftMs > 0) (ticket ?? port).sleepMs(Math.min(ticket ? sleepMs : pauseMs, leftMs));
     pauseMs = Math.min(longestPauseMs, pauseMs * 1.25);
-    if (patience.woke() >= waitMs && mayExtend) {
+    if (budget.woke() >= waitMs && mayExtend) {
       mayExtend = false;
-      if (isBurst(waiting, request, waitMs)) patience.waitMs = burstWaitMs;
+      if (isBurst(waiting, request, waitMs)) budget.waitMs = burstWaitMs;
     }
     return true;
   };

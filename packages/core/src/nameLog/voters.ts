@@ -46,11 +46,11 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   const without = (removed: Voter): readonly Voter[] => voters.filter((each) => each !== removed);
   const lost = voters.filter((voter) => isLost(replica, voter));
   const leaving = voters.filter(({ member }) => contact(replica, member)?.isLeaving);
-  const patienceMs = voters.length === maxVoters ? absenceMs : silenceMs;
+  const timeoutMs = voters.length === maxVoters ? absenceMs : silenceMs;
   const absent = voters
     .filter(
       (voter) =>
-        replica.nowMs - Math.max(lastContactMs(replica, voter), leader.sinceMs) > patienceMs,
+        replica.nowMs - Math.max(lastContactMs(replica, voter), leader.sinceMs) > timeoutMs,
     )
     .sort((a, b) => lastContactMs(replica, a) - lastContactMs(replica, b));
   const [spare] = spares(replica);

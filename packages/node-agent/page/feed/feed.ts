@@ -21,7 +21,7 @@ export type Fresh = Move & { readonly untilMs: number };
 /** How long a transfer is highlighted. */
 const freshMs = 6000;
 /** A hidden tab closes its stream after this time, to spare the agent. */
-const patienceMs = 60_000;
+const hiddenTabTimeoutMs = 60_000;
 
 /** The cluster's state and history, kept current from the agent's event stream. */
 export class Feed {
@@ -42,7 +42,7 @@ export class Feed {
     let timer: ReturnType<typeof setTimeout> | undefined;
     document.addEventListener('visibilitychange', () => {
       clearTimeout(timer);
-      if (document.hidden) timer = setTimeout(() => this.#close(), patienceMs);
+      if (document.hidden) timer = setTimeout(() => this.#close(), hiddenTabTimeoutMs);
       else this.#open();
     });
   }

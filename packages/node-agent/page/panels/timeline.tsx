@@ -15,14 +15,14 @@ interface Props {
 const minuteMs = 60_000;
 const minutes = retentionMs / minuteMs;
 /** The replay speed (one hour in 30 s), and the interval between its frames. */
-const [pace, stepMs] = [120, 80];
+const [replaySpeed, stepMs] = [120, 80];
 
 export function Timeline({ past, nowMs, atMs, onAt }: Props) {
   const [isPlaying, play] = useState(false);
   const startMs = Math.max(past.startMs, nowMs - retentionMs);
   const next = useRef<() => void>(() => {});
   next.current = () => {
-    const to = (atMs ?? startMs) + stepMs * pace;
+    const to = (atMs ?? startMs) + stepMs * replaySpeed;
     if (to < nowMs) return onAt(to);
     onAt(undefined);
     play(false);

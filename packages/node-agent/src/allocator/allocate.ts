@@ -34,8 +34,8 @@ import {
   chainOf,
   noSpaceMessage,
   noSpaceNotes,
-  Patience,
   type Pause,
+  WaitBudget,
 } from '@hedgerow/core/internal/noSpace';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
@@ -130,8 +130,8 @@ export async function allocate(
   };
   const requester = createRequester(context.host.files);
   try {
-    const patience = new Patience(context.host, () => performance.now(), requester, waitMs);
-    return await keepTrying(context, asked, patience, signal);
+    const budget = new WaitBudget(context.host, () => performance.now(), requester, waitMs);
+    return await keepTrying(context, asked, budget, signal);
   } finally {
     requester.end();
   }
@@ -140,19 +140,19 @@ export async function allocate(
 async function keepTrying(
   context: AllocatorContext,
   asked: Asked,
-  patience: Patience<WatchedTicket>,
+  budget: WaitBudget<WatchedTicket>,
   signal: AbortSignal | undefined,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
   const earlier: EarlierChoices = new Map();
-  for (let waitedMs = 0; ; waitedMs = patience.woke()) {
+  for (let waitedMs = 0; ; waitedMs = budget.woke()) {
     if (signal?.aborted) return aborted();
-    const tried = attempt(context, asked, patience, earlier);
+    const tried = attempt(context, asked, budget, earlier);
     if (tried.ok) {
-      patience.requester.end();
+      budget.requester.end();
       return untilListed(tried.isListed).then(() => ok(tried.value));
     }
     const { pause } = tried;
-    const leftMs = patience.waitMs - waitedMs;
+    const leftMs = budget.waitMs - waitedMs;
     if (pause === undefined || (pause === 'agent' && leftMs <= 0)) return tried.refusal();
     if (pause === 'agent') await sleepOn(undefined, leftMs, signal);
     else await sleepOn(pause.ticket, Math.min(pause.dueInMs, pause.leftMs), signal);
@@ -172,7 +172,7 @@ function aborted(): Refused {
 function attempt(
   context: AllocatorContext,
   asked: Asked,
-  patience: Patience<WatchedTicket>,
+  budget: WaitBudget<WatchedTicket>,
   earlier: EarlierChoices,
 ): Tried {
   const { host } = context;
@@ -206,7 +206,7 @@ function attempt(
         for (const { held } of listAttachment(host.files, place, asked.attachment)?.claims ?? [])
           if (held !== undefined) earlier.set(held.pool, held.address);
         lacking = poolRequest.requested === undefined ? poolRequest : undefined;
-        pause = patience.pause(place, agent, poolRequest, lack);
+        pause = budget.pause(place, agent, poolRequest, lack);
         return false;
       },
     },
@@ -214,8 +214,8 @@ function attempt(
   );
   if (!held.ok) {
     // If another caller or node took the address that an earlier attempt chose, try again without requesting it.
-    if (earlier.delete(held.error.pool ?? '')) return attempt(context, asked, patience, earlier);
-    const shortage = () => lacking && patience.shortageOf(place, lacking);
+    if (earlier.delete(held.error.pool ?? '')) return attempt(context, asked, budget, earlier);
+    const shortage = () => lacking && budget.shortageOf(place, lacking);
     const refusal = () => whyNot(context, place, held.error, requests.value, shortage());
     return { ok: false, pause, refusal };
   }

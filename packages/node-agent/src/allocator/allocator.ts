@@ -67,7 +67,7 @@ interface Missing {
 }
 
 /** How long `prepare` keeps waiting after the last block opened. Milliseconds. */
-const patienceMs = 2_000;
+const prepareTimeoutMs = 2_000;
 
 /** Asks the agent to open the blocks of these addresses before they are allocated. See `Allocator.prepare`. */
 async function prepare(context: AllocatorContext, addresses: readonly string[]): Promise<void> {
@@ -89,7 +89,7 @@ async function prepare(context: AllocatorContext, addresses: readonly string[]):
   const sinceMs = context.host.wallMs();
   let cameAtMs = performance.now();
   let askAtMs = cameAtMs;
-  while (missing.size > 0 && performance.now() - cameAtMs < patienceMs) {
+  while (missing.size > 0 && performance.now() - cameAtMs < prepareTimeoutMs) {
     const nowMs = performance.now();
     for (const [key, { isOpen }] of missing) {
       if (!isOpen()) continue;

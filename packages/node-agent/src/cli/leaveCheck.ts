@@ -34,7 +34,7 @@ export async function waitUntilAbleToLeave(
   timeoutMs: number,
 ): Promise<Result<void>> {
   const startedMs = performance.now();
-  let patienceMs = Math.min(graceMs, timeoutMs);
+  let maxWaitMs = Math.min(graceMs, timeoutMs);
   for (let round = 0; ; round++) {
     const roster = await readRoster(config.run);
     if (!roster.ok) return roster;
@@ -44,10 +44,10 @@ export async function waitUntilAbleToLeave(
     if (round === 0 && leftMs !== undefined && leftMs < timeoutMs) {
       const when = leftMs === 0 ? 'once this host has probed them' : `in ${timeText(leftMs)}`;
       io.err(`waiting: the addresses of a forgotten host can be reused ${when}`);
-      patienceMs = timeoutMs;
+      maxWaitMs = timeoutMs;
     }
     const { code, message } = able.error;
-    if (performance.now() - startedMs >= patienceMs)
+    if (performance.now() - startedMs >= maxWaitMs)
       return refuse(code, `${message} Nothing was changed. ${alternatives[command]}`);
     await sleep(500);
   }

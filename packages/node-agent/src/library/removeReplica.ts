@@ -20,7 +20,7 @@ import type { Running } from './startMember.ts';
  * The longest wait for a replica's removal, in milliseconds. It must exceed three heartbeat intervals, because a
  * replica that lost power counts as running for that long.
  */
-const patienceMs = 300_000;
+const removalTimeoutMs = 300_000;
 const pollMs = 100;
 
 /** Advances a removal. Returns what the removal waits for, or undefined once it is complete. */
@@ -151,7 +151,7 @@ export async function untilRemoved(
   signal: AbortSignal | undefined,
   step: Step,
 ): Promise<Result<void>> {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + removalTimeoutMs;
   for (;;) {
     const waiting = await step();
     if (!waiting.ok) return waiting;

@@ -14,7 +14,7 @@ import { becomeOperator, type Membership } from './invitation.ts';
 import { changeableIn, hasHadPrefix, parseDurablePools, withDurable } from './poolSpecs.ts';
 
 /** How long a call waits for the replica that adds space, and how often it checks. */
-const [patienceMs, pollMs] = [30_000, 50];
+const [additionTimeoutMs, pollMs] = [30_000, 50];
 
 interface Call {
   readonly agent: Agent;
@@ -129,7 +129,7 @@ async function addSpace(
   { agent, signer, signal }: Call,
   plan: () => Result<AdditionPlan>,
 ): Promise<Result<void>> {
-  const timeout = AbortSignal.timeout(patienceMs);
+  const timeout = AbortSignal.timeout(additionTimeoutMs);
   let waits: string | undefined;
   while (!signal.aborted && !timeout.aborted) {
     const next = plan();

@@ -9,12 +9,12 @@ import type { Agent } from '../contract/agent.ts';
 type Needs = Pick<Agent, 'members' | 'status'>;
 
 /** The longest wait, in milliseconds. Names need no guardians, so a replica that cannot get any still opens. */
-const patienceMs = 15_000;
+const guardiansTimeoutMs = 15_000;
 const pollMs = 25;
 
-/** Returns once `isGuarded` holds, the signal aborts, or `patienceMs` have passed. */
+/** Returns once `isGuarded` holds, the signal aborts, or `guardiansTimeoutMs` have passed. */
 export async function untilGuarded(agent: Needs, signal: AbortSignal | undefined): Promise<void> {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + guardiansTimeoutMs;
   while (!isGuarded(agent) && !signal?.aborted && performance.now() < deadline) await sleep(pollMs);
 }
 

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { Pace } from './pace.ts';
+import { TokenBucket } from './pace.ts';
 
 it('Pace delays only a long burst, and a long pause does not allow a longer one', () => {
-  const pace = new Pace(100);
+  const pace = new TokenBucket(100);
   for (let nowMs of [0, 3_600_000]) {
     const delays = Array.from({ length: 9 }, () => {
       const delayMs = pace.count(nowMs);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const burst = 6;
 
 /** A token bucket: a few runs follow each other at once, and later ones at intervals of `gapMs`. */
-export class Pace {
+export class TokenBucket {
   readonly #gapMs: number;
   /** When the bucket is full again. */
   #fullAtMs = 0;

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { FairPace } from './fairPace.ts';
+import { PeerThrottle } from './fairPace.ts';
 
 /** A pace on simulated meters, and a function that sends messages of one cost and returns the time that they waited. */
 function paced(cost: { ms: number; cpuMs: number; syncs: number }) {
   let [nowMs, cpuMs, syncs] = [0, 0, 0];
-  const all = new FairPace({ nowMs: () => nowMs, cpuMs: () => cpuMs, syncs: () => syncs });
+  const all = new PeerThrottle({ nowMs: () => nowMs, cpuMs: () => cpuMs, syncs: () => syncs });
   return (peer: string, count: number): number => {
     const pace = all.of(peer);
     const begunMs = nowMs;

@@ -32,7 +32,7 @@ const burstMs = 50_000;
 const leastWaitMs = 20;
 
 /** The budget of one peer. */
-export interface Pace {
+export interface PeerBudget {
   /** How many milliseconds the peer's next message must wait. */
   waitMs(): number;
   /** Runs work, and charges its cost to the peer. */
@@ -46,7 +46,7 @@ interface Debt {
 }
 
 /** The budgets of all peers. A new stream or connection does not renew a budget. */
-export class FairPace {
+export class PeerThrottle {
   readonly #meters: Meters;
   readonly #debts = new Map<MemberId, Debt>();
 
@@ -55,7 +55,7 @@ export class FairPace {
   }
 
   /** Returns the budget for a new stream of the peer, and drops all debts that are paid. */
-  of(peer: MemberId): Pace {
+  of(peer: MemberId): PeerBudget {
     for (const each of this.#debts.keys()) if (this.#owedMs(each) <= 0) this.#debts.delete(each);
     return {
       waitMs: () => {

@@ -9,7 +9,7 @@ import { allowedMs } from './protocols.ts';
 import { stretch } from './stretch.ts';
 
 /** How long a peer may take to prove that it is a member. */
-const patienceMs = allowedMs(2);
+const proofTimeoutMs = allowedMs(2);
 /** How long a non-member may stay connected: longer than a join request or a `hello` takes. */
 export const nonMemberTimeoutMs = 10_000;
 const lookMs = 50;
@@ -38,7 +38,7 @@ export class MembershipCheck {
   }
 
   /** Resolves to true as soon as the peer is known as a member, or to false after the adaptive timeout `mostMs`. */
-  async awaits(peer: MemberId, mostMs: number = patienceMs): Promise<boolean> {
+  async awaits(peer: MemberId, mostMs: number = proofTimeoutMs): Promise<boolean> {
     const begunMs = performance.now();
     while (!this.admits(peer)) {
       if (performance.now() - begunMs > mostMs * stretch()) return false;

@@ -11,7 +11,7 @@ import { lookUpDirectly } from './directLookup.ts';
 type Addresses = readonly LookupAddress[];
 
 /** A system lookup counts as slow after this many milliseconds. */
-const patienceMs = 500;
+const slowLookupMs = 500;
 
 interface SystemLookup {
   readonly question: string;
@@ -47,7 +47,7 @@ export async function lookUpHost(host: string, options: LookupOptions = {}): Pro
 function startSystemLookup(question: string, host: string, options: LookupOptions): SystemLookup {
   const answer = lookup(host, { ...options, all: true });
   const isSlow = new Promise<boolean>((resolve) => {
-    const timer = setTimeout(resolve, patienceMs, true);
+    const timer = setTimeout(resolve, slowLookupMs, true);
     const end = (): void => {
       running = undefined;
       clearTimeout(timer);

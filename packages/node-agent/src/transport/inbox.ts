@@ -10,7 +10,7 @@ import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
 import { syncTimes } from '../support/timings.ts';
 import { type DirectVersion, directVersions } from './directVersions.ts';
-import { FairPace, type Pace } from './fairPace.ts';
+import { type PeerBudget, PeerThrottle } from './fairPace.ts';
 import type { Squeezer } from './squeeze.ts';
 
 const noMessage = refuse(
@@ -31,7 +31,7 @@ export async function readMessages(
   squeezer: Squeezer,
   deliver: (message: Message, bytes: number) => string | undefined | Promise<string | undefined>,
   spoken: DirectVersion = directVersions[0],
-  pace: Pace = new FairPace().of(''),
+  budget: PeerBudget = new PeerThrottle().of(''),
 ): Promise<string | undefined> {
   const frames = lpStream(stream, {
     maxDataLength: 1 + maxFrameBytes,
@@ -42,11 +42,11 @@ export async function readMessages(
     if (!(await ready)) throw new Error('no outgoing stream to this peer');
     for (;;) {
       const frame = (await frames.read()).subarray();
-      await throttle(stream, pace);
+      await throttle(stream, budget);
       const syncs = syncTimes.count;
       let told: ReturnType<typeof deliver>;
       let fault: string | undefined;
-      pace.charge(() => {
+      budget.charge(() => {
         const bytes = squeezer.unsqueeze(frame, maxFrameBytes);
         const decoded = bytes === undefined ? noMessage : spoken.decode(bytes);
         if (decoded.ok) told = deliver(decoded.value, frame.length);
@@ -110,8 +110,8 @@ export function turnSharer(
 }
 
 /** Waits until the peer is within its budget. Throws if the stream ends meanwhile, so that ended streams do not pile up. */
-async function throttle(stream: Stream, pace: Pace): Promise<void> {
-  for (let waitMs = pace.waitMs(); waitMs > 0; waitMs = pace.waitMs()) {
+async function throttle(stream: Stream, budget: PeerBudget): Promise<void> {
+  for (let waitMs = budget.waitMs(); waitMs > 0; waitMs = budget.waitMs()) {
     await whilePaused(stream, sleep(waitMs, undefined, { ref: false }));
     if (stream.status !== 'open') throw new Error('the stream of a throttled peer has ended');
   }

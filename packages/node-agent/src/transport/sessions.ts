@@ -11,7 +11,7 @@ import type { Libp2p } from 'libp2p';
 import { reportBug } from '../support/bugs.ts';
 import type { DirectVersion, DirectVersions } from './directVersions.ts';
 import { explainDial, otherVersion } from './failures.ts';
-import { FairPace } from './fairPace.ts';
+import { PeerThrottle } from './fairPace.ts';
 import { createFramer, type Framer } from './framer.ts';
 import { type MembershipCheck, nonMemberTimeoutMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
@@ -118,7 +118,7 @@ export class Sessions {
   readonly #versions: ReadonlyMap<string, DirectVersion>;
   readonly #frameOf: Framer;
   readonly #sideStreams = new WeakMap<Connection, Promise<SideStream | undefined>>();
-  readonly #pace = new FairPace();
+  readonly #throttle = new PeerThrottle();
   #stopped = false;
 
   constructor(options: SessionOptions, handlers: SessionHandlers) {
@@ -335,7 +335,7 @@ export class Sessions {
     };
     const spoken = this.#spokenOn(stream);
     const { squeezer } = this.#options;
-    readMessages(stream, ready, squeezer, deliver, spoken, this.#pace.of(from))
+    readMessages(stream, ready, squeezer, deliver, spoken, this.#throttle.of(from))
       .then((fault) => {
         if (fault !== undefined) this.#handlers.offended(from, fault);
       })

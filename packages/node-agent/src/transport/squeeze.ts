@@ -18,7 +18,7 @@ const leastBytes = 384;
 const mostGrowth = 64;
 
 /** zlib settings that use little memory, because allocating it takes most of the time for a short message. */
-const pace = { windowBits: 13, memLevel: 5, level: 4 } as const;
+const zlibOptions = { windowBits: 13, memLevel: 5, level: 4 } as const;
 
 /** What zlib returns with `info: true`, which its types do not cover. */
 interface ZlibResult {
@@ -49,7 +49,7 @@ export class Squeezer {
   compress(bytes: Uint8Array): Uint8Array {
     if (bytes.length < leastBytes) return framed(plain, bytes);
     const dictionary = this.#dictionary;
-    const options = { ...pace, dictionary, info: true, ...chunkOptions(bytes.length) };
+    const options = { ...zlibOptions, dictionary, info: true, ...chunkOptions(bytes.length) };
     const small = detached(deflateRawSync(bytes, options)).buffer;
     const isWorth = small.length < bytes.length && small.length * mostGrowth >= bytes.length;
     return isWorth ? framed(deflated, small) : framed(plain, bytes);

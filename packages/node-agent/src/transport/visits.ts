@@ -14,7 +14,7 @@ import type { Traffic } from './traffic.ts';
 import type { TransportOptions } from './types.ts';
 
 /** How long a message waits for its connection: enough to dial and to open a session. */
-const patienceMs = allowedMs(9);
+const connectTimeoutMs = allowedMs(9);
 /** The limits on queued messages per member, and on members with queued messages. */
 const mostMessages = 32;
 const mostMembers = 256;
@@ -50,7 +50,7 @@ export class Calls {
     messages.push(message);
     // Reinsert the member, so that the map stays in order of expiry.
     this.#calls.delete(to);
-    this.#calls.set(to, { messages, untilMs: nowMs + patienceMs });
+    this.#calls.set(to, { messages, untilMs: nowMs + connectTimeoutMs });
     return true;
   }
 
@@ -68,7 +68,7 @@ export class Calls {
  */
 const answerMs = 1_000;
 /** The longest wait of `reach`. On the slowest link, it covers one dial that waits for a free slot behind another. */
-const reachMs = 2 * patienceMs;
+const reachMs = 2 * connectTimeoutMs;
 /** How long `reach` waits for retries of a failed on-demand dial, and how often it checks. Milliseconds. */
 const [retriesMs, checkMs] = [3_000, 50];
 

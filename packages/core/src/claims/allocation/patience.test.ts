@@ -4,12 +4,17 @@ import type { Host } from '../messages/host.ts';
 import { BlockRequester } from '../messages/tickets.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import { createTestbed, smallPool } from '../testbed.ts';
-import { Patience } from './patience.ts';
+import { WaitBudget } from './patience.ts';
 
 test('fallback pools share waitMs, and leave time for a last attempt that may use a sticky address', () => {
   const bed = createTestbed({ pools: [smallPool()] });
   const host = { files: bed.files, nowMs: bed.nowMs, wallMs: bed.nowMs, randomId: () => 'id' };
-  const patience = new Patience(host as unknown as Host, bed.nowMs, new BlockRequester(host), 400);
+  const patience = new WaitBudget(
+    host as unknown as Host,
+    bed.nowMs,
+    new BlockRequester(host),
+    400,
+  );
   const wait = (name: string, isFreeOnly: boolean): number => {
     const pool = { ...bookPool(smallPool().pool), name, restMs: 0 };
     const request: PoolWish = { pool, excluded: [], isFreeOnly };

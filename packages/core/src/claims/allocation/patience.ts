@@ -55,7 +55,7 @@ export interface Pause<T> {
 }
 
 /** Decides how long one ADD waits for addresses. The time limit starts when this object is created. */
-export class Patience<T extends Ticket> {
+export class WaitBudget<T extends Ticket> {
   /** Requests blocks from the agent. The caller must call its `end()` after the ADD. */
   readonly requester: BlockRequester<T>;
   /** How long the ADD may wait in all pools together, in milliseconds. */

@@ -43,11 +43,11 @@ import { publishAdditions } from './additions.ts';
 import { contradiction } from './contradiction.ts';
 import { inheritFrom } from './inheritance.ts';
 import {
+  censusTimeoutMs,
   countedMembers,
   hasLeftovers,
   isLast,
   orderFor,
-  patienceMs,
   unsafeProblem,
 } from './mayTake.ts';
 import { onCensus, ownedHash } from './witness.ts';
@@ -101,7 +101,7 @@ export function startCensus(
   const { state, env } = turn;
   sliceOf(state, 'census').censuses.taken = {
     ...begun,
-    deadlineMs: env.nowMs + patienceMs(turn),
+    deadlineMs: env.nowMs + censusTimeoutMs(turn),
     nextAtMs: env.nowMs,
     stuck: [],
     answers: new Map(),

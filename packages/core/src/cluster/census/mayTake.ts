@@ -186,7 +186,7 @@ const leastMs = 45_000;
 const eachMs = 250;
 
 /** A census fails if a member has not answered after this many milliseconds. */
-export function patienceMs({ env }: Knowledge): number {
+export function censusTimeoutMs({ env }: Knowledge): number {
   return Math.max(leastMs, eachMs * env.replica.present.size);
 }
 
@@ -195,7 +195,7 @@ export function patienceMs({ env }: Knowledge): number {
  * has ended by then, so two censuses never overlap.
  */
 export function apartMs(turn: Knowledge): number {
-  return (patienceMs(turn) * 4) / 3;
+  return (censusTimeoutMs(turn) * 4) / 3;
 }
 
 /** True while this node runs a census, or would refuse another because it has just answered one. */

@@ -19,10 +19,10 @@ const partBytes = 256 * 1024;
  * How long a peer has to send one part of a checkpoint, and how long it is not asked again after a download from it.
  * Milliseconds.
  */
-const patienceMs = 10_000;
+const maxPartTimeoutMs = 10_000;
 
-function patienceOf({ state }: Turn): number {
-  return Math.min(patienceMs, 3 * state.tuning.heartbeatMs);
+function partTimeoutMs({ state }: Turn): number {
+  return Math.min(maxPartTimeoutMs, 3 * state.tuning.heartbeatMs);
 }
 
 /** Starts a download if a peer reports a checkpoint that this node lacks. Returns the time of the next check. */
@@ -55,14 +55,14 @@ function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Report): b
 function askForPart(turn: Turn, download: Download): number {
   const { peer, id, offset } = download;
   send(turn, peer, { type: 'checkpointRequest', id, offset });
-  download.untilMs = turn.env.nowMs + patienceOf(turn);
+  download.untilMs = turn.env.nowMs + partTimeoutMs(turn);
   return download.untilMs;
 }
 
 function endDownload(turn: Turn, { peer }: Download): void {
   const slice = checkpointsOf(turn);
   const report = slice.reports.get(peer);
-  if (report !== undefined) report.askAtMs = turn.env.nowMs + patienceOf(turn);
+  if (report !== undefined) report.askAtMs = turn.env.nowMs + partTimeoutMs(turn);
   slice.download = undefined;
   slice.lookAtMs = 0;
 }

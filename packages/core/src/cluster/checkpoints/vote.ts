@@ -56,7 +56,7 @@ const turnMs = 5_000;
  * How long a round of voting on a checkpoint may take before members propose the next round. The unit is the delay
  * between two members' turns to propose.
  */
-const patienceTurns = 6;
+const roundTimeoutTurns = 6;
 
 /** Verifying a member's first signature takes about as long as this many items of a job. */
 const itemsPerSignature = 4;
@@ -292,7 +292,7 @@ function support(turn: Turn, choice: Choice, cut: readonly SignedEntry[]): numbe
   const slice = checkpointsOf(turn);
   const rounds = slice.supported?.rounds ?? 0;
   const { checkpointMs } = checkpointTuning(state.tuning);
-  const waitMs = Math.min(patienceTurns * stepMsOf(turn) * 2 ** rounds, checkpointMs);
+  const waitMs = Math.min(roundTimeoutTurns * stepMsOf(turn) * 2 ** rounds, checkpointMs);
   slice.supported = { rounds: rounds + 1, nextAtMs: env.nowMs + waitMs };
   return publish(turn, [...cut, signSupport(env.signer, state.network, choice)]);
 }
@@ -322,13 +322,13 @@ function proposeDue(
   const after = Math.min(round, proposals.roundOf(state.member) + 1);
   if (slice.turn?.round !== after) {
     const rank = (voters.indexOf(state.member) + generation + after) % voters.length;
-    const turns = rank + (after > 0 ? patienceTurns : 0);
+    const turns = rank + (after > 0 ? roundTimeoutTurns : 0);
     slice.turn = { round: after, atMs: env.nowMs + turns * stepMsOf(turn) };
   }
   if (env.nowMs < slice.turn.atMs) return slice.turn.atMs;
   const proposed = locked ? computedFor(turn, locked)?.base : newBase(turn);
   if (isComputing(turn)) return never;
-  const againMs = (voters.length + patienceTurns) * stepMsOf(turn);
+  const againMs = (voters.length + roundTimeoutTurns) * stepMsOf(turn);
   slice.turn = { round: after, atMs: env.nowMs + againMs };
   if (proposed === undefined) return slice.turn.atMs;
   const choice = { generation, round: round + 1, id: baseId(proposed) };

@@ -296,7 +296,7 @@ function checkCounters(
 }
 
 /** After this many grants to one member, its rate limit falls quadratically: to a quarter at twice the number. */
-const mostAtFullPace = 1_000;
+const maxGrantsAtFullRate = 1_000;
 
 /**
  * The rate-limit cost of a block for a waiting container, in tokens. It is low because with single-address blocks each
@@ -330,7 +330,7 @@ function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   const { grantBurst, grantsPerMinute } = turn.state.tuning;
   const partner = partnerOf(turn, from);
   const grantCount = grantsInLog(turn, from);
-  const perMinute = grantsPerMinute / Math.max(1, grantCount / mostAtFullPace) ** 2;
+  const perMinute = grantsPerMinute / Math.max(1, grantCount / maxGrantsAtFullRate) ** 2;
   const refill = ((env.nowMs - partner.tokensAtMs) / 60_000) * perMinute;
   partner.tokens = Math.min(grantBurst, partner.tokens + refill);
   partner.tokensAtMs = env.nowMs;

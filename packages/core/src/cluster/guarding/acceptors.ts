@@ -239,7 +239,7 @@ function refuse(
 
 /** The most owners whose `enlist` request may wait here for the proof of their current guardians. */
 const mostEarly = 64;
-const patienceMs = 5_000;
+const enlistTimeoutMs = 5_000;
 
 type EarlyAsk = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
 
@@ -252,7 +252,7 @@ function letWait(turn: Turn, ask: EarlyAsk): void {
   // Sync only once, or an owner could trigger a sync with every repeated request.
   if (!isWaiting) askForDiff(turn, ask.owner, true);
   early.delete(ask.owner);
-  early.set(ask.owner, { ask, untilMs: isWaiting ? before.untilMs : env.nowMs + patienceMs });
+  early.set(ask.owner, { ask, untilMs: isWaiting ? before.untilMs : env.nowMs + enlistTimeoutMs });
   if (early.size <= mostEarly) return;
   const [oldest] = early.keys();
   if (oldest !== undefined) early.delete(oldest);

@@ -21,7 +21,7 @@ import { intend, isEntryOnItsWay } from '../writes/index.ts';
  */
 const firstMs = 100;
 /** How much longer each further guardian waits than the previous one before it publishes the proof, in milliseconds. */
-const patienceMs = 500;
+const proofStaggerMs = 500;
 
 /** Publishes the proof of a reconfiguration, unless it is already published or queued. */
 export function publishSeed(turn: Turn, owner: MemberId, seed: Seed<Estate>): void {
@@ -56,7 +56,7 @@ export function watchSeed(
   sliceOf(state, 'guarding').seeds.set(key, {
     owner,
     seed,
-    dueMs: env.nowMs + firstMs + patienceMs * place,
+    dueMs: env.nowMs + firstMs + proofStaggerMs * place,
   });
 }
 

@@ -17,7 +17,7 @@ import {
 export type HandoverMessage = Extract<Message, { type: 'handover' }>;
 
 /** A handover request, or an empty borrowed block, is dropped after this time without a waiting ADD. Milliseconds. */
-export const patienceMs = 5_000;
+export const handoverTimeoutMs = 5_000;
 
 export function keyOf({ pool, prefix }: Piece): string {
   return blockKey(pool, prefix);

@@ -3,7 +3,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { waiting } from '../../diagnostics/index.ts';
 import type { Input, Waiting } from '../contract/index.ts';
 import { estateOf, type NodeState, type State, type Turn } from '../state/index.ts';
-import { type HandoverMessage, handoversOf, isSound, keyOf, patienceMs } from './common.ts';
+import { type HandoverMessage, handoversOf, handoverTimeoutMs, isSound, keyOf } from './common.ts';
 import { earmarkedHoldings, holderDue, onLent, onReleased, onRequest, settle } from './holder.ts';
 import {
   onEarmarked,
@@ -29,7 +29,7 @@ export function handoversDue(turn: Turn, input: Input): void {
   if (input.type === 'wanted' && input.vm !== undefined && input.requested !== undefined)
     onVmWaiting(turn, { pool: input.pool, prefix: input.requested }, input.vm);
   for (const { pool, prefix, isBorrowed } of (input.type === 'start' && input.found) || []) {
-    const loan = { pool, prefix, lookAtMs: env.nowMs + patienceMs };
+    const loan = { pool, prefix, lookAtMs: env.nowMs + handoverTimeoutMs };
     if (isBorrowed) handoversOf(state).loans.set(keyOf(loan), loan);
   }
   if (state.handovers === undefined && earmarkedHoldings(estateOf(state)).length === 0) return;

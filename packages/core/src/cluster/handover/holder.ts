@@ -29,8 +29,8 @@ import { intend, isOnItsWay } from '../writes/index.ts';
 import {
   type HandoverMessage,
   handoversOf,
+  handoverTimeoutMs,
   keyOf,
-  patienceMs,
   tell,
   whyNotBegin,
 } from './common.ts';
@@ -113,7 +113,7 @@ export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, 
   const isRepeated = isSameTarget(lending?.promisedTo, promisedTo);
   const reason = whyNot(turn, message, promisedTo) ?? (lending && !isRepeated ? 'busy' : undefined);
   if (reason !== undefined) return tell(turn, from, message, id, { kind: 'refused', reason });
-  const untilMs = turn.env.nowMs + patienceMs;
+  const untilMs = turn.env.nowMs + handoverTimeoutMs;
   if (lending === undefined) {
     lendings.set(keyOf(message), { pool, prefix, promisedTo, isChecked: false, untilMs });
     return lend(turn, message, vm);
@@ -174,7 +174,7 @@ export function holderDue(turn: Turn): void {
   const { lendings, earmarks } = handoversOf(state);
   for (const lending of lendings.values()) {
     if (env.nowMs < lending.untilMs) continue;
-    lending.untilMs = env.nowMs + patienceMs;
+    lending.untilMs = env.nowMs + handoverTimeoutMs;
     if (!isWriting(state, lending)) settle(turn, lending);
   }
   const earmarked = new Map(earmarkedHoldings(estateOf(state)).map((each) => [keyOf(each), each]));

@@ -16,9 +16,9 @@ import { seek } from '../supply/index.ts';
 import {
   type HandoverMessage,
   handoversOf,
+  handoverTimeoutMs,
   isSound,
   keyOf,
-  patienceMs,
   tell,
   whyNotBegin,
 } from './common.ts';
@@ -42,7 +42,7 @@ export function onVmWaiting(turn: Turn, at: Piece, vm: string): void {
   const { state, env } = turn;
   const { requests, loans } = handoversOf(state);
   const key = keyOf(at);
-  const untilMs = env.nowMs + patienceMs;
+  const untilMs = env.nowMs + handoverTimeoutMs;
   if (loans.has(key) || state.blocks.has(key) || state.isLeaving || isOwn(turn, at)) return;
   if (isOutsideZone(state, at.pool)) return;
   const request = requests.get(key) ?? { ...at, id: newId(turn), vm, againAtMs: 0, untilMs };
@@ -86,7 +86,12 @@ export function onEarmarked(turn: Turn, holder: MemberId, message: HandoverMessa
   if (loan !== undefined && !isRequested) loan.earmark = { holder, id };
   if (state.blocks.has(key) || (isRequested && step.kind !== 'promised')) return;
   if (!isRequested && env.replica.view.lookup(pool, prefix)?.owner !== holder) return;
-  loans.set(key, { pool, prefix, earmark: { holder, id }, lookAtMs: env.nowMs + patienceMs });
+  loans.set(key, {
+    pool,
+    prefix,
+    earmark: { holder, id },
+    lookAtMs: env.nowMs + handoverTimeoutMs,
+  });
   if (!isRequested) return withdrawHandoverBlock(turn, message);
   requests.delete(key);
   borrow(turn, message, request.vm);
@@ -123,7 +128,7 @@ export function targetDue(turn: Turn): void {
     )
       loans.delete(key);
     if (block === undefined || env.nowMs < loan.lookAtMs) continue;
-    loan.lookAtMs = env.nowMs + patienceMs;
+    loan.lookAtMs = env.nowMs + handoverTimeoutMs;
     const pool = state.pools.get(loan.pool);
     if (block.phase !== 'borrowed') continue;
     loan.isReturning = block.used === 0;

@@ -20,7 +20,7 @@ export function onAnnounce(turn: Turn, input: Extract<Input, { type: 'announce' 
  * may have new addresses. Example: all hosts but one are renumbered. They can all dial that one, but find each other
  * only through new announcements. Milliseconds.
  */
-const patienceMs = 10_000;
+const earlyAnnounceDelayMs = 10_000;
 
 /**
  * True if a start that is cut off from its guardians may announce itself before it has booted. The intervals grow,
@@ -30,7 +30,9 @@ function mayTellEarly({ state, env }: Turn, isCutOff: boolean): boolean {
   if (!isCutOff || state.isInDoubt || state.quarantined) return false;
   const { startedAtMs, toldEarlyMs } = state;
   const isFirst = toldEarlyMs < startedAtMs;
-  const fromMs = isFirst ? startedAtMs + patienceMs : toldEarlyMs + 4 * (toldEarlyMs - startedAtMs);
+  const fromMs = isFirst
+    ? startedAtMs + earlyAnnounceDelayMs
+    : toldEarlyMs + 4 * (toldEarlyMs - startedAtMs);
   return env.nowMs >= fromMs;
 }
 

@@ -20,7 +20,7 @@ import { activeMembers, missedMs } from '../members/index.ts';
 import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 
 /** A randomly chosen peer ("neighbour") is replaced if this node cannot reach it within this time. Milliseconds. */
-const patienceMs = 30_000;
+const neighbourTimeoutMs = 30_000;
 /** The oldest neighbour is replaced by a new random one after about this many heartbeats. */
 const renewal = 10;
 /** A cluster that shrinks below this share of `meshUpTo` is small again. */
@@ -96,7 +96,7 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
 function mayStay(turn: Turn, member: MemberId, needed: ReadonlySet<MemberId>): boolean {
   const { admissions, registers } = turn.env.replica;
   const lives = admissions.isAdmitted(member) && !registers.isGone(member);
-  return lives && !needed.has(member) && missedMs(turn, member) < patienceMs;
+  return lives && !needed.has(member) && missedMs(turn, member) < neighbourTimeoutMs;
 }
 
 /**

@@ -22,7 +22,7 @@ import { guardedFrom } from './wanted.ts';
 /**
  * A node stops waiting for a member as its first guardian after it has failed to reach it for this long. Milliseconds.
  */
-const patienceMs = 3_000;
+const firstGuardianTimeoutMs = 3_000;
 
 /** True if this node stores its register alone although it knows three members or more. */
 export function lacksGuardians(known: Knowledge): boolean {
@@ -56,7 +56,7 @@ export function guardiansWaitMs(node: Knowledge & Moment): number {
   const lacking = guardedFrom - (members.length - absent.length);
   if (lacking <= 0) return Number.POSITIVE_INFINITY;
   const missed = absent.map((member) => missedMs(node, member)).sort((a, b) => a - b);
-  return Math.max(0, patienceMs - (missed[lacking - 1] as number));
+  return Math.max(0, firstGuardianTimeoutMs - (missed[lacking - 1] as number));
 }
 
 /** True unless this node must wait for guardians before its register gains space. */

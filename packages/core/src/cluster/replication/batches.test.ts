@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { GossipBatches, gossipPace } from './batches.ts';
+import { GossipBatches, gossipLimits } from './batches.ts';
 
-const { atOnce, intervalMs, maxBytes, maxUpdates, windowMs } = gossipPace;
+const { atOnce, intervalMs, maxBytes, maxUpdates, windowMs } = gossipLimits;
 
 function node() {
   let nowMs = 0;

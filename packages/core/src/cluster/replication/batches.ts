@@ -7,7 +7,7 @@
  */
 
 /** The timing and size limits of gossip batches. The protocol allows up to 512 updates and 512 KiB in one message. */
-export const gossipPace = {
+export const gossipLimits = {
   /**
    * A node that has forwarded this many messages within `windowMs` is under load. Raising it costs messages in a mass
    * join.
@@ -45,10 +45,10 @@ export class GossipBatches<Peer, Item> {
     this.#add(to, item, bytes);
     if (this.#isLoaded) return;
     const nowMs = this.#ports.nowMs();
-    if (nowMs - this.#window.sinceMs >= gossipPace.windowMs)
+    if (nowMs - this.#window.sinceMs >= gossipLimits.windowMs)
       this.#window = { sinceMs: nowMs, sent: 0 };
     this.#window.sent += 1;
-    if (this.#window.sent <= gossipPace.atOnce) this.#send(to);
+    if (this.#window.sent <= gossipLimits.atOnce) this.#send(to);
     else this.#collect();
   }
 
@@ -63,8 +63,8 @@ export class GossipBatches<Peer, Item> {
 
   #add(to: Peer, item: Item, bytes: number): void {
     const before = this.#waiting.get(to);
-    const isFull = before?.items.length === gossipPace.maxUpdates;
-    if (isFull || (before?.bytes ?? 0) + bytes > gossipPace.maxBytes) this.#send(to);
+    const isFull = before?.items.length === gossipLimits.maxUpdates;
+    if (isFull || (before?.bytes ?? 0) + bytes > gossipLimits.maxBytes) this.#send(to);
     const batch = this.#waiting.get(to) ?? { items: [], bytes: 0 };
     batch.items.push(item);
     batch.bytes += bytes;
@@ -74,7 +74,7 @@ export class GossipBatches<Peer, Item> {
   /** Collects updates for one interval, then sends them. Batching ends after an interval with nothing to send. */
   #collect(): void {
     this.#isLoaded = true;
-    this.#ports.after(gossipPace.intervalMs, () => {
+    this.#ports.after(gossipLimits.intervalMs, () => {
       this.#isLoaded = false;
       if (this.#waiting.size > 0) this.#collect();
       for (const to of [...this.#waiting.keys()]) this.#send(to);

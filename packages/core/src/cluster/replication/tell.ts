@@ -51,7 +51,7 @@ const quietMs = 1_000;
  * After a sync brought new entries, this node waits at most this long for gossip to pause before it notifies its peers.
  * It is also the shortest time between two such notifications.
  */
-const patienceMs = 10_000;
+const maxNoticeDelayMs = 10_000;
 
 /**
  * Schedules a notice to this node's peers after a sync has brought new entries, so that they can fetch them too.
@@ -62,8 +62,8 @@ export function noteNews({ state, env }: Turn, by: 'gossip' | 'comparing'): void
   const { tellOn } = state;
   const { nowMs } = env;
   if (tellOn.atMs === undefined && by === 'gossip') return;
-  const lastMs = tellOn.atMs === undefined ? nowMs + patienceMs : tellOn.lastMs;
-  const firstMs = tellOn.toldMs + patienceMs;
+  const lastMs = tellOn.atMs === undefined ? nowMs + maxNoticeDelayMs : tellOn.lastMs;
+  const firstMs = tellOn.toldMs + maxNoticeDelayMs;
   const atMs = Math.max(firstMs, Math.min(nowMs + quietMs, lastMs));
   sliceOf(state, 'replication').tellOn = { ...tellOn, atMs, lastMs };
 }

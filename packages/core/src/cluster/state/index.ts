@@ -28,6 +28,7 @@ export type { Cooldown, Drains } from './drains.ts';
 export type { Handovers, Standing } from './handovers.ts';
 export { isAwaitedHere, isSticky, type Names, type VmLookup } from './names.ts';
 export {
+  type AllocationRate,
   type Applied,
   type BlockPhase,
   type BlockRequest,
@@ -36,9 +37,8 @@ export {
   type Demand,
   type InFlight,
   type Intent,
-  idlePace,
+  idleRate,
   type Offline,
-  type Pace,
   type Partner,
   type Peer,
   type PeerCounters,

@@ -364,7 +364,7 @@ export interface BlockRequest {
 }
 
 /** The recent allocation rate in one pool; see `supply/pace.ts`. */
-export interface Pace {
+export interface AllocationRate {
   readonly level: number;
   readonly headroom: number;
   /** When the rate was last updated, in monotonic milliseconds. */
@@ -372,4 +372,4 @@ export interface Pace {
 }
 
 /** The rate before any allocation. */
-export const idlePace: Pace = { level: 0, headroom: 0, atMs: 0 };
+export const idleRate: AllocationRate = { level: 0, headroom: 0, atMs: 0 };

@@ -30,6 +30,7 @@ import type { Cooldown, Drains } from './drains.ts';
 import type { Handovers } from './handovers.ts';
 import type { Names } from './names.ts';
 import type {
+  AllocationRate,
   BlockRequest,
   BlockState,
   Call,
@@ -38,7 +39,6 @@ import type {
   Intent,
   Offline,
   OwnRegister,
-  Pace,
   Partner,
   Peer,
   PinPoll,
@@ -323,7 +323,7 @@ export interface PublicSlices {
     /** Pools of which this node needs no block to be ready. */
     readonly onDemand?: Set<string>;
     /** The recent allocation rate, by pool. */
-    readonly paces: Map<string, Pace>;
+    readonly paces: Map<string, AllocationRate>;
   };
   readonly recovery: {
     /** The open recovery cases on other members' registers, by owner. */

@@ -31,9 +31,9 @@ import { isOpenIn, isSame } from './offlineMarks.ts';
  * A start tries to reach its guardians for this long before it uses offline blocks. A forgotten node or a clone that
  * can reach them therefore allocates nothing. Milliseconds.
  */
-const patienceMs = 5_000;
+const offlineDelayMs = 5_000;
 /** The same wait if they are connected but do not vote. It gives a sync the time to reveal a removal. Milliseconds. */
-const connectedPatienceMs = 15_000;
+const connectedOfflineDelayMs = 15_000;
 
 /** The end of offline allocation by the wall clock, or why there is none. */
 export type OfflineTerm =
@@ -103,7 +103,7 @@ export function offlineUseDue(turn: Turn): void {
     return;
   }
   const term = offlineTerm(state, env);
-  const waitMs = isCutOff(state) ? patienceMs : connectedPatienceMs;
+  const waitMs = isCutOff(state) ? offlineDelayMs : connectedOfflineDelayMs;
   const hasWaited = env.nowMs - (offline.cutOffSinceMs ?? env.nowMs) >= waitMs;
   if (hasWaited && term.state === 'valid' && openOfflineBlocks(turn))
     offline.untilMs = term.untilMs;

@@ -6,7 +6,7 @@
  * calls for another n, for some minutes.
  */
 import type { Tuning } from '../contract/index.ts';
-import type { Pace } from '../state/index.ts';
+import type { AllocationRate } from '../state/index.ts';
 
 /** The number of extra free addresses that a burst of allocations calls for halves after this time. */
 export const halfLifeMs = 300_000;
@@ -29,14 +29,19 @@ export function leadMs({ requestTimeoutMs }: Pick<Tuning, 'requestTimeoutMs'>): 
  * Adds `taken` new allocations to the estimate of the allocation rate. Earlier allocations decay exponentially, with a
  * time constant of `lead` milliseconds.
  */
-export function quicken(pace: Pace, taken: number, nowMs: number, lead: number): Pace {
-  const passedMs = Math.max(0, nowMs - pace.atMs);
-  const level = pace.level * Math.exp(-passedMs / lead) + taken;
-  return { level, headroom: Math.max(headroomAt(pace, nowMs), level), atMs: nowMs };
+export function quicken(
+  rate: AllocationRate,
+  taken: number,
+  nowMs: number,
+  lead: number,
+): AllocationRate {
+  const passedMs = Math.max(0, nowMs - rate.atMs);
+  const level = rate.level * Math.exp(-passedMs / lead) + taken;
+  return { level, headroom: Math.max(headroomAt(rate, nowMs), level), atMs: nowMs };
 }
 
 /** Returns how many free addresses the recent allocation rate calls for. */
-function headroomAt({ headroom, atMs }: Pace, nowMs: number): number {
+function headroomAt({ headroom, atMs }: AllocationRate, nowMs: number): number {
   return headroom * 2 ** (-Math.max(0, nowMs - atMs) / halfLifeMs);
 }
 
@@ -45,9 +50,9 @@ function headroomAt({ headroom, atMs }: Pace, nowMs: number): number {
  * Blocks are withdrawn only while `highFree` remain, so a withdrawal never triggers another opening.
  */
 export function lowWatermark(
-  pace: Pace,
+  rate: AllocationRate,
   { lowFree, highFree }: Pick<Tuning, 'lowFree' | 'highFree'>,
   nowMs: number,
 ): number {
-  return Math.max(lowFree, Math.min(highFree, Math.ceil(headroomAt(pace, nowMs))));
+  return Math.max(lowFree, Math.min(highFree, Math.ceil(headroomAt(rate, nowMs))));
 }

@@ -21,7 +21,7 @@ import type { Pool } from '../../pool/types.ts';
 import { freeCommitted, hasOpen } from '../blocks/index.ts';
 import { blocksFor, isOutOfReserve } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
-import { fencedIn, idlePace, type State, watermarksOf } from '../state/index.ts';
+import { fencedIn, idleRate, type State, watermarksOf } from '../state/index.ts';
 import { lacksOffline } from './offlineMarks.ts';
 import { lowWatermark } from './pace.ts';
 import { isSearching } from './search.ts';
@@ -99,7 +99,7 @@ function needOf({ state, pool, nowMs }: Supply): Need {
   const hasFewFree = free < watermarks.lowFree;
   const isNeeded = state.wanted.has(pool.name) || !hasOpen(state, pool);
   const isShort = isNeeded || (mayOpenAhead && hasFewFree);
-  const threshold = lowWatermark(state.paces.get(pool.name) ?? idlePace, watermarks, nowMs);
+  const threshold = lowWatermark(state.paces.get(pool.name) ?? idleRate, watermarks, nowMs);
   const lacking = mayOpenAhead ? threshold - free : 0;
   const needsOffline = mayOpenAhead && lacksOffline(state, pool);
   return {

@@ -9,7 +9,7 @@ import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import type { Input, Tuning } from '../contract/index.ts';
 import { defaultTuning } from '../contract/index.ts';
 import { freeOf, step } from '../reducer/index.ts';
-import { createNode, idlePace, type NodeState } from '../state/index.ts';
+import { createNode, idleRate, type NodeState } from '../state/index.ts';
 
 const member = 'a';
 const pool = {
@@ -192,7 +192,7 @@ describe('a node with an adaptive low watermark', () => {
     const after = new Solo({}, lateMs, before);
     for (let second = 0; second < 30; second++) after.second(0);
     expect(after.commits).toBe(before.blocks.size);
-    expect(after.state.paces.get(pool.name) ?? idlePace).toEqual(idlePace);
+    expect(after.state.paces.get(pool.name) ?? idleRate).toEqual(idleRate);
     after.second(3);
     expect(after.state.paces.get(pool.name)?.level).toBe(3);
   });

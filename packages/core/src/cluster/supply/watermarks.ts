@@ -38,15 +38,15 @@ import {
 } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import {
+  type AllocationRate,
   backlogOf,
   blockKey,
-  idlePace,
+  idleRate,
   isOfflineBlock,
   isOutsideZone,
   isSticky,
   mayOpen,
   type NodeState,
-  type Pace,
   sliceOf,
   type Turn,
   watermarksOf,
@@ -139,12 +139,12 @@ export function onUsage(turn: Turn, input: Extract<Input, { type: 'usage' }>): v
   const { paces } = sliceOf(state, 'supply');
   closeUnlisted(turn, input.blocks);
   for (const [pool, count] of noteUse(turn, input.blocks)) {
-    paces.set(pool, quicken(paceOf(state, pool), count, env.nowMs, leadMs(state.tuning)));
+    paces.set(pool, quicken(allocationRate(state, pool), count, env.nowMs, leadMs(state.tuning)));
   }
 }
 
-function paceOf(state: NodeState, pool: string): Pace {
-  return state.paces.get(pool) ?? idlePace;
+function allocationRate(state: NodeState, pool: string): AllocationRate {
+  return state.paces.get(pool) ?? idleRate;
 }
 
 /**
@@ -174,7 +174,7 @@ export function withdrawDue(turn: Turn): void {
   for (const pool of state.pools.values()) {
     let free = freeCommitted(state, pool);
     const watermarks = watermarksOf(state, pool);
-    const threshold = lowWatermark(paceOf(state, pool.name), watermarks, env.nowMs);
+    const threshold = lowWatermark(allocationRate(state, pool.name), watermarks, env.nowMs);
     const least = Math.max(watermarks.highFree, threshold);
     for (const block of state.blocks.values()) {
       if (block.pool !== pool.name || block.phase !== 'open') continue;

@@ -17,7 +17,7 @@ import { grantedByOwner } from './givenByOwner.ts';
 import { handedOver } from './handedOver.ts';
 import { liveOnce } from './liveOnce.ts';
 import { notFenced } from './notFenced.ts';
-import { calmMs, notStarved, patienceMs } from './notStarved.ts';
+import { blockTimeoutMs, calmMs, notStarved } from './notStarved.ts';
 import { ownedOnce } from './ownerCounts.ts';
 import { served } from './served.ts';
 import { TakenBlocks } from './takenBlocks.ts';
@@ -344,7 +344,7 @@ describe('L8, when a container waits and another member has reserve,', () => {
     cluster.healedAtMs = cluster.nowMs - calmMs;
     const checker = notStarved();
     let report: string | undefined;
-    for (let waitedMs = 0; waitedMs <= patienceMs; waitedMs += 500) {
+    for (let waitedMs = 0; waitedMs <= blockTimeoutMs; waitedMs += 500) {
       report = checker.stepped?.(one, { type: 'wanted', pool });
       cluster.nowMs += 500;
     }

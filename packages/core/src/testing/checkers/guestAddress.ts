@@ -8,7 +8,7 @@ import { isVm } from './handedOver.ts';
 /** An upper bound on the duration of an ADD, in milliseconds. */
 const addMs = 6_000;
 /** How long a node that looks for a VM must wait for a connected member's answer, in milliseconds. */
-const patienceMs = 1_000;
+const answerTimeoutMs = 1_000;
 
 interface Pod {
   readonly node: Machine;
@@ -46,7 +46,8 @@ export function guestAddress(): Checker {
         const search = searches.get(lookup) ?? { node, sinceMs: nowMs, isCutOff: true };
         search.isCutOff &&= type !== 'message' && needsContact(node, lookup);
         if (lookup.report)
-          search.expected ??= nowMs - search.sinceMs < patienceMs ? connectedMembers(node) : [];
+          search.expected ??=
+            nowMs - search.sinceMs < answerTimeoutMs ? connectedMembers(node) : [];
         searches.set(lookup, search);
       }
       return undefined;

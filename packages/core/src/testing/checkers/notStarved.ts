@@ -14,7 +14,7 @@ import { isOutside } from './outsideZone.ts';
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */
 export const calmMs = 120_000;
 /** The milliseconds within which a block must arrive: the plugin's wait, minus the interval between its attempts. */
-export const patienceMs = 4_500;
+export const blockTimeoutMs = 4_500;
 /** Block requests at most this far apart belong to one wait. */
 export const gapMs = 1_100;
 
@@ -62,7 +62,7 @@ export function notStarved(): Checker {
       const isSame = before !== undefined && nowMs - before.lastMs <= gapMs && still.length > 0;
       const wait = isSame ? { ...before, available: still } : { sinceMs: nowMs, available: now };
       ofNode.set(input.pool, { ...wait, lastMs: nowMs });
-      if (nowMs - wait.sinceMs < patienceMs) return undefined;
+      if (nowMs - wait.sinceMs < blockTimeoutMs) return undefined;
       return `a container on ${node.name} waits in vain for an address of ${input.pool}, and ${still[0]}`;
     },
   };

@@ -12,7 +12,7 @@ import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/quorum.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
-import { calmMs, gapMs, isHealthy, patienceMs } from './notStarved.ts';
+import { blockTimeoutMs, calmMs, gapMs, isHealthy } from './notStarved.ts';
 import { isOutside } from './outsideZone.ts';
 
 /**
@@ -37,7 +37,7 @@ export function requestServed(): Checker {
       if (where === undefined) return undefined;
       const sinceMs = before && nowMs - before.lastMs <= gapMs ? before.sinceMs : nowMs;
       waits.set(key, { sinceMs, lastMs: nowMs });
-      if (nowMs - sinceMs < patienceMs) return undefined;
+      if (nowMs - sinceMs < blockTimeoutMs) return undefined;
       return `a container on ${node.name} waits without success for ${input.requested}, and ${where}`;
     },
   };

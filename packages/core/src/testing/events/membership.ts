@@ -12,7 +12,7 @@ const mostLiving = 24;
 const mostEver = 96;
 
 /** How long a joining node waits for an answer before it asks the next member. Milliseconds. */
-const patienceMs = 1_000;
+const joinTimeoutMs = 1_000;
 
 /**
  * A joining node tries members in turn until a sponsor answers. The first attempts are lost, and the answer is late.
@@ -27,7 +27,7 @@ export const join: FaultEvent = fault('join', (cluster, [pick = 0, lost = 0, lat
 function ask(cluster: World, pick: number, lost: number, lateMs: number): void {
   const sponsor = nodeAt(cluster, pick);
   const again = () => ask(cluster, pick + 1, Math.max(0, lost - 1), lateMs);
-  if (lost > 0 || !mayAdmit(sponsor)) return cluster.after(patienceMs, again);
+  if (lost > 0 || !mayAdmit(sponsor)) return cluster.after(joinTimeoutMs, again);
   cluster.after(lateMs, () => {
     if (!mayAdmit(sponsor)) return again();
     const node = cluster.addNode(sponsor);

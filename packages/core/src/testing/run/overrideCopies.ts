@@ -3,12 +3,12 @@ import { awaitedByCopy } from '../../cluster/register/index.ts';
 import type { Machine, World } from '../contract/index.ts';
 
 /** How long the operator lets a copy wait for its peers, in milliseconds. */
-const patienceMs = 120_000;
+const peerTimeoutMs = 120_000;
 
 /** Restarts each copy that waits for a machine which will not return. Repeats while any copy is unconfirmed. */
 export function overrideCopies(cluster: World): void {
   if (!cluster.nodes.some(isUnconfirmed)) return;
-  cluster.after(patienceMs, () => {
+  cluster.after(peerTimeoutMs, () => {
     for (const node of cluster.nodes.filter(waitsForLostPeer)) {
       cluster.say(() => `— the operator starts the copy on ${node.name} with --alone`);
       node.crash('advice', false);

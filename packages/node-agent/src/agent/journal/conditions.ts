@@ -13,13 +13,13 @@ export interface Condition {
   /** Returns false if `ends` would be untrue, as for an unreachable member that was forgotten. Default: true. */
   readonly isEnded?: (status: Status) => boolean;
   /** The condition is logged only once it has lasted this long. Milliseconds. */
-  readonly patienceMs: number;
+  readonly logDelayMs: number;
 }
 
 /** Long enough that a peer's restart is not logged. */
-const peerPatienceMs = 10_000;
+const peerLogDelayMs = 10_000;
 /** Shorter waits for blocks, answers and votes are normal, and are not logged. */
-const waitingPatienceMs = 30_000;
+const waitingLogDelayMs = 30_000;
 
 /** The current conditions, each under a key that stays the same while it lasts. */
 export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
@@ -30,7 +30,7 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
     found.set(`alarm ${identityOf(alarm)}`, {
       begins: { level: 'error', code: 'alarm', message: `${code}: ${message}`, ...about },
       ends: `alarm cleared: ${code}`,
-      patienceMs: 0,
+      logDelayMs: 0,
     });
   }
   for (const { member, name, connected, gone, apart, revoked } of status.peers) {
@@ -44,7 +44,7 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
       },
       ends: `${name || shortId(member)} is reachable again`,
       isEnded: ({ peers }) => peers.some((peer) => peer.member === member && peer.connected),
-      patienceMs: peerPatienceMs,
+      logDelayMs: peerLogDelayMs,
     });
   }
   for (const waiting of status.waiting) {
@@ -58,7 +58,7 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
     found.set(`waiting ${pool} ${member} ${identityOf(waiting)}`, {
       begins: { level: 'warn', code: 'waiting', message: `waiting: ${where}${message}`, ...about },
       ends: `no longer waiting (was: ${where}${message})`,
-      patienceMs: waitingPatienceMs,
+      logDelayMs: waitingLogDelayMs,
     });
   }
   return found;

@@ -10,7 +10,7 @@ import { changesBetween, memberOf, type NameOf, poolNews, spaceNews } from './ch
 import { type Condition, conditionsOf } from './conditions.ts';
 
 /** How long the journal waits for a member's name before it uses the id instead. */
-const patienceMs = 10_000;
+const nameTimeoutMs = 10_000;
 
 /**
  * Delays events about a member until its name is known, or for `patienceMs`. Other entries about a new member often
@@ -33,7 +33,7 @@ class Introductions {
 
   #isAwaited(member: MemberId, nowMs: number): boolean {
     const sinceMs = this.#nameless.get(member);
-    return sinceMs !== undefined && nowMs - sinceMs < patienceMs;
+    return sinceMs !== undefined && nowMs - sinceMs < nameTimeoutMs;
   }
 }
 
@@ -50,7 +50,7 @@ const seconds = 60;
 export class Journal {
   readonly #tell: (entry: JournalEntry) => void;
   readonly #entries: JournalEntry[] = [];
-  readonly #pace = new RateLimiter({ points: maxOfCode, duration: seconds });
+  readonly #rateLimiter = new RateLimiter({ points: maxOfCode, duration: seconds });
   /** The current conditions, when each began, and whether it has been logged. */
   readonly #lasting = new Map<string, { is: Condition; sinceMs: number; isTold: boolean }>();
   readonly #introductions = new Introductions();
@@ -85,7 +85,7 @@ export class Journal {
     for (const [name, is] of conditions) {
       const lasting = this.#lasting.get(name) ?? { is, sinceMs: nowMs, isTold: false };
       this.#lasting.set(name, lasting);
-      if (lasting.isTold || nowMs - lasting.sinceMs < is.patienceMs) continue;
+      if (lasting.isTold || nowMs - lasting.sinceMs < is.logDelayMs) continue;
       lasting.isTold = true;
       this.write(is.begins);
     }
@@ -146,7 +146,7 @@ export class Journal {
    */
   #allowance(code: EntryCode): string | undefined {
     if (code === 'alarm') return '';
-    const { consumedPoints } = this.#pace.penalty(code);
+    const { consumedPoints } = this.#rateLimiter.penalty(code);
     if (consumedPoints > maxOfCode) return undefined;
     return consumedPoints < maxOfCode ? '' : '. Similar events are suppressed for a minute.';
   }

@@ -20,7 +20,7 @@ export function checkpointMethods({ parts, ending }: Binding): CheckpointMethods
  * How long to wait for the node to adopt a checkpoint, and how often to check. The node adopts it once it is stored and
  * no register write is in flight.
  */
-const [patienceMs, lookMs] = [5_000, 50];
+const [adoptTimeoutMs, lookMs] = [5_000, 50];
 
 /** See `Agent.takeCheckpoint`. */
 async function takeCheckpoint(
@@ -38,7 +38,7 @@ async function takeCheckpoint(
     return isRefused ? fromForgotten() : notOffered(before);
   }
   parts.shell.dispatch({ type: 'takeCheckpoint', id });
-  const deadlineMs = performance.now() + patienceMs;
+  const deadlineMs = performance.now() + adoptTimeoutMs;
   while (!end.aborted && performance.now() < deadlineMs) {
     const now = checkpointOf(parts);
     if (now.id !== before.id) return ok(now);

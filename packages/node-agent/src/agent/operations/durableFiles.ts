@@ -163,11 +163,11 @@ function allocateOne(
   { parts, agent, options: { adopt = false, signal } }: Context,
   { name, pool, address, value }: Addition,
 ): Promise<Result<unknown>> {
-  const patience = { waitMs, ...(signal && { signal }) };
+  const waitOptions = { waitMs, ...(signal && { signal }) };
   const pools = [pool.name];
   if (!pool.durable)
-    return agent.allocateDurable({ ...patience, adopt, name, pools, requested: [address] });
+    return agent.allocateDurable({ ...waitOptions, adopt, name, pools, requested: [address] });
   // Go straight to the name log, so that no second check can refuse a row that the dry run accepts.
   const requests = [{ name, pools, address, value, isAdopted: adopt }];
-  return change(parts, { type: 'allocate', requests }, patience);
+  return change(parts, { type: 'allocate', requests }, waitOptions);
 }

@@ -78,7 +78,7 @@ export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
 }
 
 /** The time limit of a step. It leaves room for a last check of 1 s within the 10 s that commands wait for the API. */
-const patienceMs = 8_000;
+const stepTimeoutMs = 8_000;
 const lookAgainMs = 20;
 const spreadMs = 3_000;
 /** An agent that has just connected announces its feature level within this time. */
@@ -100,7 +100,7 @@ async function migrate(
   const { admissions } = parts.env.replica;
   const step = readStep(asked, allPools(parts), admissions.mayOrder(parts.state.key.member));
   if (!step.ok) return step;
-  const deadlineMs = performance.now() + patienceMs;
+  const deadlineMs = performance.now() + stepTimeoutMs;
   const until: Until = async (condition) => {
     while (!stopped.aborted && !condition() && performance.now() < deadlineMs)
       await sleep(lookAgainMs);

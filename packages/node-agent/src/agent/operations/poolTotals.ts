@@ -16,7 +16,7 @@ import { sharedTotals } from './sharedViews.ts';
 
 type Known = Map<MemberId, { atMs: number; reply: Replies['totals'] | MissingMember['reason'] }>;
 
-const [concurrency, largeCluster, patienceMs] = [16, 64, 7000];
+const [concurrency, largeCluster, pollTimeoutMs] = [16, 64, 7000];
 
 /**
  * Returns a function that polls the members for pool totals. Concurrent calls share one poll. In a large cluster the
@@ -44,7 +44,7 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
     polling ??= poll().finally(() => {
       polling = undefined;
     });
-    await Promise.race([polling, sleep(patienceMs, undefined, { ref: false })]);
+    await Promise.race([polling, sleep(pollTimeoutMs, undefined, { ref: false })]);
     const replies = new Map(known);
     return Promise.all(
       allPools(parts).map((pool) =>

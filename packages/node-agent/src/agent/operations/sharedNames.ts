@@ -20,7 +20,7 @@ import type {
 import { encodeValue } from '../../support/nameValues.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { defaultWaitMs, type Patience } from '../runtime/sharedNames.ts';
+import { defaultWaitMs, type WaitOptions } from '../runtime/sharedNames.ts';
 import { checkValuesWork, untilValuesWork } from './valueLevel.ts';
 
 type Needs = Pick<Parts, 'env' | 'sharedNames'>;
@@ -146,18 +146,22 @@ export function releaseShared(
 export async function changeWithValues(
   parts: Needs & Pick<Parts, 'shell'>,
   command: NameCommand,
-  patience: Patience,
+  waitOptions: WaitOptions,
 ): Outcome {
-  if (checkValuesWork(parts).ok) return change(parts, command, patience);
-  const untilMs = parts.env.nowMs + (patience.waitMs ?? defaultWaitMs);
-  const able = await untilValuesWork(parts, patience);
+  if (checkValuesWork(parts).ok) return change(parts, command, waitOptions);
+  const untilMs = parts.env.nowMs + (waitOptions.waitMs ?? defaultWaitMs);
+  const able = await untilValuesWork(parts, waitOptions);
   if (!able.ok) return able;
-  return change(parts, command, { signal: patience.signal, waitMs: untilMs - parts.env.nowMs });
+  return change(parts, command, { signal: waitOptions.signal, waitMs: untilMs - parts.env.nowMs });
 }
 
 /** Submits a validated command, and returns the allocations that it concerns. */
-export async function change(parts: Needs, command: NameCommand, patience: Patience): Outcome {
-  const outcome = await parts.sharedNames.call(command, patience);
+export async function change(
+  parts: Needs,
+  command: NameCommand,
+  waitOptions: WaitOptions,
+): Outcome {
+  const outcome = await parts.sharedNames.call(command, waitOptions);
   if (outcome.ok) return ok(outcome.value.map((binding) => allocationFor(parts, binding)));
   const { code, message } = outcome.error;
   return refuse(publicCodes[code] ?? code, message);

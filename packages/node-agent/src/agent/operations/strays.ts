@@ -24,7 +24,7 @@ const lookAgainMs = 1_500;
  * How long a migration step waits for an earlier fence statement to be stored, in milliseconds. A step that still
  * cannot be taken is left to the next scan.
  */
-const patienceMs = 2_000;
+const storeTimeoutMs = 2_000;
 
 const lastLooks = new WeakMap<Needs, Promise<unknown>>();
 
@@ -126,6 +126,6 @@ async function take(
 }
 
 async function untilStored({ shell }: Needs): Promise<void> {
-  const untilMs = performance.now() + patienceMs;
+  const untilMs = performance.now() + storeTimeoutMs;
   while (isStating(shell.state) && performance.now() < untilMs) await sleep(20);
 }

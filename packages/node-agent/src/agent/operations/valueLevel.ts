@@ -4,7 +4,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { valueLevel } from '@hedgerow/core/internal/levels';
 import { checkLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
-import type { Patience } from '../runtime/sharedNames.ts';
+import type { WaitOptions } from '../runtime/sharedNames.ts';
 
 type Needs = Pick<Parts, 'env' | 'shell' | 'sharedNames'>;
 
@@ -21,7 +21,7 @@ export function checkValuesWork(parts: Needs): Result<void> {
 /** Like `checkValuesWork`, but first waits briefly for missing announcements. Further code: `aborted`. */
 export async function untilValuesWork(
   parts: Needs,
-  { waitMs = announcementMs, signal }: Patience,
+  { waitMs = announcementMs, signal }: WaitOptions,
 ): Promise<Result<void>> {
   const untilMs = parts.env.nowMs + Math.min(waitMs, announcementMs);
   while (!signal?.aborted) {

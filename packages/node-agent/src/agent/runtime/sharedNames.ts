@@ -45,7 +45,7 @@ interface Ports {
 }
 
 /** How long a caller waits. */
-export interface Patience {
+export interface WaitOptions {
   readonly waitMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -201,14 +201,14 @@ export class SharedNames {
    * Submits a command to the name log, and waits for its result. Codes: those of the name log, `not-ready`, `aborted`,
    * `unconfirmed`, `storage` and `stopped`.
    */
-  call(command: NameCommand, patience: Patience = {}): Promise<Outcome> {
-    return new Promise((resolve) => this.submit(command, patience, resolve));
+  call(command: NameCommand, waitOptions: WaitOptions = {}): Promise<Outcome> {
+    return new Promise((resolve) => this.submit(command, waitOptions, resolve));
   }
 
   /** Like `call`, but passes the result to a callback, because the simulator cannot wait for a promise. */
   submit(
     command: NameCommand,
-    { waitMs = defaultWaitMs, signal }: Patience,
+    { waitMs = defaultWaitMs, signal }: WaitOptions,
     resolve: (outcome: Outcome) => void,
   ): void {
     if (this.#ports === undefined) return resolve(refusalOf('stopped'));

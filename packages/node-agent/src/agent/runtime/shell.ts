@@ -55,7 +55,7 @@ export interface ShellPorts extends StoragePorts {
 }
 
 /**
- * A write is slow if it waits this long. CPU time does not count, because a member could cause that, and `FairPace` does
+ * A write is slow if it waits this long. CPU time does not count, because a member could cause that, and `PeerThrottle` does
  * not charge for the requests that queue behind a slow write.
  */
 const slowWriteMs = 20;

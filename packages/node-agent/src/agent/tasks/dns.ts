@@ -31,7 +31,7 @@ import {
 import { prunePodmanLabels } from '../../host/dns/podmanLabels.ts';
 import type { SentCopy } from '../../host/dns/sentCopies.ts';
 import { detach, reportBug } from '../../support/bugs.ts';
-import { Pace } from '../../support/pace.ts';
+import { TokenBucket } from '../../support/pace.ts';
 import { nameOrId } from '../../support/text.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { locate, ownerIn } from '../operations/addressViews.ts';
@@ -182,7 +182,7 @@ class NameService {
     job: Job,
     work: () => Promise<readonly Condition[]> | readonly Condition[],
   ): (delayMs: number) => void {
-    const pace = new Pace(pauseMs[job]);
+    const rateLimit = new TokenBucket(pauseMs[job]);
     let timer: NodeJS.Timeout | undefined;
     let dueMs = Infinity;
     const run = inSequence(async () => {
@@ -193,7 +193,7 @@ class NameService {
         this.#fail(job, error as Error);
         schedule(retryMs);
       }
-      await pace.pause();
+      await rateLimit.pause();
     });
     const schedule = (delayMs: number): void => {
       if (!this.#isRunning || performance.now() + delayMs >= dueMs) return;

@@ -19,7 +19,7 @@ import {
 import { claimsToSend, mostSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
 import { mostSentCopies, type SentCopy } from '../../host/dns/sentCopies.ts';
 import { detach } from '../../support/bugs.ts';
-import { Pace } from '../../support/pace.ts';
+import { TokenBucket } from '../../support/pace.ts';
 import type { Transport } from '../../transport/index.ts';
 import { boundedList, decode } from '../operations/addressQueries.ts';
 import { inSequence } from './schedule.ts';
@@ -49,7 +49,7 @@ interface Source {
   /** A cache of the DNS records in `list` whose addresses the member owns. */
   owned?: readonly NameRecord[] | undefined;
   readonly ask: (flag: boolean) => Promise<void>;
-  readonly pace: Pace;
+  readonly rateLimit: TokenBucket;
   /** This counts the retries since the member last replied. */
   retries: number;
   retryTimer?: NodeJS.Timeout | undefined;
@@ -136,7 +136,7 @@ export class NameExchange {
       this.#sources.set(member, {
         list: stored(member),
         ask: inSequence(() => this.#fetch(member)),
-        pace: new Pace(askPauseMs),
+        rateLimit: new TokenBucket(askPauseMs),
         retries: 0,
         replies: 0,
       });
@@ -265,7 +265,7 @@ export class NameExchange {
       this.#store(member, listOf(recordsOf(new Map(sent.names))), sent.projects);
       this.#cluster.onChange();
     }
-    await source?.pace.pause();
+    await source?.rateLimit.pause();
   }
 
   /** Replaces a member's list of DNS names, and returns true if the list has changed. */

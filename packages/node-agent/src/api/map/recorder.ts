@@ -19,18 +19,18 @@ export type Watched = Pick<
 >;
 
 /** How often to sample, and the fraction of one CPU that sampling may use. */
-interface Pace {
+interface SamplingRate {
   readonly everyMs: number;
   /** The shorter interval after a change of ownership or membership. */
   readonly soonMs: number;
   readonly share: number;
 }
 
-const watched: Pace = { everyMs: 1000, soonMs: 100, share: 0.01 };
+const watched: SamplingRate = { everyMs: 1000, soonMs: 100, share: 0.01 };
 /**
  * The sampling rate while no page is open. Recording continues so that a page that opens later can show the last hour.
  */
-const alone: Pace = { everyMs: 15_000, soonMs: 5000, share: 0.001 };
+const alone: SamplingRate = { everyMs: 15_000, soonMs: 5000, share: 0.001 };
 
 /** Records the agent's history by periodic samples, and passes each change to its readers. */
 export class Recorder {

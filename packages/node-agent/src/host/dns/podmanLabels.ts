@@ -7,7 +7,7 @@ import type { Labels, Traits } from './compose.ts';
 import { isStateful } from './stateful.ts';
 
 /** After this long, a container whose labels have not arrived counts as having none. */
-const patienceMs = 15_000;
+const labelTimeoutMs = 15_000;
 /** The driver writes before the container has an address, so a file without an allocation stays this long. */
 const retentionMs = 600_000;
 
@@ -19,7 +19,7 @@ function ageOf(path: string): number {
 export function readPodmanLabels(runDir: string, container: string): Labels | 'pending' {
   const path = podmanLabelsPath(runDir, container);
   // Look at the pending file first, because the driver renames it to the final one.
-  const isPending = Math.abs(ageOf(`${path}.pending`)) < patienceMs;
+  const isPending = Math.abs(ageOf(`${path}.pending`)) < labelTimeoutMs;
   if (!existsSync(path)) return isPending ? 'pending' : {};
   try {
     return { ...JSON.parse(textOrEmpty(path)) };

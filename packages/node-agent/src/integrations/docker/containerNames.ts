@@ -50,7 +50,7 @@ interface Attachment {
 }
 
 /** A listing waits this long for one container. Docker does not answer while it starts or stops that container. */
-const patienceMs = 1000;
+const inspectTimeoutMs = 1000;
 const stoppedStates: ReadonlySet<string | undefined> = new Set(['created', 'exited', 'dead']);
 
 /** Lists Docker's containers, and remembers the last inspection of each for the times when Docker gives none. */
@@ -126,7 +126,7 @@ export class ContainerNames {
       })
       .catch(() => false)
       .finally(() => this.#pending.delete(id));
-    return Promise.race([answered, sleep(patienceMs, false, { ref: false })]);
+    return Promise.race([answered, sleep(inspectTimeoutMs, false, { ref: false })]);
   }
 }
 

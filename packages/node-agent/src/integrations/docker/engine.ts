@@ -65,7 +65,7 @@ interface Endpoint {
 }
 
 /** The request timeout. A starting Docker accepts connections but does not answer. */
-const patienceMs = 10_000;
+const requestTimeoutMs = 10_000;
 /** The timeout for the start of a container, which includes the wait for its addresses. */
 const startMs = 120_000;
 
@@ -227,8 +227,8 @@ export async function readIdleContainers(
     let isComplete = true;
     for (const { Id, State } of listed as readonly { Id: string; State: string }[]) {
       if (State === 'running') continue;
-      const patience = AbortSignal.timeout(itemMs);
-      const container = await readContainer(socket, Id, AbortSignal.any([signal, patience]));
+      const timeout = AbortSignal.timeout(itemMs);
+      const container = await readContainer(socket, Id, AbortSignal.any([signal, timeout]));
       if (!container.ok) isComplete = false;
       else if (container.value) containers.unshift(container.value);
     }
@@ -312,7 +312,7 @@ function send(
   signal?: AbortSignal,
   body?: object,
 ): Promise<{ readonly status: number | undefined; readonly text: string }> {
-  const timeout = method === 'GET' ? patienceMs : startMs;
+  const timeout = method === 'GET' ? requestTimeoutMs : startMs;
   const headers = body ? { 'content-type': 'application/json' } : {};
   const options = { socketPath, method, path, headers, timeout, signal, agent: engineAgent };
   return new Promise((resolve, reject) => {

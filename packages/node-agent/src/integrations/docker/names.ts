@@ -11,7 +11,7 @@ import { dnsProbePath } from '@hedgerow/core/internal/podNames';
 import type { Log } from '../../contract/log.ts';
 import { dockerFileText, dockerNamesPath } from '../../host/dns/dockerFile.ts';
 import { ensureDirectory, replaceFile } from '../../host/dns/hostsFiles.ts';
-import { Pace } from '../../support/pace.ts';
+import { TokenBucket } from '../../support/pace.ts';
 import { TreeWatch } from '../../support/treeWatch.ts';
 import { ContainerNames } from './containerNames.ts';
 import { type Changed, subscribe } from './events.ts';
@@ -42,7 +42,7 @@ export class NameFollower {
   #events: ClientRequest | undefined;
   #timer: NodeJS.Timeout | undefined;
   #incompleteTimer: NodeJS.Timeout | undefined;
-  readonly #pace = new Pace(gapMs);
+  readonly #rateLimit = new TokenBucket(gapMs);
   /** The containers that the driver must list again. It does so only while the option `dns` is on. */
   #due: Changed | undefined = 'all';
   #lastFailure = '';
@@ -102,7 +102,7 @@ export class NameFollower {
     clearTimeout(this.#incompleteTimer);
     if (!isComplete)
       this.#incompleteTimer = setTimeout(() => this.#schedule([]), incompleteMs).unref();
-    await sleep(this.#pace.count(performance.now()), undefined, { signal });
+    await sleep(this.#rateLimit.count(performance.now()), undefined, { signal });
   }
 
   #subscribe(): ClientRequest {

@@ -10,7 +10,7 @@ import { textOrEmpty } from '../../support/files.ts';
 
 /** How long to wait for a container runtime to notice a rewritten network file. */
 const reloadMs = 1_000;
-const patienceMs = 60_000;
+const addTimeoutMs = 60_000;
 const lookAgainMs = 100;
 
 /**
@@ -25,10 +25,10 @@ export async function untilAddsEnd(ignoring?: string): Promise<Result<void>> {
     ignoring,
   );
   while (waiting.length > 0) {
-    if (performance.now() - startMs > patienceMs) {
+    if (performance.now() - startMs > addTimeoutMs) {
       return refuse(
         'busy',
-        `A CNI plugin (process ${waiting[0]}) has been adding a container for over ${patienceMs / 1000} s, and its address cannot ` +
+        `A CNI plugin (process ${waiting[0]}) has been adding a container for over ${addTimeoutMs / 1000} s, and its address cannot ` +
           'be seen yet. The addresses stay fenced. Run this command again when that process has ended.',
       );
     }

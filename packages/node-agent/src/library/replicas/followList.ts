@@ -143,7 +143,7 @@ function createRemover(
     const lost = members.filter((member) => !connected.includes(member));
     if (lost.length > 0) return forget(lost);
     const [leaver] = members;
-    const patience = AbortSignal.any([signal, AbortSignal.timeout(leaveMs)]);
-    return leaver === undefined ? ok(undefined) : removeReplica(agent, leaver, patience);
+    const leaveSignal = AbortSignal.any([signal, AbortSignal.timeout(leaveMs)]);
+    return leaver === undefined ? ok(undefined) : removeReplica(agent, leaver, leaveSignal);
   };
 }

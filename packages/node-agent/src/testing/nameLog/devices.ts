@@ -48,9 +48,9 @@ export class Devices {
     device.asked = replica;
     if (verb === 'release') device.address = undefined;
     node.cluster.say(() => `${device.name} calls ${verb} on ${node.name}`);
-    const patience = { waitMs: random.scaled(200, 9_000) };
+    const timeout = { waitMs: random.scaled(200, 9_000) };
     replica.run(() =>
-      names.submit(commandOf(verb, device), patience, (outcome) => {
+      names.submit(commandOf(verb, device), timeout, (outcome) => {
         device.asked = undefined;
         if (!outcome.ok && !noAddress.has(outcome.error.code)) return;
         const allocated = outcome.ok && verb === 'allocate' ? outcome.value[0] : undefined;

@@ -58,7 +58,7 @@ export function namesMoved(
 }
 
 /** How long to wait for an agent that was started at the same time as this command. */
-const patienceMs = 120_000;
+const agentStartTimeoutMs = 120_000;
 
 /**
  * Has this node's agent create a join token. With the authority key, it first makes every plain member an operator, so
@@ -71,7 +71,7 @@ export async function renewedToken(
   const status = await waitFor(
     async () => ok(await callAgent(config.run, 'GET /v1/status')),
     (answer) => answer.ok || answer.error.code !== 'agent-down',
-    patienceMs,
+    agentStartTimeoutMs,
   );
   if (!status.ok) return status;
   if (!status.value.ok) return status.value;
