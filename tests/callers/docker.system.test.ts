@@ -8,7 +8,7 @@ import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { letPass } from '../support/timePasses.ts';
 import { until } from '../support/until.ts';
-import { claim, heldOn, inDocker, start, untilLooked, untilReached } from './dockerContainers.ts';
+import { claim, heldOn, inDocker, start, untilLeakScan, untilReached } from './dockerContainers.ts';
 import { bringBack, createDockerHosts, type DockerHost, page } from './dockerHost.ts';
 import { formSwarm, startControl, startService } from './dockerSwarm.ts';
 import { needed } from './setting.ts';
@@ -220,7 +220,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
       const nodes = [manager, worker] as const;
       await formSwarm(nodes);
       await Promise.all([startService(nodes), startControl(nodes)]);
-      await untilLooked(worker);
+      await untilLeakScan(worker);
       const found = await Promise.all(nodes.map((node) => inDocker(node, 'lan')));
       expect(new Set(found.flat()).size).toBe(30);
       expect(await Promise.all(nodes.map((node) => heldOn(node, 'lan')))).toEqual(found);
@@ -260,7 +260,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
       letPass(1, host.node.place.runDir);
       host.startDriver('--look-every', '1s');
       await host.startAgent();
-      await untilLooked(host);
+      await untilLeakScan(host);
       expect(await heldOn(host)).toEqual([address]);
       await start(host, 'new');
       expect(await heldOn(host)).toEqual(await inDocker(host));
@@ -300,7 +300,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     await host.startDockerd();
     await until('they run', async () => (await inDocker(host)).length === always.length);
     await host.type('docker rm $(docker ps --quiet --filter status=exited)');
-    await untilLooked(host);
+    await untilLeakScan(host);
     const now = await inDocker(host);
     expect(now).toHaveLength(always.length);
     expect(await heldOn(host)).toEqual([...others, ...now].sort());

@@ -86,7 +86,7 @@ export async function claim(
 }
 
 /** Resolves once the driver has scanned all allocations twice, and released one that no Docker container has. */
-export async function untilLooked(made: DockerHost): Promise<void> {
+export async function untilLeakScan(made: DockerHost): Promise<void> {
   const nobodys = await claim(made, 'nobody', { network: 'docker' });
   await until('the driver has looked', async () => !(await heldOn(made)).includes(nobodys));
 }

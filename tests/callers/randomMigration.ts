@@ -236,15 +236,18 @@ async function runKilled(run: Run, machine: Machine, isUndo: boolean): Promise<v
     switch: () => textOf(host.outside(conf)),
     claim: () => listed(`${boot}/attachments/old`),
   };
-  const [name, look] = shuffled(Object.entries(effects), run.random)[0] as [string, () => unknown];
+  const [name, observe] = shuffled(Object.entries(effects), run.random)[0] as [
+    string,
+    () => unknown,
+  ];
   const delayMs = run.random.below(name === 'start' ? 2_500 : 30);
-  const before = look();
+  const before = observe();
   const { ended, kill } = machine.begin(commandOf(run, machine, isUndo));
   let hasEnded = false;
   void ended.then(() => {
     hasEnded = true;
   });
-  while (!hasEnded && look() === before) await sleep(2);
+  while (!hasEnded && observe() === before) await sleep(2);
   await sleep(delayMs);
   run.tally.kills += Number(!hasEnded);
   const how = hasEnded ? 'ran to its end' : `killed ${delayMs} ms after "${name}"`;

@@ -13,14 +13,14 @@ export interface FakeNode {
 /** Nodes by name, as they stand in a file that the test writes. */
 export type FakeNodes = Readonly<Record<string, FakeNode>>;
 
-const lookMs = 50;
+const pollIntervalMs = 50;
 
 /** Answers for one file of Nodes. */
 export function createNodes(path: string) {
   const read = (): FakeNodes => (existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {});
   let [now, version] = [read(), 1];
   const watchers = new Set<ServerResponse>();
-  watchFile(path, { interval: lookMs }, () => {
+  watchFile(path, { interval: pollIntervalMs }, () => {
     const before = now;
     now = read();
     for (const name of new Set([...Object.keys(before), ...Object.keys(now)])) {

@@ -51,18 +51,18 @@ export async function tryAttack(
   // The `await` below reports a failure.
   over.catch(() => {});
   let mostMb = 0;
-  const look = (): void => {
+  const sampleMemory = (): void => {
     mostMb = Math.max(mostMb, useOf(stand).residentMb);
   };
   while (!isOver) {
-    look();
+    sampleMemory();
     await addsOn(stand, 3);
     await sleep(pauseMs);
   }
   const lastedMs = performance.now() - begunMs;
   const after = useOf(stand);
   await until('the connections of the attacker are gone', () => {
-    look();
+    sampleMemory();
     return useOf(stand).files <= before.files + 8;
   });
   await agreed(stand);

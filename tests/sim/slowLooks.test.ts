@@ -5,7 +5,10 @@ import {
   type ClaimsRunDir,
   claimsRunDir,
 } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { acceptLossAtStart, slowLooks } from '../../packages/node-agent/src/testing/slowLooks.ts';
+import {
+  acceptLossAtStart,
+  slowHostScans,
+} from '../../packages/node-agent/src/testing/slowLooks.ts';
 
 const pools = [
   { name: 'default', prefix: '10.32.0.0/24', blockLength: 29, subnet: 'pool' },
@@ -44,7 +47,7 @@ it('a node opens no released block, at whichever point of its start the operator
   for (const afterMs of [1, 100, 300, 1_000, 2_000, 4_000]) {
     const { cluster, node } = stage();
     fill(cluster, node);
-    slowLooks.play(cluster, [0, 3_000]);
+    slowHostScans.play(cluster, [0, 3_000]);
     acceptLossAtStart.play(cluster, [0, afterMs]);
     pass(cluster, 30_000);
     fill(cluster, node);

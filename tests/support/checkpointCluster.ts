@@ -142,8 +142,8 @@ export class CheckpointCluster {
   }
 
   /** A failure says how each agent is. */
-  async #until(what: string, look: () => boolean | Promise<boolean>): Promise<void> {
-    await until(what, look, 300_000).catch((error: Error) => {
+  async #until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    await until(what, condition, 300_000).catch((error: Error) => {
       const lines = [...this.agents].map(([name, agent]) => {
         const { state, checkpoint, waiting, alarms } = agent.status();
         const messages = [...alarms, ...waiting].map(({ message }) => message);

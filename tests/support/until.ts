@@ -14,15 +14,15 @@ const longestPauseMs = process.env['VITEST'] === undefined ? 0 : 500;
  */
 export async function until<T>(
   what: string,
-  look: () => T | false | undefined | Promise<T | false | undefined>,
+  check: () => T | false | undefined | Promise<T | false | undefined>,
   timeoutMs = 120_000,
 ): Promise<T> {
   const beganMs = performance.now();
   let why = '';
   for (;;) {
-    const lookBeganMs = performance.now();
+    const checkStartMs = performance.now();
     try {
-      const found = await look();
+      const found = await check();
       if (found !== false && found !== undefined) return found;
       why = '';
     } catch (error) {
@@ -32,7 +32,7 @@ export async function until<T>(
     if (waitedMs > timeoutMs) throw new Error(`waited in vain until ${what}${why}`);
     // A check costs the agent under test CPU time, so a long wait checks less often.
     const pauseMs = Math.min(200, Math.max(15, waitedMs / 10));
-    const lookMs = performance.now() - lookBeganMs;
-    await sleep(Math.max(pauseMs, Math.min(lookMs, longestPauseMs)));
+    const checkDurationMs = performance.now() - checkStartMs;
+    await sleep(Math.max(pauseMs, Math.min(checkDurationMs, longestPauseMs)));
   }
 }

@@ -29,7 +29,7 @@ export async function startCluster(cleanup: Cleanup): Promise<Cluster> {
     const agent = node.start();
     await agent.untilReady(200_000);
     const places = { ...node.place, socket: driverSocket(node), engine: join(home, 'no-engine') };
-    const driver = await startDriver({ ...places, lookMs: 3_600_000, log: silent });
+    const driver = await startDriver({ ...places, checkIntervalMs: 3_600_000, log: silent });
     if (!driver.ok) throw new Error(driver.error.message);
     cleanup.add(`driver ${node.place.name}`, () => driver.value.close());
     return { node, agent };

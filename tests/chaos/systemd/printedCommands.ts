@@ -10,7 +10,7 @@ export interface Knowledge {
 const onItsOwnLine = /(?<=^ +)(?:hedgerow|systemctl) [a-z].*/gm;
 const inQuotes = /(?<=["`])(?:hedgerow|systemctl) [^"`]+(?=["`])/g;
 /** These change nothing. Advice that never goes beyond them leaves the cluster unhealthy, which fails the run. */
-const onlyLooks = /^hedgerow (status|doctor|map|\w+ (ls|status))\b/;
+const readOnlyCommand = /^hedgerow (status|doctor|map|\w+ (ls|status))\b/;
 
 /** Returns the first command on a line of its own whose condition holds. */
 export function listedCommand(text: string, known: Knowledge): string | undefined {
@@ -23,7 +23,7 @@ export function commandInError(text: string, known: Knowledge): string | undefin
 }
 
 function applies(command: string, { running, isOnlyHost }: Knowledge): boolean {
-  if (onlyLooks.test(command)) return false;
+  if (readOnlyCommand.test(command)) return false;
   const [, verb, ...args] = command.split(' ');
   if (verb === 'forget') return !args.some((word) => running.includes(word));
   if (verb === 'init') return isOnlyHost;

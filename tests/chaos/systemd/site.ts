@@ -141,15 +141,15 @@ export async function refusalOf(
   return code === 0 ? [] : [`${server.name} refuses "${command}": ${stderr}`];
 }
 
-/** Repeats `look`, ever less often, until it returns no problem. Rejects with those that remain. */
+/** Repeats `findProblems`, ever less often, until it returns no problem. Rejects with those that remain. */
 export async function settle(
   site: Site,
-  look: () => readonly string[] | Promise<readonly string[]>,
+  findProblems: () => readonly string[] | Promise<readonly string[]>,
   shortestPauseMs = 500,
 ): Promise<void> {
   const beganMs = performance.now();
   for (;;) {
-    const problems = await look();
+    const problems = await findProblems();
     site.failure.signal.throwIfAborted();
     if (problems.length === 0) return;
     const waitedMs = performance.now() - beganMs;

@@ -75,10 +75,10 @@ export async function startControlPlane(
   return { certificate };
 }
 
-/** Waits a second before `look`: each kubectl costs a tenth of a CPU second. */
-export async function slowly<T>(look: () => Promise<T>): Promise<T> {
+/** Waits a second before `check`: each kubectl costs a tenth of a CPU second. */
+export async function slowly<T>(check: () => Promise<T>): Promise<T> {
   await new Promise((next) => setTimeout(next, 1000));
-  return look();
+  return check();
 }
 
 /** Writes a kubeconfig for each user, and returns the API server's file of their tokens. */

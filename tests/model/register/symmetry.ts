@@ -47,37 +47,38 @@ export class Symmetry {
 
   /** Sorts the guardians of one role by their disks, and breaks ties by the remaining state. */
   private sorted(state: State, role: readonly number[]): readonly number[] {
-    const looks = role.map((keeper) => {
+    const fingerprints = role.map((keeper) => {
       const old = state[this.moves.places.saved + keeper] as number;
       const disk = this.lookOf('k', state[keeper] as number, keeper);
       return { keeper, disk, old: old === 0 ? -1 : this.lookOf('k', old - 1, keeper), all: '' };
     });
-    for (const look of looks) {
-      const isAlike = looks.some(
-        (each) => each !== look && each.disk === look.disk && each.old === look.old,
+    for (const fingerprint of fingerprints) {
+      const isAlike = fingerprints.some(
+        (each) =>
+          each !== fingerprint && each.disk === fingerprint.disk && each.old === fingerprint.old,
       );
-      if (isAlike) look.all = this.look(state, look.keeper);
+      if (isAlike) fingerprint.all = this.look(state, fingerprint.keeper);
     }
-    looks.sort((a, b) => {
+    fingerprints.sort((a, b) => {
       if (a.disk !== b.disk) return a.disk - b.disk;
       if (a.old !== b.old) return a.old - b.old;
       if (a.all !== b.all) return a.all < b.all ? -1 : 1;
       return a.keeper - b.keeper;
     });
-    return looks.map(({ keeper }) => keeper);
+    return fingerprints.map(({ keeper }) => keeper);
   }
 
   /** What one guardian looks like to the others when its own name is `me` and all others' are the same. */
   private look(state: State, keeper: number): string {
     const { lives, saved, network } = this.moves.places;
-    const looks: number[] = [];
+    const fingerprints: number[] = [];
     for (let place = lives; place < saved; place += 1) {
-      looks.push(this.lookOf('l', state[place] as number, keeper));
+      fingerprints.push(this.lookOf('l', state[place] as number, keeper));
     }
     const posts = this.moves.networks
       .of(state[network] as number)
       .map((post) => this.lookOf('p', post, keeper));
-    return [...looks, -2, ...posts.sort((a, b) => a - b)].join(' ');
+    return [...fingerprints, -2, ...posts.sort((a, b) => a - b)].join(' ');
   }
 
   private lookOf(kind: Kind, id: number, keeper: number): number {
@@ -86,9 +87,9 @@ export class Symmetry {
     const known = memo[id];
     if (known !== undefined) return known;
     const own = this.moves.names[keeper];
-    const look = this.texts.id(this.text(kind, id, (name) => (name === own ? 'me' : 'g')));
-    memo[id] = look;
-    return look;
+    const fingerprint = this.texts.id(this.text(kind, id, (name) => (name === own ? 'me' : 'g')));
+    memo[id] = fingerprint;
+    return fingerprint;
   }
 
   private rename(kind: Kind, id: number, under: number, order: readonly number[]): number {

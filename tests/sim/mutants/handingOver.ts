@@ -1,7 +1,7 @@
 // Situations for the handover of a VM's address, with the files and the code of the plugin. Each says what is wrong, or nothing.
 import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
 import { equivocate } from '../../../packages/core/src/testing/events/malice.ts';
-import { lookAtNames } from '../../../packages/core/src/testing/machine/names.ts';
+import { syncStickyNames } from '../../../packages/core/src/testing/machine/names.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { start } from './following.ts';
 import { at, forget, minute, privateState, separate, type Testing, wait } from './stage.ts';
@@ -343,7 +343,7 @@ function targetNeverAccepts(all: Testing): string | undefined {
   for (const node of [target, holder]) endPod(node);
   wait(cluster, 5_000);
   holder.run.seenNames = () => [];
-  lookAtNames(holder);
+  syncStickyNames(holder);
   wait(cluster, 5_000);
   if (problem !== undefined || holdingOn(holder, prefix))
     return 'the situation does not come about: no grant';
@@ -417,7 +417,7 @@ function loseNames(node: SimNode): void {
   const names = privateState(node)?.names;
   if (names === undefined) return;
   Object.assign(names, { bindings: new Map(), kept: new Map() });
-  lookAtNames(node);
+  syncStickyNames(node);
 }
 
 /** Only the other members can tell the target of the VM. */

@@ -47,7 +47,7 @@ export function findGuest(
   const { files } = port;
   const id = port.randomId();
   const question = { id, key: nameKey(attachment, stickyName), vm: pod.slice(0, -5) };
-  const look = (): VmReport | undefined => {
+  const readReport = (): VmReport | undefined => {
     if (agent?.findsVms) {
       askAboutVm(files, place, question);
       files.mkdir(namesChangedPath(place));
@@ -60,18 +60,18 @@ export function findGuest(
   };
   const isAlive = (): boolean =>
     port.isListening?.(agentSocketPath(place.root)) === true || wasJustStarted(port, place.root);
-  let report = isRunning(port, agent) || isAlive() ? poll(port, look, answerMs) : undefined;
+  let report = isRunning(port, agent) || isAlive() ? poll(port, readReport, answerMs) : undefined;
   // Wait longer if the agent is alive. Check that after the first wait, because a starting agent writes heartbeats
   // before it listens on its socket.
-  if (report === undefined && isAlive()) report = poll(port, look, busyAgentMs - answerMs);
+  if (report === undefined && isAlive()) report = poll(port, readReport, busyAgentMs - answerMs);
   endVmQuestion(files, place, id);
   return { ...(report ?? { doubt: 'no-agent', addresses: [] }), skipped };
 }
 
-function poll<T>(port: Port, look: () => T | undefined, limitMs: number): T | undefined {
+function poll<T>(port: Port, check: () => T | undefined, limitMs: number): T | undefined {
   const untilMs = port.nowMs() + limitMs;
   for (let pauseMs = 2; ; pauseMs = Math.min(longestPauseMs, pauseMs * 1.5)) {
-    const found = look();
+    const found = check();
     if (found !== undefined || port.nowMs() >= untilMs) return found;
     port.sleepMs(pauseMs);
   }

@@ -79,7 +79,7 @@ export class Pools {
 
   /** The current pools. Returns the same object until they change. */
   get current(): PoolsByName {
-    this.#look();
+    this.#refresh();
     return this.#current;
   }
 
@@ -87,7 +87,7 @@ export class Pools {
    * The valid requests of current authorities to add or grow a pool that are not carried out yet, sorted by pool name.
    */
   get wanted(): readonly SignedAddition[] {
-    this.#look();
+    this.#refresh();
     return this.#wanted;
   }
 
@@ -96,7 +96,7 @@ export class Pools {
    * would change a released type.
    */
   static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
-    pools.#look();
+    pools.#refresh();
     const declared = pools.#changed(pools.#initialPools.get(pool.name) ?? pool);
     return withFormerSubnets(withProperties(declared, properties));
   }
@@ -106,7 +106,7 @@ export class Pools {
    * they show every value that a property has had.
    */
   static versions(pools: Pools, pool: Pool): readonly Pool[] {
-    pools.#look();
+    pools.#refresh();
     const created = pools.#initialPools.get(pool.name) ?? pool;
     const changes = pools.#allChanges
       .filter(({ body }) => body.pool === pool.name)
@@ -122,7 +122,7 @@ export class Pools {
     pools: Pools,
     request: Pick<AdditionBody, 'pool' | 'grows'>,
   ): Result<Pool> {
-    pools.#look();
+    pools.#refresh();
     const next = afterAddition([...pools.#initialPools.values()], request);
     if (!next.ok) return next;
     const pool = byName(next.value).get(request.pool.name) as Pool;
@@ -150,7 +150,7 @@ export class Pools {
    * removed.
    */
   saidBy(writer: MemberId): readonly PropertiesBody[] {
-    this.#look();
+    this.#refresh();
     return [...this.#initialPools.values()].flatMap((pool) =>
       propertyNames.flatMap((name) => {
         const change = this.#decisive(pool, name);
@@ -161,7 +161,7 @@ export class Pools {
   }
 
   /** Recomputes the pools if an entry, an authority or an addition is new. Runs at every step, so the check is cheap. */
-  #look(): void {
+  #refresh(): void {
     const { current: authorities, ever } = this.#authorities;
     const { added } = this.#view;
     const seen = added.length + ever.size;

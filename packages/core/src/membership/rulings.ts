@@ -41,13 +41,13 @@ export class Rulings {
 
   /** Ids of the upheld records, from earlier resolutions first. Returns the same array until they change. */
   get standing(): readonly string[] {
-    this.#look();
+    this.#refresh();
     return this.#standing;
   }
 
   /** The resolutions that wait for a member to yield, except those whose records are all upheld already. */
   get waiting(): readonly WaitingRuling[] {
-    this.#look();
+    this.#refresh();
     return this.#waiting;
   }
 
@@ -77,7 +77,7 @@ export class Rulings {
       .map(({ body }) => body);
   }
 
-  #look(): void {
+  #refresh(): void {
     const { current } = this.#authorities;
     if (this.#all.size === 0 || this.#spoken === current) return;
     this.#spoken = current;

@@ -13,14 +13,14 @@ const free = 'oklch(1 0 0 / 0.35)';
 
 /** Draws each visible block as a dot, a fill level or single addresses, depending on its size on screen. */
 export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture): void {
-  const { scene, frame, camera, size, look } = picture;
+  const { scene, frame, camera, size, style } = picture;
   for (const block of scene.blocks) {
     if (block.use === 'reserve') continue;
     const at = onScreen(frame, camera, block.rect);
     if (!isVisible(at, size)) continue;
     context.globalAlpha = isFaded(picture, block) ? 0.2 : 1;
     if (block.use === 'resting') {
-      context.fillStyle = look.cooldownPattern;
+      context.fillStyle = style.cooldownPattern;
       context.fillRect(at.x, at.y, at.width, at.height);
       continue;
     }
@@ -74,7 +74,7 @@ function paintLevel(
 
 function paintAddresses(
   context: CanvasRenderingContext2D,
-  { scene, frame, camera, size, look }: Picture,
+  { scene, frame, camera, size, style }: Picture,
   block: Block,
   cells: readonly Cell[],
 ): void {
@@ -88,7 +88,7 @@ function paintAddresses(
     context.fillStyle = {
       free,
       used: ink(0.72),
-      resting: look.cooldownPattern,
+      resting: style.cooldownPattern,
       reserved: ink(0.12),
     }[state];
     context.fillRect(...inner);
@@ -98,7 +98,7 @@ function paintAddresses(
       context.strokeRect(...inner);
     }
     if (state === 'reserved') strike(context, at, ink(0.6), 1.2);
-    if (at.width >= from.label) write(context, at, cell, look.font);
+    if (at.width >= from.label) write(context, at, cell, style.font);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { Theme } from '../map/colours.ts';
 
 /** The map's colours, font and patterns in the current theme. */
-export interface Look {
+export interface MapStyle {
   readonly theme: Theme;
   readonly background: string;
   readonly text: string;
@@ -19,7 +19,7 @@ export interface Look {
 export const ink = (strength: number): string => `oklch(0.2 0.02 260 / ${strength})`;
 
 /** Reads the style sheet as it is now. */
-export function readLook(context: CanvasRenderingContext2D, theme: Theme): Look {
+export function readMapStyle(context: CanvasRenderingContext2D, theme: Theme): MapStyle {
   const style = getComputedStyle(document.documentElement);
   const read = (name: string): string => style.getPropertyValue(name).trim();
   const alarm = read('--alarm');

@@ -51,13 +51,13 @@ function largestFirst({ size }: Picture, seen: readonly Seen[]): readonly Seen[]
 /** Returns false, and draws nothing, if the name would cover one of `blocks`. */
 function paintName(
   context: CanvasRenderingContext2D,
-  { look, nameOf }: Picture,
+  { style, nameOf }: Picture,
   owner: string,
   area: Rect,
   blocks: readonly Rect[],
 ): boolean {
   const size = Math.min(15, 10 + Math.min(area.width, area.height) / 60);
-  context.font = `600 ${size}px ${look.font}`;
+  context.font = `600 ${size}px ${style.font}`;
   const name = fitted(context, nameOf(owner), area.width - 14);
   const label = { width: context.measureText(name).width + 8, height: size + 5 };
   const at = placeLabel(area, label, blocks);
@@ -113,12 +113,12 @@ function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side
 /** Draws lines of text, the first in bold. */
 function paintLines(
   context: CanvasRenderingContext2D,
-  { look }: Picture,
+  { style }: Picture,
   { x, y, width }: Rect,
   lines: readonly string[],
 ): void {
   for (const [row, text] of lines.entries()) {
-    context.font = `${row === 0 ? 600 : 400} 12px ${look.font}`;
+    context.font = `${row === 0 ? 600 : 400} 12px ${style.font}`;
     context.fillText(text, x + 10, y + 10 + 17 * row, width - 20);
   }
 }

@@ -14,9 +14,9 @@ const minStep = 12;
 
 /** Redraws the whole map. `scale`: device pixels per CSS pixel. */
 export function paint(context: CanvasRenderingContext2D, picture: Picture, scale: number): void {
-  const { size, look } = picture;
+  const { size, style } = picture;
   context.setTransform(scale, 0, 0, scale, 0, 0);
-  context.fillStyle = look.background;
+  context.fillStyle = style.background;
   context.fillRect(0, 0, size.width, size.height);
   const seen = seenAreas(picture);
   paintAreas(context, picture, seen);
@@ -42,7 +42,7 @@ function seenAreas({ scene, frame, camera, size }: Picture): readonly Seen[] {
  */
 function paintAreas(
   context: CanvasRenderingContext2D,
-  { look, colours, chosen, isSilent }: Picture,
+  { style, colours, chosen, isSilent }: Picture,
   seen: readonly Seen[],
 ): void {
   for (let from = 0; from < seen.length; ) {
@@ -51,12 +51,12 @@ function paintAreas(
     while (seen[to]?.area.owner === owner) to += 1;
     const own = seen.slice(from, to);
     from = to;
-    context.fillStyle = look.background;
+    context.fillStyle = style.background;
     for (const { at } of own) fill(context, at, lineOf(at));
     context.globalAlpha = chosen === undefined || chosen === owner ? 1 : 0.2;
-    context.fillStyle = colourOf(colours, owner, look.theme);
+    context.fillStyle = colourOf(colours, owner, style.theme);
     for (const { at } of own) fill(context, at, 0);
-    context.fillStyle = look.silent;
+    context.fillStyle = style.silent;
     if (isSilent(owner)) for (const { at } of own) fill(context, at, 0);
     context.globalAlpha = 1;
   }
@@ -99,14 +99,14 @@ function paintGrid(
 
 function paintDisputes(
   context: CanvasRenderingContext2D,
-  { look }: Picture,
+  { style }: Picture,
   seen: readonly Seen[],
 ): void {
   for (const { area, at } of seen) {
     if (!area.isDisputed) continue;
-    context.fillStyle = look.disputed;
+    context.fillStyle = style.disputed;
     fill(context, at, 0);
-    context.strokeStyle = look.alarm;
+    context.strokeStyle = style.alarm;
     context.lineWidth = 2;
     outline(context, at, 2);
   }
@@ -114,16 +114,16 @@ function paintDisputes(
 
 function paintHighlights(
   context: CanvasRenderingContext2D,
-  { highlights, frame, camera, look }: Picture,
+  { highlights, frame, camera, style }: Picture,
 ): void {
   for (const { rect, kind, untilMs = Number.POSITIVE_INFINITY } of highlights) {
     const at = onScreen(frame, camera, rect);
     context.globalAlpha = Math.min(1, Math.max(0, (untilMs - Date.now()) / fadeMs));
     // Two contrasting lines, one within the other, are visible on every colour.
-    context.strokeStyle = look.background;
+    context.strokeStyle = style.background;
     context.lineWidth = kind === 'pointer' ? 3 : 5;
     outline(context, at, 0);
-    context.strokeStyle = kind === 'fresh' ? look.highlight : look.text;
+    context.strokeStyle = kind === 'fresh' ? style.highlight : style.text;
     context.lineWidth = kind === 'pointer' ? 1 : 2;
     if (kind === 'pin') context.setLineDash([3, 2]);
     outline(context, at, 0);

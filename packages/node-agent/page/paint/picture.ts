@@ -5,12 +5,12 @@ import type { Frame, Size, Transform } from '../map/camera.ts';
 import type { Colours } from '../map/colours.ts';
 import type { Rect } from '../map/hilbert.ts';
 import type { Area, Block, Scene } from '../map/scene.ts';
-import type { Look } from './look.ts';
+import type { MapStyle } from './look.ts';
 
 /** One frame of the map. */
 export interface Picture {
   readonly scene: Scene;
-  readonly look: Look;
+  readonly style: MapStyle;
   readonly colours: Colours;
   readonly size: Size;
   readonly frame: Frame;

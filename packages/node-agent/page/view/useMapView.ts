@@ -4,7 +4,7 @@ import type { RefObject } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Cells } from '../feed/cells.ts';
 import { rectOf } from '../map/hilbert.ts';
-import { type Look, readLook } from '../paint/look.ts';
+import { type MapStyle, readMapStyle } from '../paint/look.ts';
 import type { Highlight } from '../paint/picture.ts';
 import type { MapProps } from '../types.ts';
 import { nameOf } from '../words/names.ts';
@@ -25,7 +25,7 @@ export function useMapView(
   const view = useRef<MapView>(null);
   const onChoose = useRef(props.onChoose);
   const cells = useMemo(() => new Cells(() => view.current?.draw()), []);
-  const [look, setLook] = useState<Look>();
+  const [style, setStyle] = useState<MapStyle>();
   useEffect(() => {
     const context = canvas.current?.getContext('2d');
     if (canvas.current === null || !context) return;
@@ -35,7 +35,7 @@ export function useMapView(
       frame: () => cells.startFrame(),
     });
     view.current = made;
-    const read = (): void => setLook(readLook(context, darkness.matches ? 'dark' : 'light'));
+    const read = (): void => setStyle(readMapStyle(context, darkness.matches ? 'dark' : 'light'));
     read();
     darkness.addEventListener('change', read);
     return () => {
@@ -45,9 +45,9 @@ export function useMapView(
   }, [cells, point]);
   useEffect(() => {
     onChoose.current = props.onChoose;
-    if (look !== undefined) view.current?.show(shownOf(props, look, cells, pointed));
+    if (style !== undefined) view.current?.show(shownOf(props, style, cells, pointed));
   });
-  const isShown = look !== undefined;
+  const isShown = style !== undefined;
   useEffect(() => {
     if (props.flight === undefined || !isShown) return;
     view.current?.flyTo(props.flight);
@@ -56,11 +56,16 @@ export function useMapView(
   return { canvas, view };
 }
 
-function shownOf(props: MapProps, look: Look, cells: Cells, pointed: Prefix | undefined): Shown {
+function shownOf(
+  props: MapProps,
+  style: MapStyle,
+  cells: Cells,
+  pointed: Prefix | undefined,
+): Shown {
   const { scene, snapshot, colours, choice, isPast } = props;
   return {
     scene,
-    look,
+    style,
     colours,
     nameOf: (member) => nameOf(snapshot, member),
     isHere: (member) => snapshot.members[member]?.health === 'here',

@@ -75,7 +75,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   }
   // Find and withhold the addresses that are live without a claim, before any member can request space.
   parts.tasks.kernel.start?.();
-  await parts.tasks.kernel.look();
+  await parts.tasks.kernel.check();
   // Open no block before the pools have their blackholes. After a boot, containers would otherwise send clear text.
   if (parts.tunnel?.key !== undefined) await parts.routes?.settled();
   await nextTurn();
@@ -122,9 +122,9 @@ export function createTasks(parts: Parts): Tasks {
     dns: serveNames(parts),
     durable: settleDurable(parts),
     host: watchHost(parts, {
-      onLook() {
+      onScan() {
         lan.refresh();
-        announcing.look();
+        announcing.check();
       },
       onDuplicates: () => telling.soon(),
       endRouting: () => endRouting(parts),
@@ -149,7 +149,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
   const boot = (): void => {
     tasks.hints.changed();
     greet(parts, start, found);
-    tasks.names.look();
+    tasks.names.check();
   };
   const order: readonly Task[] = [
     // The following tasks start first, because the reducer's first effect may need them.

@@ -176,7 +176,7 @@ function attempt(
   earlier: EarlierChoices,
 ): Tried {
   const { host } = context;
-  const found = lookUp(context, asked);
+  const found = readRunState(context, asked);
   if (!found.ok) {
     const pause = later.has(found.error.code) ? 'agent' : undefined;
     return { ok: false, pause, refusal: () => told(found.error) };
@@ -237,7 +237,7 @@ const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
  * Checks that new addresses may be allocated from the run directory, and reads the requested pools and the agent's
  * file.
  */
-function lookUp(context: AllocatorContext, { attachment, chains }: Asked) {
+function readRunState(context: AllocatorContext, { attachment, chains }: Asked) {
   const names = chains.flat();
   const { host } = context;
   const entered = enter(context);

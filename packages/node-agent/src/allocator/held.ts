@@ -211,7 +211,7 @@ export function holderOf(context: AllocatorContext, text: string): Outcome<Holde
     return entered.error.code === 'not-started' ? ok(undefined) : told(entered.error);
   }
   const place = entered.value;
-  const found = lookAt(context, { place, pools: readablePools(context, place) }, text);
+  const found = findClaim(context, { place, pools: readablePools(context, place) }, text);
   if (!found.ok || found.value === undefined) return found.ok ? ok(undefined) : found;
   const { network, containerId: container, ifname } = found.value.attachment;
   return ok({ network, attachment: { container, interface: ifname } });
@@ -223,7 +223,7 @@ interface Taken extends NonNullable<ReturnType<typeof holderAt>> {
 }
 
 /** Finds the claim on an address. Undefined if the address is not allocated on this node, or is in no pool. */
-function lookAt(
+function findClaim(
   context: AllocatorContext,
   { place, pools }: Found,
   text: string,
@@ -244,7 +244,7 @@ function releaseAddress(
   text: string,
   by: Attachment | undefined,
 ): Outcome<readonly Held[]> {
-  const found = lookAt(context, { place, pools }, text);
+  const found = findClaim(context, { place, pools }, text);
   if (!found.ok) return found;
   if (found.value === undefined || !isOurs(context, found.value.attachment, by)) return ok([]);
   const { files } = context.host;

@@ -34,14 +34,14 @@ const takeMs = 60_000;
 /** Starts collecting metrics. `version` is the version of this program. */
 export function createMetrics(agent: Measured, version: string): Metrics {
   const registry = new Registry();
-  const look: Look = { status: agent.status(), counts: agent.counts(), pools: [] };
-  ofStatus(registry, look, version);
-  ofSpace(registry, look);
-  ofForeign(registry, look);
-  ofCheckpoint(registry, look);
-  ofCounts(registry, look);
+  const sample: Sample = { status: agent.status(), counts: agent.counts(), pools: [] };
+  ofStatus(registry, sample, version);
+  ofSpace(registry, sample);
+  ofForeign(registry, sample);
+  ofCheckpoint(registry, sample);
+  ofCounts(registry, sample);
   ofProcess(registry);
-  const { status } = look;
+  const { status } = sample;
   const share = gauge(registry, 'pool_owned_ratio', 'Fraction of a pool that a node owns', [
     'pool',
   ]);
@@ -55,7 +55,7 @@ export function createMetrics(agent: Measured, version: string): Metrics {
       const pods = await podMetric(await agent.podUse());
       await takeAdds();
       const pools = await agent.poolCounts();
-      Object.assign(look, { status: agent.status(), counts: agent.counts(), pools });
+      Object.assign(sample, { status: agent.status(), counts: agent.counts(), pools });
       for (const { name, shares } of agent.map().pools) {
         const own = shares.find(({ member }) => member === status.member);
         share.set({ pool: name }, own?.share ?? 0);
@@ -70,7 +70,7 @@ export function createMetrics(agent: Measured, version: string): Metrics {
   };
 }
 
-interface Look {
+interface Sample {
   readonly status: Status;
   readonly counts: Counts;
   readonly pools: readonly PoolCounts[];
@@ -104,31 +104,31 @@ function collecting<T extends string>(
   };
 }
 
-function ofStatus(registry: Registry, look: Look, version: string): void {
+function ofStatus(registry: Registry, sample: Sample, version: string): void {
   const states = ['joining', 'ready', 'isolated', 'quarantined', 'leaving'] as const;
   gauge(
     registry,
     'info',
     'Always 1; the labels identify this agent',
     ['version', 'member', 'name'],
-    (it) => it.set({ version, member: look.status.member, name: look.status.name }, 1),
+    (it) => it.set({ version, member: sample.status.member, name: sample.status.name }, 1),
   );
   gauge(registry, 'state', '1 for the current state of the node', ['state'], (it) => {
-    for (const state of states) it.set({ state }, look.status.state === state ? 1 : 0);
+    for (const state of states) it.set({ state }, sample.status.state === state ? 1 : 0);
   });
   gauge(registry, 'pool_blocks', 'Open blocks on this node', ['pool'], (it) => {
-    for (const { name: pool, holdings } of look.status.pools) {
+    for (const { name: pool, holdings } of sample.status.pools) {
       it.set({ pool }, holdings.filter(({ use }) => use === 'committed').length);
     }
   });
   gauge(registry, 'fenced_addresses', 'Addresses fenced by a migration', ['pool'], (it) => {
-    const { pools, migrations = [] } = look.status;
+    const { pools, migrations = [] } = sample.status;
     for (const { name: pool } of pools) {
       it.set({ pool }, migrations.find((each) => each.pool === pool)?.fencedAddresses ?? 0);
     }
   });
   gauge(registry, 'members', 'Cluster members, including this node', ['heard'], (it) => {
-    const members = look.status.peers.filter(({ gone }) => gone !== true);
+    const members = sample.status.peers.filter(({ gone }) => gone !== true);
     const connectedCount = members.filter(({ connected }) => connected).length;
     const apart = members.filter((peer) => peer.apart === true).length;
     it.set({ heard: 'yes' }, connectedCount + 1);
@@ -136,41 +136,41 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
     it.set({ heard: 'apart' }, apart);
   });
   gauge(registry, 'guardians', 'Guardians of this node', ['reachable'], (it) => {
-    const { members, reachable } = look.status.guardians;
+    const { members, reachable } = sample.status.guardians;
     it.set({ reachable: 'yes' }, reachable);
     it.set({ reachable: 'no' }, Math.max(0, members.length - reachable));
   });
   const codes = (all: readonly { readonly code: string }[], it: Gauge<'code'>): void => {
     for (const { code } of all) it.inc({ code });
   };
-  gauge(registry, 'alarms', 'Active alarms', ['code'], (it) => codes(look.status.alarms, it));
+  gauge(registry, 'alarms', 'Active alarms', ['code'], (it) => codes(sample.status.alarms, it));
   gauge(registry, 'waiting', 'Active waiting codes; `route` counts failed routes', ['code'], (it) =>
-    codes(look.status.waiting, it),
+    codes(sample.status.waiting, it),
   );
 }
 
-function ofSpace(registry: Registry, look: Look): void {
+function ofSpace(registry: Registry, sample: Sample): void {
   gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (it) => {
-    for (const own of look.pools)
+    for (const own of sample.pools)
       for (const use of ['used', 'free', 'reserve', 'static', 'withheld'] as const)
         it.set({ pool: own.pool, use }, own[use]);
   });
   gauge(registry, 'durable_addresses', 'Durable addresses', ['pool'], (it) => {
-    for (const { name, durableAddresses = 0 } of look.status.pools)
+    for (const { name, durableAddresses = 0 } of sample.status.pools)
       it.set({ pool: name }, durableAddresses);
-    for (const { name, names } of look.status.sharedNames?.pools ?? [])
+    for (const { name, names } of sample.status.sharedNames?.pools ?? [])
       it.set({ pool: name }, names);
   });
   const help = 'Addresses that this node may allocate automatically, free or in use';
   gauge(registry, 'pool_capacity_addresses', help, ['pool'], (it) => {
-    for (const { pool, capacity } of look.pools) it.set({ pool }, capacity);
+    for (const { pool, capacity } of sample.pools) it.set({ pool }, capacity);
   });
 }
 
-function ofForeign(registry: Registry, look: Look): void {
+function ofForeign(registry: Registry, sample: Sample): void {
   const help = 'Addresses of this node that other machines use';
   gauge(registry, 'foreign_addresses', help, ['pool', 'conflict'], (it) => {
-    const { pools, foreign = [] } = look.status;
+    const { pools, foreign = [] } = sample.status;
     for (const { name: pool } of pools)
       for (const conflict of ['yes', 'no']) it.set({ pool, conflict }, 0);
     for (const { pool, container } of foreign)
@@ -178,9 +178,9 @@ function ofForeign(registry: Registry, look: Look): void {
   });
 }
 
-function ofCheckpoint(registry: Registry, look: Look): void {
+function ofCheckpoint(registry: Registry, sample: Sample): void {
   const of = (name: string, help: string, field: 'generation' | 'entries' | 'isOverdue'): void => {
-    gauge(registry, name, help, [], (it) => it.set(Number(look.status.checkpoint?.[field] ?? 0)));
+    gauge(registry, name, help, [], (it) => it.set(Number(sample.status.checkpoint?.[field] ?? 0)));
   };
   of('checkpoint_generation', 'Generation of the checkpoint; 0 before the first', 'generation');
   of('checkpoint_entries', 'Log entries that the next checkpoint replaces', 'entries');
@@ -188,7 +188,7 @@ function ofCheckpoint(registry: Registry, look: Look): void {
 }
 
 /** Exports the counters that the agent keeps itself, by copying their values at each scrape. */
-function ofCounts(registry: Registry, look: Look): void {
+function ofCounts(registry: Registry, sample: Sample): void {
   const total = (name: string, help: string, read: (counts: Counts) => Total): void => {
     new Counter({
       name: prefix + name,
@@ -196,7 +196,7 @@ function ofCounts(registry: Registry, look: Look): void {
       labelNames: ['direction'],
       registers: [registry],
       collect() {
-        const value = read(look.counts);
+        const value = read(sample.counts);
         this.reset();
         if (typeof value === 'number') return this.inc(value);
         for (const [direction, count] of Object.entries(value)) this.inc({ direction }, count);

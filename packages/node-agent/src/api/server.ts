@@ -26,7 +26,7 @@ export interface ApiServer {
 }
 
 /** How often to check whether the socket is still there. */
-const lookMs = 1000;
+const socketCheckIntervalMs = 1000;
 /** How long an idle connection stays open. */
 const keepAliveTimeout = 72_000;
 
@@ -47,7 +47,7 @@ export async function startApi(runDir: string, agent: AgentHandle): Promise<Resu
     app = await serve(path, agent);
     isReopening = false;
   }
-  const timer = setInterval(reopen, lookMs).unref();
+  const timer = setInterval(reopen, socketCheckIntervalMs).unref();
   return ok({
     async close() {
       clearInterval(timer);

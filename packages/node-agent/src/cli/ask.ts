@@ -60,13 +60,13 @@ export async function acrossRestart<T>(
   timeoutMs: number,
   onWait?: OnWait,
 ): Promise<Result<T>> {
-  const look = async (): Promise<Result<Result<T>>> => {
+  const attempt = async (): Promise<Result<Result<T>>> => {
     const answer = await call();
     if (answer.ok) return ok(answer);
     if (!['agent-down', 'storage-busy'].includes(answer.error.code)) return answer;
     const goesOn = await onWait?.(answer.error);
     return goesOn?.ok === false ? goesOn : ok(answer);
   };
-  const last = await waitFor(look, (answer) => answer.ok, timeoutMs);
+  const last = await waitFor(attempt, (answer) => answer.ok, timeoutMs);
   return last.ok ? last.value : last;
 }

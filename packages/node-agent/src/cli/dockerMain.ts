@@ -3,7 +3,7 @@
  * the full `hedgerow` program if the user may have set any.
  */
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { defaultEngine, defaultLookMs, runDriver } from '../integrations/docker/index.ts';
+import { defaultCheckIntervalMs, defaultEngine, runDriver } from '../integrations/docker/index.ts';
 import { defaultStateDir } from './config/places.ts';
 import { processIo, sayOn } from './io.ts';
 import { isPlainStart } from './plainStart.ts';
@@ -22,7 +22,7 @@ const log = { debug: () => undefined, info: lineOf(30), warn: lineOf(40), error:
 if (isPlainStart(process.argv.slice(2), process.env)) {
   const places = { runDir: defaultRunDir, stateDir: defaultStateDir, engine: defaultEngine };
   const ended = await runDriver(
-    { ...places, lookMs: defaultLookMs, log },
+    { ...places, checkIntervalMs: defaultCheckIntervalMs, log },
     processIo().untilStopped,
   );
   if (!ended.ok) {

@@ -162,7 +162,7 @@ function tokenIn(file: string, io: Io): Result<string> {
 // agent exits, and its next start joins as a new member. The service manager only has to restart it.
 
 /** How often a forgotten node checks whether its containers have ended. */
-const lookMs = 2_000;
+const containerCheckIntervalMs = 2_000;
 /** How long one start tries to join. After that it fails, and the service manager restarts it. */
 const waitMs = 600_000;
 
@@ -201,7 +201,7 @@ export function untilFree(running: Agent, { rejoin, run }: Config): Promise<'for
         if (livingHere({ runDir: run }).length > 0) return;
         clearInterval(timer);
         resolve('forgotten');
-      }, lookMs);
+      }, containerCheckIntervalMs);
       timer.unref();
     });
   });

@@ -29,7 +29,7 @@ export async function waitUntilReady(
   const timeoutMs = parseDuration(timeout);
   if (timeoutMs === undefined) return badTimeout(timeout);
   let why = '';
-  const look = async (): Promise<Result<boolean>> => {
+  const poll = async (): Promise<Result<boolean>> => {
     const answer = await callAgent(runDir, 'GET /v1/status');
     const ready = answer.ok ? checkReady(answer.value, unlessStuck) : answer;
     if (ready.ok) return ok(true);
@@ -38,7 +38,7 @@ export async function waitUntilReady(
     const goesOn = await onWait?.(ready.error);
     return goesOn?.ok === false ? goesOn : ok(false);
   };
-  const last = await waitFor(look, (isReady) => isReady, timeoutMs);
+  const last = await waitFor(poll, (isReady) => isReady, timeoutMs);
   if (!last.ok || last.value) return last;
   return refuse('timeout', `Not ready within ${timeout}. ${why}`);
 }

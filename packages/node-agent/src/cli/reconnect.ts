@@ -12,7 +12,7 @@ import type { Caller } from './commands/types.ts';
 /** How long to wait for an agent that has locked its database, but does not answer yet. */
 const startMs = 30_000;
 /** How often the agent reads the file of `--rejoin`, which Kubernetes replaces while it runs. */
-const lookMs = 5_000;
+const pollIntervalMs = 5_000;
 
 /** Has the agent dial the token's addresses, now or at its next start. The node remains a member, so a failure is only a warning. */
 export async function reconnectWith({ config, io }: Caller, token: string): Promise<void> {
@@ -36,15 +36,15 @@ async function passToken(
 /** Passes the token in a file to the agent, now and whenever it changes. Returns the function that ends this. */
 export function followTokenFile(agent: Agent, file: string, log: Log): () => void {
   let last = '';
-  async function look(): Promise<void> {
+  async function pollTokenFile(): Promise<void> {
     const token = tokenOrEmpty(file);
     if (token === '' || token === last) return;
     last = token;
     const passed = await agent.reconnect(token);
     if (!passed.ok) log.warn({}, `cannot use the token in ${file}: ${passed.error.message}`);
   }
-  detach(look());
-  const timer = setInterval(() => detach(look()), lookMs).unref();
+  detach(pollTokenFile());
+  const timer = setInterval(() => detach(pollTokenFile()), pollIntervalMs).unref();
   return () => clearInterval(timer);
 }
 

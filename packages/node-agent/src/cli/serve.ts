@@ -74,7 +74,7 @@ async function serveMap(
 // which an idle agent never does, so the garbage from many joins or messages would otherwise stay for hours.
 
 /** The interval between checks of the heap. Milliseconds. */
-const lookMs = 20_000;
+const heapCheckIntervalMs = 20_000;
 /** Collect only if the heap has grown by this factor since the last collection. */
 const growth = 1.2;
 /**
@@ -88,7 +88,7 @@ const idleGrowth = 2;
  */
 const busyShare = 0.01;
 /** An agent that stays busy may still collect garbage once in this many checks of the heap. */
-const mostLooks = 30;
+const maxSkippedChecks = 30;
 
 /** These options make V8's garbage collection also release empty memory pages, which it normally keeps. */
 const thoroughly = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
@@ -101,18 +101,18 @@ export function tidyMemory(
   let collect: Collect | undefined;
   // Starts at 0, so that the first idle check collects the garbage from loading the replicated set.
   let leftBytes = 0;
-  let [lastMs, busyLooks, waitLooks] = [cpuMs(), 0, 0];
+  let [lastMs, busyChecks, idleChecksLeft] = [cpuMs(), 0, 0];
   const timer = setInterval(() => {
-    const isBusy = cpuMs() - lastMs > busyShare * lookMs;
-    busyLooks = isBusy ? (busyLooks + 1) % mostLooks : 0;
-    waitLooks = busyLooks > 1 ? 0 : waitLooks - 1;
-    if (busyLooks === 0 && usedBytes() >= (waitLooks > 0 ? idleGrowth : growth) * leftBytes) {
+    const isBusy = cpuMs() - lastMs > busyShare * heapCheckIntervalMs;
+    busyChecks = isBusy ? (busyChecks + 1) % maxSkippedChecks : 0;
+    idleChecksLeft = busyChecks > 1 ? 0 : idleChecksLeft - 1;
+    if (busyChecks === 0 && usedBytes() >= (idleChecksLeft > 0 ? idleGrowth : growth) * leftBytes) {
       collect ??= exposeCollector();
       collect(thoroughly);
-      [leftBytes, waitLooks] = [usedBytes(), mostLooks];
+      [leftBytes, idleChecksLeft] = [usedBytes(), maxSkippedChecks];
     }
     lastMs = cpuMs();
-  }, lookMs).unref();
+  }, heapCheckIntervalMs).unref();
   return { close: async () => clearInterval(timer) };
 }
 

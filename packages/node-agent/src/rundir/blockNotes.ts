@@ -229,13 +229,13 @@ function createNoteCounter(
   let shown = last;
   /** The journal's last stored sequence number. Only `written` advances it, so a failed write's number is reused. */
   let number = last;
-  function look(): boolean {
+  function checkLost(): boolean {
     isLost ||= numberIn(files, place) !== shown;
     return isLost;
   }
   return {
     next() {
-      if (look()) return number + 1;
+      if (checkLost()) return number + 1;
       if (shown === number) {
         const error = show(files, place, number + 1);
         if (error !== undefined) return `cannot number a block journal entry: ${error}`;
@@ -255,7 +255,7 @@ function createNoteCounter(
       return undefined;
     },
     get isLost() {
-      return look();
+      return checkLost();
     },
   };
 }

@@ -140,7 +140,11 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
    * Returns a block's usage. It first tries again to move the block to its goal if the last attempt is unfinished. It
    * also does so if the block's directory or marker is missing, which detects a wipe.
    */
-  function look(key: string, block: TrackedBlock, seen: Lying | undefined): readonly BlockUsage[] {
+  function checkBlock(
+    key: string,
+    block: TrackedBlock,
+    seen: Lying | undefined,
+  ): readonly BlockUsage[] {
     const { kind } = block.outcome;
     // A block left by an earlier agent has no goal from the reducer yet, so act only if it has lost its marker.
     const isFound = kind === 'found' && seen?.isMarked !== false;
@@ -164,7 +168,7 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
   function poll(): void {
     const seen = seenBlocks(context);
     const unknown = [...seen.values()].filter((each) => isOpen(each) && !blocks.has(keyOf(each)));
-    const known = [...blocks].flatMap(([key, block]) => look(key, block, seen.get(key)));
+    const known = [...blocks].flatMap(([key, block]) => checkBlock(key, block, seen.get(key)));
     tellUsage([...known, ...unknown.map((each) => reportOf(each, true))]);
   }
   return { blocks, aim, advance, find, poll };

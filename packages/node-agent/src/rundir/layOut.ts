@@ -92,19 +92,19 @@ function isLaidOut({ files, place, pools }: Layout): boolean {
 
 /** Watches the plugins' requests for space, and updates the pool files. */
 interface LaidOut extends WantedWatch {
-  /** Writes the pool files for plugins. Returns false if that fails, and each `look` then tries again. */
+  /** Writes the pool files for plugins. Returns false if that fails, and each `check` then tries again. */
   setPools(pools: readonly Pool[]): boolean;
 }
 
 /**
  * Keeps the pool files current, and watches the plugins' requests for space. After a wipe, it recreates the directories
- * and pool files, so that plugins can report what is wrong. It never recreates blocks. Each call of `look` retries
+ * and pool files, so that plugins can report what is wrong. It never recreates blocks. Each call of `check` retries
  * failed writes.
  */
 export function keepLaidOut(
   first: Layout,
   { poolCooldowns }: BlockContext,
-  waiters: { look(requests: readonly FoundWish[]): void; wakeAll(): void },
+  waiters: { check(requests: readonly FoundWish[]): void; wakeAll(): void },
   onNames?: () => void,
 ): LaidOut {
   let layout = first;
@@ -113,13 +113,13 @@ export function keepLaidOut(
     for (const { name, restMs = layout.restMs } of layout.pools) poolCooldowns.set(name, restMs);
   };
   const start = (): WantedWatch =>
-    watchWanted(layout.files, layout.place, (requests) => waiters.look(requests), onNames);
+    watchWanted(layout.files, layout.place, (requests) => waiters.check(requests), onNames);
   updateCooldowns();
   let watch = start();
   return {
-    look() {
+    check() {
       if (!isWritten) isWritten = layOut(layout).ok;
-      if (isLaidOut(layout)) return watch.look();
+      if (isLaidOut(layout)) return watch.check();
       if (!layOut(layout).ok) return;
       watch.stop();
       watch = start();

@@ -118,7 +118,7 @@ export interface RunDirectory extends RunAddresses {
   /** Lists the run directory's failures and unfinished work, as diagnostics for the operator. */
   problems(): readonly Diagnostic[];
   /** Sets the listener that is called, asynchronously, at each poll and after the ADD of a sticky name. */
-  onNames(look: () => void): void;
+  onNames(listener: () => void): void;
   /** Reads the run directory now, instead of at the next periodic poll. */
   poll(): void;
   /** Counts the addresses in use now, which is a small part of a poll. */
@@ -182,16 +182,16 @@ function start(
   function poll(): void {
     tellNames();
     keeper.poll();
-    for (const each of [wanted, waiters]) each.look();
+    for (const each of [wanted, waiters]) each.check();
     heartbeat.beat();
     tellTrouble(heartbeat);
-    if (++polls % upkeepEveryPolls === 0) detach(upkeep.look());
+    if (++polls % upkeepEveryPolls === 0) detach(upkeep.runPeriodic());
   }
-  const lookSoon = oncePerTurn(() => stopped || waiters.afterChange());
+  const checkSoon = oncePerTurn(() => stopped || waiters.afterChange());
   const timer = setInterval(poll, options.pollMs ?? usageEveryMs);
   return {
     found: keeper.find,
-    ...blockRequests(keeper, lookSoon),
+    ...blockRequests(keeper, checkSoon),
     countFree: createFreeCounter(context),
     setReadiness: followed(heartbeat.set, ({ pools }) => waiters.setNotes(pools)),
     hasExpired: heartbeat.hasExpired,
@@ -217,13 +217,13 @@ function start(
 
 function blockRequests(
   keeper: BlockKeeper,
-  lookSoon: () => void,
+  checkSoon: () => void,
 ): Pick<RunDirectory, 'publish' | 'reopen' | 'defer' | 'close' | 'withdraw'> {
   return {
-    publish: followed(keeper.publish, lookSoon),
-    reopen: followed(keeper.reopen, lookSoon),
-    defer: (goal, block) => followed<void>(keeper.defer(goal, block), lookSoon),
-    close: followed(keeper.close, lookSoon),
+    publish: followed(keeper.publish, checkSoon),
+    reopen: followed(keeper.reopen, checkSoon),
+    defer: (goal, block) => followed<void>(keeper.defer(goal, block), checkSoon),
+    close: followed(keeper.close, checkSoon),
     withdraw: keeper.withdraw,
   };
 }

@@ -83,7 +83,7 @@ test('a cooldown that begins during a long sweep is not ended by it', async () =
   await upkeep.collect(true);
   let isDeleted = false;
   const sweeping = counted.cost(
-    () => upkeep.look(),
+    () => upkeep.runPeriodic(),
     () => {
       if (isDeleted) return;
       isDeleted = true;
@@ -105,7 +105,7 @@ test.each([
     const upkeep = start(false);
     await upkeep.collect(true);
     for (const sweeps of expected)
-      expect((await counted.cost(upkeep.look)).operations > 0).toBe(sweeps);
+      expect((await counted.cost(upkeep.runPeriodic)).operations > 0).toBe(sweeps);
   },
 );
 
@@ -113,5 +113,5 @@ test('the first sweep of the run directory ends when the agent stops', async () 
   const { counted, start } = filled(300);
   const upkeep = start();
   upkeep.stop();
-  expect((await counted.cost(upkeep.look)).operations).toBe(0);
+  expect((await counted.cost(upkeep.runPeriodic)).operations).toBe(0);
 });

@@ -42,7 +42,7 @@ export interface Upkeep {
   /** The leak collector's list of claims. Other readers use it too, to share its cache. */
   readonly claims: ClaimList;
   /** The cleanup to run each minute. Does nothing while the previous one is running. */
-  look(): Promise<void>;
+  runPeriodic(): Promise<void>;
   /** Removes the files that interrupted plugin calls left, without looking for leaks. */
   sweep(): void;
   /** Collects leaks and garbage now, for `addr gc`. With `isDry`, it only reports the leaks. */
@@ -59,7 +59,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
   const { files, place, wallMs, collectsLeaks } = context;
   const claims = createClaimList(files, place);
   const leaks = createCollector({ ...context, claims });
-  let [isStopped, isLooking, minutesToSweep] = [false, false, 1];
+  let [isStopped, isRunning, minutesToSweep] = [false, false, 1];
   const sweepAll = (): Steps<Swept> =>
     sweepSteps(files, place, { wallMs: wallMs(), readWallMs: wallMs });
   /** Runs the steps until they end or the cleanup is stopped, and returns how many ran. */
@@ -81,21 +81,21 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
   const repaired = inTurns(repair());
   return {
     claims,
-    async look() {
-      if (isLooking) return;
-      isLooking = true;
+    async runPeriodic() {
+      if (isRunning) return;
+      isRunning = true;
       await repaired;
       await context.onScan?.();
       if (collectsLeaks && !isStopped) await leaks.release();
       minutesToSweep -= 1;
       if (minutesToSweep <= 0) await inTurns(sweep());
-      isLooking = false;
+      isRunning = false;
     },
     sweep: () => detach(inTurns(sweep())),
     async collect(dryRun) {
       await repaired;
       await context.onScan?.();
-      const found = await leaks.look(dryRun);
+      const found = await leaks.check(dryRun);
       return { dryRun, leaks: found, swept: dryRun ? nothing : await inTurns(sweepAll()) };
     },
     stop() {

@@ -47,21 +47,21 @@ function open(block: string): void {
 
 test('the agent counts waiting ADDs, and wakes one for each free address, oldest first', () => {
   const woken = wait([100, 9, 8, 7, 6, 50]);
-  waiters.look([plain]);
+  waiters.check([plain]);
   expect([told, woken()]).toEqual([[{ pool: 'p', count: 6 }], [0, 0, 0, 0, 0, 0]]);
   open('10.0.0.4/30');
   expect(woken()).toEqual([0, 1, 1, 1, 1, 0]);
   // Those four have not run yet.
-  waiters.look([plain]);
+  waiters.check([plain]);
   expect(woken()).toEqual([0, 1, 1, 1, 1, 0]);
 });
 
 test('the agent repeats a request for a block only while waiting ADDs lack addresses', () => {
   wait([1, 2]);
-  waiters.look([plain]);
-  waiters.look();
+  waiters.check([plain]);
+  waiters.check();
   open('10.0.0.4/30');
-  waiters.look();
+  waiters.check();
   expect(told).toEqual([
     { pool: 'p', count: 2 },
     { pool: 'p', count: 2 },
@@ -70,7 +70,7 @@ test('the agent repeats a request for a block only while waiting ADDs lack addre
 
 test('the agent wakes no waiting ADD that cannot use the new block', () => {
   const [choosy, certain] = [wait([1], 'p:1'), wait([1], 'p:2')];
-  waiters.look([
+  waiters.check([
     { name: 'p:1', pool: 'p', excluded: ['10.0.0.0/29'] },
     { name: 'p:2', pool: 'p', requested: '10.0.0.13/32' },
   ]);
@@ -83,7 +83,7 @@ test('the agent wakes no waiting ADD that cannot use the new block', () => {
 test('a killed plugin does not take the turn of a live one', () => {
   execFileSync('mkfifo', [pathOf(1)]);
   const woken = wait([2, 3, 4, 5]);
-  waiters.look([plain]);
+  waiters.check([plain]);
   open('10.0.0.4/30');
   expect(woken()).toEqual([1, 1, 1, 1]);
   expect(files.lstat(pathOf(1))).toBe('ENOENT');
@@ -92,15 +92,15 @@ test('a killed plugin does not take the turn of a live one', () => {
 test('the files that register waiting ADDs expire, including half-written ones', () => {
   wait([1]);
   writeFileSync(`${pathOf(2)}.new`, '');
-  waiters.look([plain]);
+  waiters.check([plain]);
   nowMs += 5_000;
-  waiters.look();
+  waiters.check();
   expect([told.length, readdirSync(ticketsPath(place))]).toEqual([1, []]);
 });
 
 test('a survey that finds the pool full wakes, once, the ADDs that were waiting before it', () => {
   const woken = wait([10, 30]);
-  waiters.look([plain]);
+  waiters.check([plain]);
   const notes = { p: { shortage: { kind: 'full', checkedMs: 20, wish: exclusionsHash([]) } } };
   waiters.setNotes(notes);
   waiters.setNotes(notes);

@@ -42,7 +42,7 @@ interface Seen {
 
 type Queued = Seen & { readonly ticket: TicketName };
 
-const lookMs = 100;
+const checkIntervalMs = 100;
 /**
  * The shorter pause before the first check after a block opens. The reducer seeks more space only once it sees that
  * block in use.
@@ -73,7 +73,7 @@ export class Waiters {
    * Wakes the waiting ADDs that can get an address, and reports requests for space to the reducer. `fresh` has the
    * requests that have just arrived. `hasOpened` is true if a block has just opened or closed.
    */
-  look(fresh: readonly FoundWish[] = [], hasOpened = false): void {
+  check(fresh: readonly FoundWish[] = [], hasOpened = false): void {
     const { tellUsage, tell } = this.#context;
     this.stop();
     for (const { name, ...request } of fresh) this.#requests.set(name, request);
@@ -97,9 +97,9 @@ export class Waiters {
             : { ...request, ...vmWaiting(this.#context, request) },
         );
     }
-    const countMs = hasOpened ? afterOpeningMs : lookMs;
-    const pauseMs = isAnyCounted ? countMs : lookMs * this.#requests.size;
-    if (this.#requests.size > 0) this.#timer = setTimeout(() => this.look(), pauseMs).unref();
+    const countMs = hasOpened ? afterOpeningMs : checkIntervalMs;
+    const pauseMs = isAnyCounted ? countMs : checkIntervalMs * this.#requests.size;
+    if (this.#requests.size > 0) this.#timer = setTimeout(() => this.check(), pauseMs).unref();
   }
 
   /**
@@ -108,7 +108,7 @@ export class Waiters {
    */
   #isRepeatDue([first]: readonly Queued[]): boolean {
     const nowMs = this.#context.nowMs();
-    const pauseMs = 2 * lookMs * this.#requests.size;
+    const pauseMs = 2 * checkIntervalMs * this.#requests.size;
     if (first === undefined || nowMs - (first.repeatedMs ?? first.firstMs) < pauseMs) return false;
     first.repeatedMs = nowMs;
     return true;
@@ -116,7 +116,7 @@ export class Waiters {
 
   /** Serves the waiting ADDs again. Call it after a block has opened or closed. */
   afterChange(): void {
-    this.look([], true);
+    this.check([], true);
   }
 
   /**

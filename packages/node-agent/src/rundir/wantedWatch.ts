@@ -17,7 +17,7 @@ import { oncePerTurn } from '../support/turns.ts';
 /** Watches the run directory for the plugins' requests for space. */
 export interface WantedWatch {
   /** Checks for requests now, without waiting for an event. */
-  look(): void;
+  check(): void;
   stop(): void;
 }
 
@@ -35,7 +35,7 @@ export function watchWanted(
   let watcher: FSWatcher | undefined;
   let timer: NodeJS.Timeout | undefined;
 
-  function look(): void {
+  function check(): void {
     if (files.rmdir(namesChangedPath(place)) === undefined) onNames?.();
     const requests = readWanted(files, place);
     if (typeof requests === 'string' || requests.length === 0) return;
@@ -46,19 +46,19 @@ export function watchWanted(
   function fallBack(): void {
     watcher?.close();
     watcher = undefined;
-    timer ??= setInterval(look, fallbackMs).unref();
+    timer ??= setInterval(check, fallbackMs).unref();
   }
   try {
     // Each ADD of a burst causes an event, so handle them together.
-    const lookSoon = oncePerTurn(() => watcher !== undefined && look());
-    watcher = watch(wantedPath(place), lookSoon).unref();
+    const checkSoon = oncePerTurn(() => watcher !== undefined && check());
+    watcher = watch(wantedPath(place), checkSoon).unref();
     watcher.on('error', fallBack);
   } catch {
     fallBack();
   }
-  look();
+  check();
   return {
-    look,
+    check,
     stop() {
       watcher?.close();
       watcher = undefined;

@@ -117,7 +117,7 @@ export class ClaimsRunDir implements RunDir {
    * @internal Calls `then` after a simulated scan of the host. The agent runs that scan before it opens a block, and
    * before it reports a block as withdrawn.
    */
-  afterLook: (then: () => void) => void = (then) => then();
+  afterHostScan: (then: () => void) => void = (then) => then();
   /** The number of plugin calls that were killed. */
   kills = 0;
   private readonly files: MemoryFiles;
@@ -164,7 +164,7 @@ export class ClaimsRunDir implements RunDir {
       ...(handover && { handover }),
       ...(request !== undefined && { request }),
     };
-    if (goal === 'publish' || goal === 'reopen') this.afterLook(this.keeper.defer(goal, block));
+    if (goal === 'publish' || goal === 'reopen') this.afterHostScan(this.keeper.defer(goal, block));
     else this.keeper[goal](block);
     this.isDirty = true;
   }
@@ -463,7 +463,7 @@ export class ClaimsRunDir implements RunDir {
       this.events.push(event);
       if (event.type !== 'withdrawn') return;
       this.delayed.add(event);
-      this.afterLook(() => this.delayed.delete(event));
+      this.afterHostScan(() => this.delayed.delete(event));
     });
   }
 

@@ -31,7 +31,7 @@ import { bootForgotten } from './pins.ts';
 import { answeredStaysHeld, forgetRunning, probedHoldDownMs } from './probes.ts';
 import { requestActions, requestAddress } from './requests.ts';
 import { slowHardware, slowHardwareActions } from './slowHardware.ts';
-import { acceptLossAtStart, slowLookActions, slowLooks } from './slowLooks.ts';
+import { acceptLossAtStart, slowHostScans, slowScanActions } from './slowLooks.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
 /** The share of seeds that have each feature. */
@@ -107,7 +107,7 @@ const faultEvents: readonly FaultEvent[] = [
   durableNames,
   requestAddress,
   forgetRunning,
-  slowLooks,
+  slowHostScans,
   acceptLossAtStart,
   removeDurableHolder,
   sharedNames,
@@ -172,7 +172,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
       ...actions,
       ...durableActions(seed),
       ...scriptedActions(has, seed, lastsMs),
-      ...slowLookActions(seed, nodes, lastsMs),
+      ...slowScanActions(seed, nodes, lastsMs),
       ...joins,
     ],
   };

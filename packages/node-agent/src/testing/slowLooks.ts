@@ -11,7 +11,7 @@ const stopMs = 5;
 const node = { name: 'node', says: 'picks the node', least: 0, most: 11 };
 
 /** Makes one node slow to open blocks and to report them as withdrawn, until the faults end. */
-export const slowLooks: FaultEvent = {
+export const slowHostScans: FaultEvent = {
   name: 'slowLooks',
   args: [node, { name: 'mostMs', says: 'the longest look', least: 50, most: 5_000 }],
   hourly: () => 0,
@@ -21,7 +21,7 @@ export const slowLooks: FaultEvent = {
     const { run } = machine;
     if (!(run instanceof ClaimsRunDir)) return undefined;
     const random = new Random(cluster.seed, 640_000 + pick);
-    run.afterLook = (then) => {
+    run.afterHostScan = (then) => {
       if (cluster.healedAtMs !== undefined) return then();
       inThisLife(machine, random.next() * mostMs, then);
     };
@@ -72,7 +72,7 @@ function inThisLife(machine: Machine, afterMs: number, act: () => void): void {
 }
 
 /** Draws the actions that delay the run directory in a seed of the main mix. They use a separate random stream. */
-export function slowLookActions(
+export function slowScanActions(
   seed: number,
   nodes: number,
   lastsMs: number,
@@ -81,7 +81,7 @@ export function slowLookActions(
   if (!random.chance(0.2)) return [];
   return Array.from({ length: nodes }, (_, pick) => {
     const mostMs = Math.round(random.scaled(50, 5_000));
-    const slow = { atMs: 0, name: slowLooks.name, args: [pick, mostMs] };
+    const slow = { atMs: 0, name: slowHostScans.name, args: [pick, mostMs] };
     const args = [pick, 1 + random.below(Math.max(1_000, mostMs))];
     const loss = { atMs: random.below(lastsMs), name: acceptLossAtStart.name, args };
     return random.chance(0.3) ? [slow, loss] : [slow];

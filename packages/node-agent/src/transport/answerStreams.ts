@@ -35,6 +35,6 @@ export async function answerStreams(
   await handleAbout(node, protocol('alarms'), membership, () => handlers.onAskedAlarms?.());
   await handleAbout(node, protocol('routes'), membership, () => handlers.onAskedRoutes?.());
   await handleAbout(node, protocol('health'), membership, () => handlers.onAskedHealth?.());
-  await handleAbout(node, protocol('look'), membership, () => handlers.onAskedToLook?.());
+  await handleAbout(node, protocol('look'), membership, () => handlers.onScanRequest?.());
   await handleQueries(node, protocol('addresses'), membership, handlers);
 }

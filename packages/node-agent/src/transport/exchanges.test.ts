@@ -25,7 +25,7 @@ function answering(notices: Uint8Array[] = []): Promise<Peer> {
       onAsked: () => well,
       onAskedAlarms: () => well,
       onAskedRoutes: () => well,
-      onAskedToLook: async () => well,
+      onScanRequest: async () => well,
       onQuery: async (question) => question,
     },
   });
@@ -39,7 +39,7 @@ it('80 concurrent queries and notices of each kind all succeed', async () => {
   expect(await Promise.all(requests.map((each) => transport.query(member, each)))).toEqual(
     requests,
   );
-  for (const method of ['ask', 'askAlarms', 'askRoutes', 'askToLook'] as const) {
+  for (const method of ['ask', 'askAlarms', 'askRoutes', 'requestScan'] as const) {
     const replies = await Promise.all(requests.map(() => transport[method](member)));
     expect(replies).toEqual(requests.map(() => well));
   }

@@ -12,7 +12,7 @@ import { stretch } from './stretch.ts';
 const proofTimeoutMs = allowedMs(2);
 /** How long a non-member may stay connected: longer than a join request or a `hello` takes. */
 export const nonMemberTimeoutMs = 10_000;
-const lookMs = 50;
+const pollIntervalMs = 50;
 
 type Registrar = GossipSubComponents['registrar'];
 
@@ -42,7 +42,7 @@ export class MembershipCheck {
     const begunMs = performance.now();
     while (!this.admits(peer)) {
       if (performance.now() - begunMs > mostMs * stretch()) return false;
-      await sleep(lookMs, undefined, { ref: false });
+      await sleep(pollIntervalMs, undefined, { ref: false });
     }
     return true;
   }

@@ -230,7 +230,7 @@ export class Libp2pTransport implements Transport {
     return this.#dialAndAsk('health', member).then(replyOf);
   }
 
-  askToLook(member: MemberId): Promise<Uint8Array | undefined> {
+  requestScan(member: MemberId): Promise<Uint8Array | undefined> {
     return this.#dialAndAsk('look', member).then(replyOf);
   }
 

@@ -114,8 +114,8 @@ interface TransportHandlers {
   onQuery?(question: Uint8Array, from: MemberId): Promise<Uint8Array | undefined>;
   /** Answers a member's `askHealth`. */
   onAskedHealth?(): Promise<Uint8Array | undefined>;
-  /** Answers a member's `askToLook`. */
-  onAskedToLook?(): Promise<Uint8Array | undefined>;
+  /** Answers a member's `requestScan`. */
+  onScanRequest?(): Promise<Uint8Array | undefined>;
   /**
    * Processes a gossiped update, and says whether to forward it. The handler must be quick. `from` is the peer that
    * forwarded the update, which need not be its writer.
@@ -233,8 +233,8 @@ export interface Transport {
   /** Like `ask`, for a member's alarms. It dials the member first if necessary. */
   askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
   /** Like `askAlarms`, but has the member inspect its containers again, which may take another three seconds. */
-  askToLook(member: MemberId): Promise<Uint8Array | undefined>;
-  /** Like `askToLook`, for whether containers can start and talk on the member. */
+  requestScan(member: MemberId): Promise<Uint8Array | undefined>;
+  /** Like `requestScan`, for whether containers can start and talk on the member. */
   askHealth(member: MemberId): Promise<Uint8Array | undefined>;
   /** Asks a member about its addresses, and dials it if necessary. */
   query(member: MemberId, question: Uint8Array): Promise<Uint8Array | 'unreachable' | 'too-old'>;

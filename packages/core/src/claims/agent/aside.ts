@@ -19,7 +19,7 @@ import {
   findHeld,
   type HeldAddress,
   isAbsent,
-  lookOrder,
+  lookupOrder,
   removeEmpty,
 } from '../layout/entry.ts';
 import {
@@ -138,7 +138,7 @@ function renameEntry(
   to: string,
 ): FileError {
   let error: FileError;
-  for (const area of lookOrder) {
+  for (const area of lookupOrder) {
     const directory = addressPath(place, pool, area, block, address);
     error = files.rename(`${directory}/${from}`, `${directory}/${to}`);
     if (!isAbsent(error)) return error;

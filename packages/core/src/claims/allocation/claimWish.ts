@@ -161,7 +161,7 @@ function createReuseChecker(
 } {
   const { files, place, attachment, wallMs, nameKey } = context;
   const seen = new Map<bigint, ReuseCandidate>();
-  const look = (address: Address): ReuseCandidate => {
+  const classify = (address: Address): ReuseCandidate => {
     const nowMs = wallMs();
     const stickyLeftMs =
       names === undefined
@@ -174,7 +174,7 @@ function createReuseChecker(
     return { address, leftMs: Math.max(stickyLeftMs, cooldownMs), isSticky, isPrevious };
   };
   const check = (address: Address): boolean => {
-    const known = seen.get(address.value) ?? look(address);
+    const known = seen.get(address.value) ?? classify(address);
     seen.set(address.value, known);
     return known.leftMs > 0 || known.isPrevious;
   };

@@ -20,7 +20,7 @@ export const areas: readonly Area[] = ['blocks', 'draining'];
  * The directories to search, in order, for an allocated address. `blocks` is searched twice, because the address's
  * block may move to `draining` or back during the search.
  */
-export const lookOrder: readonly Area[] = [...areas, 'blocks'];
+export const lookupOrder: readonly Area[] = [...areas, 'blocks'];
 
 /** An address that a claim holds. */
 export interface HeldAddress {
@@ -37,7 +37,7 @@ export function findHeld(
   claim: string,
   { pool, block, candidates }: Pick<ClaimRecord, 'pool' | 'block' | 'candidates'>,
 ): HeldAddress | undefined {
-  for (const area of lookOrder) {
+  for (const area of lookupOrder) {
     for (const address of candidates) {
       const path = `${addressPath(place, pool, area, block, address)}/${claim}`;
       if (typeof files.readlink(path) !== 'string') return { claim, pool, block, address };
@@ -63,7 +63,7 @@ export function removeEntry(
 ): FileError {
   if (owner !== undefined) startCooldown(files, place, held.pool, held.address, owner);
   queueRelease(files, place, held);
-  for (const area of lookOrder) {
+  for (const area of lookupOrder) {
     const directory = addressPath(place, held.pool, area, held.block, held.address);
     const error = files.unlink(`${directory}/${held.claim}`);
     if (error === undefined) break;

@@ -22,7 +22,7 @@ import {
   ownersOf,
 } from '../members/index.ts';
 import { mayWriteOwn, readOwn } from '../register/index.ts';
-import { firstLookEndsMs } from '../replication/index.ts';
+import { firstSyncDeadlineMs } from '../replication/index.ts';
 import {
   backlogOf,
   type Demand,
@@ -91,7 +91,7 @@ interface Need {
  */
 export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need): void {
   const { state, env } = turn;
-  if (env.nowMs < (firstLookEndsMs(state) ?? 0)) return;
+  if (env.nowMs < (firstSyncDeadlineMs(state) ?? 0)) return;
   const demand = demandOf(state, pool.name);
   if (demand.round !== undefined && (demand.round.needed || !needed)) return;
   if (env.nowMs < demand.pausedUntilMs && (demand.pausesAll || !needed)) return;

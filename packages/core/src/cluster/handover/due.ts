@@ -29,7 +29,7 @@ export function handoversDue(turn: Turn, input: Input): void {
   if (input.type === 'wanted' && input.vm !== undefined && input.requested !== undefined)
     onVmWaiting(turn, { pool: input.pool, prefix: input.requested }, input.vm);
   for (const { pool, prefix, isBorrowed } of (input.type === 'start' && input.found) || []) {
-    const loan = { pool, prefix, lookAtMs: env.nowMs + handoverTimeoutMs };
+    const loan = { pool, prefix, checkAtMs: env.nowMs + handoverTimeoutMs };
     if (isBorrowed) handoversOf(state).loans.set(keyOf(loan), loan);
   }
   if (state.handovers === undefined && earmarkedHoldings(estateOf(state)).length === 0) return;
@@ -48,7 +48,7 @@ export function handoversWakeMs(state: State): number {
   if (state.handovers === undefined) return Number.POSITIVE_INFINITY;
   const { requests, loans, lendings, earmarks } = state.handovers;
   const times = [...requests.values()].map(({ untilMs }) => untilMs);
-  for (const { lookAtMs } of loans.values()) times.push(lookAtMs);
+  for (const { checkAtMs } of loans.values()) times.push(checkAtMs);
   if (!isSound(state)) return Math.min(...times);
   for (const { untilMs } of lendings.values()) times.push(untilMs);
   for (const { remindAtMs } of earmarks.values()) times.push(remindAtMs);

@@ -90,7 +90,7 @@ export function onEarmarked(turn: Turn, holder: MemberId, message: HandoverMessa
     pool,
     prefix,
     earmark: { holder, id },
-    lookAtMs: env.nowMs + handoverTimeoutMs,
+    checkAtMs: env.nowMs + handoverTimeoutMs,
   });
   if (!isRequested) return withdrawHandoverBlock(turn, message);
   requests.delete(key);
@@ -127,8 +127,8 @@ export function targetDue(turn: Turn): void {
       (block.phase !== 'borrowed' && block.phase !== 'lost' && !loan.isReturning)
     )
       loans.delete(key);
-    if (block === undefined || env.nowMs < loan.lookAtMs) continue;
-    loan.lookAtMs = env.nowMs + handoverTimeoutMs;
+    if (block === undefined || env.nowMs < loan.checkAtMs) continue;
+    loan.checkAtMs = env.nowMs + handoverTimeoutMs;
     const pool = state.pools.get(loan.pool);
     if (block.phase !== 'borrowed') continue;
     loan.isReturning = block.used === 0;

@@ -42,7 +42,7 @@ export function applyDrains(turn: Turn): void {
     return;
   const wasDraining = isDraining(state);
   Object.assign(drains, { listed, deleted, cordoned, staying });
-  lookNow(turn, drains);
+  scheduleCheckNow(turn, drains);
   if (isDraining(state) !== wasDraining)
     turn.effects.push({ type: 'event', event: { type: 'draining', isDraining: !wasDraining } });
 }
@@ -55,11 +55,11 @@ function isSame(one: ReadonlySet<MemberId>, other: ReadonlySet<MemberId>): boole
 export function drainPeerLost(turn: Turn, member: MemberId): void {
   const { drains } = sliceOf(turn.state, 'leaving');
   drains?.aware.delete(member);
-  if (drains?.listed.has(member)) lookNow(turn, drains);
+  if (drains?.listed.has(member)) scheduleCheckNow(turn, drains);
 }
 
-function lookNow({ env }: Turn, drains: Drains): void {
-  drains.lookAtMs = env.nowMs;
+function scheduleCheckNow({ env }: Turn, drains: Drains): void {
+  drains.checkAtMs = env.nowMs;
   drains.pauseMs = firstPauseMs;
 }
 
@@ -67,7 +67,7 @@ function lookNow({ env }: Turn, drains: Drains): void {
 export function drainsDue(turn: Turn): void {
   const { state, env } = turn;
   const { drains } = sliceOf(state, 'leaving');
-  if (drains === undefined || env.nowMs < drains.lookAtMs) return;
+  if (drains === undefined || env.nowMs < drains.checkAtMs) return;
   applyDrains(turn);
   // A machine that was switched off stays connected for many seconds.
   const connected = [...drains.deleted].filter(
@@ -78,13 +78,13 @@ export function drainsDue(turn: Turn): void {
   membersChanged(turn);
   peersChanged(turn);
   watchAway(turn);
-  drains.lookAtMs = hasDrains(state) ? env.nowMs + drains.pauseMs : Number.POSITIVE_INFINITY;
+  drains.checkAtMs = hasDrains(state) ? env.nowMs + drains.pauseMs : Number.POSITIVE_INFINITY;
   drains.pauseMs = Math.min(2 * drains.pauseMs, state.tuning.heartbeatMs);
 }
 
 /** The next time at which a drain needs a tick. */
 export function drainsWakeMs({ drains }: State, nowMs: number): number {
   if (drains === undefined) return Number.POSITIVE_INFINITY;
-  const { lookAtMs, handOverAtMs } = drains;
-  return handOverAtMs > nowMs ? Math.min(lookAtMs, handOverAtMs) : lookAtMs;
+  const { checkAtMs, handOverAtMs } = drains;
+  return handOverAtMs > nowMs ? Math.min(checkAtMs, handOverAtMs) : checkAtMs;
 }

@@ -95,7 +95,7 @@ function adopt(turn: Turn, order: DrainOrder, leftMs: number): void {
     unresponsive: new Set(),
     staying: 0,
     aware: new Set(),
-    lookAtMs: Number.POSITIVE_INFINITY,
+    checkAtMs: Number.POSITIVE_INFINITY,
     pauseMs: 0,
     handOverAtMs: 0,
   };

@@ -43,7 +43,7 @@ const maxFailures = 5;
  * The limit on failed rounds of a recovery case that only reads which grants a member accepted. It is lower because
  * many members may look up the same register.
  */
-const maxFailedLooks = 1;
+const maxFailedLookups = 1;
 
 /**
  * For how many registers this node caches the last value that it saw. It exceeds what one guardian works on at a time.
@@ -213,7 +213,7 @@ function tryLater(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: 
     recovery.waitsSinceMs = undefined;
     if (recovery.kind === 'forget') sliceOf(state, 'recovery').failedForgets.add(recovery.owner);
   }
-  const most = recovery.kind === 'lookUp' ? maxFailedLooks : maxFailures;
+  const most = recovery.kind === 'lookUp' ? maxFailedLookups : maxFailures;
   if (recovery.failures > most) return closeCase(turn, recovery, { message: reason });
   const waitMs = pauseMs ?? state.tuning.registerMs * patience;
   recovery.nextAtMs = env.nowMs + waitMs * (0.5 + env.random());

@@ -36,7 +36,7 @@ import {
   canTake,
   disownRivals,
   ensureGuardians,
-  isLookDue,
+  isGuardianReviewDue,
   isolationDue,
   resumeRestoredRegister,
   rewriteDue,
@@ -169,7 +169,7 @@ const stages: readonly Stage[] = [
   },
   {
     does: ensureGuardians,
-    isDue: isLookDue,
+    isDue: isGuardianReviewDue,
     because:
       'the register moves to other guardians only while no write is under way, and the stages above queue writes',
   },

@@ -41,7 +41,7 @@ import {
   relieve,
   seedAll,
 } from '../register/index.ts';
-import { dropPastDiffs, firstLookEndsMs, tellAllMs } from '../replication/index.ts';
+import { dropPastDiffs, firstSyncDeadlineMs, tellAllMs } from '../replication/index.ts';
 import { requestsWakeMs } from '../requests/index.ts';
 import { estateOf, type State, type Turn } from '../state/index.ts';
 import { pinsWakeMs, searchesWakeMs } from '../supply/index.ts';
@@ -90,8 +90,8 @@ function registersWakeMs(state: State, nowMs: number): number {
   atMs = Math.min(atMs, drainsWakeMs(state, nowMs), cooldownsWakeMs(state));
   for (const { dueMs } of state.seeds.values()) atMs = Math.min(atMs, dueMs);
   if (!state.booted || state.isInDoubt) return atMs;
-  const lookMs = Math.max(moveAtMs, isSetStale ? 0 : lookAtMs);
-  if (lookMs > nowMs) atMs = Math.min(atMs, lookMs);
+  const reviewAtMs = Math.max(moveAtMs, isSetStale ? 0 : lookAtMs);
+  if (reviewAtMs > nowMs) atMs = Math.min(atMs, reviewAtMs);
   if (state.quarantined) return atMs;
   for (const recovery of state.recoveries.values()) {
     atMs = Math.min(
@@ -124,8 +124,8 @@ export function nextWakeMs(state: State, env: Env): number {
   const durableMs = durableDueMs(state, env);
   if (durableMs > env.nowMs) atMs = Math.min(atMs, durableMs);
   atMs = Math.min(atMs, unguardedWakeMs(state, env));
-  const firstLookMs = firstLookEndsMs(state) ?? 0;
-  if (firstLookMs > env.nowMs) atMs = Math.min(atMs, firstLookMs);
+  const firstSyncEndMs = firstSyncDeadlineMs(state) ?? 0;
+  if (firstSyncEndMs > env.nowMs) atMs = Math.min(atMs, firstSyncEndMs);
   for (const { to } of estateOf(state).outbox) {
     if (!mayResend(state, to)) continue;
     atMs = Math.min(atMs, state.partners.get(to)?.resendAtMs ?? 0);

@@ -39,7 +39,7 @@ export function ensureGuardians(turn: Turn): void {
   const isQuiet = register.writing === undefined && state.inFlight === undefined;
   if (!mayOpen(state) || state.hasLeft || !isQuiet) return;
   if (register.proposing !== undefined && (isBusy(register.proposing) || !register.isRead)) return;
-  if (!isLookDue(turn) || env.nowMs < register.moveAtMs) return;
+  if (!isGuardianReviewDue(turn) || env.nowMs < register.moveAtMs) return;
   // Wait until the proof of the current guardians is stored, because the next guardians require it.
   if (isPublishing(state, state.member)) return;
   if (awaitsCheckpoint(turn)) return;
@@ -51,7 +51,7 @@ export function ensureGuardians(turn: Turn): void {
   const lost = unreachableGuardians(turn, current);
   const members = wantedChange(turn, current, lost, awaited);
   if (members !== undefined && !areConnected(turn, members, awaited !== undefined)) {
-    if (awaited === undefined) lookSoon(turn, members, isUnguarded(member, current.members));
+    if (awaited === undefined) scheduleRedraw(turn, members, isUnguarded(member, current.members));
     return;
   }
   // Clear the candidate guardians, or this node would keep waiting for them after their deadline.
@@ -152,7 +152,11 @@ function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
 }
 
 /** Gives the newly chosen guardians `comeMs` to connect, and schedules a new draw to replace those that do not. */
-function lookSoon({ state, env }: Turn, members: readonly Guardian[], isUrgent: boolean): void {
+function scheduleRedraw(
+  { state, env }: Turn,
+  members: readonly Guardian[],
+  isUrgent: boolean,
+): void {
   const { register } = sliceOf(state, 'register');
   const isLarge = isLargeCluster(state);
   register.drawn = isLarge ? members : [];
@@ -173,6 +177,6 @@ function stillAwaited({ state, env }: Turn): readonly Guardian[] | undefined {
 }
 
 /** True if the guardians should be reconsidered: the membership changed, or drawn guardians did not connect in time. */
-export function isLookDue({ state, env }: Turn): boolean {
+export function isGuardianReviewDue({ state, env }: Turn): boolean {
   return state.register.isSetStale || env.nowMs >= state.register.lookAtMs;
 }

@@ -27,7 +27,7 @@ export { checkRecordsForRollback, learnPublished } from './doubts.ts';
 export { isStuck, ownStuck, resumeRestoredRegister } from './givenBack.ts';
 export {
   ensureGuardians,
-  isLookDue,
+  isGuardianReviewDue,
   memberBack,
   membersChanged,
 } from './guardians.ts';

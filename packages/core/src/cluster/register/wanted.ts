@@ -67,7 +67,7 @@ export function wantedGuardians(
   const mayCome = (member: MemberId): boolean =>
     !isConnectedOnly && (mayAnswer(turn, member) || (isNew && silentMs(turn, member) < comeMs));
   const candidates: Candidate[] = [];
-  for (const member of isOwn ? lookedAt(turn, also) : activeMembers(turn)) {
+  for (const member of isOwn ? sampleMembers(turn, also) : activeMembers(turn)) {
     // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
     if (member === state.member && !isOwn && isOwnSealed(turn)) continue;
     const keeps = inOffice.some((each) => each.member === member);
@@ -156,18 +156,18 @@ const draws = 64;
  * The members to consider as guardians: all current ones or, if there are very many, the `preferred` ones and a random
  * sample.
  */
-function lookedAt(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId> {
+function sampleMembers(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId> {
   const living = activeMembers(turn);
   if (living.length <= draws) return living;
   const staying = living.filter((member) => !isDraining(turn.state, member));
   if (staying.length < guardedFrom)
     staying.push(...living.filter((member) => isCordoned(turn.state, member)));
-  const looked = new Set(preferred);
-  for (const member of looked) if (!living.includes(member)) looked.delete(member);
-  looked.add(turn.state.member);
+  const sample = new Set(preferred);
+  for (const member of sample) if (!living.includes(member)) sample.delete(member);
+  sample.add(turn.state.member);
   for (let draw = 0; draw < draws; draw += 1)
-    looked.add(staying[Math.floor(turn.env.random() * staying.length)] ?? turn.state.member);
-  return looked;
+    sample.add(staying[Math.floor(turn.env.random() * staying.length)] ?? turn.state.member);
+  return sample;
 }
 
 // Relief for overloaded guardians. Example: a thousand nodes join at once. Each needs guardians before it can accept

@@ -69,14 +69,14 @@ export function endNew(turn: Turn): void {
 }
 
 /** How long a joining node waits for its first sync after it connects to a member. Milliseconds. */
-const firstLookMs = 1_000;
+const firstSyncTimeoutMs = 1_000;
 
 /**
  * Until when a joining node waits for its first sync. Undefined once it has synced, or while no member is connected.
  * Before that it knows only its sponsor, so it would request half of the sponsor's space, as would every other joining
  * node.
  */
-export function firstLookEndsMs(state: NodeState): number | undefined {
+export function firstSyncDeadlineMs(state: NodeState): number | undefined {
   const metMs = state.isNew ? inCompanySinceMs(state) : undefined;
   // Do not end the wait while a downloaded checkpoint is being verified or adopted.
   if (metMs !== undefined && stateOf(state).checkpoints?.jobs.length)
@@ -86,7 +86,7 @@ export function firstLookEndsMs(state: NodeState): number | undefined {
     state.diffFrom?.untilMs ?? 0,
     state.checkpoints?.download?.untilMs ?? 0,
   );
-  return metMs === undefined ? undefined : Math.max(metMs + firstLookMs, partEndsMs);
+  return metMs === undefined ? undefined : Math.max(metMs + firstSyncTimeoutMs, partEndsMs);
 }
 
 /** Syncs with the next queued peer whose set still differs. */

@@ -12,7 +12,7 @@ export {
   compareWith,
   dropPastDiffs,
   endNew,
-  firstLookEndsMs,
+  firstSyncDeadlineMs,
 } from './compare.ts';
 export { isInSet, isPublished, isSigned, isWhole, unprovenReclaims } from './published.ts';
 export { absorb, receiveUpdate } from './receive.ts';

@@ -19,7 +19,7 @@ export interface Drains {
   /** The connected peers that have sent a drain order, and so understand `cooldowns`. */
   readonly aware: Set<MemberId>;
   /** When this node next checks which registers need other guardians, and the pause after that. */
-  lookAtMs: number;
+  checkAtMs: number;
   pauseMs: number;
   /** When this node next tries to hand over space that had to wait. */
   handOverAtMs: number;

@@ -40,7 +40,7 @@ interface Loan extends Piece {
    */
   earmark?: { readonly holder: MemberId; readonly id: string };
   /** When this node next checks whether the borrowed block is empty and can be returned. */
-  lookAtMs: number;
+  checkAtMs: number;
   /** True while the run directory has not answered the request to withdraw the block. */
   isReturning?: boolean;
 }

@@ -103,14 +103,14 @@ function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): numb
   const { in: taken } = state.register.value.estate;
   const isAsking = [...state.demands.values()].some(({ answers }) => answers.size > 0);
   const rounds = isAsking ? lastedMs / (roundPauseMaxMs * 0.75) : 0;
-  const looks = lastedMs / (registerMaxMs * 0.5);
+  const retries = lastedMs / (registerMaxMs * 0.5);
   let most = 0;
   for (const other of cluster.registers.all()) {
     const guardians = other.guardians.members.length;
     const isWaiting = other.outbox.some(
       ({ to, record: { body } }) => to === member && cluster.isTainted(body.pool, body.prefix),
     );
-    if (isWaiting) most += guardians * (lastedMs / (heartbeatMs * 0.9) + 2 * looks);
+    if (isWaiting) most += guardians * (lastedMs / (heartbeatMs * 0.9) + 2 * retries);
     if ((taken[other.member] ?? 0) > (other.out[member] ?? 0)) {
       most += rounds * state.demands.size * 2 * guardians;
     }
@@ -119,7 +119,7 @@ function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): numb
 }
 
 /** The round trips of one stuck recovery attempt: read the register, read the proof, try the next step. */
-const lookRounds = 3;
+const roundTripsPerRetry = 3;
 
 /**
  * Returns how many messages this node may send in `lastedMs` for retries that only an operator can end. Owners and
@@ -134,12 +134,12 @@ function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number 
     const sets = cluster.registers.setsOf(owner);
     const guardians = Math.max(0, ...sets.map((set) => set.members.length));
     const keepers = sets.flatMap(({ members }) => members.map((each) => each.member));
-    const look = 2 * lookRounds * guardians;
+    const messagesPerRetry = 2 * roundTripsPerRetry * guardians;
     const isConcerned = owner === member || keepers.includes(member);
     if (isConcerned && hasNoQuorum(cluster, owner))
-      most += look * (lastedMs / (registerMaxMs * 0.5));
+      most += messagesPerRetry * (lastedMs / (registerMaxMs * 0.5));
     const isOffered = outbox.some(({ to }) => to === member) && isDeaf(cluster, owner);
-    if (isOffered) most += guardians * (1 + look) * (lastedMs / (heartbeatMs * 0.9));
+    if (isOffered) most += guardians * (1 + messagesPerRetry) * (lastedMs / (heartbeatMs * 0.9));
   }
   return most;
 }

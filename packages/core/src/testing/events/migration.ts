@@ -12,7 +12,7 @@ import { fault } from './define.ts';
 import { nodeAt } from './pick.ts';
 
 /** A command's poll interval while it waits for confirmation of its step, and the most polls before it fails. */
-const [lookMs, mostLooks] = [250, 32];
+const [pollIntervalMs, maxPolls] = [250, 32];
 /** The milliseconds between attempts to release held addresses and, once faults have ended, to finish the migration. */
 const roundMs = 30_000;
 
@@ -96,16 +96,16 @@ function fence(
   const { life } = node;
   busy.add(node);
   take(scene, step);
-  const look = (left: number): void => {
+  const poll = (left: number): void => {
     const position = positionAt(scene);
     const isFenced = position !== undefined && coversAll(position.fence?.range ?? [], step.range);
     const isDone = isFenced && awaited(position, step.step === 'undo').length === 0;
     if (life === node.life && !isDone && left > 0)
-      return cluster.after(lookMs, () => look(left - 1));
+      return cluster.after(pollIntervalMs, () => poll(left - 1));
     busy.delete(node);
     if (life === node.life && isDone) confirmed(position);
   };
-  cluster.after(lookMs, () => look(mostLooks));
+  cluster.after(pollIntervalMs, () => poll(maxPolls));
 }
 
 function importHere(scene: Scene): void {

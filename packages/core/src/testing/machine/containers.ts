@@ -2,11 +2,11 @@
 import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { Container, Containers, Machine } from '../contract/index.ts';
 import type { Confirmation } from './confirmation.ts';
-import { lookAtNames } from './names.ts';
+import { syncStickyNames } from './names.ts';
 
 /** How long a plugin waits for a block, milliseconds. */
 const waitMs = 5_000;
-const lookAgainMs = 250;
+const retryIntervalMs = 250;
 
 /** Containers of one machine. */
 export class SimContainers implements Containers {
@@ -130,7 +130,7 @@ export class SimContainers implements Containers {
     const tried = pools.slice(0, pools.indexOf(more.lacking) + 1 || undefined);
     const blockRequests =
       awaited.length > 0 ? awaited : tried.map((pool) => ({ pool, ...counted }));
-    if (more.isAsking) lookAtNames(node);
+    if (more.isAsking) syncStickyNames(node);
     else for (const blockRequest of blockRequests) node.take({ type: 'wanted', ...blockRequest });
     if (cluster.nowMs >= untilMs || isTakenOff) {
       this.failures += 1;
@@ -139,7 +139,7 @@ export class SimContainers implements Containers {
     }
     if (awaited.length === 0 && !more.isAsking) this.waiting?.add(id);
     const { boots } = this;
-    cluster.after(lookAgainMs, () => {
+    cluster.after(retryIntervalMs, () => {
       if (boots === this.boots) this.attempt(id, untilMs, name, requested);
     });
   }
@@ -166,7 +166,7 @@ export class SimContainers implements Containers {
     this.running.push(container);
     this.byId.set(id, container);
     node.cluster.answered(node, id, addresses);
-    if (name !== undefined) lookAtNames(node);
+    if (name !== undefined) syncStickyNames(node);
     node.pollSoon(1_000);
   }
 

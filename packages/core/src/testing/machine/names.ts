@@ -4,7 +4,7 @@ import type { Machine } from '../contract/index.ts';
 import { wallMsOf } from './confirmation.ts';
 
 /** Reports the sticky names in the run directory to the reducer, and then writes their bindings for plugins. */
-export function lookAtNames(node: Machine): void {
+export function syncStickyNames(node: Machine): void {
   const names = node.state?.names;
   if (names === undefined) return;
   const addresses = node.run.seenNames?.() ?? [];

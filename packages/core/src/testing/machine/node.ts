@@ -32,7 +32,7 @@ import { carryOut } from './carryOut.ts';
 import { Confirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { Forgotten, Handover } from './inner.ts';
-import { lookAtNames } from './names.ts';
+import { syncStickyNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
 import { isArmedAfterSend, killsAmong } from './writing.ts';
 
@@ -270,7 +270,7 @@ export class SimNode implements Machine {
   private poll(): void {
     this.isPolling = false;
     for (const event of this.run.poll(this.cluster.nowMs)) this.take(event);
-    lookAtNames(this);
+    syncStickyNames(this);
     if (this.run.isWaiting) this.pollSoon(1_000);
   }
 

@@ -16,7 +16,7 @@ import { isOff } from '../truth/index.ts';
 const sparePlans = 8;
 
 /** The time between two checks of the cluster, in milliseconds. */
-const lookMs = 30_000;
+const checkIntervalMs = 30_000;
 
 /** The longest wait for a command, in milliseconds. */
 const commandMs = 300_000;
@@ -42,7 +42,7 @@ export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
   // stopping the containers.
   for (const node of cluster.nodes)
     if (node.isGone && !node.isDead && !node.isUp) bury(node, 'advice');
-  while (wait(lookMs)) {
+  while (wait(checkIntervalMs)) {
     const advising = cluster.nodes.filter((node) => planOf(node).length > 0);
     const problem = outOfService(cluster);
     if (problem === undefined && advising.length === 0) return;
@@ -108,7 +108,7 @@ const actions: Readonly<Record<RecoveryAction, Action>> = {
   synchronize: joinThroughOther,
   'power-off': ({ cluster }, members, wait) => {
     for (const node of members.flatMap((member) => cluster.nodesOf(member))) bury(node, 'advice');
-    wait(lookMs);
+    wait(checkIntervalMs);
   },
   forget: (node, members, wait) => {
     node.cluster.tried.add('forget');
@@ -145,7 +145,7 @@ function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: 
   const [original, ...copies] = cluster.nodesOf(member).filter(({ isGone }) => !isGone);
   for (const copy of copies) bury(copy, 'advice');
   original?.crash('advice', false);
-  wait(lookMs);
+  wait(checkIntervalMs);
   const { clones, hasOtherMachine = false } = original?.disk ?? {};
   original?.start({ isAdopted: hasOtherMachine || clones?.isClone === true });
 }

@@ -34,7 +34,7 @@ const told = { fewest: 3, share: 0.25 } as const;
 const rounds = 2;
 const beatMs = 1_000;
 /** The shortest interval between scans for gossip meshes whose maintenance is due. */
-const lookMs = 100;
+const scanIntervalMs = 100;
 
 /** The network that carries the gossip. */
 interface Carrier {
@@ -70,7 +70,7 @@ export class Relay {
   private readonly taken = new WeakMap<object, number[]>();
   private readonly gossipers: Gossiper[] = [];
   private isRefused = false;
-  private looks = -1;
+  private lastScan = -1;
 
   constructor(carrier: Carrier) {
     this.carrier = carrier;
@@ -186,11 +186,11 @@ export class Relay {
    */
   private meshOf(node: Machine): readonly Machine[] {
     const { cluster } = this.carrier;
-    const look = Math.floor(cluster.nowMs / lookMs);
+    const scan = Math.floor(cluster.nowMs / scanIntervalMs);
     // Skip dead machines, which are the majority in a long run with replacements.
-    if (look !== this.looks)
+    if (scan !== this.lastScan)
       for (const each of cluster.nodes) if (each.isUp || !each.isGone) this.fill(each);
-    this.looks = look;
+    this.lastScan = scan;
     this.fill(node);
     const peers = this.carrier.peersOf(node);
     return [...this.gossiperOf(node).mesh].filter((each) => peers.includes(each));

@@ -38,7 +38,7 @@ function opened(): { readonly journal: Journal; readonly lines: string[] } {
   const journal = new Journal(({ level, code, message }: JournalEntry) => {
     lines.push(`${level} ${code}: ${message}`);
   });
-  journal.look(calm, 0);
+  journal.logChanges(calm, 0);
   lines.length = 0;
   return { journal, lines };
 }
@@ -48,19 +48,19 @@ const lost: Status = { ...calm, peers: [{ ...birch, connected: false }] };
 describe('the journal, for a lasting condition,', () => {
   test('logs once that a member is unreachable after 10 s, and once that it is reachable again', () => {
     const { journal, lines } = opened();
-    for (const nowMs of [1000, 10_999]) journal.look(lost, nowMs);
+    for (const nowMs of [1000, 10_999]) journal.logChanges(lost, nowMs);
     expect(lines).toEqual([]);
-    for (const nowMs of [11_000, 12_000]) journal.look(lost, nowMs);
+    for (const nowMs of [11_000, 12_000]) journal.logChanges(lost, nowMs);
     expect(lines).toEqual(['warn peer: birch is unreachable']);
-    journal.look(calm, 13_000);
+    journal.logChanges(calm, 13_000);
     expect(lines.slice(1)).toEqual(['info peer: birch is reachable again']);
   });
 
   test('logs nothing about a member that is unreachable for less than 10 s', () => {
     const { journal, lines } = opened();
-    journal.look(lost, 1000);
-    journal.look(calm, 9000);
-    journal.look(lost, 12_000);
+    journal.logChanges(lost, 1000);
+    journal.logChanges(calm, 9000);
+    journal.logChanges(lost, 12_000);
     expect(lines).toEqual([]);
   });
 
@@ -78,10 +78,10 @@ describe('the journal, for a lasting condition,', () => {
         },
       ],
     });
-    journal.look(alarmed('10.0.0.0/26', 2), 1);
-    journal.look(alarmed('10.0.0.0/26', 3), 2);
+    journal.logChanges(alarmed('10.0.0.0/26', 2), 1);
+    journal.logChanges(alarmed('10.0.0.0/26', 3), 2);
     expect(lines).toHaveLength(1);
-    journal.look(alarmed('10.0.0.64/26', 3), 3);
+    journal.logChanges(alarmed('10.0.0.64/26', 3), 3);
     expect(lines).toHaveLength(3);
     expect(lines[1]).toMatch(/^error alarm: dispute: 10.0.0.64/);
     expect(journal.after(0).at(-1)).toMatchObject({
@@ -98,7 +98,7 @@ describe('the journal, for a lasting condition,', () => {
     const shortage = { pool: 'default', free: 0, donors: 'reachable', answers: [] } as const;
     for (const [at, asking] of ['a', 'b', 'c', 'd'].entries()) {
       const short = waiting('space', 'requesting', { ...shortage, asking });
-      journal.look({ ...calm, waiting: [short] }, at * 15_000);
+      journal.logChanges({ ...calm, waiting: [short] }, at * 15_000);
     }
     expect(journal.after(0).filter(({ code }) => code === 'waiting')).toMatchObject([
       { diagnostic: 'space', pool: 'default' },
@@ -118,7 +118,7 @@ describe('the journal, for a change,', () => {
       guardians: { ...calm.guardians, members: ['12D3b'], connections: [birch] },
       peers: [{ ...birch, member: '12D3c', name: 'cedar' }],
     } as Status;
-    journal.look(next, 1);
+    journal.logChanges(next, 1);
     expect(lines).toEqual([
       'warn state: this host is isolated (was ready)',
       'info block: opened 10.0.0.64/26 of default',
@@ -136,12 +136,12 @@ describe('the journal, for a change,', () => {
     const body = { kind: 'grant', pool: 'default', prefix: '10.0.1.0/24', owner: '12D3c' };
     const record = { body, writer: '12D3b' } as SignedRecord;
     journal.records([record], (member) => names.get(member) ?? member);
-    journal.look({ ...calm, peers: [birch, cedar] }, 1000);
+    journal.logChanges({ ...calm, peers: [birch, cedar] }, 1000);
     expect(lines).toEqual([]);
     names.set('12D3c', 'cedar');
     const dogwood = { ...birch, member: '12D3d', name: '' };
     for (const nowMs of [2000, 12_000]) {
-      journal.look({ ...calm, peers: [birch, { ...cedar, name: 'cedar' }, dogwood] }, nowMs);
+      journal.logChanges({ ...calm, peers: [birch, { ...cedar, name: 'cedar' }, dogwood] }, nowMs);
     }
     expect(lines).toEqual([
       'info member: cedar joined',
@@ -154,7 +154,7 @@ describe('the journal, for a change,', () => {
     const { journal, lines } = opened();
     const body = { kind: 'reclaim', pool: 'default', prefix: '10.0.1.0/24', owner: '12D3b' };
     journal.records([{ body, writer: '12D3b' } as SignedRecord], () => 'birch');
-    for (const nowMs of [1000, 12_000]) journal.look(calm, nowMs);
+    for (const nowMs of [1000, 12_000]) journal.logChanges(calm, nowMs);
     expect(lines).toContain(
       'info space: birch now owns 10.0.1.0/24 of default, from a host that was unreachable, left or was forgotten',
     );
@@ -167,7 +167,7 @@ describe('the journal, for a change,', () => {
       member: `m${at}`,
       name: `node-${at}`,
     }));
-    journal.look({ ...calm, peers: [birch, ...peers] }, 1);
+    journal.logChanges({ ...calm, peers: [birch, ...peers] }, 1);
     expect(lines).toHaveLength(30);
     expect(lines.at(-1)).toMatch(/suppressed for a minute/);
     const all = journal.after(0);
@@ -190,10 +190,10 @@ test('the journal logs all current properties of a changed pool', () => {
 test('a journal update for some peers does not affect the other peers', () => {
   const { journal, lines } = opened();
   const cedar = { ...birch, member: '12D3c', name: 'cedar' };
-  journal.look({ ...calm, peers: [cedar] }, 1000, new Set([cedar.member]));
-  journal.look(calm, 2000, new Set([birch.member]));
+  journal.logChanges({ ...calm, peers: [cedar] }, 1000, new Set([cedar.member]));
+  journal.logChanges(calm, 2000, new Set([birch.member]));
   expect(lines).toEqual(['info member: cedar joined']);
-  journal.look({ ...calm, peers: [] }, 3000, new Set([cedar.member]));
-  journal.look(calm, 4000);
+  journal.logChanges({ ...calm, peers: [] }, 3000, new Set([cedar.member]));
+  journal.logChanges(calm, 4000);
   expect(lines.slice(1)).toEqual(['info member: cedar left or was forgotten']);
 });

@@ -54,7 +54,7 @@ export class Journal {
   /** The current conditions, when each began, and whether it has been logged. */
   readonly #lasting = new Map<string, { is: Condition; sinceMs: number; isTold: boolean }>();
   readonly #introductions = new Introductions();
-  /** Records that are not logged yet. Each waits for a `look` at which its owner's name is known. */
+  /** Records that are not logged yet. Each waits for a `logChanges` at which its owner's name is known. */
   #untold: readonly { readonly record: SignedRecord; readonly nameOf: NameOf }[] = [];
   readonly #peers = new Map<MemberId, PeerStatus>();
   #number = 0;
@@ -74,7 +74,7 @@ export class Journal {
    * Logs what has changed since the last status. `nowMs` is monotonic. If `among` is given, `status` lists only those
    * peers, and the others count as unchanged.
    */
-  look(status: Status, nowMs: number, among?: ReadonlySet<MemberId>): void {
+  logChanges(status: Status, nowMs: number, among?: ReadonlySet<MemberId>): void {
     const introduced = this.#introductions.introduced(status, nowMs);
     const peers = this.#swapPeers(introduced, among);
     const before = this.#before && { ...this.#before, peers };
@@ -97,7 +97,7 @@ export class Journal {
     }
   }
 
-  /** Queues new ownership records for the next `look` to log. */
+  /** Queues new ownership records for the next `logChanges` to log. */
   records(records: readonly SignedRecord[], nameOf: NameOf): void {
     this.#untold = [...this.#untold, ...records.map((record) => ({ record, nameOf }))];
   }

@@ -32,7 +32,7 @@ import { sharedCounts } from './sharedCounts.ts';
 
 /** The methods of background tasks that the release of an address calls. */
 interface Watchers {
-  readonly kernel: Pick<Tasks['kernel'], 'look' | 'release'>;
+  readonly kernel: Pick<Tasks['kernel'], 'check' | 'release'>;
   readonly lan: Pick<Tasks['lan'], 'forget'>;
 }
 
@@ -97,7 +97,7 @@ function releaseAddress(
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
     // The container may still be running. If so, this scan of the host finds its address and withholds it.
-    if (released.ok) detach(watchers.kernel.look());
+    if (released.ok) detach(watchers.kernel.check());
     if (released.ok || released.error.code !== 'free') return released;
     const held = heldOf(parts, address);
     const unheld = held && releaseUnclaimed(watchers, held, isForced);

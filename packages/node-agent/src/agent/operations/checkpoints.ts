@@ -20,7 +20,7 @@ export function checkpointMethods({ parts, ending }: Binding): CheckpointMethods
  * How long to wait for the node to adopt a checkpoint, and how often to check. The node adopts it once it is stored and
  * no register write is in flight.
  */
-const [adoptTimeoutMs, lookMs] = [5_000, 50];
+const [adoptTimeoutMs, pollIntervalMs] = [5_000, 50];
 
 /** See `Agent.takeCheckpoint`. */
 async function takeCheckpoint(
@@ -42,7 +42,7 @@ async function takeCheckpoint(
   while (!end.aborted && performance.now() < deadlineMs) {
     const now = checkpointOf(parts);
     if (now.id !== before.id) return ok(now);
-    await sleep(lookMs);
+    await sleep(pollIntervalMs);
   }
   if (end.aborted) return stopped();
   return refuse(

@@ -64,7 +64,7 @@ function node(gone: readonly string[] = []) {
     departures: { forgets: new Map(), own: 'no' },
     sharedNames: { status: () => undefined, leave: (proceed?: () => void) => proceed?.() },
     durable: { bound: new Map(), pending: new Map() },
-    tasks: { durable: { look: () => undefined }, kernel: { look: async () => undefined } },
+    tasks: { durable: { check: () => undefined }, kernel: { check: async () => undefined } },
     log: { info: () => {} },
     register,
     pools: [{ name: 'default' }],

@@ -263,11 +263,11 @@ export function leave(
     });
     if (!noted.ok) return noted;
     departures.own = 'leaving';
-    detach(tasks.kernel.look().then(() => handOver(parts)));
+    detach(tasks.kernel.check().then(() => handOver(parts)));
   }
   if (releases)
     for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
-  tasks.durable.look();
+  tasks.durable.check();
   return ok(leaveReport(parts));
 }
 

@@ -209,7 +209,7 @@ async function exclusively(
       durable.claiming.delete(id);
       durable.recheck(id);
     }
-    tasks.durable.look();
+    tasks.durable.check();
   }
 }
 

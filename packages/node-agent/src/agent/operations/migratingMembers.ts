@@ -147,17 +147,17 @@ const noAnswer = 'it does not answer, or its agent is too old to check';
 /**
  * Looks for orphaned addresses on this host, and encodes the reply to the operator that is about to end a migration.
  */
-export async function answerLook(parts: Parts): Promise<Uint8Array> {
-  return encode(await look(parts));
+export async function answerScanRequest(parts: Parts): Promise<Uint8Array> {
+  return encode(await scanForOrphans(parts));
 }
 
-async function look(parts: Parts): Promise<Answer> {
+async function scanForOrphans(parts: Parts): Promise<Answer> {
   const pools = [...(parts.shell.state.fences?.keys() ?? [])];
   const [{ unseen = '' }, ...found] = await Promise.all([
     addressesSeen(),
     ...pools.map((pool) => holdOrphans(parts, pool)),
   ]);
-  await parts.tasks.kernel.look();
+  await parts.tasks.kernel.check();
   // An unfinished import also keeps the migration open, even if this check found no orphaned address. The periodic
   // check may have found one first, and the operator may not have received that fence statement yet.
   const running = pools.filter((pool, at) => found[at] || isImporting(parts, pool));
@@ -165,8 +165,8 @@ async function look(parts: Parts): Promise<Answer> {
 }
 
 async function ask(parts: Parts, member: MemberId): Promise<Answer | undefined> {
-  if (member === parts.shell.state.member) return look(parts);
-  const bytes = await parts.transport.askToLook(member);
+  if (member === parts.shell.state.member) return scanForOrphans(parts);
+  const bytes = await parts.transport.requestScan(member);
   return bytes && decodeAnswer(shape, bytes);
 }
 

@@ -79,12 +79,12 @@ export function migrationMethods({ parts, ending }: Binding): MigrationMethods {
 
 /** The time limit of a step. It leaves room for a last check of 1 s within the 10 s that commands wait for the API. */
 const stepTimeoutMs = 8_000;
-const lookAgainMs = 20;
+const pollIntervalMs = 20;
 const spreadMs = 3_000;
 /** An agent that has just connected announces its feature level within this time. */
 const announceMs = 3_000;
 /** The time allowed for the members' last search for orphaned addresses, which follows the end of a migration. */
-const lastLookMs = 1_000;
+const finalScanMs = 1_000;
 
 /** Waits for a condition. False when the time of this call is up or the agent has stopped. */
 type Until = (condition: () => boolean) => Promise<boolean>;
@@ -103,7 +103,7 @@ async function migrate(
   const deadlineMs = performance.now() + stepTimeoutMs;
   const until: Until = async (condition) => {
     while (!stopped.aborted && !condition() && performance.now() < deadlineMs)
-      await sleep(lookAgainMs);
+      await sleep(pollIntervalMs);
     return !stopped.aborted && condition();
   };
   const { pool } = asked;
@@ -116,7 +116,7 @@ async function migrate(
   if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
   if (asked.step === 'end') await untilSpread(parts, pool, until);
   // Scan the host again: the import has claimed the held addresses whose containers still run.
-  if (asked.step === 'imported') await parts.tasks.kernel.look();
+  if (asked.step === 'imported') await parts.tasks.kernel.check();
   const report = migrationOf(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)
@@ -134,9 +134,9 @@ async function untilSpread(parts: Parts, pool: string, until: Until): Promise<vo
   await until(
     () => performance.now() >= untilMs || !migrationOf(parts, pool)?.members.some(isBehind),
   );
-  const lookedMs = performance.now() + lastLookMs;
+  const scanDeadlineMs = performance.now() + finalScanMs;
   if (positionIn(parts, pool).members().length > 1)
-    await until(() => performance.now() >= lookedMs);
+    await until(() => performance.now() >= scanDeadlineMs);
 }
 
 function positionIn({ shell, env }: Parts, pool: string): Position {

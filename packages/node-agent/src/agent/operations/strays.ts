@@ -19,14 +19,14 @@ export const tickMs = 200;
  * The pause before a second scan confirms an orphaned address, in milliseconds. A container that is being removed loses
  * its allocation a moment before its interface, so its address briefly looks orphaned.
  */
-const lookAgainMs = 1_500;
+const rescanDelayMs = 1_500;
 /**
  * How long a migration step waits for an earlier fence statement to be stored, in milliseconds. A step that still
  * cannot be taken is left to the next scan.
  */
 const storeTimeoutMs = 2_000;
 
-const lastLooks = new WeakMap<Needs, Promise<unknown>>();
+const lastScans = new WeakMap<Needs, Promise<unknown>>();
 
 /**
  * Finds and holds orphaned addresses, and returns true if there were any. It searches only if the pool's migration is
@@ -36,9 +36,9 @@ export function holdOrphans(parts: Needs, pool: string): Promise<boolean> {
   // Run one search at a time. A concurrent search would skip the addresses that the first has just held, and report
   // none while this node's import still counts as finished.
   const next = (): Promise<boolean> => scanForOrphans(parts, pool);
-  const look = lastLooks.get(parts)?.then(next, next) ?? next();
-  lastLooks.set(parts, look);
-  return look;
+  const scan = lastScans.get(parts)?.then(next, next) ?? next();
+  lastScans.set(parts, scan);
+  return scan;
 }
 
 async function scanForOrphans(parts: Needs, pool: string): Promise<boolean> {
@@ -47,7 +47,7 @@ async function scanForOrphans(parts: Needs, pool: string): Promise<boolean> {
   // Keep checking that this node's import still counts as finished. The operator may undo or repeat the import, or end
   // the migration, during the pause.
   const isImported = (): boolean => oldRangeOf(parts, pool).length > 0;
-  const againMs = performance.now() + lookAgainMs;
+  const againMs = performance.now() + rescanDelayMs;
   while (isImported() && performance.now() < againMs) await sleep(tickMs);
   const held = await findOrphans(parts, pool, first);
   if (held.length === 0) return false;

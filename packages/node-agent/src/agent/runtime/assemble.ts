@@ -44,7 +44,7 @@ import { createLateStore, openSet, storedGenesis } from './storedSet.ts';
 import { emptyReports } from './taskReports.ts';
 import type { Tasks } from './tasks.ts';
 
-type Look = Tasks['kernel']['look'];
+type ScanHost = Tasks['kernel']['check'];
 
 /** Builds all parts over an open state. Nothing runs yet. `createTasks` must not read `parts.tasks`. */
 export async function assemble(
@@ -66,7 +66,7 @@ export async function assemble(
   );
   const durable = durableOf(node, () => parts.journal);
   const ownForwarding = new OwnForwarding(node.options.runDir ?? defaultRunDir, bootId);
-  const runDirectory = openRunDirectory(node, pools, (reuse) => tasks.kernel.look(reuse), durable);
+  const runDirectory = openRunDirectory(node, pools, (reuse) => tasks.kernel.check(reuse), durable);
   if (!runDirectory.ok) return runDirectory;
   const preSharedKeys = PreSharedKeys.open(node);
   if (!preSharedKeys.ok) return preSharedKeys;
@@ -74,7 +74,7 @@ export async function assemble(
   const transport = await openTransport({ ...node, ...access }, () => parts);
   const { network } = state.store.identity;
   const onNetworks = (networks: readonly HostNetwork[]): void => {
-    if (!areSame(networks, parts.findings.near.networks)) tasks.host.look();
+    if (!areSame(networks, parts.findings.near.networks)) tasks.host.check();
   };
   const parts: Parts = {
     ...node,
@@ -198,12 +198,12 @@ function durableOf(node: StoredNode, journal: () => Parts['journal']): DurableAd
 function openRunDirectory(
   { options, log, name, state, env, shell, bootId, ranges }: StoredNode,
   pools: readonly Pool[],
-  look: Look,
+  scanHost: ScanHost,
   durable: DurableAddresses,
 ): Result<RunDirectory> {
-  if (ranges !== undefined) return ok(ranges.asRunDirectory(inOrder(shell, look)));
+  if (ranges !== undefined) return ok(ranges.asRunDirectory(inOrder(shell, scanHost)));
   const unserved = (): readonly string[] => containerPools({ env }).map((pool) => pool.name);
-  if (bootId === noBootId) return ok(absentRunDirectory(unserved, inOrder(shell, look)));
+  if (bootId === noBootId) return ok(absentRunDirectory(unserved, inOrder(shell, scanHost)));
   return createRunDirectory({
     runDir: options.runDir ?? defaultRunDir,
     files: nodeFiles,
@@ -219,8 +219,8 @@ function openRunDirectory(
     forgetRestMs: shell.state.tuning.forgetRestMs,
     bootId,
     collectsLeaks: options.leakCollection !== 'off',
-    onScan: look,
-    onEvent: inOrder(shell, look),
+    onScan: scanHost,
+    onEvent: inOrder(shell, scanHost),
     onStoodStill: () => {
       log.warn(
         {},
@@ -236,11 +236,11 @@ function openRunDirectory(
  * Returns a function that passes run directory events to the shell in order. A `withdrawn` event first waits for a scan
  * of this host's containers, because it returns the block to the reserve.
  */
-function inOrder(shell: Shell, look: Look): (event: Input) => void {
+function inOrder(shell: Shell, scanHost: ScanHost): (event: Input) => void {
   let last: Promise<unknown> = Promise.resolve();
   return (event) => {
-    const looked = event.type === 'withdrawn' ? look(true) : undefined;
-    last = Promise.all([last, looked])
+    const scanDone = event.type === 'withdrawn' ? scanHost(true) : undefined;
+    last = Promise.all([last, scanDone])
       .then(() => shell.dispatch(event))
       .catch(reportBug);
   };

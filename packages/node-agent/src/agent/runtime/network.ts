@@ -81,7 +81,7 @@ export async function openTransport(
           shell.dispatch(blocks === undefined ? input : { ...input, blocks });
         };
         // Scan the host before answering a request for space, so that no block with a live address is granted.
-        if (message.type === 'request') detach(parts().tasks.kernel.look(true).then(dispatch));
+        if (message.type === 'request') detach(parts().tasks.kernel.check(true).then(dispatch));
         else dispatch();
       },
       checkGossip: (from, update) => (mayPublish(from) ? shell.offer(update, from) : 'ignore'),
@@ -116,7 +116,7 @@ function requestHandlers(
     onAskedAlarms: () => requests()?.alarms(),
     onAskedRoutes: () => requests()?.routes(),
     onAskedHealth: async () => requests()?.health(),
-    onAskedToLook: async () => requests()?.look(),
+    onScanRequest: async () => requests()?.scan(),
     onQuery: async (question, from) => requests()?.query(question, from),
     onOrdered: (order) => requests()?.obey(order),
   };

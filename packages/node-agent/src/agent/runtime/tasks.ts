@@ -23,22 +23,22 @@ export interface Tasks {
     /** Stores what the reducer knows about clones, and retries until that succeeds. */
     store(record: CloneRecord): void;
     /** Acts on the detection of a clone, or on the confirmation of a copy. */
-    look(): void;
+    check(): void;
   };
   readonly kernel: Task & {
     /**
      * Looks for live addresses without a claim. With `mayReuse`, it may use a very recent reading of the namespaces.
      */
-    look(mayReuse?: boolean): Promise<void>;
+    check(mayReuse?: boolean): Promise<void>;
     /** Releases a held address on an operator's confirmation. */
     release(address: string): void;
   };
   /** Reports the status to plugins, listeners and the journal. `soon` waits briefly, to batch changes. */
   readonly telling: Task & { now(): void; soon(): void; later(): void };
   /**
-   * Writes the owner hints. Call `changed` when ownership or a node name changes, and `look` after each reducer step.
+   * Writes the owner hints. Call `changed` when ownership or a node name changes, and `check` after each reducer step.
    */
-  readonly hints: Task & { changed(): void; look(): void };
+  readonly hints: Task & { changed(): void; check(): void };
   /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
   readonly requests: Task & { handlers(): RequestHandlers | undefined };
   readonly lan: Task & {
@@ -46,7 +46,7 @@ export interface Tasks {
      * Calls `open` after a scan of this host's containers, and of the block's network if that is shared. Never calls it
      * after `stop`.
      */
-    afterLooks(effect: Extract<Effect, { pool: string }>, open: () => void): void;
+    openAfterScans(effect: Extract<Effect, { pool: string }>, open: () => void): void;
     /** Call when the networks of this host may have changed. */
     refresh(): void;
     forget(address: string): void;
@@ -56,13 +56,13 @@ export interface Tasks {
      * Reports the sticky names in the run directory to the reducer, and then tells plugins which addresses are kept. Do
      * not call it within a step of the reducer.
      */
-    look(): void;
+    check(): void;
     /** Call when the reducer's table of sticky names has changed. */
     changed(): void;
   };
   readonly durable: Task & {
     /** Advances the changes of durable allocations. Call it after each reducer step, and after queuing a change. */
-    look(): void;
+    check(): void;
     /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
     until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
   };
@@ -88,7 +88,7 @@ export interface Tasks {
   readonly effects: Task;
   readonly host: Task & {
     /** Inspects this host's networks now, if the task is running. */
-    look(): void;
+    check(): void;
   };
   readonly announcing: Task & {
     /** Announces the feature level and the tunnel key, if a change of the replicated set has made them due. */
@@ -97,7 +97,7 @@ export interface Tasks {
      * Announces a new address of this host now. The kernel may already send the tunnel's packets from it, and other
      * members accept only announced senders.
      */
-    look(): void;
+    check(): void;
   };
   readonly migrationHolds: Task;
   /** Watches for orphaned addresses. Call `changed` when a fence has changed. */
@@ -114,7 +114,7 @@ export interface RequestHandlers {
   health(): Promise<Uint8Array>;
   query(question: Uint8Array, from: MemberId): Promise<Uint8Array | undefined>;
   /** Inspects this host's containers at another member's request, and returns the encoded reply. */
-  look(): Promise<Uint8Array>;
+  scan(): Promise<Uint8Array>;
   /** Handles this node's revocation, or an order that it must leave. */
   obey(order: Uint8Array): void;
 }

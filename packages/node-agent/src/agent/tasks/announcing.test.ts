@@ -49,7 +49,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     () => world.inPools,
   );
   task.start?.();
-  return { told, world, look: task.look, stop: () => task.stop?.(), events: parts.events };
+  return { told, world, look: task.check, stop: () => task.stop?.(), events: parts.events };
 }
 
 const at = (...hosts: readonly string[]) => ({

@@ -37,7 +37,7 @@ type Needs = Pick<
 >;
 
 /** How often the addresses of this host are checked. */
-const lookMs = 30_000;
+const checkIntervalMs = 30_000;
 /** The changes of the replicated set within this time share one check of all members' feature levels. */
 const followMs = 200;
 
@@ -46,8 +46,8 @@ type Body = Extract<Input, { type: 'announce' }>['body'];
 /** Creates the task that announces this node's addresses, at its start and after each change. */
 export function announceAddresses(
   parts: Needs,
-  look: () => readonly string[] = () => addressesOfHost(parts),
-  lookInPools: () => readonly Cidr[] = () =>
+  readHostAddresses: () => readonly string[] = () => addressesOfHost(parts),
+  readPoolAddresses: () => readonly Cidr[] = () =>
     ownInPools(parts.pools, withNewest(parts.findings.near)),
 ): Tasks['announcing'] {
   let isRunning = false;
@@ -65,8 +65,8 @@ export function announceAddresses(
   const isUrgent = ({ inPools = [] }: Body): boolean =>
     inPools.some((prefix) => !hadInPools.includes(prefix));
   const tell = (): void => {
-    hosts = look();
-    const body = bodyOf(parts, withVpn(parts, hosts), lookInPools());
+    hosts = readHostAddresses();
+    const body = bodyOf(parts, withVpn(parts, hosts), readPoolAddresses());
     const text = JSON.stringify(body);
     const offer = prepareOffer(parts);
     const hasNewAddresses = text !== told && (isUrgent(body) || mayTell());
@@ -83,10 +83,10 @@ export function announceAddresses(
     parts.routes?.update();
     parts.poolFiles.write();
   };
-  const timer = every(lookMs, tell);
+  const timer = every(checkIntervalMs, tell);
   return {
-    look() {
-      if (isRunning && look().some((address) => !hosts.includes(address))) tell();
+    check() {
+      if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) tell();
     },
     followLevels() {
       const now = `${parts.env.replica.size} ${parts.shell.state.booted}`;

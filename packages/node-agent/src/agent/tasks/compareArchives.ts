@@ -15,8 +15,8 @@ const compareMs = 2_000;
 export function compareArchives(parts: Parts): Task {
   const { options, sharedNames, reports, events, log } = parts;
   let archives: readonly Archive[] = [];
-  const look = unlessRunning(compare);
-  const timer = every(compareMs, () => detach(look()));
+  const compareOnce = unlessRunning(compare);
+  const timer = every(compareMs, () => detach(compareOnce()));
 
   async function compare(): Promise<void> {
     const before = reports.archived?.names.length;
@@ -53,7 +53,7 @@ export function compareArchives(parts: Parts): Task {
       archives = stored.value;
       if (archives.length === 0) return;
       timer.start();
-      detach(look());
+      detach(compareOnce());
     },
     stop: timer.stop,
   };

@@ -69,7 +69,7 @@ class Copies {
     this.#work();
   }
 
-  look(): void {
+  check(): void {
     const { shell, transport } = this.#parts;
     if (isClone(shell.state)) detach(transport.stop());
     if (this.#isRunning && !this.#isConfirmed) this.#work();

@@ -7,11 +7,11 @@ export function settleDurable({ durable }: Parts): Tasks['durable'] {
   const waiters = new Set<() => void>();
   let isStopped = false;
   let retry: NodeJS.Timeout | undefined;
-  const look: () => void = oncePerTurn(() => {
+  const check: () => void = oncePerTurn(() => {
     if (isStopped) return;
-    if (durable.settle()) look();
+    if (durable.settle()) check();
     clearTimeout(retry);
-    if (durable.isWaiting) retry = setTimeout(look, 500);
+    if (durable.isWaiting) retry = setTimeout(check, 500);
     for (const wake of waiters) wake();
   });
   const until: Tasks['durable']['until'] = (condition, waitMs, signal) =>
@@ -35,10 +35,10 @@ export function settleDurable({ durable }: Parts): Tasks['durable'] {
       waiters.add(wake);
       signal.addEventListener('abort', wake);
       wake();
-      look();
+      check();
     });
   return {
-    look,
+    check,
     until,
     stop() {
       isStopped = true;

@@ -161,9 +161,9 @@ function portsOf(parts: Needs, tasks: Callees, failedVotes: FailedVotes): ShellP
       isPruningDue = false;
       if (isRoutine) telling.later();
       else telling.soon();
-      hints.look();
-      tasks.durable.look();
-      tasks.copies.look();
+      hints.check();
+      tasks.durable.check();
+      tasks.copies.check();
       tasks.announcing.followLevels();
       updateRoutes();
     },
@@ -190,7 +190,7 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       events.emit('ownership', event.records);
       // Scan the host when space arrives, because containers of an earlier member of this machine may use it.
       if (event.records.some(({ body }) => body.owner === parts.state.key.member))
-        detach(tasks.kernel.look(true));
+        detach(tasks.kernel.check(true));
       routes?.update();
       return;
     case 'members':
@@ -209,7 +209,7 @@ function onEvent(parts: Needs, tasks: Callees, event: ClusterEvent): void {
       parts.poolFiles.write();
       tasks.orphans.changed();
       // Inspect the host again, because migrations decide which overlaps with its networks are expected.
-      return tasks.host.look();
+      return tasks.host.check();
     case 'alarm':
       noteEnd(parts, event.alarm);
       events.emit('alarm', alarmFor(parts.options, event.alarm));
@@ -242,7 +242,7 @@ function runBlock(
   if (effect.type === 'withdrawBlock') return runDirectory.withdraw(effect);
   if (effect.type === 'closeBlock') return runDirectory.close(effect);
   const goal = effect.type === 'publishBlock' ? 'publish' : 'reopen';
-  lan.afterLooks(effect, runDirectory.defer(goal, effect));
+  lan.openAfterScans(effect, runDirectory.defer(goal, effect));
 }
 
 /** After a checkpoint, drops what the agent kept about the history that it replaces. */

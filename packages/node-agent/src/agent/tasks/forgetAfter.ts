@@ -59,7 +59,7 @@ export function watchUnreachable(parts: DepartureNeeds): Tasks['unreachable'] {
   const everyMs = observeEveryMs(afterMs);
   /** The time of the last observation. It is undefined until the task starts. */
   let lastMs: number | undefined;
-  const look = (): void => {
+  const check = (): void => {
     const nowMs = performance.now();
     lastMs ??= nowMs;
     const paused = observe(run, Math.min(nowMs - lastMs, mostIntervals * everyMs));
@@ -68,7 +68,7 @@ export function watchUnreachable(parts: DepartureNeeds): Tasks['unreachable'] {
     parts.reports.forgetPaused = paused;
     lastMs = nowMs;
   };
-  const timer = every(everyMs, look);
+  const timer = every(everyMs, check);
   parts.reports.forgetInMs = (peer) =>
     lastMs === undefined ||
     isIdle(parts) ||
@@ -80,7 +80,7 @@ export function watchUnreachable(parts: DepartureNeeds): Tasks['unreachable'] {
     start() {
       if (!isOperator(parts)) parts.log.info({}, withNames(parts, notOperator));
       parts.events.on('forgotten', onEnd);
-      look();
+      check();
       timer.start();
     },
     stop() {
@@ -175,14 +175,14 @@ export function watchIsolation(
     if (!stored.ok)
       log.warn({}, `cannot store the time of the ${quorumNote}: ${stored.error.message}`);
   };
-  const look = (): void => {
+  const check = (): void => {
     const hasQuorum = hasConfirmedQuorum(shell.state);
     if (hasQuorum) lastMs = performance.now();
     if (!hasQuorum || lastMs - writtenMs >= Math.min(afterMs / 10, 300_000)) store();
     if (performance.now() - lastMs >= afterMs && !isIsolated(shell.state))
       shell.dispatch({ type: 'isolated', afterMs });
   };
-  const timer = every(Math.min(1_000, afterMs / 8), look);
+  const timer = every(Math.min(1_000, afterMs / 8), check);
   const leftMs = (): number | undefined => {
     if (storesRegisterAlone(shell.state)) return undefined;
     return hasConfirmedQuorum(shell.state) ? afterMs : lastMs + afterMs - performance.now();
@@ -196,7 +196,7 @@ export function watchIsolation(
       // Set `allocationLeftMs` only once the task starts. That change makes the agent write to agent.json how long
       // plugins may still allocate.
       parts.reports.allocationLeftMs = leftMs;
-      look();
+      check();
       timer.start();
     },
     stop() {

@@ -29,7 +29,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
   let soon: NodeJS.Immediate | undefined;
   let storing: NodeJS.Timeout | undefined;
   let isStopped = false;
-  const watch = watchReleases(place, oncePerTurn(look));
+  const watch = watchReleases(place, oncePerTurn(check));
   function tell(): void {
     const lists = nameListsOf(shell.state, env);
     let isListed = true;
@@ -42,7 +42,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
     for (const [id, report] of vmReportsOf(shell.state))
       writeVmReport(nodeFiles, place, id, report);
   }
-  function look(): void {
+  function check(): void {
     if (isStopped || shell.state.names === undefined) return watch([]);
     const atMs = Date.now();
     const pools = parts.pools.filter(isFollowing);
@@ -64,8 +64,8 @@ export function watchNames(parts: Parts): Tasks['names'] {
     if (!stored.ok) parts.log.warn({}, `cannot store the sticky names: ${stored.error.message}`);
   }
   return {
-    start: () => parts.runDirectory.onNames(look),
-    look,
+    start: () => parts.runDirectory.onNames(check),
+    check,
     changed() {
       if (isStopped) return;
       storing ??= setTimeout(store, storeMs);

@@ -15,7 +15,7 @@ test('the reason why an address request waits is written for plugins only when i
   const changed = vi.fn();
   const obstacles = watchObstacles(parts, changed);
   const writesAfterStep = (): number => {
-    obstacles.look();
+    obstacles.check();
     vi.advanceTimersByTime(100);
     return changed.mock.calls.length;
   };

@@ -48,7 +48,7 @@ export function createOwnerHints(parts: Parts): Tasks['hints'] {
   }
   return {
     changed,
-    look: obstacles.look,
+    check: obstacles.check,
     start() {
       for (const event of ['ownership', 'members'] as const) parts.events.on(event, changed);
     },
@@ -91,12 +91,12 @@ export function ownerHints(
  * The delay before plugins are told why a requested block has not arrived, in milliseconds. Most blocks arrive sooner,
  * and so cost no write.
  */
-const lookMs = 100;
+const checkDelayMs = 100;
 
 /** Tracks why the blocks that waiting containers have requested have not arrived. */
 interface Obstacles {
   /** Schedules a check of why requested blocks have not arrived. Call it after each step of the reducer. */
-  look(): void;
+  check(): void;
   hints(pool: string): readonly OwnerHint[];
   stop(): void;
 }
@@ -119,9 +119,9 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
     told = now;
   }
   return {
-    look() {
+    check() {
       const isIdle = told === '' && stateOf(shell.state).requests.size === 0;
-      if (!isIdle && !isStopped) timer ??= setTimeout(compare, lookMs);
+      if (!isIdle && !isStopped) timer ??= setTimeout(compare, checkDelayMs);
     },
     hints: (name) =>
       requests().flatMap(({ pool, block, owner, obstacle }) => {

@@ -3,7 +3,7 @@
 import { answerQuery } from '../operations/addressQueries.ts';
 import { type LeaveCallees, obeyLeave } from '../operations/departures.ts';
 import { handleRevocation } from '../operations/members.ts';
-import { answerLook } from '../operations/migratingMembers.ts';
+import { answerScanRequest } from '../operations/migratingMembers.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
 import { aboutOf } from '../status/about.ts';
@@ -28,7 +28,7 @@ export function answerRequests(
         health: () => healthToTell(parts),
         query: async (question, from) =>
           tasks.dns.answer(question, from) ?? answerQuery(parts, question),
-        look: () => answerLook(parts),
+        scan: () => answerScanRequest(parts),
         obey: (order) => void (handleRevocation(parts, order) || obeyLeave(parts, tasks, order)),
       };
     },

@@ -111,7 +111,7 @@ export function probeHoldDowns(parts: Needs): Task {
   const results: Results = new Map();
   const lastRoundMs = new Map<string, number>();
   let running: Promise<void> | undefined;
-  const look = (): void => {
+  const check = (): void => {
     const hosts = writesRoutes ? formerHosts() : {};
     pruneExemptions(parts);
     if (shell.state.rests.size === 0) return results.clear();
@@ -131,7 +131,7 @@ export function probeHoldDowns(parts: Needs): Task {
       return;
     }
   };
-  const timer = every(Math.min(1_000, shell.state.tuning.heartbeatMs), look);
+  const timer = every(Math.min(1_000, shell.state.tuning.heartbeatMs), check);
   // React to reclaim records at once. A checkpoint that waited for the `forget` can drop them before the timer fires.
   const onRecords = (records: readonly SignedRecord[]): void => {
     const isHeir = records.some(

@@ -29,19 +29,19 @@ export function unlessRunning(work: () => Promise<void>): () => Promise<void> {
 }
 
 /**
- * Wraps `look` so that its runs never overlap. Each call resolves after a run that began after the call. Calls that
+ * Wraps `work` so that its runs never overlap. Each call resolves after a run that began after the call. Calls that
  * arrive during a run share the next run, whose flag is true if any of them passed true.
  * A run that rejects does not stop later ones.
  */
 export function inSequence(
-  look: (flag: boolean) => Promise<void>,
+  work: (flag: boolean) => Promise<void>,
 ): (flag: boolean) => Promise<void> {
   let last = Promise.resolve();
   let next: { flag: boolean } | undefined;
   const run = (): Promise<void> => {
     const flag = next?.flag ?? false;
     next = undefined;
-    return look(flag);
+    return work(flag);
   };
   return (flag) => {
     if (next === undefined) last = last.then(run, run);

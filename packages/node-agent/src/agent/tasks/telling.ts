@@ -39,7 +39,7 @@ export function createTelling(parts: Parts): Tasks['telling'] {
     parts.runDirectory.setReadiness(readinessOf(parts, status));
     emit(status);
     const waiting = withKnownHosts(status.waiting, parts.env.replica.members);
-    parts.journal.look({ ...status, waiting }, parts.env.nowMs, among);
+    parts.journal.logChanges({ ...status, waiting }, parts.env.nowMs, among);
     delayMs = Math.max(tellDelayMs, (performance.now() - startMs) / tellingShare);
   }
   return {

@@ -20,7 +20,7 @@ import { knownMembers } from '../status/nodes.ts';
 import { every, unlessRunning } from './schedule.ts';
 
 /** The longest time between two comparisons while there is a reason for them. */
-const lookMs = 10_000;
+const maxCheckIntervalMs = 10_000;
 
 type Needs = QueryNeeds & Pick<Parts, 'events' | 'reports'>;
 
@@ -38,7 +38,7 @@ export function watchDuplicates(
     raise(parts, own);
     telling.soon();
   }
-  async function look(): Promise<void> {
+  async function check(): Promise<void> {
     const removed = connectedRemoved(parts);
     empty = empty.filter((member) => removed.includes(member));
     const others = [
@@ -57,7 +57,7 @@ export function watchDuplicates(
     if (own === before) report(found);
   }
   return {
-    ...every(Math.min(lookMs, tuning.heartbeatMs), unlessRunning(look)),
+    ...every(Math.min(maxCheckIntervalMs, tuning.heartbeatMs), unlessRunning(check)),
     async compareAll() {
       const members = knownMembers(parts);
       const listing = await listAllocations(parts, members);

@@ -35,7 +35,7 @@ import { vmWarnings } from '../status/warnings.ts';
 import { every } from './schedule.ts';
 
 /** The interval between scans. Networks, and agents of other clusters, can appear while this agent runs. */
-const lookEveryMs = 60_000;
+const scanIntervalMs = 60_000;
 
 /** Changes of members within this time are handled together. */
 const soonMs = 100;
@@ -61,7 +61,7 @@ type Needs = Pick<
 /** The callbacks through which `watchHost` reaches the rest of the agent. */
 interface Hooks {
   /** Called when the networks of this host may have changed. */
-  onLook(): void;
+  onScan(): void;
   /** Called when the alarm `duplicate` may have changed. */
   onDuplicates(): void;
   /** Removes the routes of an earlier start, and returns their number. */
@@ -76,7 +76,7 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
   const { reports } = parts;
   let isRunning = false;
   const presence = createPresence();
-  let isLooking = false;
+  let isScanning = false;
   let ofHost: readonly Condition[] = [];
   let claims: readonly NamedClaim[] = [];
   let soon: NodeJS.Timeout | undefined;
@@ -89,33 +89,33 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
     const ofVms = vmWarnings(parts.pools, claims);
     warn(parts, [...lostState(parts), ...ofHost, ...ofVms]);
   };
-  const lookNow = async (): Promise<void> => {
+  const scanNow = async (): Promise<void> => {
     presence.show(parts.pools);
-    if (isLooking) return;
-    isLooking = true;
-    ofHost = (await look(parts)) ?? ofHost;
+    if (isScanning) return;
+    isScanning = true;
+    ofHost = (await scanNetworks(parts)) ?? ofHost;
     claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isLauncher(pod));
-    isLooking = false;
-    hooks.onLook();
+    isScanning = false;
+    hooks.onScan();
     tellMembers();
   };
   // Batch the changes: many nodes can join at once, and a Byzantine member could announce itself constantly.
   const tellSoon = (members: readonly MemberBody[]): void => {
     if (mayKeepBack(parts, members)) soon ??= setTimeout(tellMembers, soonMs).unref();
   };
-  const timer = every(lookEveryMs, lookNow);
+  const timer = every(scanIntervalMs, scanNow);
   return {
-    look: () => isRunning && lookNow(),
+    check: () => isRunning && scanNow(),
     start() {
       if (parts.routes === undefined && parts.pools.length > 0) detach(removeLeft(parts, hooks));
-      detach(lookNow());
+      detach(scanNow());
       isRunning = true;
-      parts.events.on('pools', lookNow);
+      parts.events.on('pools', scanNow);
       parts.events.on('members', tellSoon);
       timer.start();
     },
     stop() {
-      parts.events.off('pools', lookNow);
+      parts.events.off('pools', scanNow);
       parts.events.off('members', tellSoon);
       clearTimeout(soon);
       isRunning = false;
@@ -152,7 +152,7 @@ async function removeLeft({ log }: Needs, { endRouting }: Hooks): Promise<void> 
 }
 
 /** Inspects this host's networks, and returns warnings of conflicts with the pools. Undefined if that fails. */
-async function look(parts: Needs): Promise<readonly Condition[] | undefined> {
+async function scanNetworks(parts: Needs): Promise<readonly Condition[] | undefined> {
   if (parts.bootId === noBootId) return [];
   try {
     const near = await neighbourhood(parts.findings.near.tunnel);

@@ -23,7 +23,7 @@ import type { Tasks } from '../runtime/tasks.ts';
 import { every, inSequence } from './schedule.ts';
 
 /** The interval between scans of the host while any address is held. */
-const lookEveryMs = 3_000;
+const scanIntervalMs = 3_000;
 /**
  * How long to wait for running plugin calls to finish. A DEL may remove a claim this long before the interface, and an
  * ADD may read the pool's file this long before it allocates. Milliseconds.
@@ -55,16 +55,16 @@ export function watchKernel(parts: Needs): Tasks['kernel'] {
     ignored = ignored.filter((each) => seen.addresses.some(({ text }) => text === each));
     return { ...seen, addresses: seen.addresses.filter(({ text }) => !ignored.includes(text)) };
   };
-  const look = inSequence(async (isFresh) => {
+  const scan = inSequence(async (isFresh) => {
     try {
       if (watch.isRunning && parts.pools.length > 0) await check(parts, watch, read, isFresh);
     } catch (error) {
       noteBlind(parts, 'containers', String(error));
     }
   });
-  const timer = every(lookEveryMs, () => parts.findings.held.length > 0 && look(true));
+  const timer = every(scanIntervalMs, () => parts.findings.held.length > 0 && scan(true));
   return {
-    look: (mayReuse = false) => look(!mayReuse),
+    check: (mayReuse = false) => scan(!mayReuse),
     release(text) {
       ignored = [...ignored, text];
       const stillHeld = parts.findings.held.filter((each) => each.text !== text);
@@ -128,7 +128,7 @@ async function check(parts: Needs, watch: Watch, read: Read, isFresh: boolean): 
   );
   const hasGrown = publish(parts, held.slice(0, maxHeld));
   while (parts.findings.held.length > 0 && watch.isRunning && !parts.poolFiles.write())
-    await sleep(lookEveryMs);
+    await sleep(scanIntervalMs);
   if (hasGrown) await sleep(settleMs);
 }
 

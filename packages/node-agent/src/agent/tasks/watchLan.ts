@@ -29,7 +29,7 @@ import type { Tasks } from '../runtime/tasks.ts';
 import { foreignWarnings } from '../status/warnings.ts';
 import { every, inSequence } from './schedule.ts';
 
-const lookEveryMs = 1_000;
+const scanIntervalMs = 1_000;
 /**
  * The longest that the LAN survey may delay the opening of a block. It must be less than the 2 s within which the
  * reducer expects a block to open.
@@ -44,7 +44,7 @@ type Needs = PoolSources &
 
 /** The other tasks that `watchLan` calls. */
 interface Callees {
-  readonly kernel: Pick<Tasks['kernel'], 'look'>;
+  readonly kernel: Pick<Tasks['kernel'], 'check'>;
   readonly telling: Pick<Tasks['telling'], 'soon'>;
 }
 
@@ -64,11 +64,11 @@ export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan
     if (!isDeepStrictEqual(findings.foreign, before)) telling.soon();
   };
   const survey = surveyOf(parts, findings.foreign.machines, () => links, onFindings);
-  const look = inSequence(async (isFull) => {
+  const scan = inSequence(async (isFull) => {
     if (!isStopped)
-      noteBlind(parts, 'neighbours', await survey.look(isFull).then(() => undefined, String));
+      noteBlind(parts, 'neighbours', await survey.scan(isFull).then(() => undefined, String));
   });
-  const timer = every(lookEveryMs, () => look(false));
+  const timer = every(scanIntervalMs, () => scan(false));
   const isNeeded = (): boolean =>
     !isStopped &&
     links.length + findings.foreign.machines.length + findings.foreign.warnings.length > 0;
@@ -81,21 +81,21 @@ export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan
   return {
     refresh,
     forget: (text) => survey.forget(text),
-    afterLooks({ type, pool, prefix }, open) {
+    openAfterScans({ type, pool, prefix }, open) {
       const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
       if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
-      const looks = Promise.all([
-        kernel.look(true),
-        waits && inTime(parts, look(true)),
+      const scans = Promise.all([
+        kernel.check(true),
+        waits && inTime(parts, scan(true)),
         // Export the route first. Otherwise a crash could leave containers starting in a block that is never announced.
         routeModeOf(parts.options).exportsBlocks && parts.routes?.settled(),
       ]);
-      detach(looks.then(() => isStopped || open()));
+      detach(scans.then(() => isStopped || open()));
     },
     start() {
       parts.events.on('pools', refresh);
       refresh();
-      if (isNeeded()) detach(look(true));
+      if (isNeeded()) detach(scan(true));
     },
     stop() {
       isStopped = true;
@@ -105,9 +105,9 @@ export function watchLan(parts: Needs, { kernel, telling }: Callees): Tasks['lan
   };
 }
 
-/** Waits for `look`, but at most `maxDelayMs`. After a timeout, the status reports that the check was skipped. */
-async function inTime(parts: Needs, look: Promise<void>): Promise<void> {
-  const isLate = await Promise.race([look, sleep(maxDelayMs, true, { ref: false })]);
+/** Waits for `scan`, but at most `maxDelayMs`. After a timeout, the status reports that the check was skipped. */
+async function inTime(parts: Needs, scan: Promise<void>): Promise<void> {
+  const isLate = await Promise.race([scan, sleep(maxDelayMs, true, { ref: false })]);
   if (isLate)
     noteBlind(parts, 'neighbours', `a block opened after ${maxDelayMs} ms without the result`);
 }

@@ -20,7 +20,7 @@ type Needs = Pick<
 >;
 
 /** The interval between scans of this host's interfaces. */
-const lookEveryMs = 5_000;
+const scanIntervalMs = 5_000;
 
 /**
  * Creates the task that releases the addresses that a migration holds on this node, once their containers have ended.
@@ -57,7 +57,7 @@ export function watchHeld(parts: Needs): Tasks['migrationHolds'] {
   }
   // Release nothing if leak collection is off, because containers that this agent cannot see may then be running.
   if (parts.options.leakCollection === 'off') return {};
-  return every(lookEveryMs, unlessRunning(check));
+  return every(scanIntervalMs, unlessRunning(check));
 }
 
 function heldIn({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
@@ -70,10 +70,10 @@ function heldIn({ shell: { state } }: Needs, pool: string): readonly Prefix[] {
  */
 export function watchOrphans(parts: Needs): Tasks['orphans'] {
   const watched = new Map<string, readonly Prefix[]>();
-  let lookedMs = performance.now();
+  let lastScanMs = performance.now();
   async function check(): Promise<void> {
-    const isDue = performance.now() - lookedMs >= lookEveryMs;
-    if (isDue) lookedMs = performance.now();
+    const isDue = performance.now() - lastScanMs >= scanIntervalMs;
+    if (isDue) lastScanMs = performance.now();
     for (const [pool, fence] of [...(parts.shell.state.fences ?? [])]) {
       const range = oldRangeOf(parts, pool);
       if (range.length > 0) watched.set(pool, range);

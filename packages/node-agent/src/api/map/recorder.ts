@@ -63,7 +63,7 @@ export class Recorder {
   /** Returns the history so far, and passes each later change to `reader` until `end` is called. */
   follow(reader: (change: Change) => void): { readonly past: Past; readonly end: () => void } {
     // Take a sample for the first reader. Sampling is infrequent without readers, so the last sample may be old.
-    if (this.#readers.size === 0) this.#look();
+    if (this.#readers.size === 0) this.#takeSample();
     this.#readers.add(reader);
     this.#plan();
     const { start, startMs, changes } = this.#history.past;
@@ -94,14 +94,14 @@ export class Recorder {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(
       () => {
-        this.#look();
+        this.#takeSample();
         this.#plan();
       },
       Math.max(dueMs, 0),
     ).unref();
   }
 
-  #look(): void {
+  #takeSample(): void {
     const before = process.cpuUsage();
     const { now } = this.#history;
     const map = this.#isMapOld

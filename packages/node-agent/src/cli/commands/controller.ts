@@ -45,8 +45,8 @@ export const controller: CommandSpec = {
   },
   async run({ config, command, io }) {
     const { after, lease, lookEvery, authoritySecret, health, events } = command.opts<Flags>();
-    const [afterMs, lookMs] = [parseDuration(after), parseDuration(lookEvery)];
-    if (!afterMs || !lookMs) {
+    const [afterMs, checkIntervalMs] = [parseDuration(after), parseDuration(lookEvery)];
+    if (!afterMs || !checkIntervalMs) {
       return refuse(
         'usage',
         '--after and --look-every take a duration of at least 1s, such as 90s or 1h30m.',
@@ -72,7 +72,7 @@ export const controller: CommandSpec = {
       runDir: config.run,
       lease,
       afterMs,
-      lookMs,
+      checkIntervalMs,
       health: endpoint,
       hasEvents: events,
       signal: end.signal,

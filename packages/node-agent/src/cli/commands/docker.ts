@@ -1,7 +1,11 @@
 /** `hedgerow docker`: addresses for Docker's containers, in the foreground, until SIGTERM or SIGINT. */
 import { refuse } from '@hedgerow/core';
 import { durationText, parseDuration } from '@hedgerow/core/pool';
-import { defaultEngine, defaultLookMs, defaultSocket } from '../../integrations/docker/places.ts';
+import {
+  defaultCheckIntervalMs,
+  defaultEngine,
+  defaultSocket,
+} from '../../integrations/docker/places.ts';
 import type { CommandSpec } from './types.ts';
 
 interface Flags {
@@ -24,19 +28,22 @@ export const docker: CommandSpec = {
       .option(
         '--look-every <time>',
         'interval between checks for allocations that Docker no longer uses',
-        durationText(defaultLookMs),
+        durationText(defaultCheckIntervalMs),
       );
   },
   async run({ config, command, io }) {
     const { socket, engine, lookEvery } = command.opts<Flags>();
-    const lookMs = parseDuration(lookEvery);
-    if (lookMs === undefined || lookMs < 1000) {
+    const checkIntervalMs = parseDuration(lookEvery);
+    if (checkIntervalMs === undefined || checkIntervalMs < 1000) {
       const wanted = 'a duration of at least 1s, such as 90s or 1h30m';
       return refuse('usage', `--look-every must be ${wanted}, not ${JSON.stringify(lookEvery)}.`);
     }
     const { createLog } = await import('../createLog.ts');
     const { runDriver } = await import('../../integrations/docker/index.ts');
     const places = { runDir: config.run, stateDir: config.state, socket, engine };
-    return runDriver({ ...places, lookMs, log: createLog(config.logLevel) }, io.untilStopped);
+    return runDriver(
+      { ...places, checkIntervalMs, log: createLog(config.logLevel) },
+      io.untilStopped,
+    );
   },
 };

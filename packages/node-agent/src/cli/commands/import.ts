@@ -25,7 +25,7 @@ const dryRunText = 'Nothing was changed. Add --yes to do this.';
  * The pause before a refused import is planned again. A container that is being removed loses its lease a moment before
  * its interface.
  */
-const lookAgainMs = 500;
+const replanDelayMs = 500;
 
 interface Flags {
   readonly conf?: string;
@@ -160,7 +160,7 @@ async function carryOut(
   );
   const first = await source.plan();
   const isDoubtful = first.ok && first.value.steps.some(({ state }) => state === 'refused');
-  const local = isDoubtful ? await sleep(lookAgainMs).then(source.plan) : first;
+  const local = isDoubtful ? await sleep(replanDelayMs).then(source.plan) : first;
   if (!local.ok) return local;
   const plan = await withDuplicatesElsewhere(site, local.value);
   const refused = partly ? 0 : refusalsIn(plan);

@@ -54,10 +54,10 @@ export const status: CommandSpec = {
       wait === undefined ? ok(undefined) : await waitUntilReady(context.config.run, timeout);
     if (!waited.ok) return waited;
     if (watch) return watchStatus(context);
-    const look = await askWithNodes(context.config.run, 'GET /v1/status');
-    if (!look.ok) return explained(context, look.error);
-    const text = context.config.json ? '' : await textOf(context, look.value);
-    return say(context, look.value, () => text);
+    const report = await askWithNodes(context.config.run, 'GET /v1/status');
+    if (!report.ok) return explained(context, report.error);
+    const text = context.config.json ? '' : await textOf(context, report.value);
+    return say(context, report.value, () => text);
   },
 };
 
@@ -82,9 +82,10 @@ async function watchStatus(context: CommandContext): Promise<Result<unknown>> {
   const ending = io.untilStopped();
   const draw = io.redraw ?? io.out;
   for (;;) {
-    const look = await askWithNodes(config.run, 'GET /v1/status');
-    if (config.json) io.out(printableJson(look.ok ? look.value : look.error));
-    else draw(look.ok ? await textOf(context, look.value) : `hedgerow: ${look.error.message}`);
+    const report = await askWithNodes(config.run, 'GET /v1/status');
+    if (config.json) io.out(printableJson(report.ok ? report.value : report.error));
+    else
+      draw(report.ok ? await textOf(context, report.value) : `hedgerow: ${report.error.message}`);
     const ended = await Promise.race([ending, sleep(watchPauseMs)]);
     if (ended !== undefined) return ok(undefined);
   }

@@ -74,8 +74,8 @@ const order: readonly Finding['level'][] = ['problem', 'warning', 'skipped', 'ok
 export function diagnose(facts: Facts): Diagnosis {
   const { status } = facts.agent;
   const hasOnlyNames = status?.sharedNames !== undefined && status.pools.length === 0;
-  const found = Object.entries(hasOnlyNames ? agentChecks : checks).flatMap(([check, look]) =>
-    look(facts).map(
+  const found = Object.entries(hasOnlyNames ? agentChecks : checks).flatMap(([check, runCheck]) =>
+    runCheck(facts).map(
       (finding): Diagnosed => ({ check, ...finding, message: inFlags(finding.message) }),
     ),
   );

@@ -36,14 +36,17 @@ import {
 import { namesIn } from '../../support/files.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 
-/** Inspects a directory of the agent. `look` finds further problems, and runs only if the current user owns it. */
-export function aboutDirectory(path: string, look: () => string | undefined): DirectoryFacts {
+/** Inspects a directory of the agent. `findProblem` finds further problems, and runs only if the current user owns it. */
+export function aboutDirectory(
+  path: string,
+  findProblem: () => string | undefined,
+): DirectoryFacts {
   const isThere = existsSync(path);
   if (!isThere) return { isThere, disk: diskOf(path) };
   const [owner, user] = [statSync(path).uid, process.geteuid?.() ?? 0];
   const problem =
     owner === user
-      ? look()
+      ? findProblem()
       : `${path} belongs to user ${owner}, and this is user ${user}: run this as that user`;
   return { isThere, disk: diskOf(path), ...(problem === undefined ? {} : { problem }) };
 }

@@ -28,13 +28,13 @@ export async function gatherNames(facts: Facts, host: Host): Promise<NameFacts |
   // firewalld has this chain only while the setting is in effect.
   const strict = await host.exec('nft', 'list', 'chain', 'inet', 'firewalld', 'filter_INPUT_dnat');
   return {
-    containers: facts.lookup.failure === undefined ? await lookUpPatiently(facts, host) : [],
+    containers: facts.lookup.failure === undefined ? await lookUpWithRetries(facts, host) : [],
     confinedFrom: isConfined ? directory : undefined,
     hasStrictForwardPorts: strict.ok,
   };
 }
 
-async function lookUpPatiently(facts: Facts, host: Host): Promise<readonly ContainerLookup[]> {
+async function lookUpWithRetries(facts: Facts, host: Host): Promise<readonly ContainerLookup[]> {
   for (let attempt = 1; ; attempt++) {
     const lookups = await lookUpContainers(facts, host);
     const isLate = lookups.some(({ outcome }) => outcome === 'unnamed' || outcome === 'stale');
@@ -66,7 +66,7 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
     // On an internal network the result depends on each container's `--dns`, which Docker's own server hides.
     const key = isInternal ? allocation.address : `${gateway} ${servers}`;
     if (own !== undefined && !samples.has(key) && samples.size < mostLookups)
-      samples.set(key, lookUpIn(container, [own.name, own.address], host));
+      samples.set(key, lookUpInContainer(container, [own.name, own.address], host));
   }
   return Promise.all(samples.values());
 }
@@ -77,7 +77,7 @@ function asksOutside({ servers: [first] }: RunningContainer): boolean {
   return first === dockerServer || !/^(127\.|::1$)/.test(first);
 }
 
-async function lookUpIn(
+async function lookUpInContainer(
   { pid, servers, isInternal }: RunningContainer,
   record: NameRecord,
   host: Host,

@@ -99,7 +99,7 @@ function host({
   async function after(ms: number, stepMs = 1_000): Promise<readonly string[]> {
     for (let left = ms; left > 0; left -= stepMs) {
       nowMs += stepMs;
-      await survey.look(false);
+      await survey.scan(false);
     }
     return findings.machines.map(({ text }) => text);
   }

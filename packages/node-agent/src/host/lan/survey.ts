@@ -52,8 +52,8 @@ export interface Survey {
    * Runs one round of the search. With `isFull`, it reads the neighbour tables even if nothing seems to have changed.
    * Calls must not overlap.
    */
-  look(isFull: boolean): Promise<void>;
-  /** Queues the free addresses of a block, so that the next calls of `look` probe them. */
+  scan(isFull: boolean): Promise<void>;
+  /** Queues the free addresses of a block, so that the next calls of `scan` probe them. */
   probe(pool: string, block: Prefix): void;
   /** Drops what is known of the foreign machine at this address. The survey finds it anew if it answers again. */
   forget(text: string): void;
@@ -64,7 +64,7 @@ const answerMs = 100;
 /** An address without an answer after this time is silent. By default, the kernel gives up after 3 s. */
 const silentMs = 4_000;
 /** The interval between reads of the IPv6 neighbour table, in milliseconds. Each is costly because it starts `ip`. */
-const fullLookMs = 10_000;
+const fullScanIntervalMs = 10_000;
 /** The most addresses to probe at once. Each takes one of the neighbour table's 1,024 default entries. */
 export const maxProbes = 256;
 
@@ -135,7 +135,7 @@ class HostSurvey implements Survey {
     this.#report();
   }
 
-  async look(isFull: boolean): Promise<void> {
+  async scan(isFull: boolean): Promise<void> {
     if (!(await this.#read(isFull))) return;
     if (this.#isUnused) this.#believeTable();
     const questions = [...(await this.#suspects()), ...this.#rechecks()];
@@ -153,7 +153,7 @@ class HostSurvey implements Survey {
     const { kernel, links, nowMs } = this.#ports;
     const has = (family: number): boolean => links().some(({ prefix }) => prefix.family === family);
     const arp = has(4) ? kernel.arp() : '';
-    const isFull = isForced || Math.abs(nowMs() - this.#fullAtMs) >= fullLookMs;
+    const isFull = isForced || Math.abs(nowMs() - this.#fullAtMs) >= fullScanIntervalMs;
     const isUnconfirmed = [...this.#machines.values()].some((each) => each.confirmFromMs);
     const isBusy = this.#asked.size + this.#toProbe.size > 0 || isUnconfirmed;
     if (!isFull && !isBusy && arp === this.#arp) return false;

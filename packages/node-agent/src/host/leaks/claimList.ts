@@ -61,7 +61,7 @@ export function createClaimList(files: Files, place: RunPlace): ClaimList {
       for (const name of namesIn(files, networkPath(place, network))) {
         yield;
         const text = `${network}/${name}`;
-        const found = lookAt(files, place, text, known.get(text));
+        const found = readAttachment(files, place, text, known.get(text));
         if (found === undefined) continue;
         next.set(text, found);
         claims.push(...found.claims);
@@ -73,7 +73,7 @@ export function createClaimList(files: Files, place: RunPlace): ClaimList {
   return () => inTurns(list());
 }
 
-function lookAt(
+function readAttachment(
   files: Files,
   place: RunPlace,
   text: string,

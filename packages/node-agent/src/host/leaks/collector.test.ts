@@ -21,7 +21,7 @@ async function looks(count: number, dry = false): Promise<readonly string[]> {
   let told: readonly string[] = [];
   for (let look = 0; look < count; look++) {
     machine.pass(minuteMs);
-    told = (await collector.look(dry)).map(({ state, reason }) => `${state}: ${reason}`);
+    told = (await collector.check(dry)).map(({ state, reason }) => `${state}: ${reason}`);
   }
   return told;
 }
@@ -35,7 +35,7 @@ describe('an attachment whose namespace is gone', () => {
     ]);
     expect(machine.held()).toHaveLength(1);
     machine.pass(minuteMs);
-    expect(await collector.look(false)).toEqual([
+    expect(await collector.check(false)).toEqual([
       {
         address: '10.1.0.16',
         pool: 'default',
@@ -68,7 +68,7 @@ describe('an attachment whose namespace is gone', () => {
     machine.names.delete(path);
     for (let look = 0; look < 10; look++) {
       machine.pass(apartMs / 10 - 1);
-      expect((await collector.look(false))[0]?.state).toBe('waiting');
+      expect((await collector.check(false))[0]?.state).toBe('waiting');
     }
     expect(machine.held()).toHaveLength(1);
   });
@@ -182,7 +182,7 @@ describe('the leak collector keeps an attachment', () => {
     await looks(1);
     machine.names.clear();
     await looks(1);
-    machine.beforeLastLook = () => machine.open(path);
+    machine.beforeFinalCheck = () => machine.open(path);
     expect(await looks(1)).toEqual([`kept: ${path} exists again`]);
     expect(machine.held()).toEqual(['10.1.0.16']);
     expect(machine.add('c1', path)).toBe('held');
@@ -202,11 +202,11 @@ describe('the leak collector keeps an attachment', () => {
     await looks(1);
     machine.open('/run/netns/cni-2');
     let address = '';
-    machine.beforeLastLook = () => {
+    machine.beforeFinalCheck = () => {
       address = machine.add('c1', '/run/netns/cni-2');
     };
     await looks(1);
-    machine.beforeLastLook = () => {};
+    machine.beforeFinalCheck = () => {};
     expect(await looks(3)).toEqual([]);
     expect(machine.held()).toEqual([address]);
   });
@@ -217,9 +217,9 @@ describe('the leak collector keeps an attachment', () => {
     const broken = { ...machine.files, unlink: () => 'EIO' as const };
     const before = machine.files.tree();
     const spoilt = machine.collector(broken);
-    await spoilt.look(false);
+    await spoilt.check(false);
     machine.pass(minuteMs);
-    expect((await spoilt.look(false))[0]?.reason).toMatch(/EIO/);
+    expect((await spoilt.check(false))[0]?.reason).toMatch(/EIO/);
     expect(machine.held()).toEqual(['10.1.0.16']);
     expect(before.filter((name) => !machine.files.tree().includes(name))).toEqual([]);
     expect((await looks(1))[0]).toMatch(/^freed/);

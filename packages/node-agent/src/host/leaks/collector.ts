@@ -36,7 +36,7 @@ import type { LeakReport } from '../../contract/addresses.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
 import { addressesHere } from './addressesHere.ts';
 import type { ClaimList, NamedClaim } from './claimList.ts';
-import { classifyNamespace, type Look } from './judge.ts';
+import { type CheckContext, classifyNamespace } from './judge.ts';
 import { type NamespaceObservation, readObservations, writeObservations } from './sights.ts';
 import {
   indexNamesakes,
@@ -71,18 +71,18 @@ const leaksPerTurn = 8;
 export function createCollector(options: CollectorOptions): LeakCollector {
   const collector = new Collector(options);
   let last: Promise<unknown> = Promise.resolve();
-  function look(isDry: boolean, reports?: LeakReport[]): Promise<void> {
-    const next = last.then(() => collector.look(isDry, reports));
+  function enqueueCheck(isDry: boolean, reports?: LeakReport[]): Promise<void> {
+    const next = last.then(() => collector.check(isDry, reports));
     last = next.catch(() => undefined);
     return next;
   }
   return {
-    async look(isDry) {
+    async check(isDry) {
       const reports: LeakReport[] = [];
-      await look(isDry, reports);
+      await enqueueCheck(isDry, reports);
       return reports;
     },
-    release: () => look(false),
+    release: () => enqueueCheck(false),
   };
 }
 
@@ -133,14 +133,14 @@ class Collector {
   }
 
   /** Runs one leak check, which releases nothing with `isDry`. Appends its results to `reports`, if given. */
-  async look(isDry: boolean, reports: LeakReport[] | undefined): Promise<void> {
+  async check(isDry: boolean, reports: LeakReport[] | undefined): Promise<void> {
     const { namespaces, files, place, nowMs, addresses = addressesHere } = this.#options;
     const tell = (named: NamedClaim, state: LeakReport['state'], reason: string): void => {
       reports?.push(leakReport(files, place, named, state, reason));
     };
     const claims = await this.#options.claims();
     // Take the time before reading any path, so that one slow leak check never counts as two.
-    const lookedMs = nowMs();
+    const checkedAtMs = nowMs();
     const { seen, gone, replaced } = await this.#classifyClaims(claims, (named, reason) =>
       tell(named, 'kept', reason),
     );
@@ -153,11 +153,11 @@ class Collector {
     await this.#noteAbsences(absent, now);
     for (const [at, named] of absent.entries()) {
       if (at % leaksPerTurn === 0) await nextTurn();
-      const leftMs = Math.min(this.#absenceOf(named).sinceMs - lookedMs, 0) + apartMs;
+      const leftMs = Math.min(this.#absenceOf(named).sinceMs - checkedAtMs, 0) + apartMs;
       if (leftMs > 0 && reports === undefined) continue;
       const isReplaced = replaced.has(named);
       const why = `${named.netns} is ${isReplaced ? 'now a different namespace' : 'gone'}`;
-      if (leftMs > 0) tell(named, 'waiting', `${why}; ${secondLook(leftMs)}`);
+      if (leftMs > 0) tell(named, 'waiting', `${why}; ${pendingReleaseText(leftMs)}`);
       else {
         const report = await this.#freeUnused({ named, why, isReplaced }, now);
         reports?.push(report);
@@ -172,7 +172,7 @@ class Collector {
   ): Promise<ClassifiedClaims> {
     const { namespaces, files, place } = this.#options;
     const known = this.#observations ?? (await readObservations(files, place));
-    const look: Look = { namespaces, directories: new Map() };
+    const context: CheckContext = { namespaces, directories: new Map() };
     const observations = new Map<string, NamespaceObservation>();
     const seen: NamedClaim[] = [];
     const gone: NamedClaim[] = [];
@@ -181,7 +181,7 @@ class Collector {
       if (named.sight !== undefined && !known.has(named.claim))
         known.set(named.claim, { ...named.sight, isDoubtful: false });
       const before = known.get(named.claim);
-      const verdict = classifyNamespace(look, named.netns, before);
+      const verdict = classifyNamespace(context, named.netns, before);
       const observation = verdict.kind === 'present' ? verdict.observation : before;
       if (observation !== undefined) observations.set(named.claim, observation);
       if (verdict.kind === 'unknown') onUnknown(named, verdict.reason);
@@ -261,7 +261,7 @@ class Collector {
   }
 }
 
-function secondLook(leftMs: number): string {
+function pendingReleaseText(leftMs: number): string {
   return `it will be released in ${Math.ceil(leftMs / 1000)} s if nothing changes`;
 }
 
@@ -295,11 +295,11 @@ function leakReport(
 type Living = (address: string | undefined) => Promise<string | undefined>;
 
 /** Creates a check for whether any namespace has an address. It inspects the machine only once, at the first call. */
-function createLiving(look: typeof addressesHere): Living {
+function createLiving(readAddresses: typeof addressesHere): Living {
   let found: ReturnType<typeof addressesHere> | undefined;
   return async (address) => {
     if (address === undefined) return undefined;
-    found ??= look();
+    found ??= readAddresses();
     const here = await found;
     if (!here.ok) return here.error.message;
     return here.value.has(address) ? 'a container has its address' : undefined;

@@ -18,25 +18,25 @@ export type Verdict =
   | { readonly kind: 'unknown'; readonly reason: string };
 
 /** The state of one leak check, which reads each directory of namespaces only once. */
-export interface Look {
+export interface CheckContext {
   readonly namespaces: Namespaces;
   readonly directories: Map<string, NamespaceDirectory | Blind>;
 }
 
 /** Checks the path `netns` against `observation`, the last observation of its namespace. */
 export function classifyNamespace(
-  look: Look,
+  context: CheckContext,
   netns: string,
   observation: NamespaceObservation | undefined,
 ): Verdict {
   const problem = pathProblem(netns);
   if (problem !== undefined) return { kind: 'unknown', reason: problem };
   const path = posix.dirname(netns);
-  const directory = look.directories.get(path) ?? look.namespaces.directory(path);
-  look.directories.set(path, directory);
+  const directory = context.directories.get(path) ?? context.namespaces.directory(path);
+  context.directories.set(path, directory);
   if ('problem' in directory) return { kind: 'unknown', reason: directory.problem };
   if (directory.names.has(posix.basename(netns)))
-    return classifyExistingPath(look, netns, directory, observation);
+    return classifyExistingPath(context, netns, directory, observation);
   if (observation === undefined) {
     return {
       kind: 'unknown',
@@ -47,7 +47,7 @@ export function classifyNamespace(
 }
 
 function classifyExistingPath(
-  { namespaces }: Look,
+  { namespaces }: CheckContext,
   netns: string,
   { id }: NamespaceDirectory,
   observation: NamespaceObservation | undefined,

@@ -102,14 +102,14 @@ class World {
     this.#containers.set(which, { path, inode, address });
   }
 
-  async #look(times: number): ReturnType<LeakCollector['look']> {
-    let last: Awaited<ReturnType<LeakCollector['look']>> = [];
+  async #look(times: number): ReturnType<LeakCollector['check']> {
+    let last: Awaited<ReturnType<LeakCollector['check']>> = [];
     for (let look = 0; look < times; look++) {
       this.machine.pass(minuteMs);
       this.machine.set.clear();
       for (const each of this.#containers.values())
         if (this.#isAlive(each)) this.machine.set.add(each.address);
-      last = await this.#collector.look(false);
+      last = await this.#collector.check(false);
     }
     return last;
   }

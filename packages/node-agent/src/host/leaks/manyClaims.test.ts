@@ -35,9 +35,9 @@ async function costOfRelease(count: number) {
     nowMs: () => machine.nowMs,
   });
   const cost = await counted.cost(async () => {
-    await collector.look(false);
+    await collector.check(false);
     machine.pass(apartMs);
-    await collector.look(false);
+    await collector.check(false);
   });
   expect(machine.held()).toHaveLength(count / 2);
   return { ...cost, reads };
@@ -53,7 +53,7 @@ test("the leak collector's work is linear in the number of claims, and runs in b
 test("containers that restart between the leak collector's slices keep their addresses", async () => {
   const machine = halfGone(300);
   const collector = machine.collector();
-  await collector.look(false);
+  await collector.check(false);
   machine.pass(apartMs);
   const living = new Set<string>();
   let turn = 0;
@@ -76,7 +76,7 @@ test('a single check of the leak collector releases nothing, however long it tak
   const machine = halfGone(100);
   const collector = machine.collector();
   await new CountedFiles(machine.files).cost(
-    () => collector.look(false),
+    () => collector.check(false),
     () => machine.pass(apartMs),
   );
   expect(machine.held()).toHaveLength(100);
@@ -92,7 +92,7 @@ test('a library allocation is kept while its namespace lives on under another na
   machine.names.delete(pathOf(0));
   await collector.release();
   machine.pass(apartMs);
-  expect(await collector.look(false)).toMatchObject([{ container: 'c0', state: 'kept' }]);
+  expect(await collector.check(false)).toMatchObject([{ container: 'c0', state: 'kept' }]);
 });
 
 test("the namespace that the leak collector recorded for a claim can be read by the claim's id", async () => {

@@ -19,7 +19,7 @@ async function looks(count: number): Promise<readonly string[]> {
   const told: string[] = [];
   for (let look = 0; look < count; look++) {
     machine.pass(60_000);
-    const reports = await collector.look(false);
+    const reports = await collector.check(false);
     told.push(reports.map(({ state, reason }) => `${state}: ${reason}`).join());
   }
   return told;

@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { RunPlace } from '@hedgerow/core/claims';
-import { classifyNamespace, type Look } from './judge.ts';
+import { type CheckContext, classifyNamespace } from './judge.ts';
 import { machineNamespaces, mountedNamespaces } from './namespaces.ts';
 
 /** A container's network namespace. `path` is '' if it is not mounted, and only its processes keep it alive. */
@@ -67,11 +67,11 @@ export async function inSandboxes(
   place: RunPlace,
   addresses: readonly string[],
 ): Promise<ReadonlySet<string>> {
-  const look: Look = { namespaces: machineNamespaces, directories: new Map() };
+  const context: CheckContext = { namespaces: machineNamespaces, directories: new Map() };
   const isUnnamed = await unnamedNamespaces();
   const mayExist = ({ path, inode, directory }: Noted): boolean => {
     const kind =
-      path && classifyNamespace(look, path, { inode, directory, isDoubtful: false }).kind;
+      path && classifyNamespace(context, path, { inode, directory, isDoubtful: false }).kind;
     return kind === 'present' || kind === 'unknown' || isUnnamed(inode);
   };
   return new Set(

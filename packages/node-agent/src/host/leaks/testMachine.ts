@@ -48,7 +48,7 @@ export class TestMachine {
   /** True: an ADD sees which namespace it is for, as the plugin does. */
   isSeenByAdd = false;
   /** Called before the leak collector's final check of a namespace's path. */
-  beforeLastLook: () => void = () => {};
+  beforeFinalCheck: () => void = () => {};
   #claims = 0;
   #inodes = 4_026_531_840;
 
@@ -69,7 +69,7 @@ export class TestMachine {
     },
     inodeAt: (path) => this.names.get(path) || undefined,
     isAbsent: (path) => {
-      this.beforeLastLook();
+      this.beforeFinalCheck();
       return this.blind === undefined && !this.names.has(path);
     },
     inUse: async () =>

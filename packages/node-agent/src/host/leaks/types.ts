@@ -32,7 +32,7 @@ export interface LeakCollector {
    * Checks every attachment's namespace, and releases the claims whose namespace was gone in two checks. With `isDry`,
    * it only reports what it would release. Checks never overlap.
    */
-  look(isDry: boolean): Promise<readonly LeakReport[]>;
-  /** Like `look(false)`, without the cost of building reports. */
+  check(isDry: boolean): Promise<readonly LeakReport[]>;
+  /** Like `check(false)`, without the cost of building reports. */
   release(): Promise<void>;
 }

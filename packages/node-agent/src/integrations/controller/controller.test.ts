@@ -54,7 +54,7 @@ it('the controller stays ready while its own node refuses to leave, and warns on
     runDir,
     lease: 'controller',
     afterMs: 1_000,
-    lookMs: 10,
+    checkIntervalMs: 10,
     health: { host: '127.0.0.1', port: 0 },
     hasEvents: false,
     signal: end.signal,

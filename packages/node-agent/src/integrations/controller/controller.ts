@@ -31,11 +31,11 @@ export interface ControllerOptions extends DepartureOptions {
 }
 
 /** The duration of the Lease, in poll intervals. After that, another replica takes over. */
-const looksHeld = 3;
+const leaseIntervals = 3;
 /** The controller counts as stuck after this long without progress. Each of its calls has a shorter deadline. */
 const stuckMs = 300_000;
 /** The minimum time between writes of one series of Events, in poll intervals. */
-const looksQuiet = 4;
+const eventGapIntervals = 4;
 
 /** The controller's state between polls. */
 interface Run {
@@ -51,50 +51,52 @@ interface Run {
 
 /** Runs the controller until `options.signal` aborts. Code: `http`. */
 export async function runController(options: ControllerOptions): Promise<Result<undefined>> {
-  const { client, log, lookMs, signal, health } = options;
+  const { client, log, checkIntervalMs, signal, health } = options;
   const holder = `${hostname()}_${randomBytes(4).toString('hex')}`;
   const run: Run = {
     options,
-    lease: openLease(client, options.lease, holder, looksHeld * lookMs),
+    lease: openLease(client, options.lease, holder, leaseIntervals * checkIntervalMs),
     nodes: watchNodes(client, signal, (problem) => log.warn({}, problem)),
     acting: undefined,
     failure: noNodes,
     progressMs: performance.now(),
   };
   const notLive = (): string | undefined =>
-    performance.now() - run.progressMs > lookMs + stuckMs ? 'the controller is stuck' : undefined;
+    performance.now() - run.progressMs > checkIntervalMs + stuckMs
+      ? 'the controller is stuck'
+      : undefined;
   const probes = health && (await serveProbes(health, { notLive, notReady: () => run.failure }));
   if (probes?.ok === false) return probes;
   log.info({ holder, healthPort: probes?.value.port }, 'watching Kubernetes Nodes');
   try {
-    await Promise.all([keepLooking(run), options.hasEvents && keepReporting(run)]);
+    await Promise.all([runCheckLoop(run), options.hasEvents && keepReporting(run)]);
   } finally {
     probes?.value.close();
   }
   return ok(undefined);
 }
 
-async function keepLooking(run: Run): Promise<void> {
-  const { log, lookMs, signal } = run.options;
+async function runCheckLoop(run: Run): Promise<void> {
+  const { log, checkIntervalMs, signal } = run.options;
   const sayFailure = sayOnce(log);
   const seen = (): { nodes: Nodes } | undefined => {
     const nodes = run.nodes();
     return nodes && { nodes };
   };
-  const look = createDepartures(run.options, run.lease, seen, () => {
+  const check = createDepartures(run.options, run.lease, seen, () => {
     run.progressMs = performance.now();
   });
   while (!signal.aborted) {
-    const looked = await look();
+    const result = await check();
     if (signal.aborted) return;
     run.progressMs = performance.now();
-    run.acting = looked.ok ? looked.value : undefined;
-    run.failure = looked.ok ? undefined : looked.error.message;
+    run.acting = result.ok ? result.value : undefined;
+    run.failure = result.ok ? undefined : result.error.message;
     // While the list of Nodes is unavailable, retry soon and log nothing. Such a poll sends no request, and the watch
     // logs its own failures.
     const isBlind = run.failure === noNodes;
     if (!isBlind) sayFailure(run.failure === undefined ? [] : [run.failure]);
-    await pause(isBlind ? Math.min(lookMs, 1_000) : lookMs, signal);
+    await pause(isBlind ? Math.min(checkIntervalMs, 1_000) : checkIntervalMs, signal);
   }
 }
 
@@ -103,7 +105,7 @@ async function keepLooking(run: Run): Promise<void> {
  * Lease.
  */
 async function keepReporting(run: Run): Promise<void> {
-  const { client, runDir, log, lookMs, signal } = run.options;
+  const { client, runDir, log, checkIntervalMs, signal } = run.options;
   const say = sayOnce(log);
   const poll = createAlarmPoll(async (member) => {
     if (signal.aborted) return undefined;
@@ -115,12 +117,12 @@ async function keepReporting(run: Run): Promise<void> {
     const [status, nodes] = [run.acting, run.nodes()];
     if (status === undefined) report = undefined;
     else if (nodes?.has(status.name)) {
-      report ??= createReporter(client, looksQuiet * lookMs);
+      report ??= createReporter(client, eventGapIntervals * checkIntervalMs);
       const done = await report(await poll(status), nodes, performance.now());
       if (signal.aborted) return;
       say(done.ok ? [] : [`cannot report alarms as Events: ${done.error.message} ${eventsAdvice}`]);
     }
-    await pause(lookMs, signal);
+    await pause(checkIntervalMs, signal);
   }
 }
 

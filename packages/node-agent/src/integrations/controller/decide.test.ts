@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Memory } from '../../agent/forgetting/policy.ts';
 import type { PeerStatus } from '../../contract/status.ts';
 import type { NodeFacts } from '../kubernetes/index.ts';
-import { type Decision, decide, type Look } from './decide.ts';
+import { type Decision, decide, type NodeObservation } from './decide.ts';
 
 const day = 24 * 3_600_000;
 const here: NodeFacts = {
@@ -24,7 +24,7 @@ function controller(...members: readonly PeerStatus[]) {
   const nodes = new Map<string, NodeFacts>();
   for (const name of ['me', ...peers.map((each) => each.name)]) nodes.set(name, here);
   let memory = nothing;
-  const look = (passedMs: number, more: Partial<Look> = {}): Decision => {
+  const look = (passedMs: number, more: Partial<NodeObservation> = {}): Decision => {
     const status = { name: 'me', peers };
     const decision = decide(memory, { nodes, status, passedMs, afterMs: day, ...more });
     memory = decision.memory;

@@ -14,7 +14,7 @@ import type { PeerStatus } from '../../contract/status.ts';
 import type { Nodes } from '../kubernetes/index.ts';
 
 /** What the controller observed in one poll. */
-export interface Look extends Observation {
+export interface NodeObservation extends Observation {
   readonly nodes: Nodes;
   /** The members that are known to have lost their Node, even if another Node has its name. */
   readonly deleted?: ReadonlySet<MemberId> | undefined;
@@ -28,18 +28,18 @@ export interface Decision extends ReturnType<typeof dueToForget> {
 }
 
 /** Decides which members to forget and which must leave. Chooses none if the agent's own Node is missing. */
-export function decide(memory: Memory, look: Look): Decision {
-  const { nodes, deleted } = look;
+export function decide(memory: Memory, observation: NodeObservation): Decision {
+  const { nodes, deleted } = observation;
   // A replaced member gets a name of its own, because the policy skips members that share one.
-  const distinct = look.status.peers.map((peer) =>
+  const distinct = observation.status.peers.map((peer) =>
     deleted?.has(peer.member) ? { ...peer, name: peer.member } : peer,
   );
-  const status = { ...look.status, peers: distinct };
+  const status = { ...observation.status, peers: distinct };
   if (!nodes.has(status.name)) {
     const problem = `no Node has this agent's name, ${status.name}: no member is forgotten, because these Nodes may belong to another cluster`;
     return { memory, forget: [], leave: [], leavesHere: false, problems: [problem] };
   }
-  const verdict = dueToForget(memory, { ...look, status }, ({ member, name }) => {
+  const verdict = dueToForget(memory, { ...observation, status }, ({ member, name }) => {
     const node = nodes.get(name);
     if (node !== undefined) return node.isOut ? 'off' : 'present';
     return deleted?.has(member) || wasTracked(memory, member) ? 'absent' : 'untracked';

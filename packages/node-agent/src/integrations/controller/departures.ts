@@ -9,14 +9,14 @@ import type { Memory } from '../../agent/forgetting/policy.ts';
 import type { Log } from '../../agent/index.ts';
 import { callAgent, type Encoded } from '../../api/index.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
-import { decide, type Look } from './decide.ts';
+import { decide, type NodeObservation } from './decide.ts';
 import { sayOnce } from './sayOnce.ts';
 
 /** Where the timers are kept. Codes: those of the client. */
 export interface MemoryStore {
   /** Returns the stored state, or undefined while another process is in charge of it. */
-  look(): Promise<Result<Memory | undefined>>;
-  /** Replaces the state that `look` returned. False if another process wrote it first. */
+  read(): Promise<Result<Memory | undefined>>;
+  /** Replaces the state that `read` returned. False if another process wrote it first. */
   hold(memory: Memory): Promise<Result<boolean>>;
 }
 
@@ -27,7 +27,7 @@ export interface DepartureOptions {
   /** How long a Node must be gone before its member is forgotten. */
   readonly afterMs: number;
   /** The interval between two checks. */
-  readonly lookMs: number;
+  readonly checkIntervalMs: number;
   readonly signal: AbortSignal;
   /** Signs an order to forget a member or to make it leave. Returns no order if the agent's own role suffices. */
   readonly order: (
@@ -43,7 +43,7 @@ export const noNodes = 'the Kubernetes Nodes are not known: no watch is open';
 /** The interval between orders to forget the same member, which guardians refuse while they can reach it. */
 const againMs = 300_000;
 /** At most this many intervals count between two checks, because a suspended process observed nothing meanwhile. */
-const mostLooks = 3;
+const maxCountedIntervals = 3;
 
 /**
  * Returns a function that checks once, and sends the orders that are due. That returns the agent's status, unless another process
@@ -52,17 +52,17 @@ const mostLooks = 3;
 export function createDepartures(
   options: DepartureOptions,
   store: MemoryStore,
-  seen: () => Pick<Look, 'nodes' | 'deleted'> | undefined,
+  seen: () => Pick<NodeObservation, 'nodes' | 'deleted'> | undefined,
   onOrder?: () => void,
 ): () => Promise<Result<Status | undefined>> {
-  const { runDir, afterMs, lookMs, signal, log } = options;
+  const { runDir, afterMs, checkIntervalMs, signal, log } = options;
   const [say, sayRefusedLeave] = [sayOnce(log), sayOnce(log)];
   const orderedMs = new Map<MemberId, number>();
   let lastMs: number | undefined;
 
   async function check(passedMs: number): Promise<Result<Status | undefined>> {
     if (seen() === undefined) return refuse('not-ready', noNodes);
-    const memory = await store.look();
+    const memory = await store.read();
     if (!memory.ok) return memory;
     // Read the status after the store, which may take a minute. Without an agent, this process leaves the store to another.
     const status = await callAgent(runDir, 'GET /v1/status');
@@ -93,7 +93,9 @@ export function createDepartures(
 
   return async () => {
     const nowMs = performance.now();
-    const checked = await check(Math.min(nowMs - (lastMs ?? nowMs), mostLooks * lookMs));
+    const checked = await check(
+      Math.min(nowMs - (lastMs ?? nowMs), maxCountedIntervals * checkIntervalMs),
+    );
     lastMs = checked.ok && checked.value ? nowMs : undefined;
     return checked;
   };

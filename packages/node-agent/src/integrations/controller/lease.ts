@@ -40,7 +40,7 @@ export function openLease(
   /** Measure expiry on this process's clock, because the holder's clock may be wrong. */
   let unchanged = { text: '', sinceMs: 0 };
   return {
-    async look() {
+    async read() {
       const read = await client.ask<LeaseObject>('GET', path);
       if (!read.ok) return read;
       seen = read.value;

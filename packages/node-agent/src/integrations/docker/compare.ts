@@ -53,7 +53,7 @@ interface LeakCheckContext {
 }
 
 /** Returns a function that runs one leak check per call. */
-export function createLook({
+export function createLeakCheck({
   allocator,
   reservations,
   ask,

@@ -39,7 +39,7 @@ const newMac = (): string => `02:42:0a:00:00:${(++macs).toString(16).padStart(2,
 
 async function start(): Promise<void> {
   const places = { runDir, stateDir, socket, engine: engineSocket };
-  driver = must(await startDriver({ ...places, lookMs: 20, log: silent }));
+  driver = must(await startDriver({ ...places, checkIntervalMs: 20, log: silent }));
 }
 
 beforeAll(async () => {
@@ -362,8 +362,8 @@ describe("the driver, with Docker's API and without an agent,", () => {
 
   /** Waits for two whole looks. The engine counts a look midway: the first may have begun earlier, and the last has not ended. */
   async function twoLooks(): Promise<void> {
-    const until = engine.looks + 4;
-    while (engine.looks < until) await sleep(5);
+    const until = engine.pollCount + 4;
+    while (engine.pollCount < until) await sleep(5);
   }
 
   it('releases the addresses that no endpoint has in two checks, and keeps the others', async () => {

@@ -7,7 +7,7 @@ import { Retry, supplyOf, tickMs } from '../restart/retry.ts';
 import { StartLog } from '../restart/startLog.ts';
 import { type DriverState, networkName, releaseAddress, requestAddress } from './addresses.ts';
 import { ClosedNetworks } from './closedNetworks.ts';
-import { createLook } from './compare.ts';
+import { createLeakCheck } from './compare.ts';
 import { readNetworks } from './engine.ts';
 import { openReservations } from './kept.ts';
 import { NameFollower } from './names.ts';
@@ -30,7 +30,7 @@ export interface DriverOptions {
   /** The socket of Docker's API. */
   readonly engine: string;
   /** The interval between checks for leaked addresses, in milliseconds. */
-  readonly lookMs: number;
+  readonly checkIntervalMs: number;
   readonly log: Log;
 }
 
@@ -55,7 +55,7 @@ export interface Driver {
 
 /** Starts the Docker driver. Codes: `already-running`, `socket`, `relative-path`, `kept-io`, `kept-file`. */
 export async function startDriver(options: DriverOptions): Promise<Result<Driver>> {
-  const { runDir, stateDir, engine, lookMs, log } = options;
+  const { runDir, stateDir, engine, checkIntervalMs, log } = options;
   const allocator = openAllocator({ network: networkName, runDir });
   if (!allocator.ok) return allocator;
   const reservations = openReservations(`${stateDir}/docker-kept`);
@@ -93,19 +93,19 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const listening = await listen(server, socket);
   if (!listening.ok) return listening;
   log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
-  const look = createLook({
+  const checkLeaks = createLeakCheck({
     ...state,
     ask: () => poll(engine, subnets, closed),
     tell: (message) => log.info({}, message),
   });
-  const looking = repeat(look, lookMs, end.signal);
+  const leakCheckLoop = repeat(checkLeaks, checkIntervalMs, end.signal);
   const retrying = repeat(() => retry.tick(), tickMs, end.signal);
   const naming = names.run(end.signal);
   return ok({
     async close() {
       end.abort();
       await new Promise((resolve) => server.close(resolve));
-      await Promise.all([looking, retrying, naming]);
+      await Promise.all([leakCheckLoop, retrying, naming]);
     },
   });
 }

@@ -7,4 +7,4 @@ export const defaultSocket = '/run/hedgerow-docker.sock';
 export const defaultEngine = '/run/docker.sock';
 
 /** The default interval between checks for leaked addresses. */
-export const defaultLookMs = 60_000;
+export const defaultCheckIntervalMs = 60_000;

@@ -48,18 +48,18 @@ export interface FakeEngine {
   /** The addresses that the network reserves with `--aux-address`. */
   auxiliary: readonly string[];
   /** How many requests for the network the fake API has received. */
-  readonly looks: number;
+  readonly pollCount: number;
   close(): void;
 }
 
 /** Answers on this socket as dockerd 20.10 does, as far as the driver reads it. */
 export async function startEngine(path: string): Promise<FakeEngine> {
-  let looks = 0;
+  let pollCount = 0;
   const engine: FakeEngine = {
     addresses: [],
     auxiliary: [],
-    get looks() {
-      return looks;
+    get pollCount() {
+      return pollCount;
     },
     close() {
       server.closeAllConnections();
@@ -78,7 +78,7 @@ export async function startEngine(path: string): Promise<FakeEngine> {
   };
   const server = createServer(({ url }, response) => {
     const list = [{ ...network(), Containers: {} }, { Id: 'gone' }, { Id: 'none', IPAM: {} }];
-    if (url === '/networks/e9') looks += 1;
+    if (url === '/networks/e9') pollCount += 1;
     const found = { '/networks': list, '/networks/e9': network(), '/networks/none': {} }[url ?? ''];
     response.writeHead(found === undefined ? 404 : 200).end(JSON.stringify(found ?? {}));
   });

@@ -17,7 +17,7 @@ import { type DockerNetwork, readAllNetworks, readNetwork } from '../docker/inde
 import { duplicatesHere } from './duplicates.ts';
 import { type ClusterState, heldHere, placeOf, rangesIn, readCluster } from './fence.ts';
 import { addressIn } from './goJson.ts';
-import { lookAtMachine, type Machine } from './machine.ts';
+import { inspectMachine, type Machine } from './machine.ts';
 import { otherNetworks, signsInFiles, writeRecord } from './otherNetworks.ts';
 import { isIn, isReserved, planSteps, poolOf } from './plan.ts';
 import { allowedIn, fitOf, poolAdvice } from './poolFit.ts';
@@ -63,7 +63,7 @@ async function readKnown(site: Site, engine: string): Promise<Result<Known>> {
   if (!allocator.ok) return allocator;
   const cluster = await readCluster(site);
   if (!cluster.ok) return cluster;
-  const machine = await lookAtMachine();
+  const machine = await inspectMachine();
   if (!machine.ok) return machine;
   const networks = await readAllNetworks(engine);
   if (!networks.ok) return networks;

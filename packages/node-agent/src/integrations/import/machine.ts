@@ -34,7 +34,7 @@ export type Locate = (
 ) => Required<Pick<Step, 'sandboxes'>> & Pick<Step, 'isUncertain'>;
 
 /** Takes a snapshot of this machine's containers and their addresses. Code: `blind`. */
-export async function lookAtMachine(): Promise<Result<Machine>> {
+export async function inspectMachine(): Promise<Result<Machine>> {
   const { addresses, unseen } = await addressesSeen();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
   const places = Array.from(

@@ -11,7 +11,7 @@ import { textOrEmpty } from '../../support/files.ts';
 /** How long to wait for a container runtime to notice a rewritten network file. */
 const reloadMs = 1_000;
 const addTimeoutMs = 60_000;
-const lookAgainMs = 100;
+const pollIntervalMs = 100;
 
 /**
  * Waits one second, and then until every ADD that has begun by then has ended. It skips the calls of the IPAM plugin
@@ -32,7 +32,7 @@ export async function untilAddsEnd(ignoring?: string): Promise<Result<void>> {
           'be seen yet. The addresses stay fenced. Run this command again when that process has ended.',
       );
     }
-    await sleep(lookAgainMs);
+    await sleep(pollIntervalMs);
     waiting = runningAdds(waiting, ignoring);
   }
   return ok(undefined);

@@ -9,7 +9,7 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { duplicatesHere } from './duplicates.ts';
 import { type ClusterState, rangesIn, readCluster } from './fence.ts';
 import type { Fields } from './goJson.ts';
-import { locator, lookAtMachine, type Machine } from './machine.ts';
+import { inspectMachine, locator, type Machine } from './machine.ts';
 import { backupPath } from './networkFile.ts';
 import { type NewNetwork, newIpam } from './newIpam.ts';
 import { type OldNetwork, type ReadOptions, readLeases, readOldNetwork } from './oldNetwork.ts';
@@ -61,7 +61,7 @@ async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan
   const made = newIpam(allocator.value, old, cluster.value);
   if (!made.ok) return made;
   // Read the interfaces before the leases. A starting container gets its lease first, so each address seen has a lease.
-  const machine = await lookAtMachine();
+  const machine = await inspectMachine();
   if (!machine.ok) return machine;
   const leases = readLeases(old, options);
   if (!leases.ok) return leases;

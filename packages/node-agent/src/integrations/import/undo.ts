@@ -23,7 +23,7 @@ import {
   stageIn,
 } from './fence.ts';
 import { hostLocalFolder, ownerFile } from './hostLocal.ts';
-import { locator, lookAtMachine } from './machine.ts';
+import { inspectMachine, locator } from './machine.ts';
 import { backupPath } from './networkFile.ts';
 import { type OldNetwork, readLeases, readOldNetwork } from './oldNetwork.ts';
 import { forgetImport } from './otherNetworks.ts';
@@ -240,7 +240,7 @@ async function fillHostLocal(
   old: OldNetwork,
   held: readonly Foreign[],
 ): Promise<Result<void>> {
-  const machine = await lookAtMachine();
+  const machine = await inspectMachine();
   if (!machine.ok) return machine;
   const allocator = site.allocatorOf('import');
   if (!allocator.ok) return allocator;

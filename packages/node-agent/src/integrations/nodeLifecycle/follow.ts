@@ -63,7 +63,7 @@ interface Run extends FollowOptions {
   removingSinceMs: number | undefined;
 }
 
-const lookMs = 2_000;
+const pollIntervalMs = 2_000;
 const reportMs = 15_000;
 const departMs = 15_000;
 const guestsMs = 10_000;
@@ -115,7 +115,7 @@ async function keepOrdering(run: Run): Promise<void> {
   while (!run.signal.aborted) {
     run.wake = new AbortController();
     note(await orderDrains(run));
-    await pause(lookMs, run.wake.signal);
+    await pause(pollIntervalMs, run.wake.signal);
   }
 }
 
@@ -146,7 +146,7 @@ async function keepRecording(run: Run): Promise<void> {
   const note = failureLog(run, 'record which Node each member has');
   while (!run.signal.aborted) {
     note(await record(run));
-    await pause(lookMs, run.signal);
+    await pause(pollIntervalMs, run.signal);
   }
 }
 
@@ -191,7 +191,7 @@ async function keepRemoving(run: Run): Promise<void> {
         if (obstacles.ok) say(obstacles.value);
       }
     }
-    await pause(lookMs, run.signal);
+    await pause(pollIntervalMs, run.signal);
   }
 }
 
@@ -207,11 +207,15 @@ async function keepFindingGuests(run: Run): Promise<void> {
 async function keepDeparting(run: Run, afterMs: number): Promise<void> {
   const note = failureLog(run, 'check which members must be forgotten or leave');
   const timers = openTimers(run.client, run.rosterSecret);
-  const check = createDepartures({ ...run, afterMs, lookMs: departMs }, timers, () => run.view);
+  const check = createDepartures(
+    { ...run, afterMs, checkIntervalMs: departMs },
+    timers,
+    () => run.view,
+  );
   while (!run.signal.aborted) {
     const hasView = run.view !== undefined;
     if (hasView) note(await check());
-    await pause(hasView ? departMs : lookMs, run.signal);
+    await pause(hasView ? departMs : pollIntervalMs, run.signal);
   }
 }
 
@@ -223,7 +227,7 @@ async function keepComparing(run: Run): Promise<void> {
   });
   while (!run.signal.aborted) {
     if (run.view === undefined) {
-      await pause(lookMs, run.signal);
+      await pause(pollIntervalMs, run.signal);
       continue;
     }
     const compared = await compare(run.view.status.pools, run.view.nodes);
@@ -251,7 +255,7 @@ async function keepReporting(run: Run): Promise<void> {
       noteEvents(written.events);
       noteConditions(written.conditions);
     }
-    await pause(isInformed ? reportMs : lookMs, signal);
+    await pause(isInformed ? reportMs : pollIntervalMs, signal);
   }
 }
 
@@ -279,7 +283,7 @@ async function unrepairedLosses(run: Run): Promise<ReadonlyMap<string, NodeAlarm
  */
 async function finishOwnDrain(run: Run): Promise<void> {
   const deadline = AbortSignal.timeout(lingerMs);
-  while (!deadline.aborted && (await isStillNeeded(run))) await pause(lookMs, deadline);
+  while (!deadline.aborted && (await isStillNeeded(run))) await pause(pollIntervalMs, deadline);
 }
 
 async function isStillNeeded(run: Run): Promise<boolean> {

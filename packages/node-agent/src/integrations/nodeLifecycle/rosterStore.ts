@@ -74,7 +74,7 @@ export function writeRoster(
 export function openTimers(client: KubernetesClient, name: string): MemoryStore {
   let seen: Secret | undefined;
   return {
-    async look() {
+    async read() {
       const read = await openSecret(client, name);
       if (!read.ok) return read;
       seen = read.value;

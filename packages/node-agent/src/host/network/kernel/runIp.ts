@@ -30,17 +30,17 @@ const mostMs = 600_000;
 
 /**
  * Returns a function that runs read-only `ip` commands and caches their output, because starting programs is an idle
- * agent's largest cost. The output is reused while `look` returns the same fingerprint of the host's network.
+ * agent's largest cost. The output is reused while `readFingerprint` returns the same fingerprint of the host's network.
  */
 export function createReadIp(
   run: RunIp = runIp,
-  look: () => string | undefined = lookAtHost,
+  readFingerprint: () => string | undefined = networkFingerprint,
 ): RunIp {
   const answers = new Map<string, ReturnType<RunIp>>();
   let seen: string | undefined;
   let sinceMs = 0;
   return (args, input) => {
-    const now = look();
+    const now = readFingerprint();
     if (now === undefined || now !== seen || performance.now() - sinceMs > mostMs) {
       answers.clear();
       seen = now;
@@ -58,7 +58,7 @@ export function createReadIp(
 export const readIp: RunIp = createReadIp();
 
 /** Interfaces, addresses and routes as the kernel has them now; undefined if they cannot be read. */
-function lookAtHost(): string | undefined {
+function networkFingerprint(): string | undefined {
   try {
     // Drop the seventh and eighth column, which count a route's users and packets, and so change all the time.
     const six = read('ipv6_route').replace(/^((?:\S+\s+){6})\S+\s+\S+/gm, '$1');
