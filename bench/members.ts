@@ -55,7 +55,7 @@ function logsOf(founder: State, count: number): readonly Uint8Array[] {
 }
 
 /** Milliseconds of CPU that each agent takes for one of these. The founder tells them. */
-async function tellOf(
+async function measureUpdateCpu(
   founder: State,
   all: readonly Started[],
   updates: readonly Uint8Array[],
@@ -107,7 +107,7 @@ async function measure(count: number): Promise<string> {
       medianSeconds(all.map(({ cpuMs }) => cpuMs)),
       ...[residentMb, cpuMsPerMinute, bytes].map((figure) => figure.toFixed(0)),
     ];
-    const joinMs = median(await tellOf(founder, all, logs.slice(-later)));
+    const joinMs = median(await measureUpdateCpu(founder, all, logs.slice(-later)));
     const { peers } = await (all[0] as Started).agent.status();
     return `| ${[peers.length + 1 - later, ...cells, joinMs.toFixed(0)].join(' | ')} |`;
   } finally {

@@ -54,7 +54,7 @@ async function round(size: number): Promise<string> {
     members,
     holdings: undefined,
     tunnelAddresses: ['10.255.0.1'],
-    hopTo: (member, told) => hops.choose(member, told, here),
+    hopTo: (member, announcement) => hops.choose(member, announcement, here),
   });
   const [beganMs, before] = [performance.now(), processes];
   const { failures, refusedRoutes } = await applyState(desiredState(inputs));

@@ -12,7 +12,7 @@ import { compile } from './plugin/compile.mjs';
 import { describeTools, findCrossQuickJs, findProgram, findQuickJs } from './plugin/quickjs.mjs';
 import { filesBelow, fingerprint, whenChanged } from './setup/fingerprint.mjs';
 import { dist } from './setup/paths.mjs';
-import { Failure, say, step } from './setup/progress.mjs';
+import { Failure, log, step } from './setup/progress.mjs';
 
 const work = join(dist, '.plugin');
 /** Each with its entry, and what it is called with to see whether it runs. */
@@ -69,11 +69,11 @@ async function makeEither() {
   try {
     const quickjs = await findQuickJs();
     const bytes = await makeExecutables(quickjs, '', []);
-    say(`  static executables (QuickJS ${quickjs.version}, ${bytes} bytes of JavaScript)`);
+    log(`  static executables (QuickJS ${quickjs.version}, ${bytes} bytes of JavaScript)`);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    say(`  no static executable: ${error.message}`);
-    say('  the plugin runs on Node instead: it works, but an ADD takes 40 ms instead of 2 ms');
+    log(`  no static executable: ${error.message}`);
+    log('  the plugin runs on Node instead: it works, but an ADD takes 40 ms instead of 2 ms');
     await makeScripts();
     builtAsRequested = false;
   }
@@ -84,7 +84,7 @@ async function makeArm64() {
   const quickjs = await findCrossQuickJs();
   const emulator = findProgram('qemu-aarch64-static');
   await makeExecutables(quickjs, '-arm64', emulator && [emulator]);
-  if (!emulator) say('  not preloaded and not tested: qemu-aarch64-static is missing');
+  if (!emulator) log('  not preloaded and not tested: qemu-aarch64-static is missing');
 }
 
 /** `runner` runs them here: nothing, an emulator, or undefined when there is none. Gives the size of all bundles. */

@@ -80,13 +80,13 @@ export class Tally {
       readonly proof?: Update;
       readonly vector?: Vector;
     };
-    const said = {
+    const wireMessage = {
       ...(withLongNames(rest) as object),
       ...(update === undefined ? {} : { update: this.bytesOf(update) }),
       ...(proof === undefined ? {} : { proof: this.bytesOf(proof) }),
       ...(vector === undefined ? {} : { vector: vectorBytes(vector) }),
     };
-    return this.squeezer.compress(encodeMessage(said as Message)).length;
+    return this.squeezer.compress(encodeMessage(wireMessage as Message)).length;
   }
 
   /** Of an update that is gossiped. */
@@ -108,7 +108,9 @@ export class Tally {
     if (known !== undefined) return known;
     const { client, clock, publisher } = place;
     const store = hashOf(`store ${client}`).toString('base64url').slice(0, storeLength);
-    const entry = encodeEntry(withLongNames(asAgentsSay(place.entry, store)) as Place['entry']);
+    const entry = encodeEntry(
+      withLongNames(withRealisticAnnouncement(place.entry, store)) as Place['entry'],
+    );
     const sign = (bytes: Uint8Array): Uint8Array => createHash('sha512').update(bytes).digest();
     const value = sealEnvelope(
       this.network,
@@ -124,7 +126,7 @@ export class Tally {
 }
 
 /** Simulated announcements have a short store id and no dial address. This makes them like those of real agents. */
-function asAgentsSay(entry: Place['entry'], store: string): Place['entry'] {
+function withRealisticAnnouncement(entry: Place['entry'], store: string): Place['entry'] {
   if (entry.type !== 'member') return entry;
   const dial = entry.body.nodeAddresses.map((address) => `/ip4/${address}/tcp/4710`);
   return { ...entry, body: { ...entry.body, store, dial } };

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesBelow, fingerprint, whenChanged } from '../setup/fingerprint.mjs';
 import { dist, root } from '../setup/paths.mjs';
-import { Failure, loud, quiet, say, step } from '../setup/progress.mjs';
+import { Failure, log, loud, quiet, step } from '../setup/progress.mjs';
 import { buildMetadata, stampCompiledPlugin } from './buildVersion.mjs';
 import { AGENT_PACKAGES } from './bundledPackages.mjs';
 import { PROGRAM_FILES, writeLauncher } from './launcher.mjs';
@@ -39,7 +39,7 @@ export async function buildForDemo({ node, env }) {
   await bundleAgent(node, env);
   if (hasStaticPlugin()) return buildPlugin(node, env, []);
   await buildPlugin(node, env, ['--node']);
-  say('the demo runs the plugin on Node; `npm run build` makes the faster static executable');
+  log('the demo runs the plugin on Node; `npm run build` makes the faster static executable');
 }
 
 function hasStaticPlugin() {
@@ -72,7 +72,7 @@ async function bundleLibrary(node, env) {
 }
 
 async function bundleAgent(node, env) {
-  if (!existsSync(join(root, 'packages/node-agent/src/cli/main.ts'))) return say('no agent yet');
+  if (!existsSync(join(root, 'packages/node-agent/src/cli/main.ts'))) return log('no agent yet');
   const script = join(root, 'scripts', 'build', 'bundleAgent.mjs');
   const bundles = PROGRAM_FILES.map((name) => join(dist, 'lib', name));
   const inputs = {
@@ -98,7 +98,7 @@ async function keepCompiled(launcher, env) {
 /** The plugin's script decides what has to be done again, as it depends on the machine's tools, and says what it does. */
 async function buildPlugin(node, env, args) {
   const script = join(root, 'scripts', 'buildPlugin.mjs');
-  if (!existsSync(script)) return say('no plugin yet');
+  if (!existsSync(script)) return log('no plugin yet');
   const code = await loud(node, [script, ...args], { cwd: root, env });
   if (code !== 0) throw new Failure('The plugin was not built; the reason is above.');
 }

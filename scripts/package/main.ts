@@ -3,7 +3,7 @@
 //   npm run package                          all kinds for all processors that can be built for here, into dist/packages
 //   npm run package -- --only deb --arch x64 some of them; each may be repeated
 import { parseArgs } from 'node:util';
-import { Failure, say } from '../setup/progress.mjs';
+import { Failure, log } from '../setup/progress.mjs';
 import { type Kind, kinds, makePackages, missingFor } from './makePackages.ts';
 import { targets } from './targets.ts';
 
@@ -59,7 +59,7 @@ function parseOptions(args: readonly string[]): Parameters<typeof makePackages>[
 function possible(): readonly string[] {
   return targets.flatMap((target) => {
     const missing = missingFor(target);
-    if (missing !== undefined) say(`Skipped: ${missing}.`);
+    if (missing !== undefined) log(`Skipped: ${missing}.`);
     return missing === undefined ? [target.arch] : [];
   });
 }

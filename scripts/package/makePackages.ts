@@ -14,7 +14,7 @@ import {
 import { join } from 'node:path';
 import { findProgram, TARGETS } from '../plugin/quickjs.mjs';
 import { dist, root } from '../setup/paths.mjs';
-import { Failure, quiet, say, step } from '../setup/progress.mjs';
+import { Failure, log, quiet, step } from '../setup/progress.mjs';
 import { layPayload } from './contents/payload.ts';
 import { writeArchive } from './formats/archive.ts';
 import type { Build } from './formats/build.ts';
@@ -56,7 +56,7 @@ export async function makePackages(options: PackageOptions): Promise<readonly st
   }
   if (options.only.includes('libraries'))
     made.push(...(await step('packing the libraries', () => packLibraries(out))));
-  for (const path of made) say(`  ${path} (${Math.ceil(statSync(path).size / 1e6)} MB)`);
+  for (const path of made) log(`  ${path} (${Math.ceil(statSync(path).size / 1e6)} MB)`);
   writeSums(out);
   return made;
 }

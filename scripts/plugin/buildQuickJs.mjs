@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { moveIntoCache } from '../setup/moveIntoCache.mjs';
 import { cache } from '../setup/paths.mjs';
-import { quiet, say } from '../setup/progress.mjs';
+import { log, quiet } from '../setup/progress.mjs';
 import { fetchSources } from './debianSources.mjs';
 
 const SUITE = 'trixie';
@@ -59,10 +59,10 @@ export async function buildQuickJs(target) {
   const aside = join(cache, `${target.store}.${process.pid}`);
   rmSync(aside, { recursive: true, force: true });
   try {
-    say('  fetching the sources of QuickJS and musl from Debian');
+    log('  fetching the sources of QuickJS and musl from Debian');
     const quickjs = await unpack('quickjs', aside);
     const musl = await unpack('musl', aside);
-    say('  building QuickJS and musl (some minutes, once)');
+    log('  building QuickJS and musl (some minutes, once)');
     const made = join(aside, 'made');
     await buildParts({ quickjs, musl, made, target });
     for (const [name, { folder }] of Object.entries({ quickjs, musl }))

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { recordReleasedSources } from '../build/buildVersion.mjs';
 import { dist, root } from '../setup/paths.mjs';
-import { Failure, loud, quiet, say } from '../setup/progress.mjs';
+import { Failure, log, loud, quiet } from '../setup/progress.mjs';
 import { nextVersion, releasedFiles } from './versions.ts';
 
 const usage = 'usage: npm run release -- [major|minor|patch|1.2.3] [options of npm run package]';
@@ -48,8 +48,8 @@ async function release(wanted: string, packageArgs: readonly string[]): Promise<
     throw error;
   }
   await git(['tag', '--annotate', '--message', `Hedgerow ${version}`, tag], env);
-  say(`committed and tagged ${tag}; the packages and SHA256SUMS are in dist/packages`);
-  say('to publish the commit and the tag: git push --follow-tags');
+  log(`committed and tagged ${tag}; the packages and SHA256SUMS are in dist/packages`);
+  log('to publish the commit and the tag: git push --follow-tags');
 }
 
 async function checkRepository(tag: string): Promise<void> {

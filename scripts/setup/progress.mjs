@@ -10,18 +10,18 @@ const TAIL_LINES = 60;
 export class Failure extends Error {}
 
 /** Prints one line of progress. */
-export function say(line) {
+export function log(line) {
   process.stdout.write(`hedgerow: ${line}\n`);
 }
 
 /** Runs `work` between a line that names it and a line that says how long it took. */
 export async function step(name, work) {
   const start = Date.now();
-  say(`${name} ...`);
-  const still = setInterval(() => say(`  still running (${seconds(start)})`), STILL_MS);
+  log(`${name} ...`);
+  const still = setInterval(() => log(`  still running (${seconds(start)})`), STILL_MS);
   try {
     const result = await work();
-    say(`  done in ${seconds(start)}`);
+    log(`  done in ${seconds(start)}`);
     return result;
   } finally {
     clearInterval(still);

@@ -11,7 +11,7 @@ import {
   type WorkerRequest,
 } from 'vitest/node';
 import { root } from '../setup/paths.mjs';
-import { say } from '../setup/progress.mjs';
+import { log } from '../setup/progress.mjs';
 import type { Admission } from './admission.ts';
 
 /** `private` also hides the machine's interfaces, routes and ports. Tests that download something need `shared`. */
@@ -92,6 +92,6 @@ export function isolatedPool(
   }
   if (network === 'shared') return 'forks';
   const reason = trial.error?.message ?? trial.stderr.trim();
-  say(`cannot isolate the tests from this machine, whose addresses may disturb them: ${reason}`);
+  log(`cannot isolate the tests from this machine, whose addresses may disturb them: ${reason}`);
   return isolatedPool('shared', admission);
 }

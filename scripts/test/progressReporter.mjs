@@ -1,7 +1,7 @@
 // A vitest reporter that shows where the time goes: a running total in logs and pipes, and the slowest files at the end.
 
 import { cpus } from 'node:os';
-import { say } from '../setup/progress.mjs';
+import { log } from '../setup/progress.mjs';
 import { machineIdleMs } from './admission.ts';
 
 const EVERY_MS = 30_000;
@@ -21,7 +21,7 @@ export default class ProgressReporter {
       const idleMs = machineIdleMs() - idleBeforeMs;
       idleBeforeMs += idleMs;
       const idle = `CPU ${Math.round((100 * idleMs) / (EVERY_MS * cpus().length))} % idle`;
-      say(`${this.#finished} of ${files.length} test files finished after ${seconds} s; ${idle}`);
+      log(`${this.#finished} of ${files.length} test files finished after ${seconds} s; ${idle}`);
     }, EVERY_MS).unref();
   }
 
@@ -34,9 +34,9 @@ export default class ProgressReporter {
     if (files.length < 2) return;
     const sorted = [...files].sort((a, b) => durationOf(b) - durationOf(a));
     const isQuick = process.env.TEST_TIER === 'quick';
-    say(`${isQuick ? 'the slowest' : 'all'} files, with their imports and hooks:`);
+    log(`${isQuick ? 'the slowest' : 'all'} files, with their imports and hooks:`);
     for (const file of isQuick ? sorted.slice(0, SLOWEST) : sorted)
-      say(`${(durationOf(file) / 1000).toFixed(0).padStart(6)} s  ${file.relativeModuleId}`);
+      log(`${(durationOf(file) / 1000).toFixed(0).padStart(6)} s  ${file.relativeModuleId}`);
   }
 }
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from '../build/build.mjs';
 import { root } from '../setup/paths.mjs';
-import { Failure, loud, say } from '../setup/progress.mjs';
+import { Failure, log, loud } from '../setup/progress.mjs';
 import { closingLine, countTests } from './closingLine.mjs';
 
 const PROGRESS = join(root, 'scripts', 'test', 'progressReporter.mjs');
@@ -51,17 +51,17 @@ async function runVitest(tools, tier, args) {
     ];
     const options = { cwd: root, env: { ...tools.env, TEST_TIER: tier } };
     const code = await loud('vitest', ['run', ...reporters, ...args], options);
-    sayOtherTiers(tier);
+    printOtherTiers(tier);
     return finish(readReport(file), code);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-function sayOtherTiers(tier) {
-  say(`this was the ${tier} tier. The other tiers add:`);
+function printOtherTiers(tier) {
+  log(`this was the ${tier} tier. The other tiers add:`);
   for (const [name, [command, covers]] of Object.entries(TIERS))
-    if (name !== tier) say(`  ${command.padEnd(20)} ${covers}`);
+    if (name !== tier) log(`  ${command.padEnd(20)} ${covers}`);
 }
 
 function finish(report, code) {

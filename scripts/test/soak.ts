@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { mutants } from '../../tests/sim/mutants/all.ts';
 import { fingerprint } from '../setup/fingerprint.mjs';
 import { cache, root } from '../setup/paths.mjs';
-import { say } from '../setup/progress.mjs';
+import { log } from '../setup/progress.mjs';
 import { type Part, type Phase, runResumably } from './resumableRun.ts';
 import { isReseeded, testFiles } from './tiers.mjs';
 
@@ -90,7 +90,7 @@ const phases = allPhases().map(({ width, parts }) => ({
   ),
 }));
 if (phases.every(({ parts }) => parts.length === 0)) {
-  say(
+  log(
     `No part of the soak tier matches ${filters.join(' ')}. Name a test file, "properties", "mutants" or "redteam".`,
   );
   process.exit(2);
@@ -106,6 +106,6 @@ const hasPassed = await runResumably(phases, {
   folder,
   signal: interrupt.signal,
   isCurrent: () => inputs() === key,
-  say: (line) => say(`soak, ${(process.uptime() / 60).toFixed(1)} min: ${line}`),
+  say: (line) => log(`soak, ${(process.uptime() / 60).toFixed(1)} min: ${line}`),
 });
 process.exitCode = hasPassed ? 0 : 1;

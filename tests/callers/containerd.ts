@@ -87,9 +87,9 @@ export async function createCtr(
       const run = ['run', ...how, name, '/bin/sleep', '100000'];
       const ran = host.run('ctr', run, { timeoutMs: longerThanTestsMs });
       runs.set(name, ran);
-      let said: string | undefined;
+      let errorOutput: string | undefined;
       const ended = ({ stderr }: { readonly stderr: string }): void => {
-        said = stderr;
+        errorOutput = stderr;
       };
       // It is ended with the host.
       ran.then(ended, () => undefined);
@@ -98,15 +98,15 @@ export async function createCtr(
       const list = () => host.must('ctr', ['task', 'ls']);
       await until(
         `${name} runs`,
-        async () => said !== undefined || isRunning.test((await list()).stdout),
+        async () => errorOutput !== undefined || isRunning.test((await list()).stdout),
       );
-      if (said !== undefined) throw new Error(`ctr run ${name}: ${said}`);
+      if (errorOutput !== undefined) throw new Error(`ctr run ${name}: ${errorOutput}`);
     },
     exec,
     async remove(name) {
       await host.must('ctr', ['task', 'kill', '--signal', 'SIGKILL', name]);
-      const said = (await runs.get(name))?.stderr.trim();
-      if (said !== '') throw new Error(`ctr run ${name}: ${said}`);
+      const errorOutput = (await runs.get(name))?.stderr.trim();
+      if (errorOutput !== '') throw new Error(`ctr run ${name}: ${errorOutput}`);
     },
   };
 }

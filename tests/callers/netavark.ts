@@ -15,7 +15,7 @@ export interface Netavark extends Caller {
   /** The driver's words, what it reads and its environment. */
   call(
     args: readonly string[],
-    said: unknown,
+    request: unknown,
     env?: Readonly<Record<string, string>>,
   ): Promise<{ readonly code: number; readonly answer: Json | undefined }>;
 }
@@ -48,8 +48,8 @@ export async function createNetavark({ host }: Setting, cleanup: Cleanup): Promi
   cleanup.add('driver', () => host.run('rm', ['-r', driverDir]));
   const places = ['--bin-dir', '/opt/cni/bin', '--netavark-dir', driverDir];
   await host.must(hedgerow, ['install', ...places]);
-  const call: Netavark['call'] = async (args, said, env = {}) => {
-    const input = JSON.stringify(said);
+  const call: Netavark['call'] = async (args, request, env = {}) => {
+    const input = JSON.stringify(request);
     const { code, stdout } = await host.run(`${driverDir}/hedgerow`, args, { input, env });
     return { code, answer: stdout === '' ? undefined : JSON.parse(stdout) };
   };

@@ -45,14 +45,17 @@ const goodEnv = {
 };
 
 /** The outcome of a call. `words` has the message and the details. */
-export interface Said {
+export interface CallOutcome {
   readonly status: number | null;
   readonly code: unknown;
   readonly words: string;
 }
 
 /** Calls with this configuration, or with this text. */
-export function call(input: object | string, env: Readonly<Record<string, string>> = {}): Said {
+export function call(
+  input: object | string,
+  env: Readonly<Record<string, string>> = {},
+): CallOutcome {
   const text = typeof input === 'string' ? input : JSON.stringify(input);
   const all = { ...goodEnv, ...env };
   const set = Object.entries(all).filter(([, value]) => value !== 'unset');

@@ -77,7 +77,7 @@ export function createBench(
     });
   const succeed = async (verb: Verb, options: CallOptions = {}): Promise<Answer> => {
     const answer = await call(verb, options);
-    expect(answer.status === 0, `${verb} fails: ${said(answer)}`);
+    expect(answer.status === 0, `${verb} fails: ${describeAnswer(answer)}`);
     return answer;
   };
   return {
@@ -95,7 +95,7 @@ export function createBench(
 }
 
 /** What a plugin answered, short enough for a message. */
-export function said({ status, signal, json, stdout }: Answer): string {
+export function describeAnswer({ status, signal, json, stdout }: Answer): string {
   if (signal !== undefined) return `ended by ${signal}`;
   if (json?.['code'] !== undefined) return `code ${json['code']}, ${brief(json['msg'])}`;
   return `status ${status}, ${brief(stdout)}`;

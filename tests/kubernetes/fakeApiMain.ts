@@ -68,7 +68,7 @@ function annotate(): void {
 }
 
 function answer({ method, url = '', headers }: IncomingMessage, to: ServerResponse, text: string) {
-  const say = (status: number, body: unknown): void => {
+  const respond = (status: number, body: unknown): void => {
     to.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   };
   const account = headers.authorization?.replace('Bearer ', '') ?? '';
@@ -76,49 +76,50 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
     const query = new URL(url, 'https://api').searchParams;
     const verb = query.has('watch') ? 'watch' : 'list';
     if (!mayDo(account, verb, 'nodes'))
-      return say(403, { message: `${account} may not ${verb} nodes` });
-    return verb === 'watch' ? nodes.watch(to) : say(200, nodes.list(query));
+      return respond(403, { message: `${account} may not ${verb} nodes` });
+    return verb === 'watch' ? nodes.watch(to) : respond(200, nodes.list(query));
   }
-  if (url.startsWith('/api/v1/nodes/')) return say(patchCondition(account, text), {});
+  if (url.startsWith('/api/v1/nodes/')) return respond(patchCondition(account, text), {});
   if (url.startsWith('/api/v1/pods?')) {
     if (!mayDo(account, 'list', 'pods'))
-      return say(403, { message: `${account} may not list pods` });
+      return respond(403, { message: `${account} may not list pods` });
     const items = existsSync(join(folder, 'pods.json')) ? JSON.parse(read('pods.json')) : [];
-    return say(200, { metadata: {}, items });
+    return respond(200, { metadata: {}, items });
   }
-  if (url.startsWith('/api/v1/namespaces/default/events')) return say(...event(method, url, text));
+  if (url.startsWith('/api/v1/namespaces/default/events'))
+    return respond(...event(method, url, text));
   if (url === '/apis/coordination.k8s.io/v1/namespaces/hedgerow/leases/hedgerow-controller') {
     const verb = method === 'PUT' ? 'update' : 'get';
     if (!mayDo(account, verb, 'leases', 'hedgerow-controller'))
-      return say(403, { message: `${account} may not ${verb} it` });
+      return respond(403, { message: `${account} may not ${verb} it` });
     const answered = verb === 'get' ? lease.get() : lease.put(JSON.parse(text));
     return answered === undefined
-      ? say(409, { message: 'it has been modified' })
-      : say(200, answered);
+      ? respond(409, { message: 'it has been modified' })
+      : respond(200, answered);
   }
   const name = /^\/api\/v1\/namespaces\/hedgerow\/secrets\/([\w-]+)(\?|$)/.exec(url)?.[1] ?? '';
   const secret = secrets.get(name);
   const verb = { PUT: 'update', PATCH: 'patch' }[method ?? ''] ?? 'get';
   if (!mayDo(account, verb, 'secrets', name))
-    return say(403, { message: `${account} may not ${verb} secret ${name}` });
+    return respond(403, { message: `${account} may not ${verb} secret ${name}` });
   if (verb === 'patch') {
     const metadata = { name, uid: randomUUID(), resourceVersion: '1' };
     secrets.set(name, secret ?? { ...JSON.parse(text), metadata });
-    return say(200, secrets.get(name));
+    return respond(200, secrets.get(name));
   }
-  if (secret === undefined) return say(404, { message: `${url} not found` });
-  if (verb === 'get') return say(200, secret);
+  if (secret === undefined) return respond(404, { message: `${url} not found` });
+  if (verb === 'get') return respond(200, secret);
   const submitted: Secret = JSON.parse(text);
   const { resourceVersion } = secret.metadata;
   if (submitted.metadata.resourceVersion !== resourceVersion)
-    return say(409, { message: `secret ${name} has been modified` });
+    return respond(409, { message: `secret ${name} has been modified` });
   const isHeld = name === 'hedgerow-join' && existsSync(join(folder, 'hold'));
   const when = isHeld ? read('hold') : '';
   const next = { ...submitted.metadata, resourceVersion: `${Number(resourceVersion) + 1}` };
   if (when !== 'before') secrets.set(name, { ...submitted, metadata: next });
   keep();
   if (isHeld) return renameSync(join(folder, 'hold'), join(folder, 'held'));
-  return say(200, secrets.get(name));
+  return respond(200, secrets.get(name));
 }
 
 /** Returns the status code. */

@@ -189,15 +189,15 @@ function layVolume(
 function launch(cleanup: Cleanup, what: string, program: string, args: readonly string[]): Started {
   const started = performance.now();
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
-  const said = { stdout: '', stderr: '' };
+  const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const)
     child[name].setEncoding('utf8').on('data', (chunk: string) => {
-      said[name] += chunk;
+      output[name] += chunk;
     });
   const ended = new Promise<Ran>((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code) =>
-      resolve({ code: code ?? -1, ...said, ms: performance.now() - started }),
+      resolve({ code: code ?? -1, ...output, ms: performance.now() - started }),
     );
   });
   cleanup.add(what, async () => {

@@ -21,10 +21,10 @@ import {
   hedgerowInManager,
   hedgerowOn,
   kubectlHedgerow,
-  managerSays,
   type Pod,
   podsOf,
   startPods,
+  untilManagerLogs,
 } from './workload.ts';
 
 const release = '45f18412';
@@ -157,7 +157,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     const all = 'kubectl get namespaces,clusterroles,clusterrolebindings --output name';
     expect(await lab().sh(all)).not.toContain('hedgerow');
     await lab().sh(commands.apply);
-    await managerSays(lab(), 'hedgerow-authority has no authority key');
+    await untilManagerLogs(lab(), 'hedgerow-authority has no authority key');
     await lab().sh(
       `${kubectlHedgerow} annotate secret hedgerow-authority hedgerow.dev/key=offline`,
     );
@@ -180,7 +180,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
       expect(await lab().node(name).sh(left)).toBe('/opt/cni/bin/hedgerow-ipam');
     }
     await lab().sh(page.after('a privileged namespace:'));
-    await managerSays(lab(), 'live-addresses.*late-0');
+    await untilManagerLogs(lab(), 'live-addresses.*late-0');
     // Without a network, containerd cannot end a pod.
     await lab().powerOff('worker-4');
     await lab().sh('kubectl delete pods --all --force --grace-period 0');
@@ -195,9 +195,9 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     const annotate = 'kubectl annotate pod anew-0 k8s.v1.cni.cncf.io/network-status';
     await lab().sh(`${annotate}='[{"ips":["10.246.0.5"]}]'`);
     await lab().sh(page.after('a privileged namespace:').replace('}', ',green=10.246.0.0/20}'));
-    await managerSays(lab(), 'Pods already have addresses.*10.246.0.5');
+    await untilManagerLogs(lab(), 'Pods already have addresses.*10.246.0.5');
     await lab().sh(`${annotate}-`);
-    await managerSays(lab(), 'added pool green');
+    await untilManagerLogs(lab(), 'added pool green');
     await lab().sh(commands.wait);
     expect(await clusterId()).toBe(before);
   });

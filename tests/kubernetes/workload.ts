@@ -102,7 +102,7 @@ export function hedgerowOn(node: NodeName): string {
 }
 
 /** Waits until the manager's log has a line that matches this extended regular expression. */
-export function managerSays(lab: Lab, pattern: string): Promise<string> {
+export function untilManagerLogs(lab: Lab, pattern: string): Promise<string> {
   const logs = `${kubectlHedgerow} logs -l app.kubernetes.io/component=manager --tail 100`;
   return lab.eventually(`${logs} | grep -E '${pattern}'`);
 }

@@ -64,9 +64,9 @@ export function createMachine(
       const [command = '', ...args] = [...enter, ...settingOf('ExecStart').split(' ')];
       const child = spawn(command, args, { env: { ...process.env, ...env }, stdio: 'pipe' });
       agent = child;
-      let said = '';
+      let stderr = '';
       child.stderr.setEncoding('utf8').on('data', (text: string) => {
-        said += text;
+        stderr += text;
       });
       ended = new Promise((resolve) => child.once('close', resolve));
       const state = await until('the node is ready', () => {
@@ -74,7 +74,7 @@ export function createMachine(
         const heartbeat = readFileSync(join(root, 'run/hedgerow/agent.json'), 'utf8');
         return JSON.parse(heartbeat).ready === true && 'ready';
       });
-      if (state === 'ended') throw new Error(`the agent ended: ${said}`);
+      if (state === 'ended') throw new Error(`the agent ended: ${stderr}`);
     },
     untilEnded: () => ended,
   };

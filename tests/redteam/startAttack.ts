@@ -44,10 +44,10 @@ export function startAttack(
   if (child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   const stop = (): void => void child.kill('SIGKILL');
   cleanup.add(`attacker ${names.join()}`, stop);
-  let said = '';
+  let stdout = '';
   let faults = '';
   child.stdout.on('data', (chunk) => {
-    said += chunk;
+    stdout += chunk;
   });
   child.stderr.on('data', (chunk) => {
     faults += chunk;
@@ -55,7 +55,7 @@ export function startAttack(
   const struck = new Promise<Readonly<Record<string, number>>>((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code, signal) => {
-      if (code === 0) resolve(JSON.parse(said));
+      if (code === 0) resolve(JSON.parse(stdout));
       else if (signal !== null) resolve({});
       else reject(new Error(`the attacker failed: ${faults}`));
     });

@@ -47,7 +47,7 @@ function optionsOf(seed: number): ClusterOptions {
 process.exitCode = main();
 
 function main(): number {
-  if (values.help) return say(usage, 0);
+  if (values.help) return print(usage, 0);
   if (values['name-log']) return runNameLogSeeds(values);
   if (values['node-group']) return runNodeGroupSeeds(values);
   return values.script ? replay(values.script) : runSeeds();
@@ -63,7 +63,7 @@ function argumentsOrExit(): Arguments {
   }
 }
 
-function say(text: string, code: number): number {
+function print(text: string, code: number): number {
   process.stdout.write(`${text}\n`);
   return code;
 }
@@ -71,7 +71,7 @@ function say(text: string, code: number): number {
 function replay(script: Script): number {
   const outcome = simulate(script, { ...optionsOf(script.seed), isTraced: true });
   const { lines } = outcome.cluster.history;
-  say((values.trace ? lines : lines.slice(-60)).join('\n'), 0);
+  print((values.trace ? lines : lines.slice(-60)).join('\n'), 0);
   return verdict(outcome, '');
 }
 
@@ -93,7 +93,7 @@ function runSeeds(): number {
     const maxSteps = values.steps === undefined ? {} : { maxSteps: values.steps };
     const options = { ...maxSteps, ...optionsOf(seed), isTraced: values.trace };
     const outcome = simulate(scriptOf(seed), options);
-    if (values.trace) say(outcome.cluster.history.lines.join('\n'), 0);
+    if (values.trace) print(outcome.cluster.history.lines.join('\n'), 0);
     coverage.merge(outcome.cluster.coverage);
     steps += outcome.steps;
     simulatedMs += outcome.simulatedMs;
@@ -117,17 +117,20 @@ function progress(
   const faults = [...seen.faults.values()].reduce((sum, count) => sum + count, 0);
   const rate = Math.round(steps / Math.max(1, tookMs)) * 1_000;
   const hours = (simulatedMs / 3_600_000).toFixed(1);
-  say(`seed ${seed}: ${rate} steps/s, ${hours} simulated hours, ${faults} faults, 0 violations`, 0);
+  print(
+    `seed ${seed}: ${rate} steps/s, ${hours} simulated hours, ${faults} faults, 0 violations`,
+    0,
+  );
 }
 
 function verdict(outcome: Outcome, command: string): number {
   const { violation, hash, steps, simulatedMs, cluster } = outcome;
   const hours = (simulatedMs / 3_600_000).toFixed(2);
-  say(`${steps} steps, ${hours} simulated hours, hash ${hash}`, 0);
-  if (cluster.checkpoints.generations.size > 0) say(countsText(checkpointCounts(cluster)), 0);
-  if (command !== '') say(`again: ${command}`, 0);
-  if (violation === undefined) return say('no invariant was violated', 0);
-  return say(
+  print(`${steps} steps, ${hours} simulated hours, hash ${hash}`, 0);
+  if (cluster.checkpoints.generations.size > 0) print(countsText(checkpointCounts(cluster)), 0);
+  if (command !== '') print(`again: ${command}`, 0);
+  if (violation === undefined) return print('no invariant was violated', 0);
+  return print(
     `${violation.invariant} is broken at ${violation.atMs / 1_000} s: ${violation.message}`,
     1,
   );
@@ -136,13 +139,13 @@ function verdict(outcome: Outcome, command: string): number {
 function broken(outcome: Outcome, seed: number): number {
   verdict(outcome, commandOf(seed));
   if (values.shrinkMs === 0) return 1;
-  const shouldContinue = shrinkTimer(values.shrinkMs, (line) => say(line, 0));
+  const shouldContinue = shrinkTimer(values.shrinkMs, (line) => print(line, 0));
   const short = shrink(outcome.listed, optionsOf(seed), { shouldContinue });
   if (short === undefined)
-    return say('the recorded events do not reproduce the failure: please report it', 2);
+    return print('the recorded events do not reproduce the failure: please report it', 2);
   const path = `hedgerow-sim-${seed}.json`;
   writeFileSync(path, `${JSON.stringify(short, undefined, 1)}\n`);
-  return say(
+  return print(
     `shortened to ${short.events} events in ${short.runs} runs: npm run sim -- --replay ${path}${flags()}`,
     1,
   );

@@ -21,24 +21,24 @@ const inARow = 24;
 /** What a non-member sends per event: a message of each type, and gossip. */
 const messagesPerNonMember = 22;
 
-/** All events. Byzantine ones are repeated, and counted in `told` by the description that each returns. */
-export function lyingEvents(told: Map<string, number> = new Map()): readonly FaultEvent[] {
-  return allFaultEvents.map((event) => (event.name in dishonest ? inRow(event, told) : event));
+/** All events. Byzantine ones are repeated, and counted in `counts` by the description that each returns. */
+export function lyingEvents(counts: Map<string, number> = new Map()): readonly FaultEvent[] {
+  return allFaultEvents.map((event) => (event.name in dishonest ? inRow(event, counts) : event));
 }
 
-function inRow(event: FaultEvent, told: Map<string, number>): FaultEvent {
+function inRow(event: FaultEvent, counts: Map<string, number>): FaultEvent {
   return {
     ...event,
     play(cluster, args) {
       const isNonMember = event.name === 'stranger';
       let last: string | undefined;
       for (let more = 0; more < (isNonMember ? 1 : inARow); more += 1) {
-        const said = event.play(cluster, [...args.slice(0, -1), (args.at(-1) ?? 0) + more]);
-        if (said === undefined) continue;
-        const message = /: (\w+)$/.exec(said)?.[1];
+        const description = event.play(cluster, [...args.slice(0, -1), (args.at(-1) ?? 0) + more]);
+        if (description === undefined) continue;
+        const message = /: (\w+)$/.exec(description)?.[1];
         const kind = message === undefined ? event.name : `${event.name}: ${message}`;
-        told.set(kind, (told.get(kind) ?? 0) + (isNonMember ? messagesPerNonMember : 1));
-        last = said;
+        counts.set(kind, (counts.get(kind) ?? 0) + (isNonMember ? messagesPerNonMember : 1));
+        last = description;
       }
       return last;
     },

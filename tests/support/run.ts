@@ -59,6 +59,6 @@ export async function mustRun(
 ): Promise<Ran> {
   const ran = await run(command, args, options);
   if (ran.code === 0) return ran;
-  const said = (ran.stderr || ran.stdout).trim();
-  throw new Error(`${command} ${args.join(' ')}: exit code ${ran.code}\n${said}`);
+  const output = (ran.stderr || ran.stdout).trim();
+  throw new Error(`${command} ${args.join(' ')}: exit code ${ran.code}\n${output}`);
 }

@@ -27,7 +27,7 @@ import type { Found } from './words/find.ts';
 /** `tick` changes with each update of the feed, to force a render. */
 export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const [atMs, setAtMs] = useState<number>();
-  const { now, told } = feed;
+  const { now, usageReports } = feed;
   const snapshot = useMemo(() => (atMs === undefined ? now : feed.at(atMs)), [atMs, now, feed]);
   const { view, pool, choice, flight, onView, onPool, onChoose, onGo, onAddress } =
     useNavigation(snapshot);
@@ -35,7 +35,10 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const isPast = atMs !== undefined;
   const own = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
   // Show other members' block usage only for the present, because the history does not record it.
-  const scene = useMemo(() => own && (isPast ? own : withOthers(own, told)), [own, told, isPast]);
+  const scene = useMemo(
+    () => own && (isPast ? own : withOthers(own, usageReports)),
+    [own, usageReports, isPast],
+  );
   const listing = useListing(feed.isConnected && (view === 'hosts' || scene === undefined));
   const colours = useColours(now, snapshot);
   const healths = Object.values(now.members).map(({ health }) => health);

@@ -1,6 +1,6 @@
 // Which addresses are given: each to one attachment only, all of them, and again when they are free.
 
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { expect } from '../broken.ts';
 import { brief } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -34,9 +34,9 @@ export const addresses: RuleGroup = {
       async check(bench) {
         await fillUp(bench);
         const answer = await bench.call('ADD', { ipam: bench.claims.few?.ipam, id: 'next' });
-        expect(answer.status !== 0, `ADD succeeds: ${said(answer)}`);
+        expect(answer.status !== 0, `ADD succeeds: ${describeAnswer(answer)}`);
         const code = Number(answer.json?.['code']);
-        expect(code === 11 || code >= 100, said(answer));
+        expect(code === 11 || code >= 100, describeAnswer(answer));
       },
     },
     {

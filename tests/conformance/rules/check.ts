@@ -1,7 +1,7 @@
 // CHECK compares the result that a runtime received with the current allocation.
 
 import type { AddResult, Bench } from '../bench.ts';
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -10,7 +10,7 @@ import { versionsOf } from './everyVersion.ts';
 /** CHECK of this attachment with this result in `prevResult`. */
 async function mustFail(bench: Bench, prevResult: JsonObject | null, id = 'c1'): Promise<void> {
   const answer = await bench.call('CHECK', { id, config: { prevResult } });
-  expect(answer.status !== 0, `CHECK succeeds: ${said(answer)}`);
+  expect(answer.status !== 0, `CHECK succeeds: ${describeAnswer(answer)}`);
 }
 
 /** The result as a main plugin makes it of ours, with interfaces, an address and a route of others. */
@@ -50,7 +50,7 @@ export const check: RuleGroup = {
       async check(bench) {
         const { result } = await bench.add();
         const answer = await bench.succeed('CHECK', { config: { prevResult: result } });
-        expect(answer.stdout === '', said(answer));
+        expect(answer.stdout === '', describeAnswer(answer));
       },
     },
     {

@@ -1,6 +1,6 @@
 // What a plugin makes of its configuration: what is its own it follows, what is not it leaves alone.
 
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import { brief, type JsonObject, sameJson } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -41,7 +41,7 @@ export const configuration: RuleGroup = {
       async check(bench) {
         const answer = await bench.call('ADD', { ipam: { notYetKnown: 'someValue' } });
         const text = `${answer.json?.['msg']} ${answer.json?.['details']}`;
-        expect(answer.status === 0 || text.includes('notYetKnown'), said(answer));
+        expect(answer.status === 0 || text.includes('notYetKnown'), describeAnswer(answer));
       },
     },
     {

@@ -1,7 +1,7 @@
 // DEL releases what an attachment holds, by the attachment alone, and never stands in a runtime's way.
 
 import { rmSync } from 'node:fs';
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -146,7 +146,7 @@ export const del: RuleGroup = {
         await bench.add();
         rmSync(bench.state, { recursive: true, force: true });
         const answer = await bench.call('DEL');
-        expect(answer.status === 0, said(answer));
+        expect(answer.status === 0, describeAnswer(answer));
       },
     },
     {

@@ -1,6 +1,6 @@
 // The variables of the protocol: missing, hostile, or more of them than needed.
 
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -14,7 +14,7 @@ const REQUIRED: readonly (readonly [string, readonly string[]])[] = [
 ];
 
 function isEnvironmentError(answer: Answer): void {
-  expect(answer.status !== 0 && answer.json?.['code'] === 4, said(answer));
+  expect(answer.status !== 0 && answer.json?.['code'] === 4, describeAnswer(answer));
 }
 
 export const environment: RuleGroup = {
@@ -50,7 +50,10 @@ export const environment: RuleGroup = {
             const answer = await bench.call(verb, { env: { [name]: value } });
             isEnvironmentError(answer);
             const text = `${answer.json?.['msg']} ${answer.json?.['details']}`;
-            expect(text.includes(name), `the message does not name ${name}: ${said(answer)}`);
+            expect(
+              text.includes(name),
+              `the message does not name ${name}: ${describeAnswer(answer)}`,
+            );
           },
         );
       },
@@ -103,7 +106,7 @@ export const environment: RuleGroup = {
         await bench.succeed('DEL', { id });
         const answer = await bench.call('ADD', { id: 'b'.repeat(4000) });
         const isRefused = answer.status !== undefined && answer.json?.['code'] !== undefined;
-        expect(answer.status === 0 || isRefused, said(answer));
+        expect(answer.status === 0 || isRefused, describeAnswer(answer));
       },
     },
     {
@@ -119,7 +122,7 @@ export const environment: RuleGroup = {
             const env = { CNI_ARGS: args };
             const answer = await bench.call('ADD', { env });
             const isRefused = answer.status !== undefined && answer.json?.['code'] !== undefined;
-            expect(answer.status === 0 || isRefused, said(answer));
+            expect(answer.status === 0 || isRefused, describeAnswer(answer));
             await bench.succeed('DEL');
           },
         ),
@@ -173,7 +176,7 @@ export const environment: RuleGroup = {
           (command) => (command === undefined ? 'missing' : 'empty'),
           async (command) => {
             const answer = await bench.call('ADD', { env: { CNI_COMMAND: command } });
-            expect(answer.status === 0 && answer.stdout === '', said(answer));
+            expect(answer.status === 0 && answer.stdout === '', describeAnswer(answer));
           },
         ),
     },

@@ -1,7 +1,7 @@
 // What a plugin prints when it cannot do what it is asked.
 
 import type { Bench } from '../bench.ts';
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
 import { brief } from '../json.ts';
@@ -51,8 +51,8 @@ export const errors: RuleGroup = {
       source: '1.1.0, section 2, Errors',
       check: (bench) =>
         eachMistake(bench, (answer) => {
-          expect(answer.status !== 0, said(answer));
-          expect(answer.status !== undefined, said(answer));
+          expect(answer.status !== 0, describeAnswer(answer));
+          expect(answer.status !== undefined, describeAnswer(answer));
         }),
     },
     {

@@ -1,7 +1,7 @@
 // Leaks seen from outside: after whatever happened, all addresses of a small range can be given.
 
 import type { Bench, CallOptions } from '../bench.ts';
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { expect } from '../broken.ts';
 
 /**
@@ -18,7 +18,7 @@ export async function fillUp(
   for (let at = 1; at <= addresses - held; at++) {
     const answer = await bench.call('ADD', { ...options, ipam, id: `fill-${at}` });
     const count = `${at - 1 + held} of ${addresses} addresses are in use, the next ADD fails`;
-    expect(answer.status === 0, `${count}: ${said(answer)}`);
+    expect(answer.status === 0, `${count}: ${describeAnswer(answer)}`);
     allocated.push(...addressesIn(answer.json));
   }
   return allocated;

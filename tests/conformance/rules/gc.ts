@@ -1,7 +1,7 @@
 // GC releases what is not in the runtime's list of valid attachments, in this network, and nothing else.
 
 import type { Bench } from '../bench.ts';
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import type { JsonObject } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -34,7 +34,7 @@ async function collect(bench: Bench, config: object, succeeds = true): Promise<v
   const answer = await bench.call('GC', { ipam, config: JSON.parse(text) });
   expect(
     (answer.status === 0) === succeeds,
-    `GC ${succeeds ? 'fails' : 'succeeds'}: ${said(answer)}`,
+    `GC ${succeeds ? 'fails' : 'succeeds'}: ${describeAnswer(answer)}`,
   );
 }
 
@@ -102,7 +102,7 @@ export const gc: RuleGroup = {
         await collect(bench, {}, false);
         await expectFree(bench, 0);
         const answer = await bench.call('GC', { ipam: bench.claims.few?.ipam });
-        expect(answer.json?.['code'] === 7, said(answer));
+        expect(answer.json?.['code'] === 7, describeAnswer(answer));
       },
     },
     {
@@ -123,7 +123,7 @@ export const gc: RuleGroup = {
             const config = { 'cni.dev/valid-attachments': list };
             const answer = await bench.call('GC', { ipam, config });
             const isRight = answer.json?.['code'] === 6 || answer.json?.['code'] === 7;
-            expect(answer.status !== 0 && isRight, said(answer));
+            expect(answer.status !== 0 && isRight, describeAnswer(answer));
           },
         );
         await expectFree(bench, 0);
@@ -176,7 +176,7 @@ export const gc: RuleGroup = {
       needs: ['GC'],
       async check(bench) {
         const answer = await bench.succeed('GC', { config: valid([]) });
-        expect(answer.stdout === '', said(answer));
+        expect(answer.stdout === '', describeAnswer(answer));
       },
     },
     {

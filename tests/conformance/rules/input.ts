@@ -1,6 +1,6 @@
 // Standard input in every bad form: the right code, and never a crash or a hang.
 
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import type { Answer } from '../callPlugin.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -8,8 +8,8 @@ import type { RuleGroup } from '../rule.ts';
 const CODES = '1.1.0, section 5, Error';
 
 function hasCode(answer: Answer, ...codes: readonly unknown[]): void {
-  expect(answer.status !== undefined, said(answer));
-  expect(answer.status !== 0 && codes.includes(answer.json?.['code']), said(answer));
+  expect(answer.status !== undefined, describeAnswer(answer));
+  expect(answer.status !== 0 && codes.includes(answer.json?.['code']), describeAnswer(answer));
 }
 
 export const input: RuleGroup = {
@@ -115,8 +115,8 @@ export const input: RuleGroup = {
           ({ name }) => name,
           async ({ text }) => {
             const answer = await bench.call('ADD', { input: text });
-            expect(answer.status !== undefined, said(answer));
-            expect(answer.status !== 0 && answer.json !== undefined, said(answer));
+            expect(answer.status !== undefined, describeAnswer(answer));
+            expect(answer.status !== 0 && answer.json !== undefined, describeAnswer(answer));
           },
         ),
     },

@@ -1,6 +1,6 @@
 // ADD for an attachment that is there already: runtimes should not, and do after a lost answer.
 
-import { parseAddResult, said } from '../bench.ts';
+import { describeAnswer, parseAddResult } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import { brief, sameJson } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -37,7 +37,7 @@ export const repeatedAdd: RuleGroup = {
           (version) => version,
           async (version) => {
             const again = await bench.call('ADD', { ipam, version });
-            expect(again.status !== 0, said(again));
+            expect(again.status !== 0, describeAnswer(again));
           },
         );
         for (let other = 1; other < (bench.claims.few?.addresses ?? 0); other++) {
@@ -100,7 +100,7 @@ export const repeatedAdd: RuleGroup = {
       async check(bench) {
         for (let round = 0; round < 3; round++) {
           const answer = await bench.call('ADD');
-          expect(answer.status === 0, `round ${round + 1}: ${said(answer)}`);
+          expect(answer.status === 0, `round ${round + 1}: ${describeAnswer(answer)}`);
           await bench.succeed('DEL');
         }
       },

@@ -1,7 +1,7 @@
 // Addresses that a runtime asks for, in the three ways of CONVENTIONS.md.
 
 import type { Bench, CallOptions } from '../bench.ts';
-import { bare, parseAddResult, said } from '../bench.ts';
+import { bare, describeAnswer, parseAddResult } from '../bench.ts';
 import { expect } from '../broken.ts';
 import type { RequestWay } from '../claims.ts';
 import { brief } from '../json.ts';
@@ -69,7 +69,7 @@ export const requests: RuleGroup = {
         const [address = ''] = bench.claims.requests?.free ?? [];
         await bench.add(request(firstWay(bench), address));
         const answer = await bench.call('ADD', { id: 'c2', ...request(firstWay(bench), address) });
-        expect(answer.status !== 0, `ADD succeeds: ${said(answer)}`);
+        expect(answer.status !== 0, `ADD succeeds: ${describeAnswer(answer)}`);
       },
     },
     {
@@ -82,7 +82,7 @@ export const requests: RuleGroup = {
         const address = bench.claims.requests?.outside ?? '192.0.2.1';
         const options = request(firstWay(bench), address);
         const answer = await bench.call('ADD', options);
-        expect(answer.status !== 0, `ADD succeeds: ${said(answer)}`);
+        expect(answer.status !== 0, `ADD succeeds: ${describeAnswer(answer)}`);
       },
     },
     {
@@ -108,7 +108,7 @@ export const requests: RuleGroup = {
       async check(bench) {
         const answer = await bench.call('ADD', request(firstWay(bench), '10.1.2.300'));
         const isRefused = answer.status !== undefined && answer.json?.['code'] !== undefined;
-        expect(answer.status !== 0 && isRefused, said(answer));
+        expect(answer.status !== 0 && isRefused, describeAnswer(answer));
       },
     },
   ],

@@ -1,6 +1,6 @@
 // STATUS tells a runtime whether ADD can work now.
 
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { expect } from '../broken.ts';
 import type { RuleGroup } from '../rule.ts';
 import { fillUp } from './fillUp.ts';
@@ -31,7 +31,7 @@ export const status: RuleGroup = {
       async check(bench) {
         const answer = await bench.call('STATUS', { ipam: bench.claims.unready?.ipam });
         const isRight = answer.json?.['code'] === 50 || answer.json?.['code'] === 51;
-        expect(answer.status !== 0 && isRight, said(answer));
+        expect(answer.status !== 0 && isRight, describeAnswer(answer));
       },
     },
     {
@@ -45,7 +45,7 @@ export const status: RuleGroup = {
         await bench.succeed('STATUS', { ipam });
         await fillUp(bench);
         const answer = await bench.call('STATUS', { ipam });
-        expect(answer.status !== 0, `STATUS succeeds: ${said(answer)}`);
+        expect(answer.status !== 0, `STATUS succeeds: ${describeAnswer(answer)}`);
         await bench.succeed('DEL', { ipam, id: 'fill-1' });
         await bench.succeed('STATUS', { ipam });
       },

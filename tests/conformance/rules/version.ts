@@ -1,6 +1,6 @@
 // VERSION tells a runtime which versions it may speak, before anything is configured.
 
-import { said } from '../bench.ts';
+import { describeAnswer } from '../bench.ts';
 import { each, expect } from '../broken.ts';
 import { brief } from '../json.ts';
 import type { RuleGroup } from '../rule.ts';
@@ -77,7 +77,7 @@ export const version: RuleGroup = {
           (asked) => asked,
           async (asked) => {
             const answer = await bench.call('ADD', { version: asked });
-            expect(answer.status !== 0 && answer.json?.['code'] === 1, said(answer));
+            expect(answer.status !== 0 && answer.json?.['code'] === 1, describeAnswer(answer));
           },
         ),
     },
@@ -90,7 +90,7 @@ export const version: RuleGroup = {
         const answer = await bench.call('ADD', { config: { cniVersion: null } });
         const isRefused = answer.status !== 0 && answer.json?.['code'] === 1;
         const isDone = answer.status === 0 && answer.json?.['cniVersion'] === '0.1.0';
-        expect(bench.listed.includes('0.1.0') ? isDone : isRefused, said(answer));
+        expect(bench.listed.includes('0.1.0') ? isDone : isRefused, describeAnswer(answer));
       },
     },
     {
@@ -103,7 +103,7 @@ export const version: RuleGroup = {
         const added = await bench.add({ version: '0.3.1' });
         const config = { prevResult: added.result };
         const answer = await bench.call('CHECK', { version: '0.3.1', config });
-        expect(answer.status !== 0 && answer.json?.['code'] === 1, said(answer));
+        expect(answer.status !== 0 && answer.json?.['code'] === 1, describeAnswer(answer));
       },
     },
     {
@@ -119,7 +119,7 @@ export const version: RuleGroup = {
           async (verb) => {
             const config = { 'cni.dev/valid-attachments': [] };
             const answer = await bench.call(verb, { version: '1.0.0', config });
-            expect(answer.status !== 0 && answer.json?.['code'] === 1, said(answer));
+            expect(answer.status !== 0 && answer.json?.['code'] === 1, describeAnswer(answer));
           },
         ),
     },

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { say, step } from '../../../scripts/setup/progress.mjs';
+import { log, step } from '../../../scripts/setup/progress.mjs';
 import { createCleanup } from '../../support/cleanup.ts';
 import { machine, missing } from '../../support/requires.ts';
 import { hedgerowArchive } from './images.ts';
@@ -30,7 +30,7 @@ async function main(args: readonly string[]): Promise<number> {
     const lab = await step('starting Kubernetes', started);
     if (lab === undefined) return 1;
     await lab.provision(importing(await hedgerowArchive(join(lab.home, 'images'))));
-    say(`The lab is up, without a pod network. Ctrl-C takes it down. In another shell, as root:
+    log(`The lab is up, without a pod network. Ctrl-C takes it down. In another shell, as root:
 
   export PATH=${writeCommands(lab)}:$PATH
   kubectl get nodes --output wide

@@ -23,20 +23,22 @@ export function checkOutcome(
 ): { readonly knowledge: Knowledge; readonly violation?: string } {
   if (outcome.kind === 'unreachable') return { knowledge };
   if (outcome.kind === 'frozen') return { knowledge, violation: 'frozen: one ballot, two cells' };
-  const told = outcome.value.cell.value;
+  const reported = outcome.value.cell.value;
   const { learned, expected } = knowledge;
   const fork = (why: string) => ({ knowledge, violation: why });
-  if (!comparable(told, learned)) return fork(`fork: "${told}" and "${learned}" were both decided`);
+  if (!comparable(reported, learned))
+    return fork(`fork: "${reported}" and "${learned}" were both decided`);
   const least = expected[life.actor] as string;
-  if (!told.startsWith(least)) return fork(`stale: told "${told}" after "${least}" was decided`);
+  if (!reported.startsWith(least))
+    return fork(`stale: told "${reported}" after "${least}" was decided`);
   const goal = model.actors[life.actor]?.lives[life.life]?.[life.done - 1];
   const letter = typeof goal === 'string' && goal !== 'read' ? goal : '';
-  const times = told.split(letter).length - 1;
+  const times = reported.split(letter).length - 1;
   if (letter !== '' && outcome.kind === 'decided' && times !== 1) {
-    return fork(`"${letter}" was said to be decided, and is ${times} times in "${told}"`);
+    return fork(`"${letter}" was said to be decided, and is ${times} times in "${reported}"`);
   }
   const denied = outcome.kind === 'conflict' ? knowledge.denied + letter : knowledge.denied;
-  const longest = told.length > learned.length ? told : learned;
+  const longest = reported.length > learned.length ? reported : learned;
   const broken = [...denied].find((each) => longest.includes(each));
   if (broken !== undefined) return fork(`"${broken}" was said not to have happened, and did`);
   const letters = [...longest].filter((each) => each !== '|');

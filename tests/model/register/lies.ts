@@ -35,12 +35,12 @@ export function falseAnswers(
   const { ask } = body;
   const guardian = guardianOf(keeper.name);
   const about = { owner, epoch: ask.epoch, guardian, signature: genuine };
-  const said = (answer: Answer<string, Letter>): Reaction<Keeper> => ({
+  const reply = (answer: Answer<string, Letter>): Reaction<Keeper> => ({
     part: keeper,
     posts: [{ from: keeper.name, to: from, body: { answer } }],
   });
   if (ask.type === 'accept') {
-    return [said({ ...about, type: 'accepted', ballot: ask.ballot, digest: ask.digest })];
+    return [reply({ ...about, type: 'accepted', ballot: ask.ballot, digest: ask.digest })];
   }
   if (ask.type !== 'prepare') return [];
   const own = { counter: ask.ballot.counter - 1, proposer: liar, bootNonce: 'lies' };
@@ -50,7 +50,7 @@ export function falseAnswers(
   ];
   return shown.map((each) => {
     const accepted = { ...each, digest: toyRules.digest(owner, ask.epoch, each.cell) };
-    return said({ ...about, type: 'promise', ballot: ask.ballot, accepted });
+    return reply({ ...about, type: 'promise', ballot: ask.ballot, accepted });
   });
 }
 

@@ -172,14 +172,14 @@ export class Moves {
     state: State,
     actor: number,
     { part, posts, outcome }: Reacted,
-    tell: () => string,
+    describe: () => string,
     moves: Move[],
   ): void {
     const life = this.lives.of(part);
     if (life.state.highest > this.model.counters) return;
     const changed = state.with(this.places.lives + actor, part);
     if (outcome === undefined || life.state.member === this.model.liar) {
-      moves.push({ state: this.settled(changed, posts), what: tell });
+      moves.push({ state: this.settled(changed, posts), what: describe });
       return;
     }
     const knowledge = this.knowledge.of(state[this.places.knowledge] as number);
@@ -188,7 +188,7 @@ export class Moves {
       changed.with(this.places.knowledge, this.knowledge.id(checked.knowledge)),
       posts,
     );
-    const what = (): string => `${tell()}\n${life.state.member} ${describeOutcome(outcome)}`;
+    const what = (): string => `${describe()}\n${life.state.member} ${describeOutcome(outcome)}`;
     const { violation } = checked;
     moves.push(
       violation === undefined ? { state: after, what } : { state: after, what, violation },

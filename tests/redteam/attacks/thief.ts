@@ -70,8 +70,8 @@ export async function createThief({
   // Agents send `hello` to every peer, and their entries to members.
   const listen: Parameters<Node['handle']>[1] = (stream) =>
     void readMessages(stream, Promise.resolve(true), new Squeezer(network), (message) => {
-      const told = message.type === 'hello' ? message.proof : undefined;
-      const update = message.type === 'syncUpdate' ? message.update : told;
+      const helloProof = message.type === 'hello' ? message.proof : undefined;
+      const update = message.type === 'syncUpdate' ? message.update : helloProof;
       if (update !== undefined && updates.length < maxUpdates) updates.push(update as Uint8Array);
       return undefined;
     });

@@ -73,7 +73,7 @@ for (const mutant of chosen) {
   if (found.message !== undefined) killed += 1;
   if (found.events !== undefined) events.push(found.events);
   if (found.message === undefined && mutant.equivalent === undefined) survivors.push(mutant.name);
-  process.stdout.write(`${mutant.name}: ${told(found)} (${mutant.says})\n`);
+  process.stdout.write(`${mutant.name}: ${describeResult(found)} (${mutant.says})\n`);
   if (values.record) record(mutant, found);
 }
 
@@ -99,7 +99,7 @@ function recorded(): readonly MutantResult[] {
   return JSON.parse(readFileSync(RESULTS, 'utf8'));
 }
 
-function told({ message, seeds, situation, invariant, events }: Kill): string {
+function describeResult({ message, seeds, situation, invariant, events }: Kill): string {
   if (message === undefined) return `survived ${situation ?? `${seeds} seeds`}`;
   if (situation !== undefined) return `situation ${situation}: ${message}`;
   if (seeds === 0) return 'its unit test fails';

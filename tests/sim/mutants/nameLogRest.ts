@@ -4,16 +4,16 @@ import { type Mutant, mutant } from './types.ts';
 type Parts = [test: string, name: string, says: string, search: string, replace: string];
 const writer = '../../node-agent/src/store/backgroundWriter';
 
-function sleepMutant(...[test, name, says, search, replace]: Parts): Mutant {
+function sleepMutant(...[test, name, description, search, replace]: Parts): Mutant {
   return {
-    ...mutant(name, says, 'nameLog/rest.ts', search, replace),
+    ...mutant(name, description, 'nameLog/rest.ts', search, replace),
     test: ['../../../tests/sim/nameLog/rest.test.ts', test],
   };
 }
 
-function ofWriter(...[test, name, says, search, replace]: Parts): Mutant {
+function ofWriter(...[test, name, description, search, replace]: Parts): Mutant {
   return {
-    ...mutant(name, says, `${writer}.ts`, search, replace),
+    ...mutant(name, description, `${writer}.ts`, search, replace),
     test: [`${writer}.test.ts`, test],
   };
 }

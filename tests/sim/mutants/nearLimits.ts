@@ -25,22 +25,22 @@ function changedThroughRetiring(when: 'voting' | 'storing'): (all: Testing) => s
     const isDisabled = ({ replica }: SimNode): boolean =>
       replica?.pools.current.get('default')?.disabled === true;
     const take = witness.take.bind(witness);
-    let isTold = false;
+    let hasUpdate = false;
     witness.take = (input) => {
       const { computed, taking } = witness.state?.checkpoints ?? {};
       const next = when === 'voting' ? [...(computed?.values() ?? [])][0] : taking?.checkpoint;
-      if (!isTold && next?.base.tombstones.has(retiring.member)) {
+      if (!hasUpdate && next?.base.tombstones.has(retiring.member)) {
         take({ type: 'gossip', from: retiring.member, update });
-        isTold = isDisabled(witness);
+        hasUpdate = isDisabled(witness);
       }
-      if (!isTold || when === 'storing' || input.type !== 'checkpointStored') return take(input);
+      if (!hasUpdate || when === 'storing' || input.type !== 'checkpointStored') return take(input);
       witness.take = take;
       witness.crash('crash', false);
       witness.start();
       if (!isDisabled(witness)) cluster.violated('S15', 'a restart undoes a change of a pool');
     };
     age(first, 7);
-    if (!isTold) return absent;
+    if (!hasUpdate) return absent;
     return agreed(cluster) ?? (isDisabled(first) ? undefined : 'a change of a pool is lost');
   };
 }

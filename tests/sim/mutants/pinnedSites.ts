@@ -42,10 +42,10 @@ function lose(all: Testing, node: SimNode, now: boolean = false): void {
   const { cluster } = node;
   all.bury(node, 'die');
   wait(cluster, minute);
-  tell(all, node, now);
+  forgetAndWait(all, node, now);
 }
 
-function tell(all: Testing, { cluster, member }: SimNode, now: boolean): void {
+function forgetAndWait(all: Testing, { cluster, member }: SimNode, now: boolean): void {
   cluster.tried.add('forget');
   all.tellForget(cluster.nodes.find(({ isUp }) => isUp) as SimNode, member, now);
   wait(cluster, 5 * minute);
@@ -120,7 +120,7 @@ function pinnedAlone(all: Testing): string | undefined {
   }
   all.bury(edge, 'dieBeyond');
   wait(cluster, minute);
-  tell(all, edge, false);
+  forgetAndWait(all, edge, false);
   return bootsLater(cluster, edge);
 }
 
@@ -186,7 +186,7 @@ function pinsEndedLater(all: Testing): string | undefined {
   const { cluster, edge } = retire(all);
   const [block] = pinsOf(edge);
   if (heirOf(cluster, block) === undefined) return 'no heir has the pinned block';
-  tell(all, edge, true);
+  forgetAndWait(all, edge, true);
   return cluster.violation?.message ?? (heirOf(cluster, block) && 'the block stays in hold-down');
 }
 

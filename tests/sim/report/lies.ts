@@ -17,11 +17,11 @@ const { values } = parseArgs({
 const commit = sourceCommit();
 const least = Number(values.each);
 
-const told = new Map<string, number>();
-const faultEvents = lyingEvents(told);
+const counts = new Map<string, number>();
+const faultEvents = lyingEvents(counts);
 const violations: string[] = [];
 let [simulatedMs, seeds] = [0, 0];
-while (seeds === 0 || Math.min(...told.values()) < least) {
+while (seeds === 0 || Math.min(...counts.values()) < least) {
   const seed = Number(values.seed) + seeds;
   const script = { seed, nodes: 8, lastsMs: 300_000, events: { faults: byzantineMix } };
   const outcome = simulate(script, { faultEvents });
@@ -42,7 +42,7 @@ function record(): void {
     seeds,
     simulatedHours: Math.round(simulatedMs / 3_600_000),
     violations,
-    told: Object.fromEntries([...told].sort(([one], [other]) => (one < other ? -1 : 1))),
+    told: Object.fromEntries([...counts].sort(([one], [other]) => (one < other ? -1 : 1))),
   };
   const here = dirname(fileURLToPath(import.meta.url));
   writeFileSync(join(here, 'lies.json'), `${JSON.stringify(report, undefined, 2)}\n`);

@@ -89,6 +89,6 @@ function lineOf(
   return `<polyline points="${points}" fill="none" stroke="${colour}" stroke-width="1.5"/>${marks.join('')}`;
 }
 
-function text(x: number, at: number, says: string, anchor: 'start' | 'middle' | 'end'): string {
-  return `<text x="${x}" y="${at}" text-anchor="${anchor}" fill="#222222">${says}</text>`;
+function text(x: number, at: number, label: string, anchor: 'start' | 'middle' | 'end'): string {
+  return `<text x="${x}" y="${at}" text-anchor="${anchor}" fill="#222222">${label}</text>`;
 }

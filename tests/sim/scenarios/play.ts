@@ -118,8 +118,8 @@ class Player {
     const event = allFaultEvents.find((each) => each.name === name);
     if (event === undefined) throw new Error(`no event is named ${name}`);
     cluster.tried.add(event.name);
-    const said = event.play(cluster, args.map(Number));
-    cluster.history.say(cluster.nowMs, () => `— ${said ?? `nothing to ${name}`}`);
+    const description = event.play(cluster, args.map(Number));
+    cluster.history.say(cluster.nowMs, () => `— ${description ?? `nothing to ${name}`}`);
   }
 
   private tell(): void {

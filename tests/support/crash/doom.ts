@@ -64,16 +64,16 @@ export function doom(home: string, node: CrashNode, killAt: string, undo: Cleanu
     env: { ...process.env, KILL_AT: killAt, NODE_COMPILE_CACHE: join(home, 'cache') },
     stdio: ['pipe', 'pipe', 'pipe'],
   });
-  let said = '';
+  let output = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text: string) => {
-      said += text;
+      output += text;
     });
   }
   const ended = once(child, 'close').then(([code, signal]) => {
     if (signal === 'SIGKILL') return undefined;
-    if (code === 0) return Number(/commits (\d+)/.exec(said)?.[1]);
-    throw new Error(`the ${node.role} failed by itself (${code ?? signal}): ${said}`);
+    if (code === 0) return Number(/commits (\d+)/.exec(output)?.[1]);
+    throw new Error(`the ${node.role} failed by itself (${code ?? signal}): ${output}`);
   });
   undo.add(`process ${child.pid}`, async () => {
     child.kill('SIGKILL');

@@ -65,6 +65,6 @@ function circleIn(arrows: readonly Arrow[]): readonly string[] {
   }
   if (next === undefined) return [];
   const circle = way.slice(way.indexOf(next));
-  const told = circle.map(({ from, to, at }) => `${from} imports ${to} at ${at}`);
-  return [`${next.at}: an import cycle of folders: ${told.join('; ')}`];
+  const steps = circle.map(({ from, to, at }) => `${from} imports ${to} at ${at}`);
+  return [`${next.at}: an import cycle of folders: ${steps.join('; ')}`];
 }

@@ -75,19 +75,19 @@ type Names = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;
  */
 export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   const ipam = readObject(config.ipam, 'ipam');
-  const said = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;
-  if (!said.ok) return said;
+  const configured = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;
+  if (!configured.ok) return configured;
   const pod = podIn(port.env('CNI_ARGS') ?? '');
   // The sticky name includes the interface, because a container may have several interfaces on one network.
-  const name = said.value ?? (pod && lastingName(pod));
+  const name = configured.value ?? (pod && lastingName(pod));
   const stickyName = `${name}:${port.env('CNI_IFNAME')}`;
   const vm = pod !== undefined && isLauncher(pod) ? { isVm: true } : {};
-  if (said.value === undefined) {
+  if (configured.value === undefined) {
     if (pod === undefined) return ok(nomadName(port.env('CNI_ARGS') ?? ''));
     return ok(name === undefined ? { pod } : { pod, stickyName, ...vm });
   }
-  if (/^[\w.:/-]{1,253}$/.test(said.value)) {
-    return ok({ pod: pod ?? said.value, stickyName, ...vm });
+  if (/^[\w.:/-]{1,253}$/.test(configured.value)) {
+    return ok({ pod: pod ?? configured.value, stickyName, ...vm });
   }
   const details = 'write up to 253 letters, digits, "_", ".", ":", "/" and "-"';
   return cniError('config', 'ipam.stickyName is not valid', details);

@@ -106,14 +106,14 @@ export function chainOf(connection: Connection): Result<readonly PluginConfig[]>
 }
 
 /** Expands one Podman port mapping, which can have several ports and protocols, into one CNI mapping for each pair. */
-function mappingsOf(said: JsonObject): readonly JsonObject[] {
-  const protocols = (textIn(said, 'protocol') || 'tcp').split(',');
-  const hostIP = textIn(said, 'host_ip');
-  const count = Math.max(1, Number(said['range'] ?? 1));
+function mappingsOf(mapping: JsonObject): readonly JsonObject[] {
+  const protocols = (textIn(mapping, 'protocol') || 'tcp').split(',');
+  const hostIP = textIn(mapping, 'host_ip');
+  const count = Math.max(1, Number(mapping['range'] ?? 1));
   return Array.from({ length: count }, (_, at) => at).flatMap((at) =>
     protocols.map((protocol) => ({
-      hostPort: Number(said['host_port']) + at,
-      containerPort: Number(said['container_port']) + at,
+      hostPort: Number(mapping['host_port']) + at,
+      containerPort: Number(mapping['container_port']) + at,
       protocol,
       hostIP,
     })),

@@ -35,9 +35,9 @@ function answer(port: DriverPort): Result<object | undefined> {
       `Unknown command ${JSON.stringify(verb)}. This program is a network driver that Podman runs.`,
     );
   if (isRootless(port)) return refuse('rootless', rootlessText);
-  const said = parseObject(port.readInput(maxInputBytes) ?? '');
-  if (verb === 'create') return create(port, said);
-  const connection = readConnection(said);
+  const input = parseObject(port.readInput(maxInputBytes) ?? '');
+  if (verb === 'create') return create(port, input);
+  const connection = readConnection(input);
   if (!connection.ok) return connection;
   if (netns === '') return refuse('usage', `${verb} requires the path of a network namespace.`);
   const { value } = connection;
@@ -59,8 +59,8 @@ const rootlessText =
  * Checks what `podman network create --driver hedgerow` asks for, and returns the network as Podman is to keep it.
  * Codes: those of `mainPlugin` and `callPlugin`, `subnet`, `ipam`.
  */
-function create(port: DriverPort, said: unknown): Result<JsonObject> {
-  const network = readNetwork(said);
+function create(port: DriverPort, input: unknown): Result<JsonObject> {
+  const network = readNetwork(input);
   if (!network.ok) return network;
   const { all } = network.value;
   if (objectsIn(all, 'subnets').length > 0) {

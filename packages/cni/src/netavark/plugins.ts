@@ -34,10 +34,10 @@ export function callPlugin(
   const answer = parseObject(output);
   if (status === 0) return ok(answer);
   // Drop the file path from the error: a CNI file with this network's name belongs to another runtime.
-  const said = [textIn(answer, 'msg'), textIn(answer, 'details')]
+  const errorParts = [textIn(answer, 'msg'), textIn(answer, 'details')]
     .filter((text) => text !== '')
     .map((text) => text.replace(/(\(network [\w.-]+), in [^)]*/, '$1'));
-  const why = said.join(': ') || `it exited with status ${status}`;
+  const why = errorParts.join(': ') || `it exited with status ${status}`;
   return refuse(`cni-${Number(answer['code'] ?? 0)}`, `${type}: ${why}`);
 }
 

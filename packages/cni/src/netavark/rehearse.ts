@@ -6,7 +6,12 @@ import type { DriverPort } from './port.ts';
 
 const network = { name: 'n', driver: 'hedgerow', options: {}, internal: false };
 const networkOptions = { interface_name: 'eth0', static_ips: ['192.0.2.2'] };
-const said = { container_id: 'c', container_name: 'c', network, network_options: networkOptions };
+const sampleInput = {
+  container_id: 'c',
+  container_name: 'c',
+  network,
+  network_options: networkOptions,
+};
 const sampleResult = {
   interfaces: [{ name: 'eth0', mac: '02:00:00:00:00:01', sandbox: '/n' }],
   ips: [{ address: '192.0.2.2/24', gateway: '192.0.2.1' }],
@@ -17,7 +22,7 @@ export function rehearse(): void {
   for (const verb of ['setup', 'teardown']) {
     const port: DriverPort = {
       env: () => undefined,
-      readInput: () => JSON.stringify(said),
+      readInput: () => JSON.stringify(sampleInput),
       answer: () => true,
       log: () => undefined,
       uid: () => 0,

@@ -44,13 +44,13 @@ export function readNetwork(value: unknown): Result<Network> {
   });
 }
 
-/** Parses the input of `setup` or `teardown`. Refuses malformed input with the code `said`. */
+/** Parses the input of `setup` or `teardown`. Refuses malformed input with the code `input`. */
 export function readConnection(value: unknown): Result<Connection> {
-  const said = isObject(value) ? value : {};
-  const options = isObject(said.network_options) ? said.network_options : {};
-  const network = readNetwork(said.network);
+  const input = isObject(value) ? value : {};
+  const options = isObject(input.network_options) ? input.network_options : {};
+  const network = readNetwork(input.network);
   if (!network.ok) return network;
-  const containerId = textIn(said, 'container_id');
+  const containerId = textIn(input, 'container_id');
   const interfaceName = textIn(options, 'interface_name');
   if (containerId === '' || interfaceName === '')
     return strange('a container with the name of its interface');
@@ -58,12 +58,12 @@ export function readConnection(value: unknown): Result<Connection> {
   return ok({
     network: network.value,
     containerId,
-    containerName: textIn(said, 'container_name'),
+    containerName: textIn(input, 'container_name'),
     aliases: Array.isArray(aliases) ? aliases.map(String) : [],
     interfaceName,
     addresses: Array.isArray(addresses) ? addresses.map(String) : [],
     mac: textIn(options, 'static_mac'),
-    ports: objectsIn(said, 'port_mappings'),
+    ports: objectsIn(input, 'port_mappings'),
   });
 }
 
@@ -73,13 +73,13 @@ function strange(wanted: string): ReturnType<typeof refuse> {
 }
 
 /** The string in field `name`, or '' if it is missing or not a string. */
-export function textIn(said: JsonObject, name: string): string {
-  const value = said[name];
+export function textIn(object: JsonObject, name: string): string {
+  const value = object[name];
   return typeof value === 'string' ? value : '';
 }
 
 /** The objects in the list in field `name`. Empty if it is not a list. */
-export function objectsIn(said: JsonObject, name: string): readonly JsonObject[] {
-  const value = said[name];
+export function objectsIn(object: JsonObject, name: string): readonly JsonObject[] {
+  const value = object[name];
   return Array.isArray(value) ? value.filter(isObject) : [];
 }

@@ -58,11 +58,11 @@ export function checkpointQuorum(voters: number): number {
 type Part = readonly [index: number, count: number, bytes: Uint8Array];
 
 /** A member's statement about a proposed checkpoint: one part of the encoded cut, its support, or its vote (null). */
-type Said = Part | 'support' | null;
+type VoteStatement = Part | 'support' | null;
 
-function signingBytes(network: NetworkId, choice: Choice, said: Said): Uint8Array {
+function signingBytes(network: NetworkId, choice: Choice, statement: VoteStatement): Uint8Array {
   const { generation, round, id } = choice;
-  return encode(['hedgerow/checkpoint-vote/1', network, generation, round, id, said]);
+  return encode(['hedgerow/checkpoint-vote/1', network, generation, round, id, statement]);
 }
 
 /** Returns the bytes that a member signs to vote for a proposed checkpoint. */
@@ -70,13 +70,18 @@ export function voteBytes(network: NetworkId, choice: Choice): Uint8Array {
   return signingBytes(network, choice, null);
 }
 
-function entryOf(signer: Signer, network: NetworkId, choice: Choice, said: Said): SignedRegister {
+function entryOf(
+  signer: Signer,
+  network: NetworkId,
+  choice: Choice,
+  statement: VoteStatement,
+): SignedRegister {
   const { generation, round, id } = choice;
-  const signed = signingBytes(network, choice, said);
+  const signed = signingBytes(network, choice, statement);
   return signEnvelope(
     signer,
     { network, owner: voteCarrier },
-    [generation, round, id, said],
+    [generation, round, id, statement],
     signed,
   );
 }
@@ -124,14 +129,14 @@ export function* decidedBy(
   return isDecided ? signers : undefined;
 }
 
-type Fields = readonly [generation: number, round: number, id: string, said: Said];
+type Fields = readonly [generation: number, round: number, id: string, said: VoteStatement];
 
 let shape: z.ZodType<Fields> | undefined;
 
 function fieldsShape(): z.ZodType<Fields> {
   const part = z.tuple([z.int().min(0), z.int().min(1).max(maxParts), bytesField]);
-  const said = z.union([part, z.literal('support'), z.null()]);
-  return z.tuple([z.int(), z.int().min(1), z.string().regex(idShape), said]);
+  const statement = z.union([part, z.literal('support'), z.null()]);
+  return z.tuple([z.int(), z.int().min(1), z.string().regex(idShape), statement]);
 }
 
 function readStatement(certificate: Uint8Array): Envelope<Fields> | undefined {
@@ -189,13 +194,13 @@ export class Proposals {
     const read = once(statements, body.certificate, readStatement);
     if (read?.fields[0] !== this.#generation) return;
     const { member, signature } = read;
-    const [generation, round, id, said] = read.fields;
+    const [generation, round, id, statement] = read.fields;
     const choice = { generation, round, id };
-    if (!this.#verify(member, signingBytes(body.network, choice, said), signature)) return;
+    if (!this.#verify(member, signingBytes(body.network, choice, statement), signature)) return;
     const proposal = this.#proposalOf(choice);
-    if (said !== null && said !== 'support') return addPart(proposal, member, said);
+    if (statement !== null && statement !== 'support') return addPart(proposal, member, statement);
     this.#rounds.set(member, Math.max(round, this.roundOf(member)));
-    if (said === 'support') return void proposal.supporters.add(member);
+    if (statement === 'support') return void proposal.supporters.add(member);
     proposal.votes.set(member, signature);
     if (round > (this.#latest.get(member)?.round ?? 0)) this.#latest.set(member, proposal);
   }

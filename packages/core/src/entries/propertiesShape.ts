@@ -11,9 +11,9 @@ export const poolShape: RegExp = /^[a-z0-9-]{1,63}$/;
 export function propertiesProblem(pool: unknown, properties: unknown): Problem {
   if (!matches(pool, poolShape)) return 'the pool is not the name of a pool';
   if (!isFields(properties)) return 'the properties are not a map';
-  const said = Object.entries(properties);
-  if (said.length === 0) return 'it names no property';
-  for (const [name, value] of said) {
+  const entries = Object.entries(properties);
+  if (entries.length === 0) return 'it names no property';
+  for (const [name, value] of entries) {
     const property = poolProperties.find(({ field }) => field === name);
     if (property === undefined) return 'it names an unknown property';
     if (value !== null && !property.isInBounds(value)) {

@@ -47,10 +47,10 @@ export function withFence(
   fenced: readonly Prefix[],
   blocks: readonly Prefix[],
 ): FencedPool {
-  const told = fitIntoFile(pool, fenced, blocks);
-  if (told.length === 0) return pool;
-  const exclude = [...(pool.exclude ?? []), ...told.map(formatPrefix)];
-  return { ...pool, exclude, fenced: told.length };
+  const fittedPrefixes = fitIntoFile(pool, fenced, blocks);
+  if (fittedPrefixes.length === 0) return pool;
+  const exclude = [...(pool.exclude ?? []), ...fittedPrefixes.map(formatPrefix)];
+  return { ...pool, exclude, fenced: fittedPrefixes.length };
 }
 
 /** Returns prefixes that cover the pool's part of `prefixes`, and fit into the room that is left in `pool.json`. */

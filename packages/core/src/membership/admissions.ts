@@ -207,7 +207,7 @@ export class Admissions {
     const all = this.#admissions.get(member);
     const byAuthority = latest(all, (writer) => this.#isAuthority(writer));
     if (byAuthority !== undefined || this.#founders.has(member)) return byAuthority;
-    return latest(all, (writer) => this.#isFounder(writer), saysMore);
+    return latest(all, (writer) => this.#isFounder(writer), outranks);
   }
 
   /** The roles that this writer may assign in an admission. */
@@ -244,7 +244,7 @@ const roles: readonly Role[] = ['member', 'sponsor', 'operator'];
  * Ranks admissions by founders: the higher role wins. Otherwise a Byzantine founder could demote another founder's
  * sponsor, and so remove all members that this sponsor admitted.
  */
-function saysMore(one: SignedAdmission, other: SignedAdmission): boolean {
+function outranks(one: SignedAdmission, other: SignedAdmission): boolean {
   const above = roles.indexOf(one.body.role) - roles.indexOf(other.body.role);
   return above > 0 || (above === 0 && isBefore(one, other));
 }

@@ -140,9 +140,9 @@ export class Pools {
 
   /** The sequence number for this pool's next property change or request. */
   nextSequence(pool: Pick<Pool, 'name'>): number {
-    const said = propertyNames.map((name) => this.#decisive(pool, name)?.body.sequence ?? 0);
+    const sequences = propertyNames.map((name) => this.#decisive(pool, name)?.body.sequence ?? 0);
     const request = this.#latestRequest(pool.name)?.body.sequence ?? 0;
-    return 1 + Math.max(request, ...said);
+    return 1 + Math.max(request, ...sequences);
   }
 
   /**

@@ -52,7 +52,7 @@ export function roleByTheRules(
       ({ type, body, writer }) =>
         type === 'revocation' && body.member === who && authorities.includes(writer),
     );
-  const said = (who: MemberId, writers: readonly MemberId[]): Role | undefined => {
+  const assignedRole = (who: MemberId, writers: readonly MemberId[]): Role | undefined => {
     const admissions = entries.flatMap((entry) =>
       entry.type === 'admission' && entry.body.member === who && writers.includes(entry.writer)
         ? [entry]
@@ -66,16 +66,18 @@ export function roleByTheRules(
   const isFounder = (who: MemberId) => roots.founders.some((each) => each.member === who);
   const founders = roots.founders
     .map((founder) => founder.member)
-    .filter((who) => !isRevoked(who) && (said(who, authorities) ?? 'operator') === 'operator');
+    .filter(
+      (who) => !isRevoked(who) && (assignedRole(who, authorities) ?? 'operator') === 'operator',
+    );
   const direct = (who: MemberId) =>
-    said(who, authorities) ??
-    (isFounder(who) ? 'operator' : most(founders.map((founder) => said(who, [founder]))));
+    assignedRole(who, authorities) ??
+    (isFounder(who) ? 'operator' : most(founders.map((founder) => assignedRole(who, [founder]))));
   const writers = [...new Set(entries.map(({ writer }) => writer))];
   const sponsors = writers.filter(
     (who) => !isRevoked(who) && (direct(who) ?? 'member') !== 'member',
   );
   if (isRevoked(member)) return undefined;
-  return direct(member) ?? (said(member, sponsors) === undefined ? undefined : 'member');
+  return direct(member) ?? (assignedRole(member, sponsors) === undefined ? undefined : 'member');
 }
 
 /** The most privileged of these roles. */

@@ -10,8 +10,8 @@ const maxPieces = 256;
 
 /** The pool with these properties instead of its own. */
 export function withProperties(pool: Pool, properties: Properties): Pool {
-  const said = Object.entries({ ...pool, ...properties }).filter(([, value]) => value !== null);
-  return Object.fromEntries(said) as unknown as Pool;
+  const entries = Object.entries({ ...pool, ...properties }).filter(([, value]) => value !== null);
+  return Object.fromEntries(entries) as unknown as Pool;
 }
 
 /** The properties that concern blocks or containers, which a `durable=only` pool does not have. */

@@ -31,7 +31,7 @@ import { setText } from './quorum.ts';
 import type { RegisterBook, StopProof } from './types.ts';
 
 /** A certificate, and a reference to the entry that contains it. */
-interface Told {
+interface CertificateEntry {
   readonly certificate: Certificate;
   readonly place: Readonly<{ entry: SignedEntry }>;
 }
@@ -41,7 +41,7 @@ interface KnownStop {
   readonly epoch: number;
   /** The first digits of the reconfiguration's digest. */
   readonly digestPrefix: string;
-  readonly place: Told['place'];
+  readonly place: CertificateEntry['place'];
 }
 
 /** How many epochs before the latest keep their reconfigurations in memory. */
@@ -65,7 +65,7 @@ class KnownStops {
     this.network = network;
   }
 
-  add({ certificate, place }: Told, latest: number): void {
+  add({ certificate, place }: CertificateEntry, latest: number): void {
     const { owner, epoch } = certificate;
     if (isOld(epoch, latest)) return;
     const known = this.stops.get(owner) ?? [];
@@ -123,7 +123,7 @@ class Book implements RegisterBook {
   readonly overridden = new Map<MemberId, GiveUpOrder>();
   private readonly back = new Map<MemberId, GuardianSet>();
   /** Certificates that no proven guardian set backs yet, by owner and epoch. */
-  private readonly waiting = new Map<string, Told[]>();
+  private readonly waiting = new Map<string, CertificateEntry[]>();
   /** Overrides whose ordering key is not known to be an authority yet, by that key. */
   private readonly unordered = new Map<MemberId, Override[]>();
 
@@ -139,7 +139,7 @@ class Book implements RegisterBook {
     for (const owner of base?.ended.keys() ?? []) this.end(owner);
   }
 
-  add(entry: SignedRegister, place: Told['place'] = { entry }): boolean {
+  add(entry: SignedRegister, place: CertificateEntry['place'] = { entry }): boolean {
     const { body } = entry;
     if (body.network !== this.network || this.retired?.has(body.owner)) return false;
     const decoded = decodeProof(body.certificate);
@@ -233,7 +233,7 @@ class Book implements RegisterBook {
    * certificates that waited for that set are applied too, without recursion because chains can be long. Returns true
    * if a new set or seal was learned.
    */
-  private learn(first: readonly Told[]): boolean {
+  private learn(first: readonly CertificateEntry[]): boolean {
     let isNew = false;
     const work = [...first];
     for (let next = work.pop(); next !== undefined; next = work.pop()) {
@@ -269,12 +269,12 @@ class Book implements RegisterBook {
     return sets.find((set) => isCertified(this.network, this.trust.verify, certificate, set));
   }
 
-  private wait(told: Told): void {
-    const { owner, epoch } = told.certificate;
-    once(this.waiting, keyOf(owner, epoch), () => []).push(told);
+  private wait(item: CertificateEntry): void {
+    const { owner, epoch } = item.certificate;
+    once(this.waiting, keyOf(owner, epoch), () => []).push(item);
   }
 
-  private woken(owner: MemberId, epoch: number): readonly Told[] {
+  private woken(owner: MemberId, epoch: number): readonly CertificateEntry[] {
     const key = keyOf(owner, epoch);
     const woken = this.waiting.get(key) ?? [];
     this.waiting.delete(key);

@@ -173,10 +173,10 @@ export class ReplicaCore {
    * Tracks the positions of this node's own log. If a peer sends a new or conflicting one, this node was rolled back.
    * Its republished entries may then be at positions where peers have other entries, so they may be republished again.
    */
-  #watchOwn(place: Place, offer: Offer, own: boolean, isTold: boolean): void {
+  #watchOwn(place: Place, offer: Offer, own: boolean, isFromPeer: boolean): void {
     if (place.client !== this.#packer.client || offer === 'known' || offer === 'gap') return;
     if (!own || offer === 'taken') {
-      this.#isFromPast ||= isTold && !own;
+      this.#isFromPast ||= isFromPeer && !own;
       this.#again.clear();
       this.#doubted.clear();
     } else if (this.set.has(place.id)) this.#again.set(place.id, place.clock);

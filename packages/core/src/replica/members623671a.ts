@@ -49,9 +49,10 @@ export function membersOf623671a(updates: readonly Uint8Array[]): Result<Members
   try {
     for (const { type, body } of updates.flatMap(entriesIn)) {
       if (type === 'register' && proof.parse(decode(body.certificate))) departed.add(body.owner);
-      const [member, said] =
+      const [member, announcement] =
         type === 'member' ? [body.member, body] : [body.owner, { sequence: 0, name: '' }];
-      if (said.sequence >= (announced.get(member)?.sequence ?? 0)) announced.set(member, said);
+      if (announcement.sequence >= (announced.get(member)?.sequence ?? 0))
+        announced.set(member, announcement);
     }
   } catch (error) {
     return refuse('malformed-entry', `an update is not understood: ${(error as Error).message}`);

@@ -25,14 +25,14 @@ interface Known {
 /** A cache of the addresses in the visible blocks of the local node. */
 export class Cells {
   readonly #known = new Map<string, Known>();
-  readonly #tell: () => void;
+  readonly #onUpdate: () => void;
   /** Blocks of the last frame, with how many of their addresses are used. */
   #seen = new Map<string, number>();
   #isAsking = false;
 
-  /** `tell` is called after each response. */
-  constructor(tell: () => void) {
-    this.#tell = tell;
+  /** `onUpdate` is called after each response. */
+  constructor(onUpdate: () => void) {
+    this.#onUpdate = onUpdate;
   }
 
   /** Starts a frame. From now on, only the blocks that it draws are fetched. */
@@ -57,7 +57,7 @@ export class Cells {
       const report = await ask<BlockReport>(`v1/block?block=${encodeURIComponent(next)}`);
       const atMs = performance.now();
       this.#known.set(next, { cells: report === undefined ? [] : cellsOf(report), atMs, used });
-      this.#tell();
+      this.#onUpdate();
       const pauseMs = Math.min((atMs - beganMs) / share, maxPauseMs);
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }

@@ -11,8 +11,8 @@ import {
   type Snapshot,
 } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
-import type { UseTold } from '../../src/contract/status.ts';
-import type { Told } from '../map/others.ts';
+import type { ReportedUsage } from '../../src/contract/status.ts';
+import type { UsageReport } from '../map/others.ts';
 import { parseReport } from './reports.ts';
 
 /** A recent transfer, and the time until which the map highlights it. */
@@ -28,16 +28,16 @@ export class Feed {
   #history = new History();
   #entries: JournalEntry[] = [];
   #fresh: readonly Fresh[] = [];
-  #told: ReadonlyMap<MemberId, Told> = new Map();
+  #usageReports: ReadonlyMap<MemberId, UsageReport> = new Map();
   #aheadMs = 0;
   #source: EventSource | undefined;
   #isConnected = false;
   #isDue = false;
-  readonly #tell: () => void;
+  readonly #onChange: () => void;
 
-  /** `tell` is called after something changed, at most once a frame. */
-  constructor(tell: () => void) {
-    this.#tell = tell;
+  /** `onChange` is called after something changed, at most once a frame. */
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
     this.#open();
     let timer: ReturnType<typeof setTimeout> | undefined;
     document.addEventListener('visibilitychange', () => {
@@ -70,8 +70,8 @@ export class Feed {
   }
 
   /** The latest block usage that each other member reported. Each report replaces the Map object. */
-  get told(): ReadonlyMap<MemberId, Told> {
-    return this.#told;
+  get usageReports(): ReadonlyMap<MemberId, UsageReport> {
+    return this.#usageReports;
   }
 
   /** False while the agent does not answer. */
@@ -88,7 +88,7 @@ export class Feed {
     if (this.#source !== undefined) return;
     const source = new EventSource('v1/history/stream');
     this.#source = source;
-    const on = <T>(name: string, take: (told: T) => void): void => {
+    const on = <T>(name: string, take: (payload: T) => void): void => {
       source.addEventListener(name, ({ data }: MessageEvent<string>) => {
         take(parseReport<T>(data));
         this.#soon();
@@ -97,14 +97,17 @@ export class Feed {
     on<Past & { readonly nowMs: number }>('past', (past) => {
       this.#history = new History(past);
       this.#entries = [];
-      this.#told = new Map();
+      this.#usageReports = new Map();
       this.#aheadMs = past.nowMs - Date.now();
       this.#isConnected = true;
     });
     on<Change>('change', (change) => this.#take(change));
     on<JournalEntry>('entry', (entry) => this.#entries.push(entry));
-    on<UseTold>('use', ({ member, ageMs, pools }) => {
-      this.#told = new Map(this.#told).set(member, { atMs: Date.now() - ageMs, pools });
+    on<ReportedUsage>('use', ({ member, ageMs, pools }) => {
+      this.#usageReports = new Map(this.#usageReports).set(member, {
+        atMs: Date.now() - ageMs,
+        pools,
+      });
     });
     source.addEventListener('error', () => {
       this.#isConnected = false;
@@ -137,7 +140,7 @@ export class Feed {
     this.#isDue = true;
     requestAnimationFrame(() => {
       this.#isDue = false;
-      this.#tell();
+      this.#onChange();
     });
   }
 }

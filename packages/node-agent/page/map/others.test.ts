@@ -30,8 +30,8 @@ const scene = withOthers(own, new Map([['b', { atMs: 7, pools }]]));
 
 test('the map includes the blocks of other members, with the sender and time of each report', () => {
   expect(scene.blocks).toHaveLength(5);
-  expect(blockAt(scene, prefixOf('10.0.128.9/32'))?.told).toEqual({ member: 'b', atMs: 7 });
-  expect(blockAt(scene, prefixOf('10.0.0.9/32'))?.told).toBeUndefined();
+  expect(blockAt(scene, prefixOf('10.0.128.9/32'))?.reportedBy).toEqual({ member: 'b', atMs: 7 });
+  expect(blockAt(scene, prefixOf('10.0.0.9/32'))?.reportedBy).toBeUndefined();
 });
 
 test("the map shows a member's reported usage, which is unknown and not zero without a report", () => {

@@ -6,7 +6,7 @@ import { rectOf } from './hilbert.ts';
 import type { Block, Scene } from './scene.ts';
 
 /** One member's report of its block usage, and its time on the browser's clock. */
-export interface Told {
+export interface UsageReport {
   readonly atMs: number;
   readonly pools: readonly PoolUse[];
 }
@@ -15,9 +15,9 @@ export interface Told {
 const known = new WeakMap<PoolUse, readonly Block[]>();
 
 /** Adds the blocks that other members report to the scene of the local node. */
-export function withOthers(scene: Scene, told: ReadonlyMap<MemberId, Told>): Scene {
+export function withOthers(scene: Scene, reports: ReadonlyMap<MemberId, UsageReport>): Scene {
   const reportedUse = new Map<MemberId, number>();
-  const others = [...told].flatMap(([member, { atMs, pools }]) =>
+  const others = [...reports].flatMap(([member, { atMs, pools }]) =>
     pools.flatMap((use) => {
       if (use.pool !== scene.name) return [];
       reportedUse.set(member, use.used);
@@ -29,12 +29,16 @@ export function withOthers(scene: Scene, told: ReadonlyMap<MemberId, Told>): Sce
   return { ...scene, blocks: [...scene.blocks, ...others], reportedUse };
 }
 
-function blocksOf({ pool }: Scene, { blocks }: PoolUse, told: Block['told']): readonly Block[] {
-  return blocks.map(({ prefix: cidr, use, closed: isClosed = false, used: said }) => {
+function blocksOf(
+  { pool }: Scene,
+  { blocks }: PoolUse,
+  reportedBy: Block['reportedBy'],
+): readonly Block[] {
+  return blocks.map(({ prefix: cidr, use, closed: isClosed = false, used: reportedCount }) => {
     const prefix = prefixOf(cidr);
     const size = sizeNumber(prefix);
     // Clamp the count: a false report must not be drawn outside its block.
-    const used = Math.min(said, size);
-    return { prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size, told };
+    const used = Math.min(reportedCount, size);
+    return { prefix, cidr, rect: rectOf(pool, prefix), use, isClosed, used, size, reportedBy };
   });
 }

@@ -33,7 +33,7 @@ export interface Block {
   readonly used: number;
   readonly size: number;
   /** The member that reported the block, and when. Undefined for the local node's blocks. */
-  readonly told?: { readonly member: MemberId; readonly atMs: number } | undefined;
+  readonly reportedBy?: { readonly member: MemberId; readonly atMs: number } | undefined;
 }
 
 /** Everything that the map draws of one pool. */
@@ -91,7 +91,10 @@ export function sharesOf({ pool, areas }: Scene): ReadonlyMap<MemberId, number> 
 /** How many addresses of the pool a member has allocated; undefined if it has not reported. */
 export function usedBy(scene: Scene, { members }: Snapshot, member: MemberId): number | undefined {
   if (members[member]?.health !== 'here') return scene.reportedUse?.get(member);
-  return scene.blocks.reduce((sum, { told, used }) => (told === undefined ? sum + used : sum), 0);
+  return scene.blocks.reduce(
+    (sum, { reportedBy, used }) => (reportedBy === undefined ? sum + used : sum),
+    0,
+  );
 }
 
 function areaOf({ width, height }: Rect): number {

@@ -35,9 +35,9 @@ export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture)
 }
 
 /** True if a member other than the block's owner is selected. */
-function isFaded({ chosen, isHere }: Picture, { told }: Block): boolean {
+function isFaded({ chosen, isHere }: Picture, { reportedBy }: Block): boolean {
   if (chosen === undefined) return false;
-  return told === undefined ? !isHere(chosen) : told.member !== chosen;
+  return reportedBy === undefined ? !isHere(chosen) : reportedBy.member !== chosen;
 }
 
 /** Draws a small block as a dot of at least 2 pixels. The fuller it is, the darker. */

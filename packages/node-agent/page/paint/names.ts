@@ -14,8 +14,8 @@ const [minNameWidth, line, named] = [50, 20, 110];
 const labelHeight = 60;
 
 /** The part of a block that its own label leaves free. Only other members' blocks have one, and only when zoomed in. */
-export function belowLabel(at: Rect, { told }: Block): Rect {
-  if (told === undefined || Math.min(at.width, at.height) < named) return at;
+export function belowLabel(at: Rect, { reportedBy }: Block): Rect {
+  if (reportedBy === undefined || Math.min(at.width, at.height) < named) return at;
   return { ...at, y: at.y + labelHeight, height: at.height - labelHeight };
 }
 
@@ -89,8 +89,8 @@ function fitted(context: CanvasRenderingContext2D, text: string, width: number):
 function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side: number): void {
   const { scene, frame, camera, size } = picture;
   const inUse = scene.blocks.filter(({ use }) => use === 'committed');
-  const others = new Map(inUse.flatMap((block) => (block.told ? [[block.cidr, block]] : [])));
-  const done = new Set(inUse.flatMap(({ told, cidr }) => (told ? [] : [cidr])));
+  const others = new Map(inUse.flatMap((block) => (block.reportedBy ? [[block.cidr, block]] : [])));
+  const done = new Set(inUse.flatMap(({ reportedBy, cidr }) => (reportedBy ? [] : [cidr])));
   for (let y = side / 2; y < size.height + side; y += side) {
     for (let x = side / 2; x < size.width + side; x += side) {
       const point = onMap(frame, camera, Math.min(x, size.width), Math.min(y, size.height));

@@ -63,7 +63,7 @@ function PlaceDetails({
             <dd>
               {place.length > block.prefix.length ? `${block.cidr}, ` : ''}
               {useText(block)}
-              <Age told={block.told} />
+              <Age reportedBy={block.reportedBy} />
             </dd>
           </>
         )}
@@ -75,7 +75,7 @@ function PlaceDetails({
         )}
       </dl>
       {!isPast && isAddress && <OneHolder block={block} address={placeText(place)} />}
-      {!isPast && !isAddress && block?.use === 'committed' && block.told === undefined && (
+      {!isPast && !isAddress && block?.use === 'committed' && block.reportedBy === undefined && (
         <AllHolders block={block} />
       )}
     </section>
@@ -91,7 +91,9 @@ function MemberDetails({
   const row = snapshot.members[member];
   const pieces = scene.areas.filter(({ owner }) => owner === member).length;
   const isHere = row?.health === 'here';
-  const blocks = scene.blocks.filter(({ told }) => (told ? told.member === member : isHere));
+  const blocks = scene.blocks.filter(({ reportedBy }) =>
+    reportedBy ? reportedBy.member === member : isHere,
+  );
   const guardians = row?.guardians;
   return (
     <section class="details" aria-label="Selection">
@@ -113,7 +115,7 @@ function MemberDetails({
         <dd>
           {sumText(blocks) ||
             (usedBy(scene, snapshot, member) === undefined ? 'unknown' : 'no open blocks')}
-          <Age told={blocks[0]?.told} />
+          <Age reportedBy={blocks[0]?.reportedBy} />
         </dd>
         <dt>Guardians</dt>
         <dd>

@@ -52,7 +52,7 @@ export function MapPanel(props: MapProps) {
           {statusText || `${scene.name}  /${scene.pool.length} in blocks of /${scene.blockLength}`}
           {/* Hidden from screen readers, which would announce the age every second. */}
           <span aria-hidden="true">
-            <Age told={place && blockAt(scene, place)?.told} />
+            <Age reportedBy={place && blockAt(scene, place)?.reportedBy} />
           </span>
         </output>
         <Legend />

@@ -24,7 +24,7 @@ import type { Picture } from '../paint/picture.ts';
 export type Shown = Omit<Picture, 'size' | 'frame' | 'camera'>;
 
 /** The callbacks of a `MapView`. */
-interface Told {
+interface MapCallbacks {
   /** Called with the prefix under the pointer, or with undefined outside the pool. */
   readonly point: (place: Prefix | undefined) => void;
   readonly choose: (place: Prefix) => void;
@@ -40,7 +40,7 @@ const stillness = matchMedia('(prefers-reduced-motion: reduce)');
 export class MapView {
   readonly #canvas: HTMLCanvasElement;
   readonly #context: CanvasRenderingContext2D;
-  readonly #told: Told;
+  readonly #callbacks: MapCallbacks;
   readonly #zoom: ZoomBehavior<HTMLCanvasElement, unknown> = zoom();
   readonly #watch: ResizeObserver;
   #shown: Shown | undefined;
@@ -50,10 +50,14 @@ export class MapView {
   #pointed: Prefix | undefined;
   #isDue = false;
 
-  constructor(canvas: HTMLCanvasElement, context: CanvasRenderingContext2D, told: Told) {
+  constructor(
+    canvas: HTMLCanvasElement,
+    context: CanvasRenderingContext2D,
+    callbacks: MapCallbacks,
+  ) {
     this.#canvas = canvas;
     this.#context = context;
-    this.#told = told;
+    this.#callbacks = callbacks;
     this.#zoom.on('zoom', ({ transform }) => {
       this.#camera = transform;
       this.draw();
@@ -63,7 +67,7 @@ export class MapView {
     canvas.addEventListener('pointerleave', () => this.#point(undefined));
     canvas.addEventListener('click', (event) => {
       const place = this.#under(event);
-      if (place !== undefined) told.choose(place);
+      if (place !== undefined) callbacks.choose(place);
     });
     canvas.addEventListener('dblclick', (event) => {
       const place = this.#under(event);
@@ -141,7 +145,7 @@ export class MapView {
     requestAnimationFrame(() => {
       this.#isDue = false;
       if (this.#shown === undefined) return;
-      this.#told.frame();
+      this.#callbacks.frame();
       const view = { size: this.#size, frame: this.#frame, camera: this.#camera };
       paint(this.#context, { ...this.#shown, ...view }, devicePixelRatio);
       const isFading = this.#shown.highlights.some(({ untilMs = 0 }) => untilMs > Date.now());
@@ -162,7 +166,7 @@ export class MapView {
   #point(place: Prefix | undefined): void {
     if (isSamePrefix(place, this.#pointed)) return;
     this.#pointed = place;
-    this.#told.point(place);
+    this.#callbacks.point(place);
   }
 
   #under({ offsetX, offsetY }: MouseEvent): Prefix | undefined {

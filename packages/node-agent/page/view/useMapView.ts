@@ -71,7 +71,7 @@ function shownOf(
     isHere: (member) => snapshot.members[member]?.health === 'here',
     isSilent: (member) => snapshot.members[member]?.health === 'silent',
     // Single addresses are known only for the local node, and only for the present.
-    cellsIn: (block) => (isPast || block.told !== undefined ? undefined : cells.in(block)),
+    cellsIn: (block) => (isPast || block.reportedBy !== undefined ? undefined : cells.in(block)),
     chosen: choice.member,
     highlights: buildHighlights(props, pointed),
   };

@@ -40,7 +40,7 @@ import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
 import { reserveDiskSpace } from './tasks/reserveRoom.ts';
 import { replicateNames } from './tasks/sharedNames.ts';
 import { sweepProbes } from './tasks/sweepProbes.ts';
-import { createTelling } from './tasks/telling.ts';
+import { createStatusPublisher } from './tasks/telling.ts';
 import { watchDuplicates } from './tasks/watchDuplicates.ts';
 import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
@@ -107,13 +107,13 @@ async function openParts(options: AgentOptions, state: State): Promise<Result<Pa
 /** Creates the tasks that other code reads or calls. @internal */
 export function createTasks(parts: Parts): Tasks {
   const kernel = watchKernel(parts);
-  const telling = createTelling(parts);
-  const lan = watchLan(parts, { kernel, telling });
+  const statusPublisher = createStatusPublisher(parts);
+  const lan = watchLan(parts, { kernel, telling: statusPublisher });
   const announcing = announceAddresses(parts);
   const callees = {
     announcing,
     kernel,
-    telling,
+    statusPublisher,
     copies: watchCopies(parts),
     draining: followDrain(parts),
     hints: createOwnerHints(parts),
@@ -126,7 +126,7 @@ export function createTasks(parts: Parts): Tasks {
         lan.refresh();
         announcing.check();
       },
-      onDuplicates: () => telling.soon(),
+      onDuplicates: () => statusPublisher.soon(),
       endRouting: () => endRouting(parts),
     }),
     orphans: watchOrphans(parts),
@@ -155,7 +155,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     // The following tasks start first, because the reducer's first effect may need them.
     logAllocations(parts),
     keepPreviousAddresses(parts),
-    tasks.telling,
+    tasks.statusPublisher,
     tasks.hints,
     tasks.requests,
     tasks.lan,
@@ -186,7 +186,13 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
   ];
   for (const task of order) task.start?.();
   // These tasks stop last, because the reducer's effects call them.
-  const last: readonly Task[] = [tasks.telling, tasks.hints, tasks.names, tasks.host, tasks.lan];
+  const last: readonly Task[] = [
+    tasks.statusPublisher,
+    tasks.hints,
+    tasks.names,
+    tasks.host,
+    tasks.lan,
+  ];
   return () => {
     for (const task of [...order.filter((each) => !last.includes(each)), ...last]) task.stop?.();
   };

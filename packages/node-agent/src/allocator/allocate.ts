@@ -49,7 +49,7 @@ import {
   enter,
   forRequests,
   type Refused,
-  told,
+  refuseWithAdvice,
 } from './ground.ts';
 import { createRequester, sleepOn, type WatchedTicket } from './ticket.ts';
 
@@ -179,7 +179,7 @@ function attempt(
   const found = readRunState(context, asked);
   if (!found.ok) {
     const pause = later.has(found.error.code) ? 'agent' : undefined;
-    return { ok: false, pause, refusal: () => told(found.error) };
+    return { ok: false, pause, refusal: () => refuseWithAdvice(found.error) };
   }
   const { place, pools, agent, onlyBlocks } = found.value;
   const requests = buildPoolRequests(context, pools, asked);

@@ -73,7 +73,7 @@ export function enter({ host, root }: AllocatorContext): Result<RunPlace, HostRe
 }
 
 /** Converts a `HostRefusal` into a refusal whose message includes the advice. */
-export function told({ code, message, advice }: HostRefusal): Refused {
+export function refuseWithAdvice({ code, message, advice }: HostRefusal): Refused {
   return refuse(code, `${message}: ${advice}`);
 }
 

@@ -48,7 +48,7 @@ import {
   attachmentOf,
   enter,
   forRequests,
-  told,
+  refuseWithAdvice,
 } from './ground.ts';
 
 type Outcome<T> = Result<T, AllocationRefusal>;
@@ -57,7 +57,8 @@ type Outcome<T> = Result<T, AllocationRefusal>;
 export function list(context: AllocatorContext): Outcome<readonly Held[]> {
   const entered = enter(context);
   // Without a run directory, nothing has been allocated.
-  if (!entered.ok) return entered.error.code === 'not-started' ? ok([]) : told(entered.error);
+  if (!entered.ok)
+    return entered.error.code === 'not-started' ? ok([]) : refuseWithAdvice(entered.error);
   const place = entered.value;
   const pools = allPools(context, place);
   if (!pools.ok) return pools;
@@ -69,7 +70,7 @@ export function list(context: AllocatorContext): Outcome<readonly Held[]> {
 /** See `Allocator.pools`. */
 export function poolInfos(context: AllocatorContext): Outcome<readonly OpenPoolInfo[]> {
   const entered = enter(context);
-  const pools = entered.ok ? allPools(context, entered.value) : told(entered.error);
+  const pools = entered.ok ? allPools(context, entered.value) : refuseWithAdvice(entered.error);
   if (!pools.ok) return pools;
   return ok(
     pools.value.map((pool) => {
@@ -108,7 +109,7 @@ export function locate(
   text: string,
 ): Outcome<{ readonly place: RunPlace; readonly pool: OpenPool; readonly address: Address }> {
   const entered = enter(context);
-  if (!entered.ok) return told(entered.error);
+  if (!entered.ok) return refuseWithAdvice(entered.error);
   const place = entered.value;
   const all = allPools(context, place);
   if (!all.ok) return all;
@@ -140,12 +141,14 @@ export function release(
   const attachment = name === undefined ? undefined : attachmentOf(context, name);
   if (attachment?.ok === false) return attachment;
   const entered = enter(context);
-  if (!entered.ok) return entered.error.code === 'not-started' ? ok([]) : told(entered.error);
+  if (!entered.ok)
+    return entered.error.code === 'not-started' ? ok([]) : refuseWithAdvice(entered.error);
   const place = entered.value;
   // Refuse a run directory of a newer layout, which may store claims where this version would not look. No other
   // problem with the agent's file prevents a release.
   const agent = readAgent(context.host, place);
-  if (!agent.ok && hasNewerLayout(context.host.files, place.root)) return told(agent.error);
+  if (!agent.ok && hasNewerLayout(context.host.files, place.root))
+    return refuseWithAdvice(agent.error);
   const pools = readablePools(context, place);
   if (address !== undefined) {
     return releaseAddress(context, { place, pools }, address, attachment?.value);
@@ -163,9 +166,9 @@ interface Found {
 
 function allPools({ host }: AllocatorContext, place: RunPlace): Outcome<readonly OpenPool[]> {
   const agent = readAgent(host, place);
-  if (!agent.ok) return told(agent.error);
+  if (!agent.ok) return refuseWithAdvice(agent.error);
   const pools = readPools(host.files, place, openPoolNames(host.files, place), agent.value);
-  return pools.ok ? pools : told(pools.error);
+  return pools.ok ? pools : refuseWithAdvice(pools.error);
 }
 
 function readablePools(
@@ -197,7 +200,7 @@ function releaseAll(
   attachment: Attachment,
 ): Outcome<readonly Held[]> {
   const plain = checkPlain(host, wayToAttachment(place, attachment));
-  if (!plain.ok) return told(plain.error);
+  if (!plain.ok) return refuseWithAdvice(plain.error);
   const listed = listAttachment(host.files, place, attachment);
   const error = detach(host.files, place, attachment);
   if (error !== undefined) return io(error);
@@ -208,7 +211,7 @@ function releaseAll(
 export function holderOf(context: AllocatorContext, text: string): Outcome<Holder | undefined> {
   const entered = enter(context);
   if (!entered.ok) {
-    return entered.error.code === 'not-started' ? ok(undefined) : told(entered.error);
+    return entered.error.code === 'not-started' ? ok(undefined) : refuseWithAdvice(entered.error);
   }
   const place = entered.value;
   const found = findClaim(context, { place, pools: readablePools(context, place) }, text);
@@ -250,7 +253,7 @@ function releaseAddress(
   const { files } = context.host;
   const { attachment, claim, at } = found.value;
   const plain = checkPlain(context.host, wayToAttachment(place, attachment));
-  if (!plain.ok) return told(plain.error);
+  if (!plain.ok) return refuseWithAdvice(plain.error);
   const listed = listAttachment(files, place, attachment);
   const record = { pool: at.pool, block: at.block, candidates: [at.address] };
   const error = undoClaim(files, place, attachment, claim, { record });

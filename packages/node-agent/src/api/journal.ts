@@ -33,9 +33,9 @@ export function addJournalStream(
 ): void {
   addStream(router, streamPath, (query, send) => {
     const asked = which.safeParse(query);
-    const tell = (each: JournalEntry): void => send(each, { id: each.number });
-    for (const each of agent.journal(asked.success ? asked.data.after : undefined)) tell(each);
-    agent.on('entry', tell);
-    return () => agent.off('entry', tell);
+    const sendEntry = (each: JournalEntry): void => send(each, { id: each.number });
+    for (const each of agent.journal(asked.success ? asked.data.after : undefined)) sendEntry(each);
+    agent.on('entry', sendEntry);
+    return () => agent.off('entry', sendEntry);
   });
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { encodeToken } from '../identity/token/index.ts';
 import { printableText } from '../support/text.ts';
-import { say, withoutTokens, withWholeTokens } from './answer.ts';
+import { printResult, withoutTokens, withWholeTokens } from './answer.ts';
 import { envIn, runCommand } from './testCli.ts';
 
 const bytes = (length: number, from: number) =>
@@ -56,6 +56,6 @@ test("JSON output keeps the control characters of a user's value", () => {
   const answer = { value: 'a\u001b\u007f\u0085\u009b' };
   const printed: string[] = [];
   const out = (text: string) => printed.push(printableText(text, false));
-  say({ config: { json: true }, io: { out } } as never, answer, String);
+  printResult({ config: { json: true }, io: { out } } as never, answer, String);
   expect(JSON.parse(printed.join(''))).toEqual(answer);
 });

@@ -11,7 +11,7 @@ import { inFlags } from './inFlags.ts';
 import type { Io } from './io.ts';
 
 /** Prints a command's result, as text or as JSON. */
-export function say<T>(
+export function printResult<T>(
   { config, io }: Pick<CommandContext, 'config' | 'io'>,
   answer: T,
   text: (answer: T) => string,
@@ -27,17 +27,17 @@ export function orUnchanged(
 ): Result<unknown> {
   const { code, message } = refused.error;
   if (code !== 'same') return refused;
-  return say(context, { changed: false, message }, (told) => told.message);
+  return printResult(context, { changed: false, message }, (result) => result.message);
 }
 
 /** The code of a failure that the command has already printed. It only sets the exit code. */
-export const alreadySaid = 'already-said';
+export const alreadyPrinted = 'already-said';
 
 /** Prints a refusal, and returns its exit code. */
 export function complain(refusal: Refusal, io: Io, isJson: boolean): number {
   const { code } = refusal;
   const message = withoutTokens(inFlags(refusal.message));
-  if (code === alreadySaid) return exitCodeOf(refusal);
+  if (code === alreadyPrinted) return exitCodeOf(refusal);
   if (isJson) io.out(JSON.stringify({ code, message }, undefined, 2));
   else io.err(`hedgerow: ${message}`);
   return exitCodeOf(refusal);

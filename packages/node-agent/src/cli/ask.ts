@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { type Call, callAgent, type OutputOf } from '../api/index.ts';
 import type { NodeReport } from '../contract/status.ts';
-import { say } from './answer.ts';
+import { printResult } from './answer.ts';
 import type { CommandContext } from './commands/types.ts';
 
 /** Prints the result of `callAgent`: as text, or as JSON with `--json`. */
@@ -13,7 +13,7 @@ export async function show<T>(
   text: (answer: T) => string,
 ): Promise<Result<unknown>> {
   const answer = await call;
-  return answer.ok ? say(context, answer.value, text) : answer;
+  return answer.ok ? printResult(context, answer.value, text) : answer;
 }
 
 /** Calls a route and adds the list of all members, unless the agent is too old to report it. */

@@ -238,7 +238,7 @@ export async function admission(
  * An authority's order to forget a member or make it leave, encoded for the API. A node with the operator role needs no
  * such order, because its agent signs one itself.
  */
-type Said = Result<{ readonly order?: Encoded<Order> }>;
+type OrderResult = Result<{ readonly order?: Encoded<Order> }>;
 
 /**
  * Signs an order to forget a member or make it leave, with the key that `--authority-key` names. Without that flag, the
@@ -248,7 +248,7 @@ export async function orderOf(
   context: CommandContext,
   member: string,
   what: 'forget' | 'leave',
-): Promise<Said> {
+): Promise<OrderResult> {
   const { config, command } = context;
   if (command.opts<{ authorityKey?: string }>().authorityKey === undefined) return ok({});
   const signer = await authorityOf(context);
@@ -261,7 +261,7 @@ export async function orderBy(
   runDir: string,
   member: string,
   what: 'forget' | 'leave',
-): Promise<Said> {
+): Promise<OrderResult> {
   const status = await callAgent(runDir, 'GET /v1/status');
   if (!status.ok) return status;
   const { signLeaveOrder, signOrder } = await import('@hedgerow/core/entries');

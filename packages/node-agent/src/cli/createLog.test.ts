@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { lineText } from './createLog.ts';
-import { sayOn } from './io.ts';
+import { writeLine } from './io.ts';
 
 const line = (fields: object): string =>
   lineText(JSON.stringify({ level: 40, time: 1_767_225_600_000, ...fields }));
@@ -18,7 +18,7 @@ test("a log line contains no escape character from a member's name", () => {
 
 test('a log line that cannot be written is dropped without an exception', () => {
   const full = openSync('/dev/full', 'w');
-  expect(() => sayOn(full, 'the disk is full')).not.toThrow();
+  expect(() => writeLine(full, 'the disk is full')).not.toThrow();
   closeSync(full);
-  expect(() => sayOn(full, 'and the terminal closed')).not.toThrow();
+  expect(() => writeLine(full, 'and the terminal closed')).not.toThrow();
 });

@@ -7,7 +7,7 @@ import pino from 'pino';
 import type { Log } from '../agent/index.ts';
 import { printableText } from '../support/text.ts';
 import type { LogLevel } from './config/index.ts';
-import { sayOn } from './io.ts';
+import { writeLine } from './io.ts';
 import { entryText } from './text/terminal.ts';
 
 const stderr = 2;
@@ -18,7 +18,7 @@ const maxBufferedBytes = 256 * 1024;
 /** Creates a log of the messages at this level and above. */
 export function createLog(level: LogLevel): Log {
   const options = { level, base: null };
-  if (isatty(stderr)) return pino(options, { write: (line) => sayOn(stderr, lineText(line)) });
+  if (isatty(stderr)) return pino(options, { write: (line) => writeLine(stderr, lineText(line)) });
   const destination = pino.destination({ dest: stderr, sync: true, maxLength: maxBufferedBytes });
   destination.on('error', () => {});
   return pino(options, destination);
@@ -29,12 +29,12 @@ export function lineText(line: string): string {
   const { level, time, msg, ...about } = JSON.parse(line);
   const fields = Object.entries(about).map(([name, value]) => `${name}=${textOf(value)}`);
   const message = [msg, ...fields].join('  ');
-  const said = {
+  const entry = {
     time: new Date(time).toISOString(),
     level: pino.levels.labels[level] ?? '',
     message,
   };
-  return printableText(entryText(said), false);
+  return printableText(entryText(entry), false);
 }
 
 function textOf(value: unknown): string {

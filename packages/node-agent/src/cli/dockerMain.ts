@@ -5,7 +5,7 @@
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { defaultCheckIntervalMs, defaultEngine, runDriver } from '../integrations/docker/index.ts';
 import { defaultStateDir } from './config/places.ts';
-import { processIo, sayOn } from './io.ts';
+import { processIo, writeLine } from './io.ts';
 import { isPlainStart } from './plainStart.ts';
 
 const stderr = 2;
@@ -13,7 +13,7 @@ const stderr = 2;
 /** Returns a log method that writes JSON lines like the agent's. `level` is pino's number for the level. */
 function lineOf(level: number): (fields: object, msg: string) => void {
   return (fields, msg) => {
-    sayOn(stderr, JSON.stringify({ level, time: Date.now(), ...fields, msg }));
+    writeLine(stderr, JSON.stringify({ level, time: Date.now(), ...fields, msg }));
   };
 }
 
@@ -26,7 +26,7 @@ if (isPlainStart(process.argv.slice(2), process.env)) {
     processIo().untilStopped,
   );
   if (!ended.ok) {
-    sayOn(stderr, `hedgerow: ${ended.error.message}`);
+    writeLine(stderr, `hedgerow: ${ended.error.message}`);
     process.exitCode = 1;
   }
 } else {

@@ -99,7 +99,7 @@ export function processIo(): Io {
 }
 
 /** Writes a line and ignores errors: a full disk or a closed terminal must not stop allocation. */
-export function sayOn(descriptor: number, line: string): void {
+export function writeLine(descriptor: number, line: string): void {
   try {
     writeSync(descriptor, `${line}\n`);
   } catch {

@@ -16,7 +16,7 @@ async function tried(
       const code = left.shift();
       return code === undefined ? ok(token) : refuse(code, `${code} of ${token}`);
     },
-    tell: (why) => told.push(why),
+    onFirstRetry: (why) => told.push(why),
     waitMs: 10_000,
     pauseMs: 1,
   });
@@ -49,13 +49,13 @@ test('join retries a member that is too busy to answer, even without a waiting t
     const code = answers.shift();
     return code === undefined ? ok('joined') : refuse(code, code);
   };
-  const rest = { isFile: false, join, tell: () => undefined, waitMs: 0, pauseMs: 1 };
+  const rest = { isFile: false, join, onFirstRetry: () => undefined, waitMs: 0, pauseMs: 1 };
   expect(await untilJoined({ token: async () => ok('good'), ...rest })).toEqual(ok('joined'));
 });
 
 test('join returns the last refusal at its timeout', async () => {
   const join = async () => refuse('refused', 'nobody listens');
-  const rest = { isFile: false, join, tell: () => undefined, waitMs: 20, pauseMs: 5 };
+  const rest = { isFile: false, join, onFirstRetry: () => undefined, waitMs: 20, pauseMs: 5 };
   expect(await untilJoined({ token: async () => ok('good'), ...rest })).toMatchObject({
     error: { code: 'refused' },
   });

@@ -42,14 +42,14 @@ interface Trying<T> {
   /** Called before each retry, because another process may have made this node a member meanwhile. */
   readonly known?: () => Promise<Result<T | undefined>>;
   /** Called with the message of the first refusal that is retried. */
-  readonly tell: (why: string) => void;
+  readonly onFirstRetry: (why: string) => void;
   readonly waitMs: number;
   readonly pauseMs?: number;
 }
 
 /** Tries to join until that succeeds, fails permanently, or the time is up. Returns the last result. */
 export async function untilJoined<T>(trying: Trying<T>): Promise<Result<T>> {
-  const { isFile, join, known, tell, waitMs, pauseMs = 2_000 } = trying;
+  const { isFile, join, known, onFirstRetry, waitMs, pauseMs = 2_000 } = trying;
   const startedMs = performance.now();
   let token = await trying.token();
   for (let tries = 1; ; tries += 1) {
@@ -59,7 +59,7 @@ export async function untilJoined<T>(trying: Trying<T>): Promise<Result<T>> {
     const mayPass = passing.has(code) || (isFile && renewed.has(code));
     const mostMs = busy.has(code) ? Math.max(waitMs, busyMs) : waitMs;
     if (!mayPass || performance.now() + pauseMs > startedMs + mostMs) return joined;
-    if (tries === 1) tell(message);
+    if (tries === 1) onFirstRetry(message);
     await sleep(pauseMs);
     const there = await known?.();
     if (there?.ok === true && there.value !== undefined) return ok(there.value);
@@ -184,7 +184,8 @@ export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise
       const clear = checkBeforeJoin({ config: { run, state } }, token);
       return clear.ok ? joinAnew({ stateDir: state, token }) : clear;
     },
-    tell: (why) => io.err(`Cannot join yet, retrying for ${waitMs / 60_000}m: ${inFlags(why)}`),
+    onFirstRetry: (why) =>
+      io.err(`Cannot join yet, retrying for ${waitMs / 60_000}m: ${inFlags(why)}`),
     waitMs,
   });
 }

@@ -13,7 +13,8 @@ export function explainMissingAgent(
   host: Host,
 ): Refusal {
   // Only root can tell an empty state directory from one that it may not read.
-  const canTell = run === defaultRunDir && state === defaultStateDir && process.getuid?.() === 0;
-  if (error.code !== 'agent-down' || !canTell || !hasLostState(host)) return error;
+  const canInspectState =
+    run === defaultRunDir && state === defaultStateDir && process.getuid?.() === 0;
+  if (error.code !== 'agent-down' || !canInspectState || !hasLostState(host)) return error;
   return { code: error.code, message: lostStateText };
 }

@@ -60,6 +60,6 @@ function reasonOf({ state, waiting, alarms }: Status): string {
   const reasons = [...alarms, ...waiting].map(({ message }) => message.replace(/\.$/, ''));
   const more = reasons.length - mostReasons;
   const moreText = more > 0 ? `; and ${more} more, which "hedgerow status" lists` : '';
-  const told = reasons.slice(0, mostReasons).join('; ');
-  return `The host is ${state}${told === '' ? '' : `: ${told}${moreText}`}.`;
+  const reasonsText = reasons.slice(0, mostReasons).join('; ');
+  return `The host is ${state}${reasonsText === '' ? '' : `: ${reasonsText}${moreText}`}.`;
 }

@@ -425,7 +425,7 @@ export interface BlockUse extends Pick<HoldingStatus, 'prefix' | 'use' | 'closed
 }
 
 /** The block usage that a member last reported, for the live map. */
-export interface UseTold {
+export interface ReportedUsage {
   readonly member: MemberId;
   /** The time since the member sent this report. */
   readonly ageMs: number;

@@ -16,8 +16,8 @@ import {
   setUp,
   start,
   take,
+  takeEvents,
   tearDown,
-  told,
   wiped,
   withdrawn,
 } from './testRun.ts';
@@ -28,13 +28,13 @@ afterEach(tearDown);
 describe('a block in the run directory', () => {
   test('stays published with its claims across a restart', async () => {
     start().publish(block);
-    expect(await told()).toEqual([published]);
+    expect(await takeEvents()).toEqual([published]);
     take('10.0.1.5');
     open.pop()?.stop();
     const run = start();
     run.publish(block);
     run.poll();
-    expect(await told()).toEqual([
+    expect(await takeEvents()).toEqual([
       published,
       { type: 'usage', blocks: [{ ...block, used: 1, isOpen: true }] },
     ]);
@@ -43,19 +43,19 @@ describe('a block in the run directory', () => {
   test('that vanishes under a running agent is reported as wiped once, and again after a restart', async () => {
     const run = start();
     run.publish(block);
-    await told();
+    await takeEvents();
     rmSync(join(runDir, bootId), { recursive: true });
     run.poll();
     run.poll();
-    expect((await told()).filter((event) => Array.isArray(event))).toEqual([wiped]);
+    expect((await takeEvents()).filter((event) => Array.isArray(event))).toEqual([wiped]);
     run.stop();
     start().publish(block);
-    expect(await told()).toEqual([wiped]);
+    expect(await takeEvents()).toEqual([wiped]);
   });
 
   test('that an earlier member left open can be closed, and is withdrawn once it is empty', async () => {
     start().publish(block);
-    await told();
+    await takeEvents();
     take('10.0.1.5');
     open.pop()?.stop();
     notes.entries.clear();
@@ -69,23 +69,23 @@ describe('a block in the run directory', () => {
     expect(run.problems()).toMatchObject([heldUp('addresses still in use: 1')]);
     free('10.0.1.5', 'draining');
     run.poll();
-    expect(await told()).toContainEqual(withdrawn);
+    expect(await takeEvents()).toContainEqual(withdrawn);
   });
 
   test('that a start finds has its usage reported before the reducer sets a goal for it', async () => {
     start().publish(block);
-    await told();
+    await takeEvents();
     take('10.0.1.5');
     open.pop()?.stop();
     const run = start();
     expect(run.found()).toEqual(ok([{ ...block, used: 1 }]));
     run.poll();
-    expect(await told()).toEqual([
+    expect(await takeEvents()).toEqual([
       { type: 'usage', blocks: [{ ...block, used: 1, isOpen: true }] },
     ]);
     free('10.0.1.5', 'blocks');
     run.poll();
-    expect(await told()).toEqual([
+    expect(await takeEvents()).toEqual([
       { type: 'usage', blocks: [{ ...block, used: 0, isOpen: true }] },
     ]);
     expect(run.problems()).toEqual([]);
@@ -116,20 +116,20 @@ describe('a block in the run directory', () => {
   test('is closed immediately, but not withdrawn, while the block journal cannot be written', async () => {
     const run = start();
     run.publish(block);
-    await told();
+    await takeEvents();
     notes.full = true;
     run.withdraw(block);
     run.close(block);
     expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
-    expect(await told()).not.toContainEqual(withdrawn);
+    expect(await takeEvents()).not.toContainEqual(withdrawn);
     notes.full = false;
     run.poll();
-    expect(await told()).toContainEqual(withdrawn);
+    expect(await takeEvents()).toContainEqual(withdrawn);
   });
 
   test('of an unknown pool is found and can be closed, and its pool is hidden from plugins', async () => {
     start().publish(block);
-    await told();
+    await takeEvents();
     take('10.0.1.5');
     open.pop()?.stop();
     notes.entries.clear();
@@ -154,9 +154,9 @@ describe('a block in the run directory', () => {
   test('of an earlier boot is published anew', async () => {
     start().publish(block);
     open.pop()?.stop();
-    await told();
+    await takeEvents();
     start({ bootId: 'fedcba98-7654-3210-fedc-ba9876543210' }).publish(block);
-    expect(await told()).toEqual([published]);
+    expect(await takeEvents()).toEqual([published]);
   });
 
   test('is not published until the block journal can be written', async () => {
@@ -165,18 +165,18 @@ describe('a block in the run directory', () => {
     run.publish(block);
     expect(run.problems()).toMatchObject([heldUp('disk full')]);
     run.poll();
-    expect((await told()).filter((event) => Array.isArray(event))).toEqual([]);
+    expect((await takeEvents()).filter((event) => Array.isArray(event))).toEqual([]);
     notes.full = false;
     run.poll();
     expect(run.problems()).toEqual([]);
-    expect(await told()).toContainEqual(published);
+    expect(await takeEvents()).toContainEqual(published);
   });
 
   test('is withdrawn once it is empty and past its cooldown', async () => {
     let now = Date.now();
     const run = start({ wallMs: () => now });
     run.publish(block);
-    await told();
+    await takeEvents();
     take('10.0.1.5');
     run.close(block);
     run.withdraw(block);
@@ -186,35 +186,35 @@ describe('a block in the run directory', () => {
     mkdirSync(join(pods, 'resting/10.0.1.5'));
     run.poll();
     expect(run.problems()).toMatchObject([{ cause: 'cooldown' }]);
-    expect((await told()).filter((event) => Array.isArray(event))).toEqual([]);
+    expect((await takeEvents()).filter((event) => Array.isArray(event))).toEqual([]);
     now += 31_000;
     run.poll();
-    expect(await told()).toContainEqual(withdrawn);
+    expect(await takeEvents()).toContainEqual(withdrawn);
     expect(nodeFiles.readdir(join(pods, 'draining'))).toEqual([]);
     run.publish(block);
-    expect(await told()).toEqual([published]);
+    expect(await takeEvents()).toEqual([published]);
   });
 
   test('stays open if an address was allocated after the decision to withdraw it', async () => {
     const run = start();
     run.publish(block);
-    await told();
+    await takeEvents();
     take('10.0.1.5');
     // The reducer's effect has further fields, such as its type.
     run.withdraw({ ...block, ...{ type: 'withdrawBlock' } });
-    expect((await told()).slice(-2)).toEqual([
+    expect((await takeEvents()).slice(-2)).toEqual([
       { type: 'usage', blocks: [{ ...block, used: 1, isOpen: true }] },
       published,
     ]);
     expect(nodeFiles.readdir(join(pods, 'blocks'))).toHaveLength(1);
     free('10.0.1.5', 'blocks');
     run.withdraw(block);
-    expect(await told()).toContainEqual(withdrawn);
+    expect(await takeEvents()).toContainEqual(withdrawn);
   });
 
   test('that was never published is withdrawn at once', async () => {
     start().withdraw(block);
-    expect(await told()).toEqual([withdrawn]);
+    expect(await takeEvents()).toEqual([withdrawn]);
   });
 
   test('that is closed keeps its addresses, and stays closed after a restart while they are in use', async () => {
@@ -223,12 +223,15 @@ describe('a block in the run directory', () => {
     take('10.0.1.5');
     run.close(block);
     run.poll();
-    expect(await told()).toEqual([published, { type: 'usage', blocks: [{ ...block, used: 1 }] }]);
+    expect(await takeEvents()).toEqual([
+      published,
+      { type: 'usage', blocks: [{ ...block, used: 1 }] },
+    ]);
     expect(nodeFiles.readdir(join(pods, 'blocks'))).toEqual([]);
     run.stop();
     const again = start();
     again.publish(block);
-    expect(await told()).toEqual([]);
+    expect(await takeEvents()).toEqual([]);
     expect(again.addresses()).toMatchObject([{ address: '10.0.1.5', container: 'c1' }]);
     expect(again.problems()).toMatchObject([heldUp('addresses still in use: 1')]);
   });
@@ -241,7 +244,7 @@ test('after a wipe, only blocks that are newly taken from the reserve open, unle
   first.publish({ pool: 'default', prefix: empty });
   first.publish({ pool: 'default', prefix: noted });
   for (const prefix of [empty, noted]) first.withdraw({ pool: 'default', prefix });
-  await told();
+  await takeEvents();
   first.stop();
   rmSync(join(runDir, bootId), { recursive: true });
   const run = start();
@@ -249,7 +252,7 @@ test('after a wipe, only blocks that are newly taken from the reserve open, unle
   for (const prefix of [empty, fresh]) run.publish({ pool: 'default', prefix, isNew: true });
   // The register has this block as open, and the journal as empty. That entry may predate its containers, so the alarm comes first.
   run.publish({ pool: 'default', prefix: noted });
-  const events = (await told()).filter((event) => Array.isArray(event));
+  const events = (await takeEvents()).filter((event) => Array.isArray(event));
   const doubtful = ['wiped', 'withdrawn'].map((what) => [what, noted]);
   expect(events).toEqual([wiped, ['published', empty], ['published', fresh], ...doubtful]);
 });

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { block, notes, pods, setUp, start, take, tearDown, told } from './testRun.ts';
+import { block, notes, pods, setUp, start, take, takeEvents, tearDown } from './testRun.ts';
 
 beforeEach(setUp);
 afterEach(tearDown);
@@ -25,7 +25,7 @@ test('a block that was closed opens again with the addresses that it has, also a
   notes.full = false;
   next.poll();
   expect(existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
-  expect((await told()).at(-1)).toEqual({
+  expect((await takeEvents()).at(-1)).toEqual({
     type: 'usage',
     blocks: [{ ...block, used: 1, isOpen: true }],
   });

@@ -116,13 +116,13 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
    * The blocks that this process reported as withdrawn. Publishing one creates it anew instead of resuming its removal.
    */
   const withdrawn = new Set<string>();
-  const tellUsage = usageTeller((all) => emit({ type: 'usage', blocks: all }));
+  const reportUsage = usageTeller((all) => emit({ type: 'usage', blocks: all }));
 
   function aim(goal: Goal, block: BlockRef): void {
     const key = keyOf(block);
     const tracked = blocks.get(key);
     // Ignore the new goal if the block was wiped or is being withdrawn. For a wiped block, report the wipe again.
-    if (tracked?.outcome.kind === 'wiped') return tell(emit, tracked, tracked.outcome);
+    if (tracked?.outcome.kind === 'wiped') return emitOutcome(emit, tracked, tracked.outcome);
     if (tracked?.goal === 'withdraw' && goal !== 'withdraw') return;
     advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });
   }
@@ -130,8 +130,8 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
     if (blocks.get(key)?.handover?.role === 'borrow' && !block.handover) endOffer(context, block);
     block.outcome = step(context, block, withdrawn.has(key));
     blocks.set(key, block);
-    if (isDoubtful(context, block, withdrawn.has(key))) tell(emit, block, inDoubt);
-    tell(emit, block, block.outcome);
+    if (isDoubtful(context, block, withdrawn.has(key))) emitOutcome(emit, block, inDoubt);
+    emitOutcome(emit, block, block.outcome);
     const { kind } = block.outcome;
     if (kind === 'withdrawn' && blocks.delete(key)) withdrawn.add(key);
     if (kind === 'published') withdrawn.delete(key);
@@ -169,7 +169,7 @@ function createGoals(context: BlockContext, emit: (event: KeeperEvent) => void):
     const seen = seenBlocks(context);
     const unknown = [...seen.values()].filter((each) => isOpen(each) && !blocks.has(keyOf(each)));
     const known = [...blocks].flatMap(([key, block]) => checkBlock(key, block, seen.get(key)));
-    tellUsage([...known, ...unknown.map((each) => reportOf(each, true))]);
+    reportUsage([...known, ...unknown.map((each) => reportOf(each, true))]);
   }
   return { blocks, aim, advance, find, poll };
 }
@@ -225,7 +225,7 @@ function onItsWayOut({ pool, prefix }: BlockRef): TrackedBlock {
 }
 
 /** Emits the outcomes that the reducer needs: `wiped`, `published` and `withdrawn`. */
-function tell(
+function emitOutcome(
   emit: (event: KeeperEvent) => void,
   { pool, prefix }: BlockRef,
   outcome: BlockOutcome,

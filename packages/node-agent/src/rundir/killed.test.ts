@@ -14,8 +14,8 @@ import {
   setUp,
   start,
   take,
+  takeEvents,
   tearDown,
-  told,
   until,
   wiped,
   withdrawn,
@@ -48,9 +48,9 @@ describe('after the agent is killed at any write', () => {
       rmSync(runDir, { recursive: true, force: true });
       notes.entries.clear();
       survived = until(changes, (run) => run.publish(block));
-      await told();
+      await takeEvents();
       start().publish(block);
-      expect(await told()).toEqual([published]);
+      expect(await takeEvents()).toEqual([published]);
       open.pop()?.stop();
     }
   });
@@ -63,12 +63,12 @@ describe('after the agent is killed at any write', () => {
       start().publish(block);
       open.pop()?.stop();
       survived = until(changes, (run) => run.withdraw(block));
-      await told();
+      await takeEvents();
       const run = start();
       run.withdraw(block);
-      expect(await told()).toEqual([withdrawn]);
+      expect(await takeEvents()).toEqual([withdrawn]);
       run.publish(block);
-      expect(await told()).toEqual([published]);
+      expect(await takeEvents()).toEqual([published]);
       run.stop();
     }
   });
@@ -92,12 +92,12 @@ describe('after the agent is killed at any write and its database is rolled back
         }
         isOver = until(changes, (run) => run[goal](block));
         for (const state of states) {
-          await told();
+          await takeEvents();
           notes.entries.clear();
           for (const [name, text] of state) notes.entries.set(name, text);
           const run = start();
           run.publish(block);
-          const all = await told();
+          const all = await takeEvents();
           expect(all).not.toContainEqual(wiped);
           if (all[0] !== undefined) expect([published, withdrawn]).toContainEqual(all[0]);
           run.stop();

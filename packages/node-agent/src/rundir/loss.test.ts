@@ -18,8 +18,8 @@ import {
   setUp,
   start,
   take,
+  takeEvents,
   tearDown,
-  told,
   until,
   wiped,
   withdrawn,
@@ -37,7 +37,7 @@ async function wipeAll(): Promise<void> {
   start().publish(block);
   take('10.0.1.5');
   open.pop()?.stop();
-  await told();
+  await takeEvents();
   rmSync(join(runDir, bootId), { recursive: true });
 }
 
@@ -52,7 +52,7 @@ test('after an operator accepts a wipe, blocks open again, even without a journa
   const run = start();
   run.publish(block);
   run.publish(other);
-  expect(await told()).toEqual([wiped, ['wiped', '10.0.2.0/26']]);
+  expect(await takeEvents()).toEqual([wiped, ['wiped', '10.0.2.0/26']]);
   expect(await run.loss.report()).toEqual({
     lost: [
       { ...block, lost: 'block' },
@@ -60,14 +60,14 @@ test('after an operator accepts a wipe, blocks open again, even without a journa
     ],
   });
   expect(await run.loss.accept()).toMatchObject({ ok: true });
-  expect(await told()).toEqual([accepted, withdrawn, ['withdrawn', '10.0.2.0/26']]);
+  expect(await takeEvents()).toEqual([accepted, withdrawn, ['withdrawn', '10.0.2.0/26']]);
   run.publish(block);
-  expect(await told()).toEqual([published]);
+  expect(await takeEvents()).toEqual([published]);
   run.stop();
   const again = start();
   again.publish(block);
   again.publish({ pool: 'default', prefix: '10.0.3.0/26' });
-  expect(await told()).toEqual([published, ['published', '10.0.3.0/26']]);
+  expect(await takeEvents()).toEqual([published, ['published', '10.0.3.0/26']]);
   expect(await again.loss.accept()).toEqual({ ok: true, value: { lost: [] } });
 });
 
@@ -77,15 +77,15 @@ test('a second wipe is detected after an operator has accepted the first', async
   run.publish(block);
   must(await run.loss.accept());
   run.publish(block);
-  await told();
+  await takeEvents();
   take('10.0.1.5');
   rmSync(join(runDir, bootId), { recursive: true });
   run.publish(other);
   run.poll();
-  expect(await told()).toEqual(expect.arrayContaining([wiped, ['wiped', '10.0.2.0/26']]));
+  expect(await takeEvents()).toEqual(expect.arrayContaining([wiped, ['wiped', '10.0.2.0/26']]));
   run.stop();
   start().publish(block);
-  expect(await told()).toEqual([wiped]);
+  expect(await takeEvents()).toEqual([wiped]);
 });
 
 test('after an accepted loss, a partly wiped block is withdrawn once its remaining addresses are released', async () => {
@@ -95,14 +95,14 @@ test('after an accepted loss, a partly wiped block is withdrawn once its remaini
   rmSync(join(pods, 'marks/10.0.1.0_26'));
   const run = start(later);
   run.publish(block);
-  expect(await told()).toContainEqual(wiped);
+  expect(await takeEvents()).toContainEqual(wiped);
   must(await run.loss.accept());
   run.poll();
-  expect(await told()).not.toContainEqual(withdrawn);
+  expect(await takeEvents()).not.toContainEqual(withdrawn);
   expect(existsSync(join(pods, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
   free('10.0.1.5', 'draining');
   run.poll();
-  expect(await told()).toContainEqual(withdrawn);
+  expect(await takeEvents()).toContainEqual(withdrawn);
 });
 
 describe('addresses whose attachment records were deleted', () => {
@@ -126,7 +126,7 @@ describe('addresses whose attachment records were deleted', () => {
     expect(await run.loss.accept()).toEqual({ ok: true, value: { lost: [stray] } });
     expect(isTaken()).toBe(false);
     expect(run.problems()).toEqual([]);
-    expect(await told()).not.toContainEqual(withdrawn);
+    expect(await takeEvents()).not.toContainEqual(withdrawn);
     expect(await run.loss.accept()).toEqual({ ok: true, value: { lost: [] } });
   });
 
@@ -170,7 +170,7 @@ describe('accepting a wipe is refused', () => {
       /process 77 .* has 10\.0\.1\.5\. .*Stop all containers/,
     );
     run.publish(block);
-    expect(await told()).toEqual([wiped, wiped]);
+    expect(await takeEvents()).toEqual([wiped, wiped]);
   });
 
   test('while an attachment in a lost block still has its namespace', async () => {
@@ -190,7 +190,7 @@ describe('accepting a wipe is refused', () => {
     notes.full = true;
     expect(await run.loss.accept()).toMatchObject({ ok: false, error: { code: 'storage' } });
     run.publish(block);
-    expect(await told()).toEqual([wiped, wiped]);
+    expect(await takeEvents()).toEqual([wiped, wiped]);
   });
 });
 
@@ -198,7 +198,7 @@ describe('accepting a wipe is refused', () => {
 async function afterKill(): Promise<'lost' | 'accepted'> {
   const run = start(later);
   run.publish(block);
-  const all = await told();
+  const all = await takeEvents();
   run.stop();
   if (all.some((event) => String(event) === String(wiped))) return 'lost';
   expect(all).toEqual([withdrawn]);
@@ -224,15 +224,15 @@ describe('after the agent is killed at any write while it accepts a wipe', () =>
           accepting.catch(() => undefined);
         });
         isDone = began && (await accepting?.then(() => true).catch(() => false)) === true;
-        await told();
+        await takeEvents();
         seen.add(await afterKill());
         const run = start(later);
         must(await run.loss.accept());
         run.publish(block);
         run.poll();
-        await told();
+        await takeEvents();
         run.publish(block);
-        expect(await told()).toContainEqual(published);
+        expect(await takeEvents()).toContainEqual(published);
         run.stop();
         tearDown();
         setUp();

@@ -17,8 +17,8 @@ import {
   setUp,
   start,
   take,
+  takeEvents,
   tearDown,
-  told,
   watched,
   wiped,
   withdrawn,
@@ -41,7 +41,7 @@ describe('a wipe of only the symbolic links in the run directory', () => {
   test('closes the block at the next poll, and is reported again after a restart', async () => {
     const run = start();
     run.publish(block);
-    await told();
+    await takeEvents();
     take('10.0.1.5');
     removeLinks();
     run.poll();
@@ -52,7 +52,7 @@ describe('a wipe of only the symbolic links in the run directory', () => {
     expect(existsSync(path('draining'))).toBe(true);
     run.stop();
     start().publish(block);
-    expect(await told()).toEqual([wiped]);
+    expect(await takeEvents()).toEqual([wiped]);
     expect(existsSync(path('draining'))).toBe(true);
   });
 
@@ -60,7 +60,7 @@ describe('a wipe of only the symbolic links in the run directory', () => {
     'while the agent is down is detected by the next %s, and the block is not mistaken for empty',
     async (goal) => {
       start().publish(block);
-      await told();
+      await takeEvents();
       take('10.0.1.5');
       open.pop()?.stop();
       removeLinks();
@@ -69,7 +69,7 @@ describe('a wipe of only the symbolic links in the run directory', () => {
       run[goal](block);
       run.withdraw(block);
       run.poll();
-      const all = await told();
+      const all = await takeEvents();
       expect(all).toContainEqual(wiped);
       expect(all).not.toContainEqual(withdrawn);
       expect(existsSync(path('draining'))).toBe(true);
@@ -85,7 +85,7 @@ describe('a wipe of only the symbolic links in the run directory', () => {
         start().publish(block);
         take('10.0.1.5');
         open.pop()?.stop();
-        await told();
+        await takeEvents();
         const mark = join(pods, 'marks/10.0.1.0_26');
         let at = 0;
         let wasThere = false;
@@ -101,7 +101,7 @@ describe('a wipe of only the symbolic links in the run directory', () => {
         });
         const run = start({ files });
         run.withdraw(block);
-        const all = await told();
+        const all = await takeEvents();
         isOver = at <= step;
         if (wasThere) expect(all).not.toContainEqual(withdrawn);
         if (all.some((event) => String(event) === String(wiped))) wipes += 1;
@@ -119,7 +119,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
     const kept = new Map(notes.entries);
     since();
     for (const run of open.splice(0)) run.stop();
-    await told();
+    await takeEvents();
     notes.entries.clear();
     for (const [name, text] of kept) notes.entries.set(name, text);
     return start({ wallMs: () => Date.now() + 3_600_000 });
@@ -131,7 +131,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
       () => open[0]?.withdraw(block),
     );
     run.publish(block);
-    expect(await told()).toEqual([published]);
+    expect(await takeEvents()).toEqual([published]);
     expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(true);
   });
 
@@ -147,7 +147,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
       },
     );
     run.publish(block);
-    expect(await told()).toContainEqual(published);
+    expect(await takeEvents()).toContainEqual(published);
     expect(existsSync(join(pods, 'blocks/10.0.1.0_26/10.0.1.5'))).toBe(true);
   });
 
@@ -161,10 +161,10 @@ describe('when the database, but not the run directory, is rolled back', () => {
       },
     );
     run.publish(block);
-    expect(await told()).not.toContainEqual(published);
+    expect(await takeEvents()).not.toContainEqual(published);
     free('10.0.1.5', 'draining');
     run.poll();
-    expect(await told()).toContainEqual(withdrawn);
+    expect(await takeEvents()).toContainEqual(withdrawn);
   });
 
   test('and a block was wiped meanwhile, the wipe is still detected', async () => {
@@ -174,7 +174,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
     );
     rmSync(join(pods, 'blocks/10.0.1.0_26'), { recursive: true });
     run.publish(block);
-    expect(await told()).toEqual([wiped]);
+    expect(await takeEvents()).toEqual([wiped]);
   });
 
   test('and the whole run directory was wiped before or after, no block opens', async () => {
@@ -197,7 +197,7 @@ describe('when the database, but not the run directory, is rolled back', () => {
       const again = start();
       again.publish(block);
       again.publish(other);
-      expect(await told()).toEqual([wiped, ['wiped', '10.0.2.0/26']]);
+      expect(await takeEvents()).toEqual([wiped, ['wiped', '10.0.2.0/26']]);
       again.stop();
     }
   });
@@ -212,10 +212,10 @@ describe('when the database, but not the run directory, is rolled back', () => {
     notes.full = false;
     const run = start();
     run.publish(block);
-    expect(await told()).toEqual([published]);
+    expect(await takeEvents()).toEqual([published]);
     run.stop();
     start().publish(block);
-    expect(await told()).toEqual([published]);
+    expect(await takeEvents()).toEqual([published]);
   });
 });
 

@@ -14,8 +14,8 @@ import {
   runDir,
   setUp,
   start,
+  takeEvents,
   tearDown,
-  told,
   withdrawn,
 } from './testRun.ts';
 
@@ -26,13 +26,13 @@ test('a withdrawal that did not reach the register is reported again after a res
   const run = start();
   run.publish(block);
   run.withdraw(block);
-  await told();
+  await takeEvents();
   run.stop();
   const again = start();
   again.publish(block);
-  expect(await told()).toEqual([withdrawn]);
+  expect(await takeEvents()).toEqual([withdrawn]);
   again.publish(block);
-  expect(await told()).toEqual([published]);
+  expect(await takeEvents()).toEqual([published]);
 });
 
 test("a plugin's request for a block is reported, and its file is removed", async () => {
@@ -41,7 +41,7 @@ test("a plugin's request for a block is reported, and its file is removed", asyn
   const run = start();
   askForBlock(nodeFiles, place, 'default');
   run.poll();
-  expect(await told()).toContainEqual({ type: 'wanted', pool: 'default' });
+  expect(await takeEvents()).toContainEqual({ type: 'wanted', pool: 'default' });
   expect(nodeFiles.readdir(join(runDir, bootId, 'wanted'))).toEqual([]);
 });
 

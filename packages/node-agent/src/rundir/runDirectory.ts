@@ -171,20 +171,20 @@ function start(
   const heartbeat = heartbeatOf(options, bootId);
   const previous = new Map<string, ReadonlyMap<Cidr, number>>();
   const keeper = createBlockKeeper({ ...context, previous }, emit);
-  const tell: WaitersContext['tell'] = (request) => emit({ type: 'wanted', ...request });
-  const waiters = new Waiters({ files, place, nowMs, tellUsage: keeper.poll, tell });
+  const onRequest: WaitersContext['onRequest'] = (request) => emit({ type: 'wanted', ...request });
+  const waiters = new Waiters({ files, place, nowMs, reportUsage: keeper.poll, onRequest });
   let onNames: (() => void) | undefined;
-  const tellNames = oncePerTurn(() => onNames?.());
-  const wanted = keepLaidOut(layout, context, waiters, tellNames);
+  const notifyNames = oncePerTurn(() => onNames?.());
+  const wanted = keepLaidOut(layout, context, waiters, notifyNames);
   const upkeep = createUpkeep({ files, place, namespaces, wallMs, nowMs, collectsLeaks, onScan });
   let polls = 0;
-  const tellTrouble = troubleTeller(context, options.onTrouble);
+  const reportTrouble = troubleTeller(context, options.onTrouble);
   function poll(): void {
-    tellNames();
+    notifyNames();
     keeper.poll();
     for (const each of [wanted, waiters]) each.check();
     heartbeat.beat();
-    tellTrouble(heartbeat);
+    reportTrouble(heartbeat);
     if (++polls % upkeepEveryPolls === 0) detach(upkeep.runPeriodic());
   }
   const checkSoon = oncePerTurn(() => stopped || waiters.afterChange());

@@ -97,7 +97,7 @@ export function start(over: Over = {}): RunDirectory {
 }
 
 /** Returns the events since the last call, without their pool. */
-export async function told(): Promise<readonly unknown[]> {
+export async function takeEvents(): Promise<readonly unknown[]> {
   await new Promise((resolve) => setImmediate(resolve));
   return events.splice(0).map((event) => ('prefix' in event ? [event.type, event.prefix] : event));
 }

@@ -29,18 +29,18 @@ export function reportOf({ pool, prefix, used, previous }: Lying, isOpenNow: boo
 }
 
 /**
- * Returns a function that filters usage reports. It passes a report to `tell` only if the list of blocks or a count of
+ * Returns a function that filters usage reports. It passes a report to `report` only if the list of blocks or a count of
  * addresses differs from the previous report, or if a block has opened.
  */
 export function usageTeller(
-  tell: (blocks: readonly BlockUsage[]) => void,
+  report: (blocks: readonly BlockUsage[]) => void,
 ): (blocks: readonly BlockUsage[]) => void {
   let lastCounts = '[]';
   let lastOpen = new Set<string>();
   return (blocks) => {
     const counts = JSON.stringify(blocks, ['pool', 'prefix', 'used', 'previous']);
     const open = blocks.filter((each) => each.isOpen).map(keyOf);
-    if (counts !== lastCounts || open.some((key) => !lastOpen.has(key))) tell(blocks);
+    if (counts !== lastCounts || open.some((key) => !lastOpen.has(key))) report(blocks);
     lastCounts = counts;
     lastOpen = new Set(open);
   };

@@ -23,8 +23,14 @@ beforeEach(() => {
   publishPool(files, place, pool, 0);
   files.mkdir(ticketsPath(place));
   [told, nowMs] = [[], 0];
-  const tell = (request: unknown): void => void told.push(request);
-  waiters = new Waiters({ files, place, nowMs: () => nowMs, tellUsage: () => undefined, tell });
+  const onRequest = (request: unknown): void => void told.push(request);
+  waiters = new Waiters({
+    files,
+    place,
+    nowMs: () => nowMs,
+    reportUsage: () => undefined,
+    onRequest,
+  });
 });
 afterEach(() => {
   waiters.stop();

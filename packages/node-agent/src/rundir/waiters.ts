@@ -23,9 +23,9 @@ export interface WaitersContext {
   /** Reads a monotonic clock. */
   readonly nowMs: () => number;
   /** Reports the usage of all blocks to the reducer, which compares that usage with the next count of waiting ADDs. */
-  readonly tellUsage: () => void;
+  readonly reportUsage: () => void;
   /** Passes on a request for space. `count` is the number of ADDs with a ticket for it, if any. */
-  readonly tell: (request: SpaceWish & { readonly count?: number }) => void;
+  readonly onRequest: (request: SpaceWish & { readonly count?: number }) => void;
 }
 
 /** A ticket that the agent has seen. */
@@ -74,13 +74,13 @@ export class Waiters {
    * requests that have just arrived. `hasOpened` is true if a block has just opened or closed.
    */
   check(fresh: readonly FoundWish[] = [], hasOpened = false): void {
-    const { tellUsage, tell } = this.#context;
+    const { reportUsage, onRequest } = this.#context;
     this.stop();
     for (const { name, ...request } of fresh) this.#requests.set(name, request);
     // Report the blocks' usage before counting tickets. In the other order, an ADD that finishes in between would count
     // both as waiting and as allocated.
     const isAnyCounted = [...this.#requests.values()].some(({ requested }) => !requested);
-    if (hasOpened || isAnyCounted) tellUsage();
+    if (hasOpened || isAnyCounted) reportUsage();
     const queues = this.#queues();
     const freshNames = new Set(fresh.map(({ name }) => name));
     for (const [name, request] of this.#requests) {
@@ -91,7 +91,7 @@ export class Waiters {
       const isShort = queue.length > 0 && this.#serve(request, queue, hasOpened);
       const isCounted = request.requested === undefined && queue.length > 0;
       if (freshNames.has(name) || (isShort && (isCounted || this.#isRepeatDue(queue))))
-        tell(
+        onRequest(
           isCounted
             ? { ...request, count: queue.length }
             : { ...request, ...vmWaiting(this.#context, request) },
@@ -130,7 +130,7 @@ export class Waiters {
       const queue = [...this.#seen.values()].filter(
         (each): each is Queued => each.ticket?.requestName === name,
       );
-      this.#tellShortage(request, queue);
+      this.#notifyShortage(request, queue);
     }
   }
 
@@ -182,7 +182,7 @@ export class Waiters {
     // Allow more time in a long queue, where most ADDs that were woken are still waiting for the CPU.
     const againMs = Math.max(wakeAgainMs, 5 * queue.length);
     let free = countFreeForRequest(files, place, request);
-    this.#tellShortage(request, queue);
+    this.#notifyShortage(request, queue);
     for (const each of queue) {
       if (free <= 0) return true;
       const isDue = hasOpened || nowMs - each.wokenMs >= againMs;
@@ -192,7 +192,7 @@ export class Waiters {
     return false;
   }
 
-  #tellShortage({ pool, excluded = [], requested }: SpaceWish, queue: readonly Queued[]): void {
+  #notifyShortage({ pool, excluded = [], requested }: SpaceWish, queue: readonly Queued[]): void {
     const shortage = this.#notes[pool]?.shortage;
     if (shortage === undefined || requested !== undefined) return;
     if (shortage.wish !== exclusionsHash(excluded.map(prefixOf))) return;

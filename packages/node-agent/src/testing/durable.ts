@@ -107,8 +107,8 @@ export const removeDurableHolder: FaultEvent = {
     const removal = survivableFaultEvents.find(
       ({ name }) => name === (how === 0 ? 'leave' : 'die'),
     );
-    const said = holder && removal?.play(cluster, [holder.index]);
-    if (!holder || !said || how === 0) return said;
+    const description = holder && removal?.play(cluster, [holder.index]);
+    if (!holder || !description || how === 0) return description;
     cluster.after(100_000, () => {
       const running = cluster.nodes.filter(({ isUp }) => isUp);
       const heir = running[which % running.length];
@@ -116,7 +116,7 @@ export const removeDurableHolder: FaultEvent = {
       cluster.tried.add('forget');
       tellForget(heir, holder.member, how === 2, false);
     });
-    return said;
+    return description;
   },
 };
 

@@ -58,10 +58,10 @@ export function isWorking({ state, isGone, isLeaving }: Machine): boolean {
 export function play(cluster: World, { name, args }: Action): void {
   if (cluster.healedAtMs !== undefined) return;
   cluster.tried.add(name);
-  const said = allFaultEvents.find((event) => event.name === name)?.play(cluster, args);
-  if (said === undefined) return;
+  const description = allFaultEvents.find((event) => event.name === name)?.play(cluster, args);
+  if (description === undefined) return;
   cluster.injected(name);
-  cluster.say(() => `— ${said}`);
+  cluster.say(() => `— ${description}`);
 }
 
 /**

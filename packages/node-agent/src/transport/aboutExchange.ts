@@ -23,10 +23,10 @@ export async function handleAbout(
         const requester = remotePeer.toString();
         if (!membership.admits(requester)) throw new Error('the peer is not a member');
         answers.consume(requester);
-        const told = await answer();
-        if (told === undefined) throw new Error('there is no report to send');
+        const reply = await answer();
+        if (reply === undefined) throw new Error('there is no report to send');
         const signal = AbortSignal.timeout(timeoutMs);
-        await lpStream(stream).write(told, { signal });
+        await lpStream(stream).write(reply, { signal });
         await stream.close({ signal });
       } catch (error) {
         stream.abort(error as Error);

@@ -86,16 +86,16 @@ const abortedRefusal: Refusal = {
     'Cannot join: the caller stopped waiting for an answer. You can retry with the same token.',
 };
 
-function newOf(told: readonly string[], known: readonly string[]): readonly string[] {
-  return told.filter((place) => !known.includes(place)).slice(0, maxPlaces - known.length);
+function newOf(referred: readonly string[], known: readonly string[]): readonly string[] {
+  return referred.filter((place) => !known.includes(place)).slice(0, maxPlaces - known.length);
 }
 
 /**
  * Joins the distinct messages. If there are several, each names its member's address, since members may disagree, for
  * example on the time.
  */
-function messagesOf(told: readonly MemberRefusal[]): string {
-  const all = new Map(told.map((each) => [each.message, each]));
+function messagesOf(errors: readonly MemberRefusal[]): string {
+  const all = new Map(errors.map((each) => [each.message, each]));
   const isOne = all.size === 1;
   return [...all.values()]
     .map(({ message, place }) => (isOne || place === undefined ? message : `${place}: ${message}`))
@@ -111,12 +111,12 @@ function summary(
   failures: readonly MemberRefusal[],
   isSentOn: boolean,
 ): Refusal {
-  const told = refusals.length > 0 ? refusals : failures;
-  const messages = messagesOf(told);
+  const errors = refusals.length > 0 ? refusals : failures;
+  const messages = messagesOf(errors);
   if (refusals.length > 0 || !isSentOn) {
-    const code = told.at(-1)?.code ?? 'bad-address';
+    const code = errors.at(-1)?.code ?? 'bad-address';
     const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
-    if (refusals.length > 0 || told.length === 0) return { code, message };
+    if (refusals.length > 0 || errors.length === 0) return { code, message };
     const advice =
       'If the hosts in the token are permanently off, create a new token on a running operator.';
     return { code, message: `${message.replace(/\.?$/, '.')} ${advice}` };

@@ -10,7 +10,7 @@ import { sparingLog } from './sparingLog.ts';
 import type { Transport, TransportOptions } from './types.ts';
 
 /** A peer with a wrong key keeps retrying, so each host is logged only once in this many seconds. */
-const toldSeconds = 600;
+const wrongKeyLogSeconds = 600;
 
 /** Loads libp2p in a turn of the event loop of its own, so that its first use stalls the program less. */
 export async function preloadLibp2p(): Promise<void> {
@@ -28,7 +28,7 @@ export async function createTransport(options: TransportOptions): Promise<Transp
   await nextTurn();
   const log = sparingLog(options.log ?? (() => {}));
   const limits = { ...defaultLimits, ...options.limits };
-  const wrongKeyLimiter = new RateLimiter({ points: 1, duration: toldSeconds });
+  const wrongKeyLimiter = new RateLimiter({ points: 1, duration: wrongKeyLogSeconds });
   const membership = new MembershipCheck(options.admits ?? (() => true), options.isGuest);
   const doorkeeper = new Doorkeeper(limits, membership);
   const node = await createNode(

@@ -45,7 +45,7 @@ it('80 concurrent queries and notices of each kind all succeed', async () => {
   }
   const delivered = await Promise.all(requests.map((each) => transport.orderLeave(member, each)));
   expect(delivered).not.toContain(false);
-  for (const each of requests) transport.tellKeys(each, member);
+  for (const each of requests) transport.sendKeys(each, member);
   await until(() => notices.length === 2 * requests.length);
 });
 

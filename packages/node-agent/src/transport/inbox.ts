@@ -44,12 +44,12 @@ export async function readMessages(
       const frame = (await frames.read()).subarray();
       await throttle(stream, budget);
       const syncs = syncTimes.count;
-      let told: ReturnType<typeof deliver>;
+      let delivery: ReturnType<typeof deliver>;
       let fault: string | undefined;
       budget.charge(() => {
         const bytes = squeezer.unsqueeze(frame, maxFrameBytes);
         const decoded = bytes === undefined ? noMessage : spoken.decode(bytes);
-        if (decoded.ok) told = deliver(decoded.value, frame.length);
+        if (decoded.ok) delivery = deliver(decoded.value, frame.length);
         else fault = decoded.error.message;
       });
       const hasSynced = syncTimes.count > syncs;
@@ -57,7 +57,7 @@ export async function readMessages(
         stream.abort(new Error(fault));
         return fault;
       }
-      const whyNot = typeof told === 'object' ? await whilePaused(stream, told) : told;
+      const whyNot = typeof delivery === 'object' ? await whilePaused(stream, delivery) : delivery;
       if (whyNot === undefined) {
         await shareTurn(frame.length, hasSynced);
         continue;

@@ -195,23 +195,23 @@ export class Libp2pTransport implements Transport {
       .catch(reportBug);
   }
 
-  tellKeys(told: Uint8Array, to?: MemberId): void {
+  sendKeys(keyRing: Uint8Array, to?: MemberId): void {
     const members = to === undefined ? this.connected() : [to];
     for (const member of members) {
       // Send the keys only to members. A revoked node can connect with the old key, and must not learn the new one.
       this.#doorkeeper.membership
         .awaits(member)
-        .then((isMember) => (isMember ? this.#exchanges.send('keys', member, told) : undefined))
+        .then((isMember) => (isMember ? this.#exchanges.send('keys', member, keyRing) : undefined))
         .catch(reportBug);
     }
   }
 
   async orderLeave(to: MemberId, order: Uint8Array): Promise<boolean> {
-    const isTold = replyOf(await this.#exchanges.send('leave', to, order)) !== undefined;
+    const isDelivered = replyOf(await this.#exchanges.send('leave', to, order)) !== undefined;
     // In a large cluster the member may not be connected. Dial it now, so that a retry succeeds.
-    const places = isTold ? [] : this.#options.placesOf?.(to);
+    const places = isDelivered ? [] : this.#options.placesOf?.(to);
     if (places?.length) this.#redialer.call(to, addressesOf(to, places));
-    return isTold;
+    return isDelivered;
   }
 
   ask(member: MemberId): Promise<Uint8Array | undefined> {

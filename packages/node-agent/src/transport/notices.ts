@@ -15,7 +15,7 @@ export async function takeNotices(
   node: Libp2p,
   protocol: string,
   membership: MembershipCheck,
-  onNotice: (from: MemberId, told: Uint8Array) => void,
+  onNotice: (from: MemberId, notice: Uint8Array) => void,
 ): Promise<void> {
   await node.handle(
     protocol,
@@ -24,11 +24,11 @@ export async function takeNotices(
       try {
         if (!(await membership.awaits(from))) throw new Error('the peer is not a member');
         const signal = AbortSignal.timeout(timeoutMs);
-        const told = (
+        const notice = (
           await lpStream(stream, { maxDataLength: maxBytes }).read({ signal })
         ).subarray();
         await stream.close({ signal });
-        call(() => onNotice(from, told));
+        call(() => onNotice(from, notice));
       } catch (error) {
         stream.abort(error as Error);
       }

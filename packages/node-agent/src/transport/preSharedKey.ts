@@ -105,9 +105,9 @@ async function recognise(
   const name = await bytes.read({ bytes: nameLength, signal }).catch((error: Error) => {
     throw new NoHandshakeError(`invalid key name: ${error.message}`);
   });
-  const told = name.subarray();
-  const salt = told.subarray(0, saltLength);
-  const psk = [...keys, pollKey].find((key) => key && nameOf(key, salt).equals(told)) ?? keys[0];
+  const keyId = name.subarray();
+  const salt = keyId.subarray(0, saltLength);
+  const psk = [...keys, pollKey].find((key) => key && nameOf(key, salt).equals(keyId)) ?? keys[0];
   if (psk === undefined) throw new NoHandshakeError('this host belongs to no cluster yet');
   return { connection: bytes.unwrap(), psk };
 }

@@ -35,7 +35,7 @@ const exchangeVersions = {
   addresses: 1,
 } as const;
 
-/** A one-frame exchange between members. See `tellKeys`, `orderLeave`, `ask`, `askAlarms` and `requestScan` of `Transport`. */
+/** A one-frame exchange between members. See `sendKeys`, `orderLeave`, `ask`, `askAlarms` and `requestScan` of `Transport`. */
 export type Exchange = keyof typeof exchangeVersions;
 
 /** The protocol of an exchange in one cluster. */

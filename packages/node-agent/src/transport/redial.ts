@@ -192,7 +192,7 @@ export class Redialer {
    * is expected there, if that is known.
    */
   setContacts(contacts: ReadonlyMap<string, MemberId | undefined>): void {
-    const before = new Map(this.#contacts.map((target) => [target.told[0], target]));
+    const before = new Map(this.#contacts.map((target) => [target.announced[0], target]));
     this.#contacts = [...contacts].map(([address, member]) => {
       const known = before.get(address);
       const isSame = known !== undefined && (member === undefined || member === known.member);

@@ -91,7 +91,7 @@ describe('a non-member', () => {
     for (const each of [nonMember, late]) {
       await dial(each, a);
       await until(() => a.events.includes(`+${each.member}`));
-      a.transport.tellKeys(bytes('keys'), each.member);
+      a.transport.sendKeys(bytes('keys'), each.member);
     }
     members.add(late.member);
     nonMember.transport.send(a.member, resend(1));

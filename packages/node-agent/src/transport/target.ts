@@ -10,7 +10,7 @@ export type Dialled = Result<MemberId, Refusal<DialFault>>;
 export interface Target {
   member: MemberId | undefined;
   /** The addresses in their announced order. `addresses` may be rotated after failures. */
-  told: readonly string[];
+  announced: readonly string[];
   addresses: readonly string[];
   /**
    * True if the target is known to exist, because it was connected once or an operator or a token named it. Dials to
@@ -44,15 +44,15 @@ export function newTarget(
 ): Target {
   const dueMs = performance.now() + waitMs;
   const fresh = { isReal: false, failures: 0, dueMs, underway: undefined, refusal: undefined };
-  return { member, told: addresses, addresses, isFallback, ...fresh };
+  return { member, announced: addresses, addresses, isFallback, ...fresh };
 }
 
 /**
  * Updates a target to a member's announced addresses. If they changed, the backoff is reset and it is dialled at once.
  */
 export function move(target: Target, addresses: readonly string[]): void {
-  if (target.told === addresses) return;
-  target.told = addresses;
+  if (target.announced === addresses) return;
+  target.announced = addresses;
   const known = new Set(target.addresses);
   if (known.size === addresses.length && addresses.every((each) => known.has(each))) return;
   target.addresses = addresses;

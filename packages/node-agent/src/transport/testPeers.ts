@@ -69,14 +69,14 @@ export async function peer(
         if (asked.network !== ours) return { kind: 'other-network', network: ours };
         return { kind: 'welcome', genesis: own, proof: [] };
       },
-      onKeys: (from, told) =>
-        messages.push({ from, message: { type: 'syncHash', hash: text(told) } }),
+      onKeys: (from, keyRing) =>
+        messages.push({ from, message: { type: 'syncHash', hash: text(keyRing) } }),
       whyNot: (member) => `${member} is no member`,
       onMessage: (from, message) => messages.push({ from, message }),
       checkGossip: (_from, update) => {
-        const said = verdict(text(update));
-        if (said === 'accept') gossip.push(text(update));
-        return said;
+        const result = verdict(text(update));
+        if (result === 'accept') gossip.push(text(update));
+        return result;
       },
     },
     log: (level, line) => log.push(`${level} ${line}`),

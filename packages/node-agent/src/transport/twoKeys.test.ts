@@ -25,9 +25,9 @@ it('connected members can send each other their pre-shared keys', async () => {
   const b = await started(2);
   must(await b.transport.dial(a.transport.addresses()));
   await until(() => a.transport.connected().length === 1);
-  a.transport.tellKeys(bytes('keys'));
-  b.transport.tellKeys(bytes('more'), a.member);
-  b.transport.tellKeys(bytes('lost'), keyOf(9).member);
+  a.transport.sendKeys(bytes('keys'));
+  b.transport.sendKeys(bytes('more'), a.member);
+  b.transport.sendKeys(bytes('lost'), keyOf(9).member);
   await until(() => a.messages.length + b.messages.length === 2);
   expect(b.messages).toEqual([{ from: a.member, message: { type: 'syncHash', hash: 'keys' } }]);
 });

@@ -100,8 +100,8 @@ interface TransportHandlers {
   whyNot(peer: MemberId): string;
   /** A node asks to join, or whether it is known here. `seenAt` is the IP address at its end of the connection. */
   onJoin(peer: MemberId, question: JoinQuestion, seenAt: string): JoinAnswer;
-  /** A member sent the signed list of pre-shared keys; see `tellKeys`. */
-  onKeys(from: MemberId, told: Uint8Array): void;
+  /** A member sent the signed list of pre-shared keys; see `sendKeys`. */
+  onKeys(from: MemberId, keyRing: Uint8Array): void;
   /** A member forwarded an order about this node; see `orderLeave`. The handler must check who signed it. */
   onOrdered?(order: Uint8Array): void;
   /** Answers a member's `ask` for this node's status. Undefined sends no answer. */
@@ -220,7 +220,7 @@ export interface Transport {
   /** Broadcasts an update, best effort: anti-entropy repairs losses. */
   gossip(update: Uint8Array): void;
   /** Sends the signed list of pre-shared keys to one member or, without `to`, to all connected members. */
-  tellKeys(told: Uint8Array, to?: MemberId): void;
+  sendKeys(keyRing: Uint8Array, to?: MemberId): void;
   /** Sends a connected member an order to leave, or the notice of its revocation. False if it could not be delivered. */
   orderLeave(to: MemberId, order: Uint8Array): Promise<boolean>;
   /**

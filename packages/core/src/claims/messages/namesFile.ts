@@ -106,9 +106,9 @@ export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLo
 }
 
 function parseLine(line: string): NameLine | undefined {
-  const [name = '', key = '', until = '', said, node = '', refusal] = line.split(' ');
+  const [name = '', key = '', until = '', stateText, node = '', refusal] = line.split(' ');
   const address = parseAddressName(name);
-  const state = states.find((each) => each === said);
+  const state = states.find((each) => each === stateText);
   const untilMs = Number(until) || 0;
   return address && state && { address, key, untilMs, state, node, ...(refusal && { refusal }) };
 }

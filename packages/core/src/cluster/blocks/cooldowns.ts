@@ -25,7 +25,7 @@ export function beginCooldown(turn: Turn, { pool, prefix }: Piece, leftMs: numbe
   const cooldown = { pool, prefix, untilMs: env.nowMs + leftMs };
   remember(state, [cooldown]);
   for (const { member } of estateOf(state).guardians.members)
-    if (member !== state.member) tell(turn, member, [cooldown]);
+    if (member !== state.member) sendCooldowns(turn, member, [cooldown]);
 }
 
 /** Tells the recipient of a grant of the cooldowns in it. Call it before sending the grant. */
@@ -34,7 +34,7 @@ export function passOnCooldowns(turn: Turn, to: MemberId, granted: Piece): void 
     ({ pool, prefix }) =>
       pool === granted.pool && overlaps(prefixOf(prefix), prefixOf(granted.prefix)),
   );
-  tell(turn, to, inside);
+  sendCooldowns(turn, to, inside);
 }
 
 /** Tells a peer that has sent `hello` of the cooldowns in its own space, because its agent may have restarted. */
@@ -43,7 +43,7 @@ export function remindOfCooldowns(turn: Turn, to: MemberId): void {
   const owned = cooldownsOf(turn.state).filter(
     ({ pool, prefix }) => view.lookup(pool, prefix)?.owner === to,
   );
-  tell(turn, to, owned);
+  sendCooldowns(turn, to, owned);
 }
 
 /**
@@ -93,7 +93,7 @@ function remember(state: State, added: readonly Cooldown[]): void {
   sliceOf(state, 'blocks').cooldowns = all;
 }
 
-function tell(turn: Turn, to: MemberId, cooldowns: readonly Cooldown[]): void {
+function sendCooldowns(turn: Turn, to: MemberId, cooldowns: readonly Cooldown[]): void {
   const blocks = cooldowns
     .map(({ pool, prefix, untilMs }) => ({
       pool,

@@ -5,7 +5,7 @@ import { concat, type MemberId } from '../../crypto/index.ts';
 import type { Message } from '../contract/index.ts';
 import { type Download, type Report, send, type Turn } from '../state/index.ts';
 import { isForceForgotten, withholdsCheckpoint } from './forgotten.ts';
-import { isConnected, mayBeTold } from './notices.ts';
+import { isConnected, mayNotify } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 import { consider } from './trust.ts';
 
@@ -74,7 +74,7 @@ export function onCheckpointRequest(
   { id, offset }: Extract<Message, { type: 'checkpointRequest' }>,
 ): void {
   const { checkpoint } = turn.env.replica;
-  if (checkpoint?.id !== id || !mayBeTold(turn, from)) return;
+  if (checkpoint?.id !== id || !mayNotify(turn, from)) return;
   if (withholdsCheckpoint(turn, from)) return;
   const bytes = checkpoint.bytes.subarray(offset, offset + partBytes);
   send(turn, from, { type: 'checkpointPart', id, offset, total: checkpoint.bytes.length, bytes });

@@ -20,7 +20,7 @@ import {
 } from '../state/index.ts';
 import { downloadDue } from './download.ts';
 import { advanceJob, isComputing } from './jobs.ts';
-import { tellPeers } from './notices.ts';
+import { announceCheckpoint } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 import { checkpointStatus, isDue } from './status.ts';
 import { switchDue } from './take.ts';
@@ -89,7 +89,7 @@ export function checkpointsWakeMs(state: NodeState): number {
 export function checkpointsBeat(turn: Turn): void {
   if (!takesPart(turn.state)) return;
   checkpointsOf(turn).lookAtMs = 0;
-  tellPeers(turn);
+  announceCheckpoint(turn);
   closeContradicted(turn);
   watchUndone(turn);
   watchOverdue(turn);

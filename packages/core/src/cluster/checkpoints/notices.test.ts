@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { running } from '../reducer/testNode.ts';
 import { atGeneration } from '../reducer/testSets.ts';
 import { textsOf } from '../reducer/testTexts.ts';
-import { tellPeers } from './notices.ts';
+import { announceCheckpoint } from './notices.ts';
 
 it('a node announces its checkpoint unless it is retired', () => {
   const sent = (...retired: readonly string[]): readonly string[] => {
@@ -10,7 +10,7 @@ it('a node announces its checkpoint unless it is retired', () => {
     node.meets('a');
     atGeneration(node.replica, 1, retired);
     const turn = node.turn();
-    tellPeers(turn);
+    announceCheckpoint(turn);
     return textsOf(turn.effects);
   };
   expect([sent(), sent('b')]).toEqual([['a: checkpoint'], []]);

@@ -28,7 +28,7 @@ const votesMs = 2_000;
  * True if this node may tell the peer about its checkpoint. That includes retired members, which learn from the
  * checkpoint that their membership has ended.
  */
-export function mayBeTold({ env }: Turn, peer: MemberId): boolean {
+export function mayNotify({ env }: Turn, peer: MemberId): boolean {
   const { admissions } = env.replica;
   return (
     admissions.isAdmitted(peer) || (isRetired(env.replica, peer) && !admissions.isRevoked(peer))
@@ -50,13 +50,13 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
   // A peer can lose the checkpoint that it reported. Its outdated report would keep this node from voting.
   const hasReported = turn.state.checkpoints?.reports.has(from) === true;
   if (id === '' && own === '' && !hasReported) return false;
-  if (!mayBeTold(turn, from)) return id !== own;
+  if (!mayNotify(turn, from)) return id !== own;
   const { reports } = checkpointsOf(turn);
   const known = reports.get(from);
   if (known?.id !== id) reports.set(from, { id, askAtMs: known?.askAtMs ?? 0 });
   if (message.type === 'syncVector' && isForgottenAhead(turn, from))
     sendLacking(turn, from, message.vector);
-  else if (id !== own) tell(turn, from);
+  else if (id !== own) sendNotice(turn, from);
   return id !== own;
 }
 
@@ -72,7 +72,7 @@ export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): 
   // A retired node sends no notices of its own, so it replies to confirm that it has the checkpoint. Otherwise peers
   // would notify it at every heartbeat.
   const isConfirming = isSame && isRetired(replica, turn.state.member) && !isRetired(replica, from);
-  if (isConfirming || (generation < own && mayBeTold(turn, from))) tell(turn, from);
+  if (isConfirming || (generation < own && mayNotify(turn, from))) sendNotice(turn, from);
   if (isSame && isRetired(replica, from)) checkpointsOf(turn).reports.set(from, { id, askAtMs: 0 });
   if (!replica.admissions.isAdmitted(from) && !provesMembership(turn, from, notice)) return;
   const slice = checkpointsOf(turn);
@@ -96,7 +96,7 @@ function provesMembership({ state, env }: Turn, from: MemberId, { proof }: Notic
   return isSigned && provesAdmission(admissions.roots, from, proof);
 }
 
-function tell(turn: Turn, peer: MemberId): void {
+function sendNotice(turn: Turn, peer: MemberId): void {
   if (withholdsCheckpoint(turn, peer)) return;
   const { checkpoint, admissions } = turn.env.replica;
   const { generation = 0, id = '' } = checkpoint ?? {};
@@ -108,7 +108,7 @@ function tell(turn: Turn, peer: MemberId): void {
  * Announces this node's checkpoint to each connected peer that is not known to have it. Also discards what disconnected
  * peers reported about their checkpoints.
  */
-export function tellPeers(turn: Turn): void {
+export function announceCheckpoint(turn: Turn): void {
   const { state, env } = turn;
   const { reports } = checkpointsOf(turn);
   for (const peer of reports.keys()) if (!isConnected(state, peer)) reports.delete(peer);
@@ -117,6 +117,6 @@ export function tellPeers(turn: Turn): void {
   for (const peer of [...state.peers.keys(), ...state.strangers]) {
     if (isForgottenAhead(turn, peer)) continue;
     const isUninformed = isConnected(state, peer) && reports.get(peer)?.id !== id;
-    if (isUninformed && mayBeTold(turn, peer)) tell(turn, peer);
+    if (isUninformed && mayNotify(turn, peer)) sendNotice(turn, peer);
   }
 }

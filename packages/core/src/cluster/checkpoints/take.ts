@@ -14,11 +14,11 @@ import {
   strandedBy,
 } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
-import { tellAll } from '../replication/index.ts';
+import { gossipUpdate } from '../replication/index.ts';
 import { lower, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { startJob } from './jobs.ts';
-import { tellPeers } from './notices.ts';
+import { announceCheckpoint } from './notices.ts';
 import { checkpointsOf } from './state.ts';
 
 /**
@@ -107,7 +107,7 @@ export function switchDue(turn: Turn): void {
   if (update !== undefined && env.replica.receive(update).refused === undefined) {
     // A shell written for 0.4.0 has stored only the checkpoint.
     effects.push({ type: 'storeLater', update });
-    tellAll(turn, update);
+    gossipUpdate(turn, update);
   }
   // Publishing skips the carried entries, which leaves those that arrived later or did not fit into one update.
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
@@ -128,5 +128,5 @@ export function switchDue(turn: Turn): void {
   effects.push({ type: 'event', event: { type: 'ownership', records: [] } });
   const members = [...env.replica.members.values()];
   effects.push({ type: 'event', event: { type: 'members', members } });
-  tellPeers(turn);
+  announceCheckpoint(turn);
 }

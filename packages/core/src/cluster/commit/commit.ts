@@ -34,7 +34,7 @@ import {
   stored,
   takeDecided,
 } from '../register/index.ts';
-import { absorb, isInSet, tellAll } from '../replication/index.ts';
+import { absorb, gossipUpdate, isInSet } from '../replication/index.ts';
 import {
   type Applied,
   blockKey,
@@ -220,7 +220,7 @@ export function persisted(turn: Turn, input: Extract<Input, { type: 'persisted' 
   stored(turn, flight);
   if (flight.update !== undefined) {
     const { refused } = absorb(turn, flight.update);
-    if (refused === undefined) tellAll(turn, flight.update);
+    if (refused === undefined) gossipUpdate(turn, flight.update);
     else publishAgain(turn, flight);
   }
   const proof = durable();

@@ -32,6 +32,6 @@ export { onHeartbeat, onOwnerLost, onSign } from './signs.ts';
 export {
   onDepartedContact,
   onStillUsed,
+  reportBlocksInUse,
   reportDepartedContact,
-  tellStillUsed,
 } from './stillHeard.ts';

@@ -10,8 +10,8 @@ import { createNode, sliceOf, stateOf } from '../state/index.ts';
 import {
   onDepartedContact,
   onStillUsed,
+  reportBlocksInUse,
   reportDepartedContact,
-  tellStillUsed,
 } from './stillHeard.ts';
 
 const [owner, here, other, early, late] = ['x', 'h', 'z', 'early', 'late'];
@@ -141,7 +141,7 @@ describe('a machine that rejoins as a new member while its old containers run', 
       const block = { ...piece, phase, used, openedAtMs: 0, isAwaited: true, usable: 0 };
       const counted = { ...block, isCounted: true, emptySinceMs: undefined };
       sliceOf(turn.state, 'blocks').blocks.set(key, counted);
-      tellStillUsed(turn);
+      reportBlocksInUse(turn);
       expect(turn.effects).toEqual(told);
     },
   );

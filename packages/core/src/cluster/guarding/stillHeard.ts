@@ -37,7 +37,7 @@ export function reportDepartedContact(turn: Turn): void {
  * lost its state directory, and rejoined as a new member. When the old member is forgotten, the notice is its heir's
  * only sign that the containers still run.
  */
-export function tellStillUsed(turn: Turn): void {
+export function reportBlocksInUse(turn: Turn): void {
   const { state, env } = turn;
   for (const { pool, prefix, phase, used } of state.blocks.values()) {
     if ((phase !== 'lost' && phase !== 'borrowed') || used === 0) continue;

@@ -52,7 +52,7 @@ export function whyNotBegin(turn: Turn): HandoverRefusal | undefined {
 }
 
 /** Sends one step of a handover to the other node. Callers repeat each step until it has taken effect. */
-export function tell(
+export function sendStep(
   turn: Turn,
   to: MemberId,
   { pool, prefix }: Piece,

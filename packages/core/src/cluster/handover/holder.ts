@@ -31,7 +31,7 @@ import {
   handoversOf,
   handoverTimeoutMs,
   keyOf,
-  tell,
+  sendStep,
   whyNotBegin,
 } from './common.ts';
 
@@ -112,7 +112,7 @@ export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, 
   const lending = lendings.get(keyOf(message));
   const isRepeated = isSameTarget(lending?.promisedTo, promisedTo);
   const reason = whyNot(turn, message, promisedTo) ?? (lending && !isRepeated ? 'busy' : undefined);
-  if (reason !== undefined) return tell(turn, from, message, id, { kind: 'refused', reason });
+  if (reason !== undefined) return sendStep(turn, from, message, id, { kind: 'refused', reason });
   const untilMs = turn.env.nowMs + handoverTimeoutMs;
   if (lending === undefined) {
     lendings.set(keyOf(message), { pool, prefix, promisedTo, isChecked: false, untilMs });
@@ -121,7 +121,8 @@ export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, 
   lending.untilMs = untilMs;
   if (!lending.isChecked || isWriting(turn.state, message)) return;
   const before = holdingAt(estateOf(turn.state), message)?.promisedTo;
-  if (isSameTarget(before, promisedTo)) return tell(turn, from, message, id, { kind: 'promised' });
+  if (isSameTarget(before, promisedTo))
+    return sendStep(turn, from, message, id, { kind: 'promised' });
   if (before !== undefined) write(turn, message, { kind: 'cancelPromise', promisedTo: before });
   write(turn, message, { kind: 'promise', promisedTo });
 }
@@ -138,7 +139,7 @@ export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): voi
   lending.isChecked = true;
   if (input.isUsedByVm) return;
   const { member, id } = lending.promisedTo;
-  tell(turn, member, input, id, { kind: 'refused', reason: 'other-workload' });
+  sendStep(turn, member, input, id, { kind: 'refused', reason: 'other-workload' });
   settle(turn, input);
 }
 
@@ -231,7 +232,7 @@ function remind(turn: Turn, standing: Standing): void {
   const isConnected = state.peers.get(promisedTo.member)?.connected === true;
   standing.remindAtMs = env.nowMs + (departedSinceMs === undefined ? remindMs : heartbeatMs);
   if (departedSinceMs === undefined)
-    tell(turn, promisedTo.member, standing, promisedTo.id, { kind: 'reminder' });
+    sendStep(turn, promisedTo.member, standing, promisedTo.id, { kind: 'reminder' });
   else if (isConnected) standing.departedSinceMs = env.nowMs;
   else if (env.nowMs - departedSinceMs >= forgetRestMs && !isWriting(state, standing))
     write(turn, standing, { kind: 'cancelPromise', promisedTo });

@@ -19,7 +19,7 @@ import {
   handoverTimeoutMs,
   isSound,
   keyOf,
-  tell,
+  sendStep,
   whyNotBegin,
 } from './common.ts';
 
@@ -53,7 +53,7 @@ export function onVmWaiting(turn: Turn, at: Piece, vm: string): void {
   if (holder === undefined || holder === state.member || env.nowMs < request.againAtMs) return;
   request.againAtMs = env.nowMs + requestAgainMs;
   const reason = whyNotBegin(turn);
-  if (reason === undefined) tell(turn, holder, at, request.id, { kind: 'request', vm });
+  if (reason === undefined) sendStep(turn, holder, at, request.id, { kind: 'request', vm });
   else onRefused(turn, { ...at, id: request.id }, reason);
 }
 
@@ -103,7 +103,7 @@ export function onReturned(turn: Turn, at: Piece): void {
   const { earmark } = loans.get(keyOf(at)) ?? {};
   loans.delete(keyOf(at));
   if (earmark !== undefined && isSound(turn.state) && !turn.state.blocks.has(keyOf(at)))
-    tell(turn, earmark.holder, at, earmark.id, { kind: 'released' });
+    sendStep(turn, earmark.holder, at, earmark.id, { kind: 'released' });
 }
 
 /** Handles a borrowed block that could not be withdrawn, because it came into use after its usage was last counted. */

@@ -59,7 +59,7 @@ export function onDrains(turn: Turn, from: MemberId, message: Notice): void {
 }
 
 /** Tells a peer that has sent `hello` of the order in force. */
-export function tellDrains(turn: Turn, to: MemberId): void {
+export function sendDrainOrder(turn: Turn, to: MemberId): void {
   const { drains } = turn.state;
   if (drains !== undefined && turn.env.nowMs < drains.lapsesAtMs) sendOrder(turn, to);
 }

@@ -7,7 +7,7 @@
 
 export { drainEndsVote } from './cordon.ts';
 export { drainPeerLost, drainsDue, drainsWakeMs } from './drain.ts';
-export { onDrains, orderDrains, reviewDrains, tellDrains } from './drainOrder.ts';
+export { onDrains, orderDrains, reviewDrains, sendDrainOrder } from './drainOrder.ts';
 export { drainSpaceDue } from './drainSpace.ts';
 export { beginLeaving, leaveDue } from './leave.ts';
 export { waitingToLeave } from './status.ts';

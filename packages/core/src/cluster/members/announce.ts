@@ -26,7 +26,7 @@ const earlyAnnounceDelayMs = 10_000;
  * True if a start that is cut off from its guardians may announce itself before it has booted. The intervals grow,
  * because it may be a clone: with no guardian to tell it so, it would keep contradicting the real node's announcement.
  */
-function mayTellEarly({ state, env }: Turn, isCutOff: boolean): boolean {
+function mayAnnounceEarly({ state, env }: Turn, isCutOff: boolean): boolean {
   if (!isCutOff || state.isInDoubt || state.quarantined) return false;
   const { startedAtMs, toldEarlyMs } = state;
   const isFirst = toldEarlyMs < startedAtMs;
@@ -43,7 +43,7 @@ function mayTellEarly({ state, env }: Turn, isCutOff: boolean): boolean {
 export function announce(turn: Turn, isCutOff: boolean = false): void {
   const { state, env } = turn;
   const { announcement, level = 0 } = state;
-  if (announcement === undefined || (!state.booted && !mayTellEarly(turn, isCutOff))) return;
+  if (announcement === undefined || (!state.booted && !mayAnnounceEarly(turn, isCutOff))) return;
   if (!env.replica.admissions.isAdmitted(state.member)) return;
   const known = env.replica.members.get(state.member);
   const news = durableNews(turn);

@@ -9,7 +9,7 @@ import { rulesOf } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, granted, guarded, network, pool } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
-import { told as decidedWith } from './testCase.ts';
+import { decidedCell as decidedWith } from './testCase.ts';
 
 const minute = 60_000;
 const tuning = { heartbeatMs: 10_000, reclaimMs: 5 * minute };

@@ -16,7 +16,7 @@ import { estateOf, type ForwardedRequest, send, sliceOf, type Turn } from '../st
 import { guardiansKnown, isSelfGuardian, longestPauseMs, startRecovery } from './cases.ts';
 import type { ForgetRefusal } from './forgetProblems.ts';
 import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
-import { tellForgotten } from './serving.ts';
+import { reportForgetResult } from './serving.ts';
 
 /**
  * A request that this node forwards to guardians is abandoned after this many failed rounds through all reachable
@@ -179,5 +179,5 @@ function close(
   if (kind !== 'forget') return;
   if (problem === undefined) failedForgets.delete(owner);
   else failedForgets.add(owner);
-  tellForgotten(turn, owner, problem, heir);
+  reportForgetResult(turn, owner, problem, heir);
 }

@@ -97,9 +97,9 @@ export function unanswered(turn: Turn, recovery: RecoveryCase): readonly MemberI
   const { hearing, proposing } = recovery;
   const guardians = proposing.proposer.set.members.map(({ member }) => member);
   return guardians.filter((member) => {
-    const saidMs = hearing.get(member)?.atMs ?? Number.NEGATIVE_INFINITY;
+    const reportedAtMs = hearing.get(member)?.atMs ?? Number.NEGATIVE_INFINITY;
     const isAwaited = isReachable(state, member) || mayCome(turn, member);
-    return isAwaited && env.nowMs - saidMs >= state.tuning.heartbeatMs;
+    return isAwaited && env.nowMs - reportedAtMs >= state.tuning.heartbeatMs;
   });
 }
 

@@ -10,7 +10,7 @@ import { announced, ended, granted, guarded, pieceOf, root } from '../reducer/te
 import { running, TestNode } from '../reducer/testNode.ts';
 import { estateOf, type RecoveryCase, sliceOf } from '../state/index.ts';
 import { nextStep } from './nextStep.ts';
-import { nextFor, opened, owner, told } from './testCase.ts';
+import { decidedCell, nextFor, opened, owner } from './testCase.ts';
 
 const reclaimMs = 10_000;
 const heartbeatMs = 1_000;
@@ -34,22 +34,22 @@ function heir(set = setOf(2, 'a', 'h', 'i')): TestNode {
 
 describe('a forget', () => {
   it('seals the register, whether or not it has holdings', () => {
-    expect(nextFor(heir().turn(), 'forget', told({ holdings: [reserve, committed] }))).toBe(
+    expect(nextFor(heir().turn(), 'forget', decidedCell({ holdings: [reserve, committed] }))).toBe(
       'write seal',
     );
-    expect(nextFor(heir().turn(), 'forget', told())).toBe('write seal');
+    expect(nextFor(heir().turn(), 'forget', decidedCell())).toBe('write seal');
   });
 
   it('is refused while the owner is connected to this node', () => {
     const node = heir();
     node.meets(owner);
-    expect(nextFor(node.turn(), 'forget', told())).toBe(
+    expect(nextFor(node.turn(), 'forget', decidedCell())).toBe(
       `refused: ${notForgotten('connected', { member: owner })}`,
     );
   });
 
   it('is refused while a guardian is in contact with the owner', () => {
-    const next = nextFor(heir().turn(), 'forget', told(), ['h']);
+    const next = nextFor(heir().turn(), 'forget', decidedCell(), ['h']);
     expect(next).toBe(
       `refused: ${notForgotten('still-running', { member: owner, seenBy: ['h'] })}`,
     );
@@ -61,7 +61,7 @@ describe('a forget', () => {
     const turn = node.turn();
     opened(turn, 'forget');
     const recovery = turn.state.recoveries.get(owner) as RecoveryCase;
-    const next = (): string => nextStep(node.turn(), recovery, told()).kind;
+    const next = (): string => nextStep(node.turn(), recovery, decidedCell()).kind;
     const allSay = (): void => {
       for (const each of ['a', 'h'])
         recovery.hearing.set(each, { isHeard: false, atMs: node.clock.nowMs });
@@ -83,7 +83,7 @@ describe('a forget', () => {
     opened(node.turn(), 'forget');
     node.take({ type: 'tick' });
     const recovery = node.turn().state.recoveries.get(owner) as RecoveryCase;
-    const next = () => nextStep(node.turn(), recovery, told());
+    const next = () => nextStep(node.turn(), recovery, decidedCell());
     recovery.hearing.set('a', { isHeard: false, atMs: node.clock.nowMs + 2_999 });
     node.clock.nowMs += 2_999;
     expect(next()).toMatchObject({
@@ -96,26 +96,28 @@ describe('a forget', () => {
 
   it('is done when the register is sealed and empty', () => {
     const sealed = { sealed: true, out: { a: 1 } } as const;
-    expect(nextFor(heir().turn(), 'forget', told(sealed))).toBe('done, a has it');
-    expect(nextFor(heir().turn(), 'forget', told({ ...sealed, out: { b: 1 } }))).toBe('done');
+    expect(nextFor(heir().turn(), 'forget', decidedCell(sealed))).toBe('done, a has it');
+    expect(nextFor(heir().turn(), 'forget', decidedCell({ ...sealed, out: { b: 1 } }))).toBe(
+      'done',
+    );
   });
 });
 
 describe('a reclaim', () => {
   it('takes the reserve of a silent owner', () => {
-    expect(nextFor(heir().turn(), 'reclaim', told({ holdings: [reserve, committed] }))).toBe(
+    expect(nextFor(heir().turn(), 'reclaim', decidedCell({ holdings: [reserve, committed] }))).toBe(
       'write reclaim',
     );
   });
 
   it('leaves open blocks with the owner, because containers may use them', () => {
-    expect(nextFor(heir().turn(), 'reclaim', told({ holdings: [committed] }))).toBe('done');
+    expect(nextFor(heir().turn(), 'reclaim', decidedCell({ holdings: [committed] }))).toBe('done');
   });
 
   it('takes nothing if the owner is in contact again', () => {
     const node = heir();
     node.receive(owner, { type: 'collect', owner: 'nobody' });
-    expect(nextFor(node.turn(), 'reclaim', told({ holdings: [reserve] }))).toBe('done');
+    expect(nextFor(node.turn(), 'reclaim', decidedCell({ holdings: [reserve] }))).toBe('done');
   });
 });
 
@@ -124,7 +126,7 @@ describe("unpublished records in a silent owner's register", () => {
 
   it('are published before the recovery continues', () => {
     const node = heir();
-    const next = nextFor(node.turn(), 'settle', told({ unpublished: [record] }));
+    const next = nextFor(node.turn(), 'settle', decidedCell({ unpublished: [record] }));
     expect(next).toBe('wait: the records that its owner had not published must be stored first');
     expect(node.queue).toEqual([{ kind: 'publish', entries: [record] }]);
   });
@@ -132,12 +134,14 @@ describe("unpublished records in a silent owner's register", () => {
   it('are removed from the register once they are in the set', () => {
     const node = heir();
     node.learns(record);
-    expect(nextFor(node.turn(), 'settle', told({ unpublished: [record] }))).toBe('write published');
+    expect(nextFor(node.turn(), 'settle', decidedCell({ unpublished: [record] }))).toBe(
+      'write published',
+    );
   });
 });
 
 describe("a grant to this node in a silent owner's outbox", () => {
-  const held = told({ outbox: [onItsWay('a')], out: { a: 1 } });
+  const held = decidedCell({ outbox: [onItsWay('a')], out: { a: 1 } });
 
   it("is first accepted into this node's register", () => {
     const node = heir();
@@ -166,12 +170,20 @@ describe("a grant to another member in a silent owner's outbox", () => {
   it("is not taken back before the departed recipient's grant counter has been read", () => {
     const node = heir();
     node.learns(ended('z'));
-    const next = nextFor(node.turn(), 'settle', told({ outbox: [onItsWay('z')], out: { z: 1 } }));
+    const next = nextFor(
+      node.turn(),
+      'settle',
+      decidedCell({ outbox: [onItsWay('z')], out: { z: 1 } }),
+    );
     expect(next).toBe('wait: the last grant that z accepted');
   });
 
   it('is left alone if its recipient has not departed', () => {
-    const next = nextFor(heir().turn(), 'settle', told({ outbox: [onItsWay('z')], out: { z: 1 } }));
+    const next = nextFor(
+      heir().turn(),
+      'settle',
+      decidedCell({ outbox: [onItsWay('z')], out: { z: 1 } }),
+    );
     expect(next).toBe('done');
   });
 });
@@ -182,7 +194,7 @@ describe('the guardians of a silent owner', () => {
     const node = heir(setOf(2, ...guardians));
     node.learns(...announced('g', ...inReach));
     node.meets(...inReach);
-    return nextFor(node.turn(), 'settle', told());
+    return nextFor(node.turn(), 'settle', decidedCell());
   };
 
   it('change if one of them is lost', () => {
@@ -203,7 +215,7 @@ it('a donor drops a grant from its outbox after reading that the silent recipien
   const outbox = [{ to: owner, counter: 1, record }];
   const node = running({ past: { out: { x: 1 }, outbox } });
   node.learns(...announced('a', owner), record, guarded(owner, setOf(2, 'a', 'h', 'i')));
-  expect(nextFor(node.turn(), 'lookUp', told({ in: { a: 1 } }))).toBe('done');
+  expect(nextFor(node.turn(), 'lookUp', decidedCell({ in: { a: 1 } }))).toBe('done');
   const change = { kind: 'acknowledged', to: owner, counter: 1 };
   expect(node.queue).toEqual([{ kind: 'change', change }]);
 });
@@ -212,7 +224,7 @@ it('an heir publishes its own grant that the silent owner had accepted', () => {
   const record = granted('10.0.1.0/26', owner);
   const node = running({ past: { out: { x: 1 }, outbox: [{ to: owner, counter: 1, record }] } });
   node.learns(guarded(owner, setOf(2, 'a', 'h', 'i')));
-  nextFor(node.turn(), 'reclaim', told({ in: { a: 1 } }));
+  nextFor(node.turn(), 'reclaim', decidedCell({ in: { a: 1 } }));
   expect(node.queue).toContainEqual({ kind: 'publish', entries: [record] });
 });
 
@@ -220,14 +232,14 @@ it('a guardian stops settling grants when the owner returns', () => {
   const node = heir();
   node.learns(ended('z'));
   node.receive(owner, { type: 'collect', owner: 'nobody' });
-  expect(nextFor(node.turn(), 'settle', told({ outbox: [onItsWay('z')] }))).toBe('done');
+  expect(nextFor(node.turn(), 'settle', decidedCell({ outbox: [onItsWay('z')] }))).toBe('done');
 });
 
 it('a recipient collects the grant of a forgotten owner that is still connected', () => {
   const node = heir();
   node.learns(ended(owner));
   node.meets(owner);
-  nextFor(node.turn(), 'collect', told({ outbox: [onItsWay('a')] }));
+  nextFor(node.turn(), 'collect', decidedCell({ outbox: [onItsWay('a')] }));
   expect(node.queue).toMatchObject([{ change: { kind: 'accept', from: owner } }]);
 });
 
@@ -235,7 +247,7 @@ it('a guardian publishes a grant that a dead recipient had accepted', () => {
   const node = heir();
   const entry = onItsWay('z');
   sliceOf(node.turn().state, 'recovery').accepted.set('z', { [owner]: 1 });
-  nextFor(node.turn(), 'settle', told({ outbox: [entry] }));
+  nextFor(node.turn(), 'settle', decidedCell({ outbox: [entry] }));
   expect(node.queue).toEqual([{ kind: 'publish', entries: [entry.record] }]);
 });
 
@@ -245,7 +257,7 @@ it('a guardian settles other grants while a grant to itself has to wait', () => 
   node.learns(other.record);
   sliceOf(node.turn().state, 'recovery').accepted.set('z', { [owner]: 1 });
   const early = { to: 'a', counter: 2, record: granted('10.0.130.0/26', 'a', before.body) };
-  expect(nextFor(node.turn(), 'settle', told({ outbox: [early, other] }))).toBe(
+  expect(nextFor(node.turn(), 'settle', decidedCell({ outbox: [early, other] }))).toBe(
     'write acknowledged',
   );
 });
@@ -254,7 +266,7 @@ it('a guardian that has left does not try to accept a grant', () => {
   const node = new TestNode({ past: { holdings: [], sealed: true } });
   node.knows(before, guarded(owner, setOf(2, 'a', 'h', 'i')), ended('a'));
   node.clock.nowMs += 3_600_000;
-  const next = nextFor(node.turn(), 'settle', told({ outbox: [onItsWay('a')] }));
+  const next = nextFor(node.turn(), 'settle', decidedCell({ outbox: [onItsWay('a')] }));
   expect([next, node.queue]).toEqual(['wait: the last grant that a accepted', []]);
 });
 
@@ -262,7 +274,7 @@ it('a guardian refuses to seal if the durable addresses do not fit the register 
   const turn = heir().turn();
   Object.defineProperty(turn.env.replica, 'levels', { value: { needed: inheritanceLevel } });
   const holdings = [{ ...committed, durableKeys: `${durableKey('laptop')}:5` }];
-  const decided = told({ holdings, durableSerial: 1 });
+  const decided = decidedCell({ holdings, durableSerial: 1 });
   expect(nextFor(turn, 'forget', decided)).toBe('write seal');
   Object.assign(estateOf(turn.state), { holdings: new Array(mostHoldings - 1).fill(reserve) });
   expect(nextFor(turn, 'forget', decided)).toMatch(/^refused: .* do not fit on /);

@@ -7,7 +7,7 @@ import { announced, ended, granted, guarded, network } from '../reducer/testEntr
 import { running, TestNode } from '../reducer/testNode.ts';
 import { sliceOf } from '../state/index.ts';
 import { beginAnew, dropRecovery, startRecovery } from './cases.ts';
-import { kindOf, opened, owner, told } from './testCase.ts';
+import { decidedCell, kindOf, opened, owner } from './testCase.ts';
 import { checkGuardedRegisters } from './watchKept.ts';
 import { recoveriesDue } from './work.ts';
 
@@ -25,7 +25,7 @@ function guardian(estate: Partial<Estate>, more: Partial<AcceptorRecord<Estate>>
     rulesOf(node.turn()),
     owner,
     { member: 'a', store: 'sa' },
-    told(estate).cell,
+    decidedCell(estate).cell,
     set.epoch,
   );
   node.knows(guarded(owner, set));

@@ -10,8 +10,8 @@ import { ended, founder, granted, network, pool } from '../reducer/testEntries.t
 import { running, type TestNode } from '../reducer/testNode.ts';
 import type { RecoveryCase, Turn } from '../state/index.ts';
 import { startRecovery } from './cases.ts';
-import { failReadRequests, onForwardedRequest, serve, tellOperators } from './serving.ts';
-import { owner, told } from './testCase.ts';
+import { failReadRequests, notifyOperators, onForwardedRequest, serve } from './serving.ts';
+import { decidedCell, owner } from './testCase.ts';
 
 const read: Errand = { want: 'read', accepted: 0 };
 const forget: Errand = {
@@ -60,7 +60,7 @@ describe('a forwarded request', () => {
     ]);
     const answered = (estate: Partial<Estate>): readonly string[] => {
       const turn = running().turn();
-      const proven = { epoch: 1, decided: told(estate) };
+      const proven = { epoch: 1, decided: decidedCell(estate) };
       const register = { ...turn.state.register, proven };
       return asked({ ...turn, state: { ...turn.state, register } }, founder, read);
     };
@@ -135,7 +135,7 @@ describe('a guardian that has read a register for a forwarded request', () => {
     const recovery = turn.state.recoveries.get('b') as RecoveryCase;
     const outbox = [{ to, counter, record: granted('10.0.1.0/26', to) }];
     node.knows(outbox[0]?.record as ReturnType<typeof granted>);
-    const next = serve(turn, recovery, { owner: 'b', epoch: 2, decided: told({ outbox }) });
+    const next = serve(turn, recovery, { owner: 'b', epoch: 2, decided: decidedCell({ outbox }) });
     return [next?.kind, answersIn(turn.effects), recovery.askers.size];
   }
 
@@ -167,9 +167,9 @@ describe('when a recovery case ends', () => {
     ['refused', { message: 'it runs' }, 'd: refused: it runs'],
   ])('a local or remote operator is told that the forget is %s', (outcome, problem, expected) => {
     const turn = running().turn();
-    tellOperators(turn, caseOf('d'), problem, undefined);
+    notifyOperators(turn, caseOf('d'), problem, undefined);
     expect(answersIn(turn.effects)).toEqual([expected]);
-    tellOperators(turn, caseOf(founder), problem, undefined);
+    notifyOperators(turn, caseOf(founder), problem, undefined);
     expect(turn.effects.at(-1)).toMatchObject({
       event: { type: 'forgotten', member: owner, outcome },
     });
@@ -181,7 +181,7 @@ describe('when a recovery case ends', () => {
     [undefined, 'it was already forgotten'],
   ])('the local operator is told which member is the heir: %s', (heir, message) => {
     const turn = running().turn();
-    tellOperators(turn, caseOf(founder), undefined, heir);
+    notifyOperators(turn, caseOf(founder), undefined, heir);
     expect(turn.effects).toMatchObject([{ event: { message } }]);
   });
 });

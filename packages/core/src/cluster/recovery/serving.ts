@@ -121,7 +121,7 @@ export function failReadRequests(
 }
 
 /** Reports the outcome of a forget to each node on which an operator requested it. `problem`: why it failed. */
-export function tellOperators(
+export function notifyOperators(
   turn: Turn,
   { owner, operators }: RecoveryCase,
   problem: ForgetRefusal | undefined,
@@ -129,7 +129,7 @@ export function tellOperators(
 ): void {
   for (const to of operators) {
     if (to === turn.state.member) {
-      tellForgotten(turn, owner, problem, heir);
+      reportForgetResult(turn, owner, problem, heir);
       continue;
     }
     const result: ErrandResult =
@@ -149,7 +149,7 @@ export function forgetsMayWork(turn: Turn, member: MemberId): void {
 }
 
 /** Tells the operator of this node how a forget ended. */
-export function tellForgotten(
+export function reportForgetResult(
   turn: Turn,
   member: MemberId,
   problem: ForgetRefusal | undefined,

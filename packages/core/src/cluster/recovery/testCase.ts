@@ -12,7 +12,7 @@ import { nextStep } from './nextStep.ts';
 export const owner: MemberId = 'x';
 
 /** Builds a decided cell with the initial estate of `x`, overridden by the fields in `more`. */
-export function told(more: Partial<Estate> = {}): DecidedCell<Estate> {
+export function decidedCell(more: Partial<Estate> = {}): DecidedCell<Estate> {
   const ballot = { counter: 5, proposer: owner, bootNonce: 'n' };
   const value = { ...firstEstate(owner, []), ...more };
   return { ballot, digest: 'd', cell: { version: 5, mark: '', value }, votes: [] };

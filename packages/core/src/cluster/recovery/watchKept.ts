@@ -38,7 +38,7 @@ import {
   presentProblem,
   unordered,
 } from './forgetProblems.ts';
-import { tellForgotten } from './serving.ts';
+import { reportForgetResult } from './serving.ts';
 
 /** The longest time between two runs of `checkGuardedRegisters`, in heartbeats. */
 const slack = 1.2;
@@ -265,7 +265,7 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
   if (now && registers.isGone(member) && [...view.ownedBy(member)].length === 0) {
     const isOrdered = hasValidOrder(turn, { owner: member, order });
     const refusal = isOrdered ? undefined : unordered(turn, member);
-    return tellForgotten(turn, member, presentProblem(turn, member) ?? refusal);
+    return reportForgetResult(turn, member, presentProblem(turn, member) ?? refusal);
   }
   const problem = forgetProblem(turn, member);
   if (
@@ -275,7 +275,7 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
     sliceOf(turn.state, 'recovery').recoveries.get(member)?.operators.add(turn.state.member);
     return;
   }
-  tellForgotten(turn, member, problem ?? unguardedReason(turn, member));
+  reportForgetResult(turn, member, problem ?? unguardedReason(turn, member));
 }
 
 function unguardedReason(turn: Turn, member: MemberId): ForgetRefusal {

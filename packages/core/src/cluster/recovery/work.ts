@@ -34,7 +34,7 @@ import {
 } from './forgetProblems.ts';
 import { heirOf, nextStep } from './nextStep.ts';
 import { noteEnd } from './ours.ts';
-import { failReadRequests, serve, tellOperators } from './serving.ts';
+import { failReadRequests, notifyOperators, serve } from './serving.ts';
 
 /** How many rounds may fail before a recovery case is closed. The guardian's next periodic check opens a new case. */
 const maxFailures = 5;
@@ -66,10 +66,10 @@ function noteHearing(
 ): void {
   const { set } = recovery.proposing.proposer;
   if (answer.epoch !== set.epoch || !isGuardian(set, answer.guardian)) return;
-  const said = reportedContact(from, answer);
-  if (said === 'unsure') recovery.hearing.delete(from);
-  else if (said !== undefined)
-    recovery.hearing.set(from, { isHeard: said === 'yes', atMs: env.nowMs });
+  const contact = reportedContact(from, answer);
+  if (contact === 'unsure') recovery.hearing.delete(from);
+  else if (contact !== undefined)
+    recovery.hearing.set(from, { isHeard: contact === 'yes', atMs: env.nowMs });
 }
 
 /** Begins the next round of the recovery cases whose pause is over, and asks guardians again that have not answered. */
@@ -229,5 +229,5 @@ function closeCase(
   const { owner, kind } = recovery;
   sliceOf(turn.state, 'recovery').recoveries.delete(owner);
   failReadRequests(turn, recovery, problem?.message ?? 'its register was not read');
-  if (kind === 'forget') tellOperators(turn, recovery, problem, heir);
+  if (kind === 'forget') notifyOperators(turn, recovery, problem, heir);
 }

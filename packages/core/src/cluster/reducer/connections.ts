@@ -7,7 +7,7 @@ import { remindOfCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { endPause, onDonorDisconnected, resendNow } from '../exchange/index.ts';
 import { latestAcceptor, onOwnerLost } from '../guarding/index.ts';
-import { drainPeerLost, tellDrains } from '../leaving/index.ts';
+import { drainPeerLost, sendDrainOrder } from '../leaving/index.ts';
 import { connected, disconnected, estranged, isReachable, knownMembers } from '../members/index.ts';
 import { compareNames } from '../names/index.ts';
 import { forgetsMayWork } from '../recovery/index.ts';
@@ -175,7 +175,7 @@ export function onHello(turn: Turn, from: MemberId, message: Hello): void {
   if (message.asks) greet(turn, from);
   learnCounters(turn, from, message);
   learnCopied(turn, from, message);
-  tellDrains(turn, from);
+  sendDrainOrder(turn, from);
   remindOfCooldowns(turn, from);
   // In a small cluster, a joining node need not wait for its first sync. It still waits if a peer is already sending
   // its replicated set, which may be large.

@@ -74,15 +74,15 @@ import {
 import {
   compareDue,
   compareWith,
+  gossipUnsentIfDue,
   noteNews,
   onSyncIds,
   onSyncSlice,
   onSyncUpdate,
   onSyncVector,
   receiveUpdate,
+  sendSyncNoticeIfDue,
   syncNow,
-  tellAllDue,
-  tellOnDue,
 } from '../replication/index.ts';
 import { onRequested, onRequestRefused } from '../requests/index.ts';
 import { isClone, type Local, type Turn } from '../state/index.ts';
@@ -359,7 +359,7 @@ function onTick(turn: Turn): void {
   registersDue(turn);
   const { booted, startedAtMs, tuning } = turn.state;
   compareDue(turn);
-  tellAllDue(turn);
+  gossipUnsentIfDue(turn);
   if (!booted) {
     // Sync even without booting: the quorum may be lost, and a census waits until all remaining members have the same
     // view.
@@ -371,7 +371,7 @@ function onTick(turn: Turn): void {
   openingDue(turn);
   withdrawDue(turn);
   syncNow(turn);
-  tellOnDue(turn);
+  sendSyncNoticeIfDue(turn);
 }
 
 /** Handles a gossiped update. One that a non-member forwarded is not read. */

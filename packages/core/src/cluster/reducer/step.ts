@@ -249,7 +249,7 @@ function upkeep(turn: Turn): void {
  */
 function revokedDue(turn: Turn): void {
   const { state, env } = turn;
-  const isTold = alarmOf(turn, 'revoked', '') !== undefined;
-  if (isTold || !env.replica.admissions.isRevoked(state.member)) return;
+  const isAlarmRaised = alarmOf(turn, 'revoked', '') !== undefined;
+  if (isAlarmRaised || !env.replica.admissions.isRevoked(state.member)) return;
   quarantine(turn, '', alarm('revoked', 'revoked', {}));
 }

@@ -14,9 +14,9 @@ import {
 import {
   dropHoldDowns,
   dropOver,
+  reportBlocksInUse,
   reportDepartedContact,
   seedsDue,
-  tellStillUsed,
 } from '../guarding/index.ts';
 import { handoversWakeMs } from '../handover/index.ts';
 import { drainsWakeMs } from '../leaving/index.ts';
@@ -41,7 +41,7 @@ import {
   relieve,
   seedAll,
 } from '../register/index.ts';
-import { dropPastDiffs, firstSyncDeadlineMs, tellAllMs } from '../replication/index.ts';
+import { dropPastDiffs, firstSyncDeadlineMs, unsentGossipAtMs } from '../replication/index.ts';
 import { requestsWakeMs } from '../requests/index.ts';
 import { estateOf, type State, type Turn } from '../state/index.ts';
 import { pinsWakeMs, searchesWakeMs } from '../supply/index.ts';
@@ -74,7 +74,7 @@ export function registersDue(turn: Turn): void {
     dropPastRivals(turn);
     dropPastPartners(turn);
     reportDepartedContact(turn);
-    tellStillUsed(turn);
+    reportBlocksInUse(turn);
   }
   leavingGrantsDue(turn);
   recoveriesDue(turn);
@@ -117,7 +117,7 @@ export function nextWakeMs(state: State, env: Env): number {
   let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
   atMs = Math.min(atMs, requestsWakeMs(state), pinsWakeMs(state));
-  atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
+  atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, unsentGossipAtMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);
   atMs = Math.min(atMs, state.proposeAtMs ?? atMs);

@@ -126,10 +126,10 @@ function learnDisowned(turn: Turn, from: MemberId, statement: DisownedStart): vo
   }
   remember(turn, statement);
   feedAll(turn, { type: 'left', bootNonce: start }, member);
-  tellClone(turn, member);
+  notifyClone(turn, member);
 }
 
-function tellClone(turn: Turn, member: MemberId): void {
+function notifyClone(turn: Turn, member: MemberId): void {
   send(turn, member, { type: 'disowned', disowned: disownedOf(turn, member) });
 }
 
@@ -143,7 +143,7 @@ function senderStart(message: Message): string | undefined {
 /** Learns what a member's message says about clones. Returns false if its sender or this node is one. */
 export function passesCloneCheck(turn: Turn, from: MemberId, message: Message): boolean {
   if (isDisowned(turn, from, senderStart(message))) {
-    tellClone(turn, from);
+    notifyClone(turn, from);
     return false;
   }
   if (message.type === 'hello' || message.type === 'disowned')

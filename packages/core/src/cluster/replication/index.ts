@@ -25,4 +25,10 @@ export {
   sendLacking,
   syncNow,
 } from './sync.ts';
-export { noteNews, tellAll, tellAllDue, tellAllMs, tellOnDue } from './tell.ts';
+export {
+  gossipUnsentIfDue,
+  gossipUpdate,
+  noteNews,
+  sendSyncNoticeIfDue,
+  unsentGossipAtMs,
+} from './tell.ts';

@@ -13,24 +13,25 @@ import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../sta
 const greetingMs = 1_000;
 
 /** Gossips a stored update, or keeps it until a member is connected. */
-export function tellAll(turn: Turn, update: Update): void {
+export function gossipUpdate(turn: Turn, update: Update): void {
   sliceOf(turn.state, 'replication').untold = update;
-  if (inCompanySinceMs(turn.state) !== undefined) tell(turn, update);
+  if (inCompanySinceMs(turn.state) !== undefined) emitGossip(turn, update);
 }
 
 /** Gossips entries that were published while no member was connected, unless a later update has included them. */
-export function tellAllDue(turn: Turn): void {
+export function gossipUnsentIfDue(turn: Turn): void {
   const { untold } = turn.state;
-  if (untold !== undefined && turn.env.nowMs >= tellAllMs(turn.state)) tell(turn, untold);
+  if (untold !== undefined && turn.env.nowMs >= unsentGossipAtMs(turn.state))
+    emitGossip(turn, untold);
 }
 
-/** When `tellAllDue` must gossip the unsent entries; infinite if there are none or no member is connected. */
-export function tellAllMs(state: NodeState): number {
+/** When `gossipUnsentIfDue` must gossip the unsent entries; infinite if there are none or no member is connected. */
+export function unsentGossipAtMs(state: NodeState): number {
   const sinceMs = state.untold === undefined ? undefined : inCompanySinceMs(state);
   return sinceMs === undefined ? Number.POSITIVE_INFINITY : sinceMs + greetingMs;
 }
 
-function tell({ state, env, effects }: Turn, update: Update): void {
+function emitGossip({ state, env, effects }: Turn, update: Update): void {
   effects.push({ type: 'gossip', update, since: state.toldPlaces });
   const slice = sliceOf(state, 'replication');
   slice.toldPlaces = env.replica.ownPlaces;
@@ -69,7 +70,7 @@ export function noteNews({ state, env }: Turn, by: 'gossip' | 'comparing'): void
 }
 
 /** Sends this node's hash to all connected peers, when the time that `noteNews` set has come. */
-export function tellOnDue(turn: Turn): void {
+export function sendSyncNoticeIfDue(turn: Turn): void {
   const { state, env } = turn;
   const { atMs = Number.POSITIVE_INFINITY, lastMs } = state.tellOn;
   if (env.nowMs < atMs) return;

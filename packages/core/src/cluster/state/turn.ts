@@ -107,8 +107,8 @@ export function endCall({ state }: Turn, member: MemberId): void {
 export function raise(turn: Turn, subject: string, alarm: Alarm): void {
   if (alarmOf(turn, alarm.code, subject) !== undefined) return;
   sliceOf(turn.state, 'state').alarms.set(alarmKey(alarm.code, subject), alarm);
-  const told = withLiveCount(turn.state, alarm);
-  turn.effects.push({ type: 'event', event: { type: 'alarm', alarm: told } });
+  const reported = withLiveCount(turn.state, alarm);
+  turn.effects.push({ type: 'event', event: { type: 'alarm', alarm: reported } });
 }
 
 /** The alarm of this code and subject, while it stands. */

@@ -7,8 +7,16 @@
  */
 import type { Chance, FaultName, FaultShape, Faults } from '../contract/index.ts';
 
-const share = (most: number, says: string): FaultShape => ({ unit: 'share', most, says });
-const hourly = (most: number, says: string): FaultShape => ({ unit: 'hourly', most, says });
+const share = (most: number, description: string): FaultShape => ({
+  unit: 'share',
+  most,
+  says: description,
+});
+const hourly = (most: number, description: string): FaultShape => ({
+  unit: 'hourly',
+  most,
+  says: description,
+});
 const special = (shape: FaultShape): FaultShape => ({ ...shape, special: true });
 
 /** The table of faults. */

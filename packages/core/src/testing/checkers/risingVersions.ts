@@ -43,10 +43,11 @@ export function risingVersions(): Checker {
         for (let at = 0; at < equivocations.length; at += 2) {
           const pair = equivocations.slice(at, at + 2);
           if (!pair.every((id) => isInForce(replica?.view.status(id)))) continue;
-          const isTold = replica?.view
+          const isDisputeShown = replica?.view
             .disputes()
             .some(({ records }) => pair.some((id) => records.includes(id)));
-          if (!isTold) return `${name} knows two grants of one address and shows no dispute`;
+          if (!isDisputeShown)
+            return `${name} knows two grants of one address and shows no dispute`;
         }
       }
       return undefined;

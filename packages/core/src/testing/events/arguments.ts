@@ -15,15 +15,15 @@ function arg(
   name: string,
   least: number,
   most: number,
-  says: string,
+  description: string,
   draw = (random: Chance): number => least + random.below(most - least + 1),
 ): DrawnArgument {
-  return { name, says, least, most, draw };
+  return { name, says: description, least, most, draw };
 }
 
 /** Defines an argument for which all orders of magnitude are equally likely. */
-function scaled(name: string, least: number, most: number, says: string): DrawnArgument {
-  return arg(name, least, most, says, (random) => Math.round(random.scaled(least, most)));
+function scaled(name: string, least: number, most: number, description: string): DrawnArgument {
+  return arg(name, least, most, description, (random) => Math.round(random.scaled(least, most)));
 }
 
 const minute = 60_000;

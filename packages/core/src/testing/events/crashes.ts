@@ -26,7 +26,7 @@ function armedFor(
   };
 }
 
-function told({ aim, skip }: Armed): string {
+function describeCrashTiming({ aim, skip }: Armed): string {
   return aim === undefined ? `after ${skip} more` : `in one for ${aim}`;
 }
 
@@ -44,7 +44,7 @@ function armed(name: EventFault, point: Armed['point']): FaultEvent {
     const node = nodeAt(cluster, args[0]);
     if (!node.isUp) return undefined;
     node.armed = armedFor(point, args);
-    return `${node.name} will be killed: ${point}, ${told(node.armed)}`;
+    return `${node.name} will be killed: ${point}, ${describeCrashTiming(node.armed)}`;
   });
 }
 
@@ -66,7 +66,7 @@ export const tornWrite: FaultEvent = fault('tornWrite', (cluster, args) => {
   const isHard = args[4] === 0 && (lost + 1) * 3 <= cluster.nodes.length;
   const kill = armedFor('tornWrite', args);
   node.armed = isHard ? { ...kill, damages: () => canLose(cluster, node) } : kill;
-  return `power will fail in a write of ${node.name}, ${told(kill)}`;
+  return `power will fail in a write of ${node.name}, ${describeCrashTiming(kill)}`;
 });
 
 /** The machine reboots. */

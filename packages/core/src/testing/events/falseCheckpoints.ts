@@ -118,7 +118,13 @@ export function offer(
   const { id, bytes } = checkpointOf(base, 1, votesOn(base, signers));
   cluster.checkpoints?.forged.add(id);
   report(attacker, target, generation, id);
-  say(attacker, target, { type: 'checkpointPart', id, offset: 0, total: bytes.length, bytes });
+  deliverMessage(attacker, target, {
+    type: 'checkpointPart',
+    id,
+    offset: 0,
+    total: bytes.length,
+    bytes,
+  });
 }
 
 function votesOn(base: Base, signers: readonly Signer[]): ReadonlyMap<string, Uint8Array> {
@@ -129,10 +135,10 @@ function votesOn(base: Base, signers: readonly Signer[]): ReadonlyMap<string, Ui
 
 function report(attacker: Machine, target: Machine, generation: number, id: string): void {
   const proof = attacker.replica?.admissions.proofOf(attacker.member) ?? [];
-  say(attacker, target, { type: 'checkpoint', generation, id, proof });
+  deliverMessage(attacker, target, { type: 'checkpoint', generation, id, proof });
 }
 
-function say(attacker: Machine, target: Machine, message: Message): void {
+function deliverMessage(attacker: Machine, target: Machine, message: Message): void {
   target.take({ type: 'message', from: attacker.member, message });
 }
 

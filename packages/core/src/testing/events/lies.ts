@@ -73,9 +73,9 @@ export const falseMessageEvent: FaultEvent = fault('lie', (cluster, [pick, which
 /** A node of another cluster contacts this one, with records that are valid in its own cluster. */
 export const initTwice: FaultEvent = fault('initTwice', (cluster, [pick = 0]) => {
   const target = nodeAt(cluster, pick);
-  const said = otherClusterInput(cluster, target, pick >> 5);
-  attack(target, said);
-  const what = said.type === 'message' ? said.message.type : said.type;
+  const input = otherClusterInput(cluster, target, pick >> 5);
+  attack(target, input);
+  const what = input.type === 'message' ? input.message.type : input.type;
   return `a node of another cluster sends ${what} to ${target.name}`;
 });
 

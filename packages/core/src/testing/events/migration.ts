@@ -47,9 +47,9 @@ const deeds: readonly (readonly [string, (scene: Scene) => void])[] = [
 export const migrate: FaultEvent = fault('migrate', (cluster, [which, deed = 0, pick = 0]) => {
   const old = OldAllocator.of(cluster) ?? appear(cluster, pick % 2 === 1);
   const node = nodeAt(cluster, which);
-  const [says, does] = deeds[deed % deeds.length] as (typeof deeds)[number];
+  const [description, does] = deeds[deed % deeds.length] as (typeof deeds)[number];
   does(sceneOf(cluster, old, node, pick));
-  return `${node.name} ${says}`;
+  return `${node.name} ${description}`;
 });
 
 function sceneOf(cluster: World, old: OldAllocator, node: Machine, pick: number): Scene {

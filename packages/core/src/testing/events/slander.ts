@@ -47,7 +47,7 @@ interface Parties {
 }
 
 /** False messages of the kinds that any member may send. */
-function said({ attacker, target, about }: Parties): readonly ForgedMessage[] {
+function forgedMemberMessages({ attacker, target, about }: Parties): readonly ForgedMessage[] {
   const { network } = target.state ?? { network: '' };
   const none = { epoch: 0, taken: 0, given: 0 };
   const hello = { type: 'hello', network, bootNonce: 'lies', hash: zeros, about: none } as const;
@@ -177,7 +177,7 @@ function ballotOf({ member }: Machine): Ballot {
 function slanders(cluster: World, parties: Parties): readonly ForgedMessage[] {
   const { attacker, target } = parties;
   return [
-    ...said(parties),
+    ...forgedMemberMessages(parties),
     ...asked(parties),
     ...counted(parties),
     ...(keeps(cluster, attacker, target) ? [] : forgedGuardianAnswers(parties)),
@@ -193,8 +193,8 @@ export const forgedControlEvent: FaultEvent = fault(
     const about = nodeAt(cluster, kind >> 4);
     if (attacker.member === target.member || !target.isUp) return undefined;
     const list = slanders(cluster, { attacker, target, about });
-    const { message: said, works } = list[kind % list.length] as ForgedMessage;
-    const message = typeof said === 'function' ? said() : said;
+    const { message: messageOrFactory, works } = list[kind % list.length] as ForgedMessage;
+    const message = typeof messageOrFactory === 'function' ? messageOrFactory() : messageOrFactory;
     const input: Input = { type: 'message', from: attacker.member, message };
     if (works) target.take(input);
     // An entry that the attacker signed itself may enter the replicated set, but must have no effect there.
@@ -236,7 +236,7 @@ function usurpations(attacker: Machine, victim: Machine): readonly (() => Messag
     if (holding === undefined) return [begins];
     const follows = [0, 1].map((which) => () => {
       const entry = inherited(attacker, victim, order(), holding)[which] as SignedEntry;
-      return told(attacker, entry, at);
+      return toSyncUpdate(attacker, entry, at);
     });
     return [begins, ...follows];
   });
@@ -267,7 +267,7 @@ function inherited(
 }
 
 /** Wraps the entry as the first one of a new log of the attacker. */
-function told({ signer, disk, cluster }: Machine, entry: SignedEntry, at: number): Message {
+function toSyncUpdate({ signer, disk, cluster }: Machine, entry: SignedEntry, at: number): Message {
   const storeId = `${disk.storeId}-${entry.type}${at}`;
   const update = cluster.replicas.published(signer, storeId, entryId(entry), entry);
   return { type: 'syncUpdate', update, more: false };

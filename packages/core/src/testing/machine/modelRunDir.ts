@@ -29,7 +29,7 @@ const taken = Number.POSITIVE_INFINITY;
 interface Directory extends ModelBlock {
   /** The number of the agent's latest request to change this block, or 0. Events about the block carry it. */
   request: number;
-  told: boolean;
+  isReported: boolean;
   wiped: Extract<RunEvent, { readonly type: 'wiped' }> | undefined;
   cursor: number;
   /** For each address, the time at which its cooldown ends, or `taken` while it is allocated. */
@@ -58,7 +58,7 @@ export class ModelRunDir implements RunDir {
   get isWaiting(): boolean {
     if (this.usageChanged || this.events.length > 0) return true;
     for (const each of this.directories) {
-      if (each.goal !== undefined && !each.told) return true;
+      if (each.goal !== undefined && !each.isReported) return true;
     }
     return false;
   }
@@ -89,7 +89,7 @@ export class ModelRunDir implements RunDir {
     }
     each.goal = goal;
     each.isNew = isNew;
-    each.told = false;
+    each.isReported = false;
     if (goal === 'close') advance(each, this.notes, 0);
   }
 
@@ -97,10 +97,10 @@ export class ModelRunDir implements RunDir {
     const events = this.events.splice(0);
     for (const each of this.directories) {
       if (each.where !== 'absent' && !each.hasMarker) each.goal ??= 'close';
-      if (each.goal === undefined || each.told) continue;
+      if (each.goal === undefined || each.isReported) continue;
       const step = advance(each, this.notes, nowMs);
       if (step === 'waiting') continue;
-      each.told = true;
+      each.isReported = true;
       if (step === 'closed') continue;
       const { request } = each;
       if (step.type === 'withdrawn' && isDoubtful(each, this.notes))
@@ -140,7 +140,7 @@ export class ModelRunDir implements RunDir {
       each.request = 0;
       each.wiped = undefined;
       each.goal = undefined;
-      each.told = false;
+      each.isReported = false;
       each.withdrawnHere = false;
     }
     this.notes.start(inPlace);
@@ -221,7 +221,7 @@ export class ModelRunDir implements RunDir {
       each.untilMs.forEach((untilMs, at) => {
         if (untilMs === taken) each.untilMs[at] = 0;
       });
-      if (each.goal !== undefined && each.wiped === undefined) each.told = false;
+      if (each.goal !== undefined && each.wiped === undefined) each.isReported = false;
     }
     this.attachments.clear();
     this.usageChanged = true;
@@ -284,7 +284,7 @@ export class ModelRunDir implements RunDir {
         withdrawnHere: false,
         goal: undefined,
         request: 0,
-        told: false,
+        isReported: false,
         wiped: undefined,
         used: 0,
         freedMs: Number.NEGATIVE_INFINITY,

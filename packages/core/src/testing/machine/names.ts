@@ -18,11 +18,18 @@ export function syncStickyNames(node: Machine): void {
       atMs: wallMsOf(node),
       ...(questions.length > 0 && { questions }),
     });
-  tellNames(node);
+  publishNames(node);
 }
 
 /** Stores the table of sticky names, and writes it and the VM reports to the run directory. */
-export function tellNames({ state, replica, disk, run, clock, cluster }: Machine & HasClock): void {
+export function publishNames({
+  state,
+  replica,
+  disk,
+  run,
+  clock,
+  cluster,
+}: Machine & HasClock): void {
   if (state === undefined || replica === undefined) return;
   if (!disk.isFull) disk.names = bindingsOf(state);
   run.setNames?.(nameListsOf(state, { nowMs: clock?.localMs(cluster.nowMs) ?? 0, replica }));

@@ -4,7 +4,7 @@ import { checkpointStatus } from '../../cluster/checkpoints/index.ts';
 import type { Alarm, ClusterEvent } from '../../cluster/contract/index.ts';
 import type { Machine, TakenCheckpoint, World } from '../contract/index.ts';
 import type { InnerMachine } from './inner.ts';
-import { tellNames } from './names.ts';
+import { publishNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
 import { compact } from './replicaMemory.ts';
 
@@ -29,7 +29,7 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
   if (event.type === 'checkpoint') tookCheckpoint(node, event);
   if (event.type === 'pools' || event.type === 'fences') publishPools(node);
   if (event.type === 'clones') node.disk.clones = event.record;
-  if (event.type === 'names') tellNames(node);
+  if (event.type === 'names') publishNames(node);
   if (event.type === 'members') {
     const members = event.members.map(({ member }) => member);
     cluster.links.learned(node, members);

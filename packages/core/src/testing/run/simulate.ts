@@ -123,12 +123,12 @@ function playAll(
     if (action.atMs > lastsMs) break;
     if (!cluster.runUntil(action.atMs, maxSteps)) return cluster.violation === undefined;
     cluster.tried.add(action.name);
-    const said = byName.get(action.name)?.play(cluster, action.args);
-    if (said === undefined) continue;
+    const description = byName.get(action.name)?.play(cluster, action.args);
+    if (description === undefined) continue;
     played?.push(action);
     cluster.injected(action.name);
     cluster.history.add(cluster.nowMs, codeOf(action.name), 0);
-    cluster.say(() => `— ${said}`);
+    cluster.say(() => `— ${description}`);
     if (cluster.violation !== undefined) return false;
   }
   return cluster.runUntil(lastsMs, maxSteps) || cluster.violation === undefined;

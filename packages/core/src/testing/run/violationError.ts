@@ -38,9 +38,9 @@ export function violationError(
   const script = short?.script ?? found;
   const { cluster, violation = unseen } = simulate(script, { ...options, isTraced: true });
   const { invariant, message, atMs } = violation;
-  const says = (options.checkers ?? allCheckers)().find((each) => each.invariant === invariant);
+  const checker = (options.checkers ?? allCheckers)().find((each) => each.invariant === invariant);
   const parts = [
-    `${invariant} is broken${says === undefined ? '' : `: ${says.says}`}`,
+    `${invariant} is broken${checker === undefined ? '' : `: ${checker.says}`}`,
     `${message}\n(after ${(atMs / 1_000).toFixed(1)} s of virtual time; seed ${found.seed}, run ${runs})`,
     ...eventsText(script, short, options),
     `The end of the history:\n${cluster.history.lines.slice(-mostShown).join('\n')}`,

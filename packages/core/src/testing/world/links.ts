@@ -102,7 +102,7 @@ export class SimLinks implements Links {
       travelMs: (from, to) => this.travel.messageMs(pairOf(from, to)),
       carry: (from, to, parcel) => this.carry(from, to, parcel),
       carriesInVain: (parcel) => options.counts?.(parcel),
-      tellIds: (ids) => options.counts?.({ ids }),
+      countIds: (ids) => options.counts?.({ ids }),
       cluster,
     });
   }
@@ -138,7 +138,7 @@ export class SimLinks implements Links {
   }
 
   /** @internal The arrival time of the last message between two nodes, in either direction. */
-  saidMs(one: Machine, other: Machine): number {
+  lastMessageMs(one: Machine, other: Machine): number {
     return Math.max(this.wires.of(one, other).lastMs, this.wires.of(other, one).lastMs);
   }
 

@@ -16,7 +16,7 @@ interface Wires {
   areLinked(one: Machine, other: Machine): boolean;
   connect(one: Machine, other: Machine): void;
   disconnect(one: Machine, other: Machine): void;
-  saidMs(one: Machine, other: Machine): number;
+  lastMessageMs(one: Machine, other: Machine): number;
   readonly travel: Travel;
   peersOf(node: Machine): readonly Machine[];
 }
@@ -91,7 +91,7 @@ export class Peering {
     const { wires } = this;
     if (this.isWhole || !wires.areLinked(one, other)) return;
     wires.cluster.after(idleMs, () => {
-      const isIdle = wires.cluster.nowMs - wires.saidMs(one, other) >= idleMs;
+      const isIdle = wires.cluster.nowMs - wires.lastMessageMs(one, other) >= idleMs;
       if (!this.isLasting(one, other) && isIdle) wires.disconnect(one, other);
       else this.linked(one, other);
     });

@@ -29,7 +29,7 @@ const mesh = { fewest: 2, wanted: 3, most: 8 } as const;
  * How many peers outside a node's gossip mesh are told the ids of its recent updates: this share of them, and at least
  * `fewest`.
  */
-const told = { fewest: 3, share: 0.25 } as const;
+const advertiseFanout = { fewest: 3, share: 0.25 } as const;
 /** How many times an update's id is advertised, each time to newly drawn peers. */
 const rounds = 2;
 const beatMs = 1_000;
@@ -46,7 +46,7 @@ interface Carrier {
   /** Counts the traffic of an update that its receiver already has, without delivering it. */
   carriesInVain(parcel: Carried): void;
   /** Counts the traffic of this many advertised or requested ids. */
-  tellIds(count: number): void;
+  countIds(count: number): void;
 }
 
 /** The gossipsub state of one node. */
@@ -58,7 +58,7 @@ interface Gossiper {
   /** The updates that the node accepted in each recent second, newest first. */
   readonly taken: (readonly Update[])[];
   latest: Update[];
-  isTelling: boolean;
+  isAdvertising: boolean;
   /** The batches that wait to be forwarded, and the agent's start count when they were created. */
   outgoing?: { readonly life: number; readonly batches: GossipBatches<Machine, Update> };
 }
@@ -157,10 +157,10 @@ export class Relay {
     this.takenBy(update)[node.index] = this.carrier.cluster.nowMs;
     const gossiper = this.gossiperOf(node);
     gossiper.latest.push(update);
-    if (gossiper.isTelling) return;
-    gossiper.isTelling = true;
+    if (gossiper.isAdvertising) return;
+    gossiper.isAdvertising = true;
     const passedMs = (this.carrier.cluster.nowMs + gossiper.phaseMs) % beatMs;
-    this.carrier.cluster.after(beatMs - passedMs, () => this.tell(node, gossiper));
+    this.carrier.cluster.after(beatMs - passedMs, () => this.advertise(node, gossiper));
   }
 
   private gossiperOf(node: Machine): Gossiper {
@@ -173,7 +173,7 @@ export class Relay {
         draws: 0,
         taken: [],
         latest: [],
-        isTelling: false,
+        isAdvertising: false,
       };
       this.gossipers[node.index] = gossiper;
     }
@@ -223,20 +223,23 @@ export class Relay {
   /**
    * Advertises the ids of recent updates to some peers outside the gossip mesh, and sends the updates that they lack.
    */
-  private tell(node: Machine, gossiper: Gossiper): void {
+  private advertise(node: Machine, gossiper: Gossiper): void {
     const { carrier } = this;
     gossiper.taken.unshift(gossiper.latest);
     gossiper.taken.length = Math.min(rounds, gossiper.taken.length);
     gossiper.latest = [];
     const updates = gossiper.taken.flat();
-    gossiper.isTelling = updates.length > 0 && node.isUp;
-    if (!gossiper.isTelling) return;
-    carrier.cluster.after(beatMs, () => this.tell(node, gossiper));
+    gossiper.isAdvertising = updates.length > 0 && node.isUp;
+    if (!gossiper.isAdvertising) return;
+    carrier.cluster.after(beatMs, () => this.advertise(node, gossiper));
     const inMesh = this.meshOf(node);
     const others = carrier.peersOf(node).filter((each) => !inMesh.includes(each));
-    const count = Math.max(told.fewest, Math.floor(others.length * told.share));
+    const count = Math.max(
+      advertiseFanout.fewest,
+      Math.floor(others.length * advertiseFanout.share),
+    );
     for (const to of this.draw(node, others, count)) {
-      carrier.tellIds(updates.length);
+      carrier.countIds(updates.length);
       const wanted = updates.filter((update) => this.takenBy(update)[to.index] === undefined);
       if (wanted.length > 0) this.fetch(node, to, wanted);
     }
@@ -248,7 +251,7 @@ export class Relay {
     carrier.cluster.after(2 * carrier.travelMs(from, to), () => {
       const lacking = updates.filter((each) => this.takenBy(each)[to.index] === undefined);
       if (lacking.length === 0 || !carrier.peersOf(from).includes(to)) return;
-      carrier.tellIds(lacking.length);
+      carrier.countIds(lacking.length);
       this.send(from, to, lacking);
     });
   }

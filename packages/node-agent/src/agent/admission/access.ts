@@ -70,12 +70,12 @@ export function createAllowance(
   { replica }: { readonly replica: Pick<Env['replica'], 'published'> },
   log: Pick<Log, 'warn'>,
 ): (member: MemberId) => boolean {
-  const told = new Set<MemberId>();
+  const warnedMembers = new Set<MemberId>();
   return (member) => {
     const published = replica.published(member);
     if (!isFull(published)) return true;
-    if (!told.has(member)) {
-      told.add(member);
+    if (!warnedMembers.has(member)) {
+      warnedMembers.add(member);
       log.warn(
         { member, ...published },
         'a host exceeded its publishing limit, and its further entries are rejected: it is faulty or ' +
@@ -90,7 +90,7 @@ export function createAllowance(
  * Sends a revoked member its revocation, after the entries that prove the authority; an honest member then stops. Gossip is not
  * enough: the member would have to request any missing earlier entry, and no member answers it any more.
  */
-export async function tellRevoked(
+export async function sendRevocation(
   env: Env,
   transport: Pick<Transport, 'orderLeave'>,
   member: MemberId,

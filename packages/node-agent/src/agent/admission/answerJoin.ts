@@ -44,7 +44,7 @@ const mostByOne = 1024;
 const maxNamed = 8;
 
 /** A joining node is redirected to at most this many addresses of sponsors. */
-const maxTold = 32;
+const maxRedirectAddresses = 32;
 
 /** Admits, redirects or refuses `peer`. `seenAt` is the IP address that it connected from. */
 export function answerJoin(
@@ -160,7 +160,7 @@ function elsewhere({ env }: Entrance, { role, uses }: Invitation): JoinAnswer {
   const dial = able.flatMap(({ member, dial: places }) =>
     places.map((place) => withMember(place, member)),
   );
-  return { kind: 'elsewhere', dial: dial.slice(0, maxTold) };
+  return { kind: 'elsewhere', dial: dial.slice(0, maxRedirectAddresses) };
 }
 
 function refused({ code, message }: Refusal): JoinAnswer {

@@ -48,8 +48,8 @@ function hears(at: PreSharedKeys, generation: number, by = operator): boolean {
 
 /** The two nodes exchange their key rings. */
 function meet(one: PreSharedKeys, two: PreSharedKeys): void {
-  if (one.told !== undefined) two.receiveKeyRing('one', one.told);
-  if (two.told !== undefined) one.receiveKeyRing('two', two.told);
+  if (one.encodedRing !== undefined) two.receiveKeyRing('one', one.encodedRing);
+  if (two.encodedRing !== undefined) one.receiveKeyRing('two', two.encodedRing);
 }
 
 it('a node accepts new pre-shared keys only from an operator, and rejects an old or far too high generation', () => {
@@ -98,10 +98,10 @@ describe('a key rotation whose operator has since been revoked', () => {
     meet(thief.keys, old.keys);
     for (const { revoked } of [old, newcomer]) revoked.add(other.member);
     meet(old.keys, newcomer.keys);
-    expect(newcomer.keys.told).toBeUndefined();
+    expect(newcomer.keys.encodedRing).toBeUndefined();
     must(newcomer.keys.change(false));
     meet(newcomer.keys, old.keys);
-    expect(old.keys.told).toEqual(newcomer.keys.told);
+    expect(old.keys.encodedRing).toEqual(newcomer.keys.encodedRing);
   });
 });
 
@@ -132,7 +132,7 @@ it('a node replies with its pre-shared keys only to a member that sends an earli
   const [{ keys: first }, { keys: second }] = [node(), node(other)];
   must(first.change(false));
   meet(first, second);
-  const open = second.told as Uint8Array;
+  const open = second.encodedRing as Uint8Array;
   expect(first.laterThan(open)).toBe(undefined);
   must(first.change(true));
   const ended = first.laterThan(open) as Uint8Array;

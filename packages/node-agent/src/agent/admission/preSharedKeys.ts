@@ -28,11 +28,11 @@ const mostMissed = 1024;
 
 type Parts = Pick<Entrance, 'state' | 'env' | 'log'>;
 
-/** A list of keys with its signer. `told` is the signed encoding that members exchange. */
+/** A list of keys with its signer. `encodedRing` is the signed encoding that members exchange. */
 interface Signed {
   readonly ring: KeyRing;
   readonly by: MemberId;
-  readonly told: Uint8Array;
+  readonly encodedRing: Uint8Array;
 }
 
 /** The keys in the database. */
@@ -71,8 +71,8 @@ export class PreSharedKeys {
   }
 
   /** The signed keys to send to other members. Undefined before the first rotation. */
-  get told(): Uint8Array | undefined {
-    return this.#signed?.told;
+  get encodedRing(): Uint8Array | undefined {
+    return this.#signed?.encodedRing;
   }
 
   /** True during a rotation that was begun by a member which is no longer an operator, and knows the new key. */
@@ -83,32 +83,32 @@ export class PreSharedKeys {
   }
 
   /** Handles the signed keys that a member sent. True if this node adopted them; the caller then forwards them. */
-  receiveKeyRing(from: MemberId, told: Uint8Array): boolean {
+  receiveKeyRing(from: MemberId, encodedRing: Uint8Array): boolean {
     const { state, env, log } = this.#parts;
-    const read = readKeyRing(told, state.store.identity.network, verify);
+    const read = readKeyRing(encodedRing, state.store.identity.network, verify);
     if (read === undefined) return false;
     const { ring, by } = read;
     const generation = this.#signed?.ring.generation ?? 0;
     if (ring.generation < generation + mostMissed)
       this.#highestGeneration = Math.max(this.#highestGeneration, ring.generation);
     // Identical keys count as a confirmation, even if their signer has since been revoked.
-    if (this.told !== undefined && compareBytes(told, this.told) === 0) {
+    if (this.encodedRing !== undefined && compareBytes(encodedRing, this.encodedRing) === 0) {
       this.#having.add(from);
       this.#confirmed();
       return false;
     }
-    if (!env.replica.admissions.mayOrder(by) || !this.#isLater(ring, told)) return false;
-    const saved = this.#keep({ ring, by, told });
+    if (!env.replica.admissions.mayOrder(by) || !this.#isLater(ring, encodedRing)) return false;
+    const saved = this.#keep({ ring, by, encodedRing });
     if (!saved.ok) log.warn({ problem: saved.error.message }, 'cannot store a new pre-shared key');
     else this.#having.add(from);
     return saved.ok;
   }
 
   /** This node's keys, if a member has sent those of an earlier generation. That member may have missed the end of a rotation. */
-  laterThan(told: Uint8Array): Uint8Array | undefined {
-    const read = readKeyRing(told, this.#parts.state.store.identity.network, verify);
+  laterThan(encodedRing: Uint8Array): Uint8Array | undefined {
+    const read = readKeyRing(encodedRing, this.#parts.state.store.identity.network, verify);
     const own = this.#signed;
-    return read && own && read.ring.generation < own.ring.generation ? own.told : undefined;
+    return read && own && read.ring.generation < own.ring.generation ? own.encodedRing : undefined;
   }
 
   /** Begins a rotation by adding a new key. With `isEnd`, ends the rotation by dropping the older keys. */
@@ -122,8 +122,8 @@ export class PreSharedKeys {
     const next = isEnd ? keys.slice(0, 1) : [new Uint8Array(randomBytes(32)), ...keys.slice(0, 2)];
     const generation = Math.max(this.#signed?.ring.generation ?? 0, this.#highestGeneration) + 1;
     const ring = { generation, keys: next };
-    const told = signKeyRing(signer, state.store.identity.network, ring);
-    return this.#keep({ ring, by: signer.member, told });
+    const encodedRing = signKeyRing(signer, state.store.identity.network, ring);
+    return this.#keep({ ring, by: signer.member, encodedRing });
   }
 
   /** True if the member has confirmed the current keys. */
@@ -164,10 +164,10 @@ export class PreSharedKeys {
   }
 
   /** True if these keys supersede this node's. Their bytes break a tie, so all nodes choose the same rotation. */
-  #isLater({ generation }: KeyRing, told: Uint8Array): boolean {
+  #isLater({ generation }: KeyRing, encodedRing: Uint8Array): boolean {
     const missed = generation - (this.#signed?.ring.generation ?? 0);
     if (missed !== 0) return missed > 0 && missed <= mostMissed;
-    return this.told !== undefined && compareBytes(told, this.told) > 0;
+    return this.encodedRing !== undefined && compareBytes(encodedRing, this.encodedRing) > 0;
   }
 
   /** Drops the key that came from a token, now that another member has confirmed this node's signed keys. */
@@ -180,7 +180,7 @@ export class PreSharedKeys {
   }
 
   #keep(signed: Signed): Result<void> {
-    const text = Buffer.from(signed.told).toString('base64');
+    const text = Buffer.from(signed.encodedRing).toString('base64');
     const notes = { [ringNote]: text, [renewedNote]: undefined };
     const noted = this.#parts.state.store.putNotes(notes);
     if (!noted.ok) return noted;
@@ -196,9 +196,9 @@ function storedKeys({ store }: State): Result<Stored> {
   if (!renewed.ok) return renewed;
   const ring = store.note(ringNote);
   if (!ring.ok) return ring;
-  const told = decodeNote(ring.value);
-  const read = told && readKeyRing(told, store.identity.network, verify);
-  return ok({ signed: read && { ...read, told }, renewed: decodeNote(renewed.value) });
+  const encodedRing = decodeNote(ring.value);
+  const read = encodedRing && readKeyRing(encodedRing, store.identity.network, verify);
+  return ok({ signed: read && { ...read, encodedRing }, renewed: decodeNote(renewed.value) });
 }
 
 /** The keys that a node accepts, given what it has stored. */

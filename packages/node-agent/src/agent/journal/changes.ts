@@ -117,11 +117,11 @@ export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News 
 /** The journal entry for a changed pool. It lists all the properties that are set, in command-line syntax. */
 export function poolNews(pool: Pool): News {
   const { name } = pool;
-  const said = poolProperties.flatMap(({ key, field, format }) =>
+  const properties = poolProperties.flatMap(({ key, field, format }) =>
     pool[field] === undefined ? [] : format(pool[field]).map((text) => `${key}=${text}`),
   );
   const prefix = pool.grownFrom === undefined ? [] : [`prefix=${pool.prefix}`];
-  const now = [...prefix, ...said].join(' ') || 'all defaults';
+  const now = [...prefix, ...properties].join(' ') || 'all defaults';
   return {
     level: 'info',
     code: 'pool',

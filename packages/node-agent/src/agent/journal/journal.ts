@@ -48,11 +48,11 @@ const seconds = 60;
 
 /** Turns changes of the status, new records and changed pools into numbered, rate-limited entries. */
 export class Journal {
-  readonly #tell: (entry: JournalEntry) => void;
+  readonly #onEntry: (entry: JournalEntry) => void;
   readonly #entries: JournalEntry[] = [];
   readonly #rateLimiter = new RateLimiter({ points: maxOfCode, duration: seconds });
   /** The current conditions, when each began, and whether it has been logged. */
-  readonly #lasting = new Map<string, { is: Condition; sinceMs: number; isTold: boolean }>();
+  readonly #lasting = new Map<string, { is: Condition; sinceMs: number; isLogged: boolean }>();
   readonly #introductions = new Introductions();
   /** Records that are not logged yet. Each waits for a `logChanges` at which its owner's name is known. */
   #untold: readonly { readonly record: SignedRecord; readonly nameOf: NameOf }[] = [];
@@ -60,9 +60,9 @@ export class Journal {
   #number = 0;
   #before: Status | undefined;
 
-  /** `tell` gets each entry as it is written. */
-  constructor(tell: (entry: JournalEntry) => void) {
-    this.#tell = tell;
+  /** `onEntry` gets each entry as it is written. */
+  constructor(onEntry: (entry: JournalEntry) => void) {
+    this.#onEntry = onEntry;
   }
 
   /** Entries after this number, oldest first. */
@@ -80,19 +80,19 @@ export class Journal {
     const before = this.#before && { ...this.#before, peers };
     for (const news of changesBetween(before, introduced)) this.write(news);
     this.#before = introduced;
-    this.#tellRecords(status);
+    this.#logRecords(status);
     const conditions = conditionsOf(status);
     for (const [name, is] of conditions) {
-      const lasting = this.#lasting.get(name) ?? { is, sinceMs: nowMs, isTold: false };
+      const lasting = this.#lasting.get(name) ?? { is, sinceMs: nowMs, isLogged: false };
       this.#lasting.set(name, lasting);
-      if (lasting.isTold || nowMs - lasting.sinceMs < is.logDelayMs) continue;
-      lasting.isTold = true;
+      if (lasting.isLogged || nowMs - lasting.sinceMs < is.logDelayMs) continue;
+      lasting.isLogged = true;
       this.write(is.begins);
     }
-    for (const [name, { is, isTold }] of this.#lasting) {
+    for (const [name, { is, isLogged }] of this.#lasting) {
       if (conditions.has(name)) continue;
       this.#lasting.delete(name);
-      if (isTold && is.isEnded?.(status) !== false)
+      if (isLogged && is.isEnded?.(status) !== false)
         this.write({ ...is.begins, level: 'info', message: is.ends, isOver: true });
     }
   }
@@ -115,7 +115,7 @@ export class Journal {
     return were;
   }
 
-  #tellRecords({ peers }: Status): void {
+  #logRecords({ peers }: Status): void {
     // Return early, because this method runs after every change of the status, and there is rarely a record to log.
     if (this.#untold.length === 0) return;
     const introduced = new Set(this.#before?.peers.map(({ member }) => member));
@@ -137,7 +137,7 @@ export class Journal {
     const entry = { number: this.#number, time, ...news, message: news.message + more };
     this.#entries.push(entry);
     if (this.#entries.length > maxEntries) this.#entries.shift();
-    this.#tell(entry);
+    this.#onEntry(entry);
   }
 
   /**

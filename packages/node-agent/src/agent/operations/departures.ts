@@ -161,8 +161,8 @@ export function forget(
     return notOrdered(order.by);
   }
   parts.departures.forgets.set(member, undefined);
-  const said = order === undefined ? {} : { order };
-  parts.shell.dispatch({ type: 'forget', member, now, releaseDurable, ...said });
+  const orderField = order === undefined ? {} : { order };
+  parts.shell.dispatch({ type: 'forget', member, now, releaseDurable, ...orderField });
   return ok(forgetReport(parts, member));
 }
 
@@ -427,16 +427,16 @@ const signatureBytes = 64;
 async function orderLeave(
   parts: DepartureNeeds,
   text: string,
-  said?: Order,
+  suppliedOrder?: Order,
 ): Promise<Result<NamedMember>> {
   const found = findMember(parts, text);
   if (!found.ok) return found;
   const { env, state, transport } = parts;
   const member = found.value;
   const { network } = state.store.identity;
-  const order = said ?? signLeaveOrder(network, env.signer, member);
+  const order = suppliedOrder ?? signLeaveOrder(network, env.signer, member);
   if (!isLeaveOrdered(network, trustOf(parts), member, order)) {
-    if (said !== undefined) return notOrdered(said.by);
+    if (suppliedOrder !== undefined) return notOrdered(suppliedOrder.by);
     return refuse(
       'not-authority',
       'Only an operator or an authority may order another host to leave: run this on an operator host, or specify an authority key with `authorityKey`. Nothing was changed.',

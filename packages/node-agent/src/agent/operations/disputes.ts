@@ -37,10 +37,10 @@ function listDisputes(parts: Parts): DisputesReport {
   if (disputes.length === 0) return { ...report, disputes: [] };
   const contenders = view.contenders(new Set());
   const taken = parts.env.replica.taken();
-  const told = disputes.slice(0, maxReported);
+  const reported = disputes.slice(0, maxReported);
   return {
     ...report,
-    disputes: told.map((dispute) => reportOf(parts, dispute, contenders, taken)),
+    disputes: reported.map((dispute) => reportOf(parts, dispute, contenders, taken)),
   };
 }
 

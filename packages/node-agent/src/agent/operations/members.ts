@@ -101,11 +101,11 @@ function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
  * Handles this node's revocation, which stops it, or one of the votes for authorities that precede it: the authorities
  * may have changed while this node was off. Returns false if the bytes are neither.
  */
-export function handleRevocation(parts: Parts, told: Uint8Array): boolean {
-  const entry = readClusterEntry(told, verify);
+export function handleRevocation(parts: Parts, bytes: Uint8Array): boolean {
+  const entry = readClusterEntry(bytes, verify);
   const isAboutUs = entry?.type === 'revocation' && entry.body.member === parts.state.key.member;
   if (entry === undefined || !(isAboutUs || entry.type === 'authorities')) return false;
-  const published = publish(parts, [told]);
+  const published = publish(parts, [bytes]);
   // Warn only of a refused revocation. A refused vote for authorities is harmless: if its signer is no longer an
   // authority, this node already has the vote.
   if (!published.ok && isAboutUs)
@@ -200,11 +200,14 @@ function planAuthorities(
   }
   // A removed authority's entries become void, so a remaining one signs them again with a higher sequence number.
   const ending = current.filter((key) => !authorities.includes(key));
-  const said = ending.flatMap((key) => admissions.signedBy(key));
+  const signedEntries = ending.flatMap((key) => admissions.signedBy(key));
   const ofPools = ending.flatMap((key) => pools.saidBy(key));
   const resolutions = ending.flatMap((key) => rulings.saidBy(key));
   const staying = current.filter((key) => authorities.includes(key));
-  if (said.length + ofPools.length + resolutions.length > 0 && !authorities.includes(voter)) {
+  if (
+    signedEntries.length + ofPools.length + resolutions.length > 0 &&
+    !authorities.includes(voter)
+  ) {
     return refuse(
       'last-word',
       `Some admissions, pool changes or dispute resolutions are signed only by ${ending.join(' and ')}, and would become invalid without it. ` +
@@ -219,10 +222,10 @@ function planAuthorities(
     vote: { network, sequence: sequence + 1, authorities },
     voted: admissions.authorities.votersFor(authorities),
     needed: Math.floor(current.length / 2) + 1,
-    admissions: said.flatMap(({ type, body }) =>
+    admissions: signedEntries.flatMap(({ type, body }) =>
       type === 'admission' ? [{ ...body, sequence: body.sequence + 1 }] : [],
     ),
-    revocations: said.flatMap(({ type, body }) =>
+    revocations: signedEntries.flatMap(({ type, body }) =>
       type === 'revocation' ? [{ ...body, sequence: body.sequence + 1 }] : [],
     ),
     properties: ofPools.map((body) => ({ ...body, sequence: body.sequence + 1 })),
@@ -245,7 +248,7 @@ export function changeKey(parts: Parts, isEnd = false, isForced = false): Result
   }
   const changed = preSharedKeys.change(isEnd);
   if (!changed.ok) return changed;
-  if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told);
+  if (preSharedKeys.encodedRing !== undefined) transport.sendKeys(preSharedKeys.encodedRing);
   const report = keyReport(parts);
   if (!isEnd) callLacking(parts, report.lacking);
   return ok(isEnd ? { ...report, lacking } : report);

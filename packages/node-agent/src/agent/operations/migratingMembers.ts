@@ -64,8 +64,8 @@ export function tooOld(parts: Parts): readonly MemberId[] {
 }
 
 async function isUsing(parts: Parts, pool: string, member: MemberId): Promise<boolean> {
-  const told = await askNode(parts, member);
-  return told?.pools.some((each) => each.pool === pool && each.used > 0) === true;
+  const reply = await askNode(parts, member);
+  return reply?.pools.some((each) => each.pool === pool && each.used > 0) === true;
 }
 
 /** Members that are not connected and would have to confirm a new fence over `range`. In a large cluster most are not connected, so none count. */
@@ -111,13 +111,13 @@ export async function checkUnused(
   const asked = members().filter((member) => member !== self && owners.has(member));
   const findings = await Promise.all(
     asked.map(async (member) => {
-      const told = await askNode(parts, member);
-      if (told === undefined) return [`${member} owns part of it and does not answer`];
+      const reply = await askNode(parts, member);
+      if (reply === undefined) return [`${member} owns part of it and does not answer`];
       // Ignore a block that overlaps the range that the member's fence statement lists as its own. In such a block, the
       // member allocates only within its own range.
       const { own = [] } = fence?.statements.get(member) ?? {};
       const isShared = (block: Prefix): boolean => own.some((each) => overlaps(each, block));
-      return (told.pools.find((each) => each.pool === pool)?.blocks ?? [])
+      return (reply.pools.find((each) => each.pool === pool)?.blocks ?? [])
         .filter(
           ({ prefix, used }) =>
             used > 0 && inRange(prefixOf(prefix)) && !isShared(prefixOf(prefix)),

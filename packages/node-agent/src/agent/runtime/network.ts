@@ -7,7 +7,7 @@ import type { RunDirectory } from '../../rundir/index.ts';
 import { detach } from '../../support/bugs.ts';
 import { createTransport, defaultListen, type Transport } from '../../transport/index.ts';
 import type { DialFault, TransportOptions } from '../../transport/types.ts';
-import { createAllowance, tellRevoked } from '../admission/access.ts';
+import { createAllowance, sendRevocation } from '../admission/access.ts';
 import { answerJoin, whyNot } from '../admission/answerJoin.ts';
 import { alarmFor } from './audience.ts';
 import { memberAt } from './latestToken.ts';
@@ -49,8 +49,9 @@ export async function openTransport(
     handlers: {
       onConnected: (peer, roundTripMs = 0) => {
         shell.dispatch({ type: 'connected', peer, roundTripMs });
-        detach(tellRevoked(env, transport, peer));
-        if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told, peer);
+        detach(sendRevocation(env, transport, peer));
+        if (preSharedKeys.encodedRing !== undefined)
+          transport.sendKeys(preSharedKeys.encodedRing, peer);
         parts().routes?.update();
         parts().tunnel?.connected(peer);
         parts().tasks.dns.connected(peer);
@@ -63,10 +64,10 @@ export async function openTransport(
       onNameLog: (from, frame) => parts().sharedNames.receive(from, frame),
       onDialFault: (fault) => reportDialFault(parts(), fault),
       whyNot: (peer) => whyNot(node, peer),
-      onKeys: (from, told) => {
-        if (preSharedKeys.receiveKeyRing(from, told)) transport.tellKeys(told);
-        const later = preSharedKeys.laterThan(told);
-        if (later !== undefined) transport.tellKeys(later, from);
+      onKeys: (from, encodedRing) => {
+        if (preSharedKeys.receiveKeyRing(from, encodedRing)) transport.sendKeys(encodedRing);
+        const later = preSharedKeys.laterThan(encodedRing);
+        if (later !== undefined) transport.sendKeys(later, from);
       },
       ...requestHandlers(requests),
       onJoin: (peer, question, seenAt) => answerJoin(parts(), peer, question, seenAt),
@@ -103,7 +104,7 @@ function onDemandAddresses(
 function reportDialFault({ transport, events, tasks, options }: Parts, fault: DialFault): void {
   const failed = transport.dials().filter(({ refusal }) => refusal?.code === fault);
   for (const alarm of otherClusters(failed)) {
-    tasks.telling.soon();
+    tasks.statusPublisher.soon();
     events.emit('alarm', alarmFor(options, alarm));
   }
 }
@@ -169,7 +170,7 @@ export function learnPeers({
   );
   for (const member of transport.remoteAddresses().keys()) {
     if (!admissions.isRevoked(member)) continue;
-    detach(tellRevoked(env, transport, member));
+    detach(sendRevocation(env, transport, member));
     setTimeout(() => detach(transport.disconnect(member)), partingMs).unref();
   }
 }

@@ -37,9 +37,9 @@ export function createOutlet(events: {
     events.on(name, (...args: readonly unknown[]) => {
       const emit = () => outlet.emit(name, ...args);
       // A listener that throws must not stop the reducer. The task that emits `durable` logs such exceptions itself.
-      const tell = name === 'durable' ? emit : () => call(emit);
-      if (waiting === undefined) tell();
-      else waiting.push(tell);
+      const deliver = name === 'durable' ? emit : () => call(emit);
+      if (waiting === undefined) deliver();
+      else waiting.push(deliver);
     });
   }
   return {
@@ -51,9 +51,9 @@ export function createOutlet(events: {
     },
     open: () => {
       setImmediate(() => {
-        const told = waiting ?? [];
+        const buffered = waiting ?? [];
         waiting = undefined;
-        for (const tell of told) tell();
+        for (const deliver of buffered) deliver();
       });
     },
   };

@@ -132,18 +132,18 @@ export class OwnRanges {
     untilUsable: () => Promise<Result<void>>,
   ): Promise<Result<void>> {
     this.#pending = [...this.#pending, ...blocks];
-    this.#tellReducer();
+    this.#notifyReducer();
     const usable = await untilUsable();
     const stored = usable.ok ? this.#store([...this.stored, ...blocks]) : usable;
     this.#pending = this.#pending.filter((block) => !includes(blocks, block));
-    this.#tellReducer();
+    this.#notifyReducer();
     return stored;
   }
 
   /** Ends these ranges. Codes: `storage-...`. */
   drop(blocks: readonly Piece[]): Result<void> {
     const stored = this.#store(this.stored.filter((block) => !includes(blocks, block)));
-    if (stored.ok) this.#tellReducer();
+    if (stored.ok) this.#notifyReducer();
     return stored;
   }
 
@@ -171,7 +171,7 @@ export class OwnRanges {
     return written;
   }
 
-  #tellReducer(): void {
+  #notifyReducer(): void {
     this.node.shell.dispatch({ type: 'chosen', blocks: this.chosen });
   }
 }

@@ -42,7 +42,7 @@ export function createPoolFiles(
   /** The withheld and held addresses that were last reported to the reducer, by pool name. */
   const lastInputs = new Map<string, string>();
   const adopting = new Set<Prefix>();
-  function tellReducer({ file: { name }, withheld, held }: Publication): void {
+  function notifyReducer({ file: { name }, withheld, held }: Publication): void {
     const input = [...withheld, ...held.map((each) => `held ${each}`)].join();
     if (input === (lastInputs.get(name) ?? '')) return;
     lastInputs.set(name, input);
@@ -57,7 +57,8 @@ export function createPoolFiles(
     isComplete = findings.held.length === 0 && isUnfenced && allMachinesFit;
     const isWritten = runDirectory.setPools(files);
     isFencePublished = isWritten || isUnfenced;
-    for (const publication of publications) tellReducer(withAdoptions(publication, [...adopting]));
+    for (const publication of publications)
+      notifyReducer(withAdoptions(publication, [...adopting]));
     return isWritten;
   }
   return {

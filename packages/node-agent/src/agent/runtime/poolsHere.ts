@@ -5,7 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
 import type { Pool } from '@hedgerow/core/pool';
-import { toldIn } from '../../host/machine/poolAddresses.ts';
+import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from './parts.ts';
 import { prefixesWith, type Unavailable, unavailableIn } from './unavailable.ts';
 
@@ -82,7 +82,7 @@ export function hostsInPools({ pools, env: { replica } }: Pick<Parts, 'pools' | 
   const known = last.get(replica);
   if (memberChanges !== undefined && known?.from === from) return known.hosts;
   const hosts = [...members].flatMap(([member, body]): Hosts => {
-    const prefixes = pools.flatMap((pool) => toldIn(pool, body));
+    const prefixes = pools.flatMap((pool) => announcedInPool(pool, body));
     return prefixes.length === 0 ? [] : [[member, body, prefixes]];
   });
   last.set(replica, { from, hosts });

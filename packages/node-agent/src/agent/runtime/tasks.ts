@@ -34,7 +34,7 @@ export interface Tasks {
     release(address: string): void;
   };
   /** Reports the status to plugins, listeners and the journal. `soon` waits briefly, to batch changes. */
-  readonly telling: Task & { now(): void; soon(): void; later(): void };
+  readonly statusPublisher: Task & { now(): void; soon(): void; later(): void };
   /**
    * Writes the owner hints. Call `changed` when ownership or a node name changes, and `check` after each reducer step.
    */

@@ -43,7 +43,7 @@ export type NodeSummary = Omit<NodeTold, 'clockAheadMs'> & { readonly wallMs: nu
 
 /** Encodes this node's report of its version, uptime, clock and block usage for another member. */
 export function aboutOf(parts: Parts, wallMs: number = Date.now()): Uint8Array {
-  return encodeAbout({ ...toldOf(parts), wallMs });
+  return encodeAbout({ ...ownSummary(parts), wallMs });
 }
 
 /** Encodes a report. If there are too many blocks, those in reserve are omitted first. */
@@ -51,10 +51,10 @@ export function encodeAbout({ version: own, upMs, wallMs, pools }: NodeSummary):
   const all = pools.flatMap(({ blocks }) => blocks);
   const isReserve = ({ use }: BlockUse): boolean => use === 'reserve';
   const byWorth = [...all.filter((each) => !isReserve(each)), ...all.filter(isReserve)];
-  const told = new Set(byWorth.slice(0, maxBlocks));
+  const included = new Set(byWorth.slice(0, maxBlocks));
   const encoded = pools.map(({ pool, used, free, blocks }) => {
     const rows = blocks
-      .filter((block) => told.has(block))
+      .filter((block) => included.has(block))
       .map(({ prefix, use, closed = false, used: taken, usable }) => {
         return [prefix, uses.indexOf(closed ? 'closed' : use), taken, usable];
       });
@@ -64,7 +64,7 @@ export function encodeAbout({ version: own, upMs, wallMs, pools }: NodeSummary):
 }
 
 /** Builds this node's report of its version, uptime and block usage. */
-export function toldOf(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
+export function ownSummary(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
   const { upMs, pools } = statusOf(parts, new Set());
   return {
     version,
@@ -96,8 +96,8 @@ function usableIn(pool: Pool | undefined, prefix: string, size: number): number 
 export function readAbout(bytes: Uint8Array): NodeSummary | undefined {
   const answer = decodeAnswer(shape, bytes);
   if (answer === undefined) return undefined;
-  const [told, upMs, wallMs, pools] = answer;
-  return { version: told, upMs, wallMs, pools: pools.map(poolOf) };
+  const [agentVersion, upMs, wallMs, pools] = answer;
+  return { version: agentVersion, upMs, wallMs, pools: pools.map(poolOf) };
 }
 
 function poolOf([pool, used, free, rows]: z.infer<typeof shape>[3][number]): PoolUse {

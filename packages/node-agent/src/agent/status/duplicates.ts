@@ -5,7 +5,7 @@
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Alarm } from '@hedgerow/core/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { toldIn } from '../../host/machine/poolAddresses.ts';
+import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import type { Foreign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { hostsInPools } from '../runtime/poolsHere.ts';
@@ -70,7 +70,7 @@ function hostsHere({ pools, env, state, shell }: Known): readonly HostHere[] {
     const keys = [...shell.state.blocks.keys()].filter((key) => key.startsWith(start));
     const blocks = keys.map((key) => prefixOf(key.slice(start.length)));
     return others.flatMap(([member, body]) =>
-      toldIn(pool, body)
+      announcedInPool(pool, body)
         .filter((prefix) => blocks.some((block) => overlaps(block, prefix)))
         .map((prefix) => ({ member, pool: pool.name, prefix })),
     );

@@ -17,7 +17,7 @@ import {
 } from '@hedgerow/core/internal/fence';
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
 import { addressesOfHost } from '../../host/leaks/index.ts';
-import { toldIn } from '../../host/machine/poolAddresses.ts';
+import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedIn } from './peers.ts';
 
@@ -72,10 +72,11 @@ function heldByHost(
 ): Pick<MigratingMember, 'heldByHost'> {
   const [held = [], body] = [fence.held.get(member), env.replica.members.get(member)];
   if (held.length === 0) return {};
-  const announced = body === undefined ? [] : toldIn({ prefix: formatPrefix(pool) }, body);
+  const announced = body === undefined ? [] : announcedInPool({ prefix: formatPrefix(pool) }, body);
   const local = new Set(member === shell.state.member ? addressesOfHost() : []);
   const found = held.filter(
-    (each) => local.has(formatAddress(each)) || announced.some((told) => covers(told, each)),
+    (each) =>
+      local.has(formatAddress(each)) || announced.some((hostPrefix) => covers(hostPrefix, each)),
   );
   return found.length === 0 ? {} : { heldByHost: found.map(formatAddress) };
 }

@@ -24,7 +24,7 @@ const shape = z.object({
 });
 
 /** Encodes this node's reply to `askHealth`. It omits containers that do not answer their own host, because their silence proves nothing. */
-export async function healthToTell(parts: Parts): Promise<Uint8Array> {
+export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
   const sampled = routeModeOf(parts.options).writesRoutes ? sampledContainers(parts) : [];
   const answers = await Promise.all(sampled.slice(0, maxItems).map((each) => answersTcp(each)));
   const status = { ...statusOf(parts, new Set()), ...recoveryOf(parts) };
@@ -45,12 +45,12 @@ export async function healthToTell(parts: Parts): Promise<Uint8Array> {
 export async function askHealth(parts: Parts, member: MemberId): Promise<NodeHealth | undefined> {
   if (!parts.env.replica.members.has(member)) return undefined;
   const isSelf = member === parts.shell.state.member;
-  const answer = await (isSelf ? healthToTell(parts) : parts.transport.askHealth(member));
-  const told = answer && decodeAnswer(shape, answer);
-  if (told === undefined) return undefined;
-  const { tunnel, containers } = told;
+  const answer = await (isSelf ? encodeOwnHealth(parts) : parts.transport.askHealth(member));
+  const reply = answer && decodeAnswer(shape, answer);
+  if (reply === undefined) return undefined;
+  const { tunnel, containers } = reply;
   return {
-    ...told,
+    ...reply,
     tunnel: ownedBy(parts, member, tunnel),
     containers: ownedBy(parts, member, containers),
   };

@@ -45,7 +45,7 @@ export function sampledContainers({ pools, shell, runDirectory }: Needs): readon
 }
 
 /** Encodes this node's reply to `askRoutes`. As probe targets it lists the tunnel's addresses, and some containers. */
-export function routesToTell(parts: Needs): Uint8Array {
+export function encodeOwnRoutes(parts: Needs): Uint8Array {
   const { options, tunnel } = parts;
   const { port, addresses: own = [] } = tunnel?.status() ?? {};
   const addresses = [...own, ...sampledContainers(parts)].slice(0, maxAddresses);
@@ -64,9 +64,9 @@ export async function askRoutes(
 ): Promise<NodeRoutes | undefined> {
   if (!parts.env.replica.members.has(member)) return undefined;
   const isSelf = member === parts.shell.state.member;
-  const answer = isSelf ? routesToTell(parts) : await parts.transport.askRoutes(member);
-  const told = answer && decodeAnswer(shape, answer);
-  return told && { ...told, addresses: ownedBy(parts, member, told.addresses) };
+  const answer = isSelf ? encodeOwnRoutes(parts) : await parts.transport.askRoutes(member);
+  const reply = answer && decodeAnswer(shape, answer);
+  return reply && { ...reply, addresses: ownedBy(parts, member, reply.addresses) };
 }
 
 /** Drops the addresses that a member does not own, so that it cannot direct a probe elsewhere. */

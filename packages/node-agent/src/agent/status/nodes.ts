@@ -4,7 +4,7 @@ import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeAlarm, NodeReport, NodeTold } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { decodeAnswer, readAbout, toldOf } from './about.ts';
+import { decodeAnswer, ownSummary, readAbout } from './about.ts';
 import { isApart } from './peers.ts';
 import { statusOf } from './reports.ts';
 
@@ -45,9 +45,9 @@ async function reportOf(parts: Parts, member: MemberId): Promise<NodeReport> {
   });
   const state = stateOf(parts, member);
   const isSelf = member === shell.state.member;
-  const told = isSelf ? { ...toldOf(parts), clockAheadMs: 0 } : await askNode(parts, member);
+  const summary = isSelf ? { ...ownSummary(parts), clockAheadMs: 0 } : await askNode(parts, member);
   const known = { member, name, zone, state, dial, nodeAddresses, owned };
-  return told === undefined ? known : { ...known, told };
+  return summary === undefined ? known : { ...known, told: summary };
 }
 
 function stateOf(parts: Parts, member: MemberId): NodeReport['state'] {
@@ -68,14 +68,14 @@ export async function askNode(
   const answer = await transport.ask(member);
   const reply = answer && readAbout(answer);
   if (reply === undefined) return undefined;
-  const { wallMs, pools, ...told } = reply;
+  const { wallMs, pools, ...summary } = reply;
   const { view } = env.replica;
   const own = pools.map(({ blocks, ...use }) => ({
     ...use,
     blocks: blocks.filter(({ prefix }) => view.lookup(use.pool, prefix)?.owner === member),
   }));
   // Assume that the member read its clock halfway through the round trip.
-  return { ...told, pools: own, clockAheadMs: Math.round(wallMs - (askedMs + Date.now()) / 2) };
+  return { ...summary, pools: own, clockAheadMs: Math.round(wallMs - (askedMs + Date.now()) / 2) };
 }
 
 // A node's alarms, as other members may ask for them: CBOR `[[code, message], ...]`. They are only for display.
@@ -86,7 +86,7 @@ const [maxAlarms, maxMessage] = [24, 800];
 const shape = z.array(z.tuple([z.string().max(32), z.string().max(maxMessage)])).max(maxAlarms);
 
 /** This node's alarms, encoded for another member. */
-export function alarmsToTell(parts: Parts): Uint8Array {
+export function encodeOwnAlarms(parts: Parts): Uint8Array {
   return encodeAlarms(statusOf(parts, new Set()).alarms);
 }
 
@@ -108,7 +108,7 @@ export async function askAlarms(
   parts: Parts,
   member: MemberId,
 ): Promise<readonly NodeAlarm[] | undefined> {
-  if (member === parts.shell.state.member) return readAlarms(alarmsToTell(parts));
+  if (member === parts.shell.state.member) return readAlarms(encodeOwnAlarms(parts));
   if (!parts.env.replica.members.has(member)) return undefined;
   const answer = await parts.transport.askAlarms(member);
   return answer && readAlarms(answer);

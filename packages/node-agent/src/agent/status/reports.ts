@@ -158,17 +158,17 @@ function withRemoval(parts: StatusSources, entry: Waiting): Waiting {
 }
 
 /** Replaces the member ids in the message with names, and adds the advice from the catalogue of diagnostics. */
-function described<Told extends Waiting>(
+function described<Entry extends Waiting>(
   parts: StatusSources,
   kind: 'alarm' | 'waiting',
-  told: Told,
-): Told & StatusAdvice {
-  const forUp = isSetUpByUp(parts.options) ? adviceForUp(told) : {};
+  entry: Entry,
+): Entry & StatusAdvice {
+  const forUp = isSetUpByUp(parts.options) ? adviceForUp(entry) : {};
   return {
-    ...told,
-    ...adviceFor(kind, told.code, told.cause),
+    ...entry,
+    ...adviceFor(kind, entry.code, entry.cause),
     ...forUp,
-    message: withNames(parts, forUp.message ?? told.message),
+    message: withNames(parts, forUp.message ?? entry.message),
   };
 }
 

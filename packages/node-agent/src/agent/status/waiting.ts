@@ -84,20 +84,20 @@ export function answeringMembers({
 // hundred prefixes, and each prefix could otherwise get its own entry.
 
 /** Up to this many entries of one kind are listed separately. */
-const maxTold = 3;
+const maxSeparateEntries = 3;
 
-/** Replaces the entries of each kind that has more than `maxTold` with one summary. */
+/** Replaces the entries of each kind that has more than `maxSeparateEntries` with one summary. */
 export function withCounts(all: readonly Waiting[]): readonly Omit<Waiting, 'many'>[] {
   const kinds = all.map(kindOf);
   const counts = new Map<string | undefined, number>();
   for (const kind of kinds) counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  const told = new Set<string>();
+  const summarizedKinds = new Set<string>();
   return all.flatMap(({ many, ...each }, at) => {
     const kind = kinds[at];
     const count = counts.get(kind) ?? 0;
-    if (kind === undefined || count <= maxTold) return [each];
-    if (told.has(kind)) return [];
-    told.add(kind);
+    if (kind === undefined || count <= maxSeparateEntries) return [each];
+    if (summarizedKinds.has(kind)) return [];
+    summarizedKinds.add(kind);
     return [summaryOf(each, count)];
   });
 }

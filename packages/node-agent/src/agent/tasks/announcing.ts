@@ -6,7 +6,7 @@
 import { must } from '@hedgerow/core';
 import { type Cidr, contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
-import { hostAddresses, maxTold } from '../../host/machine/host.ts';
+import { hostAddresses, maxAnnouncedAddresses } from '../../host/machine/host.ts';
 import { ownInPools } from '../../host/machine/poolAddresses.ts';
 import { dialOf } from '../../host/machine/told.ts';
 import { withNewest } from '../../host/network/index.ts';
@@ -52,41 +52,41 @@ export function announceAddresses(
 ): Tasks['announcing'] {
   let isRunning = false;
   let hosts: readonly string[] = [];
-  let told = '';
-  let toldOffer = '';
+  let lastBodyJson = '';
+  let lastOfferJson = '';
   let followed = '';
   let followTimer: NodeJS.Timeout | undefined;
   let hadInPools: readonly Cidr[] = [];
-  const mayTell = createAllowance();
+  const mayAnnounce = createAllowance();
   /**
    * True if the announcement has a new host address inside a pool. Such an announcement skips the rate limit, because
    * other members could allocate that address until they learn of it.
    */
   const isUrgent = ({ inPools = [] }: Body): boolean =>
     inPools.some((prefix) => !hadInPools.includes(prefix));
-  const tell = (): void => {
+  const announce = (): void => {
     hosts = readHostAddresses();
     const body = bodyOf(parts, withVpn(parts, hosts), readPoolAddresses());
     const text = JSON.stringify(body);
     const offer = prepareOffer(parts);
-    const hasNewAddresses = text !== told && (isUrgent(body) || mayTell());
-    if (!hasNewAddresses && JSON.stringify(offer) === toldOffer) return;
-    if (told !== '' && text !== told) {
+    const hasNewAddresses = text !== lastBodyJson && (isUrgent(body) || mayAnnounce());
+    if (!hasNewAddresses && JSON.stringify(offer) === lastOfferJson) return;
+    if (lastBodyJson !== '' && text !== lastBodyJson) {
       const { nodeAddresses, dial, inPools } = body;
       parts.log.info({ nodeAddresses, dial, inPools }, 'the addresses of this host changed');
     }
-    told = text;
-    toldOffer = JSON.stringify(offer);
+    lastBodyJson = text;
+    lastOfferJson = JSON.stringify(offer);
     hadInPools = body.inPools ?? [];
     const { level, ...key } = offer;
     parts.shell.dispatch({ type: 'announce', body: { ...body, ...key }, level });
     parts.routes?.update();
     parts.poolFiles.write();
   };
-  const timer = every(checkIntervalMs, tell);
+  const timer = every(checkIntervalMs, announce);
   return {
     check() {
-      if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) tell();
+      if (isRunning && readHostAddresses().some((address) => !hosts.includes(address))) announce();
     },
     followLevels() {
       const now = `${parts.env.replica.size} ${parts.shell.state.booted}`;
@@ -94,19 +94,19 @@ export function announceAddresses(
       followed = now;
       followTimer ??= setTimeout(() => {
         followTimer = undefined;
-        if (JSON.stringify(prepareOffer(parts)) !== toldOffer) tell();
+        if (JSON.stringify(prepareOffer(parts)) !== lastOfferJson) announce();
       }, followMs).unref();
     },
     start() {
       isRunning = true;
-      tell();
+      announce();
       // The pools decide which of the host's addresses are announced.
-      parts.events.on('pools', tell);
+      parts.events.on('pools', announce);
       timer.start();
     },
     stop() {
       isRunning = false;
-      parts.events.off('pools', tell);
+      parts.events.off('pools', announce);
       timer.stop();
       clearTimeout(followTimer);
     },
@@ -149,7 +149,7 @@ function createAllowance(): () => boolean {
 function withVpn({ tunnel }: Needs, hosts: readonly string[]): readonly string[] {
   if (hosts.length === 0) return hosts;
   const inVpn = tunnel?.status().vpn?.map(({ address }) => address) ?? [];
-  return [...new Set([...hosts, ...inVpn])].slice(0, maxTold);
+  return [...new Set([...hosts, ...inVpn])].slice(0, maxAnnouncedAddresses);
 }
 
 /**

@@ -37,7 +37,7 @@ export function compareArchives(parts: Parts): Task {
     const names = missing.flatMap((each) => each.names);
     reports.archived = { names, dismiss };
     if (names.length === 0) timer.stop();
-    parts.tasks.telling.soon();
+    parts.tasks.statusPublisher.soon();
   }
 
   function dismiss(): Result<void> {

@@ -48,7 +48,7 @@ type Callees = Pick<
   | 'lan'
   | 'names'
   | 'orphans'
-  | 'telling'
+  | 'statusPublisher'
 >;
 
 const unpublishedFence =
@@ -120,7 +120,7 @@ function storagePorts(parts: Needs, failedVotes: FailedVotes): StoragePorts {
 
 function portsOf(parts: Needs, tasks: Callees, failedVotes: FailedVotes): ShellPorts {
   const { transport, runDirectory, log, events } = parts;
-  const { telling, hints, lan, names } = tasks;
+  const { statusPublisher, hints, lan, names } = tasks;
   const updateRoutes = followOwnSpace(parts);
   let isPruningDue = false;
   function pruneWhenIdle(): void {
@@ -139,12 +139,12 @@ function portsOf(parts: Needs, tasks: Callees, failedVotes: FailedVotes): ShellP
     block: (effect) => {
       if (!parts.poolFiles.isComplete()) parts.poolFiles.write();
       // Tell plugins when the offline blocks expire, before any such block is published.
-      if (parts.shell.state.offline?.untilMs !== undefined) telling.now();
+      if (parts.shell.state.offline?.untilMs !== undefined) statusPublisher.now();
       runBlock(runDirectory, lan, effect);
     },
     event: (event) => {
       // The alarm may have closed the blocks, so plugins need the reason immediately.
-      if (event.type === 'alarm') telling.now();
+      if (event.type === 'alarm') statusPublisher.now();
       if (event.type === 'names') names.changed();
       if (event.type === 'checkpoint') {
         // Prune in a later turn of the event loop, because adopting has already made this one long.
@@ -159,8 +159,8 @@ function portsOf(parts: Needs, tasks: Callees, failedVotes: FailedVotes): ShellP
       // and compaction would lose it.
       if (isPruningDue) prune(parts);
       isPruningDue = false;
-      if (isRoutine) telling.later();
-      else telling.soon();
+      if (isRoutine) statusPublisher.later();
+      else statusPublisher.soon();
       hints.check();
       tasks.durable.check();
       tasks.copies.check();

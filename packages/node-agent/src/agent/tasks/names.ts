@@ -30,7 +30,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
   let storing: NodeJS.Timeout | undefined;
   let isStopped = false;
   const watch = watchReleases(place, oncePerTurn(check));
-  function tell(): void {
+  function publishNames(): void {
     const lists = nameListsOf(shell.state, env);
     let isListed = true;
     for (const { name } of parts.pools) {
@@ -53,7 +53,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
       shell.dispatch({ type: 'namesSeen', ...seen, atMs });
     }
     last = seen;
-    tell();
+    publishNames();
   }
   function store(): void {
     clearTimeout(storing);
@@ -71,7 +71,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
       storing ??= setTimeout(store, storeMs);
       soon ??= setImmediate(() => {
         soon = undefined;
-        tell();
+        publishNames();
       });
     },
     stop() {

@@ -107,7 +107,7 @@ interface Obstacles {
  */
 export function watchObstacles({ shell, env }: Parts, changed: () => void): Obstacles {
   let timer: NodeJS.Timeout | undefined;
-  let told = '';
+  let lastReported = '';
   let isStopped = false;
   const requests = () => [...stateOf(shell.state).requests.values()];
   function compare(): void {
@@ -115,12 +115,12 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
     const now = requests()
       .map(({ pool, block, owner, obstacle }) => JSON.stringify([pool, block, owner, obstacle]))
       .join();
-    if (now !== told) changed();
-    told = now;
+    if (now !== lastReported) changed();
+    lastReported = now;
   }
   return {
     check() {
-      const isIdle = told === '' && stateOf(shell.state).requests.size === 0;
+      const isIdle = lastReported === '' && stateOf(shell.state).requests.size === 0;
       if (!isIdle && !isStopped) timer ??= setTimeout(compare, checkDelayMs);
     },
     hints: (name) =>

@@ -7,9 +7,9 @@ import { answerScanRequest } from '../operations/migratingMembers.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
 import { aboutOf } from '../status/about.ts';
-import { healthToTell } from '../status/nodeHealth.ts';
-import { routesToTell } from '../status/nodeRoutes.ts';
-import { alarmsToTell } from '../status/nodes.ts';
+import { encodeOwnHealth } from '../status/nodeHealth.ts';
+import { encodeOwnRoutes } from '../status/nodeRoutes.ts';
+import { encodeOwnAlarms } from '../status/nodes.ts';
 import { every } from './schedule.ts';
 
 /** Creates the task that answers other members' requests. Once started, it answers until the transport stops. */
@@ -23,9 +23,9 @@ export function answerRequests(
     start() {
       handlers = {
         about: () => aboutOf(parts),
-        alarms: () => alarmsToTell(parts),
-        routes: () => routesToTell(parts),
-        health: () => healthToTell(parts),
+        alarms: () => encodeOwnAlarms(parts),
+        routes: () => encodeOwnRoutes(parts),
+        health: () => encodeOwnHealth(parts),
         query: async (question, from) =>
           tasks.dns.answer(question, from) ?? answerQuery(parts, question),
         scan: () => answerScanRequest(parts),
@@ -41,7 +41,7 @@ export function answerRequests(
  */
 export function repeatKeys({ preSharedKeys, transport, shell }: Parts): Task {
   return every(shell.state.tuning.heartbeatMs, () => {
-    const { told, keys } = preSharedKeys;
-    if (told !== undefined && keys.length > 1) transport.tellKeys(told);
+    const { encodedRing, keys } = preSharedKeys;
+    if (encodedRing !== undefined && keys.length > 1) transport.sendKeys(encodedRing);
   });
 }

@@ -314,7 +314,7 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
     const former = [...(hosts[holding.prefix] ?? []), ...(hosts[holding.record] ?? [])];
     if (former.length === 0 && subject.ways.size === 0 && targets.length > 0)
       subject.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
-    const routes = former.flatMap((told) => routeTo(parts, told, prefix, near) ?? []);
+    const routes = former.flatMap((hostEntry) => routeTo(parts, hostEntry, prefix, near) ?? []);
     const wanted = { routes, unroutable: [] };
     return { routes: onlyRouted(wanted, [pool], near.networks).routes, targets };
   });
@@ -345,17 +345,17 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
  */
 function routeTo(
   { tunnel }: Needs,
-  told: readonly string[],
+  hostEntry: readonly string[],
   prefix: string,
   near: Neighbourhood,
 ): Route | undefined {
   if (tunnel === undefined) {
-    const via = hopOf(told, prefix, near);
+    const via = hopOf(hostEntry, prefix, near);
     return via === undefined ? undefined : { prefix, via };
   }
   const family = tunnel.family();
-  const host = told.find((text) => isIP(text) === family);
-  const [member, key] = told.filter((text) => isIP(text) === 0);
+  const host = hostEntry.find((text) => isIP(text) === family);
+  const [member, key] = hostEntry.filter((text) => isIP(text) === 0);
   if (host === undefined || member === undefined) return undefined;
   if (!tunnel.status().addresses.some((address) => isIP(address) === prefixOf(prefix).family))
     throw new Error(`the tunnel device has no address from which to probe ${prefix}`);
@@ -363,8 +363,12 @@ function routeTo(
 }
 
 /** The first of a host's addresses that can be the next hop for this prefix. */
-function hopOf(told: readonly string[], prefix: string, near: Neighbourhood): string | undefined {
-  return told.find((text) => {
+function hopOf(
+  hostEntry: readonly string[],
+  prefix: string,
+  near: Neighbourhood,
+): string | undefined {
+  return hostEntry.find((text) => {
     const hop = parseAddress(text);
     if (!hop.ok || hop.value.family !== prefixOf(prefix).family) return false;
     if (near.addresses.some(({ value }) => value === hop.value.value)) return false;

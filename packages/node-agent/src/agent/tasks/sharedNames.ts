@@ -7,7 +7,10 @@ import type { Parts } from '../runtime/parts.ts';
 import type { Task, Tasks } from '../runtime/tasks.ts';
 
 /** Creates the task that runs this node's replica of the name log. */
-export function replicateNames(parts: Parts, { telling }: Pick<Tasks, 'telling'>): Task {
+export function replicateNames(
+  parts: Parts,
+  { statusPublisher }: Pick<Tasks, 'statusPublisher'>,
+): Task {
   const { sharedNames, events, transport, log } = parts;
   const refresh = (): void => sharedNames.refresh();
   let reported = Promise.resolve();
@@ -25,7 +28,7 @@ export function replicateNames(parts: Parts, { telling }: Pick<Tasks, 'telling'>
               log.error({ error: error.stack }, 'a listener of the event "durable" failed'),
             );
         },
-        onStatus: telling.soon,
+        onStatus: statusPublisher.soon,
         fail(error) {
           log.error(
             { error: error.stack },

@@ -11,24 +11,24 @@ import { isAllocatingState, readinessOf } from '../status/readiness.ts';
 import { statusOf } from '../status/reports.ts';
 
 /** Plugins learn of a change in what the agent waits for within this time. Milliseconds. */
-const tellDelayMs = 50;
+const publishDelayMs = 50;
 /** The delay after work that rarely changes the status, such as a guardian's vote. Milliseconds. */
 const laterMs = 1_000;
 /** Reporting takes at most this share of the time. If it is slow, it runs less often. */
-const tellingShare = 0.05;
+const maxTimeShare = 0.05;
 
 /**
  * Creates the task that reports the agent's status to event listeners, the journal and agent.json. Plugins read in that
  * file why no address is free.
  */
-export function createTelling(parts: Parts): Tasks['telling'] {
+export function createStatusPublisher(parts: Parts): Tasks['statusPublisher'] {
   let timer: NodeJS.Timeout | undefined;
   let lateTimer: NodeJS.Timeout | undefined;
   let isStopped = false;
-  let delayMs = tellDelayMs;
+  let delayMs = publishDelayMs;
   const emit = createStatusEvents(parts.events);
   const watched = watchedMembers(parts);
-  function tell(): void {
+  function publish(): void {
     clearTimeout(timer);
     clearTimeout(lateTimer);
     timer = undefined;
@@ -40,15 +40,15 @@ export function createTelling(parts: Parts): Tasks['telling'] {
     emit(status);
     const waiting = withKnownHosts(status.waiting, parts.env.replica.members);
     parts.journal.logChanges({ ...status, waiting }, parts.env.nowMs, among);
-    delayMs = Math.max(tellDelayMs, (performance.now() - startMs) / tellingShare);
+    delayMs = Math.max(publishDelayMs, (performance.now() - startMs) / maxTimeShare);
   }
   return {
-    now: tell,
+    now: publish,
     soon: () => {
-      if (!isStopped) timer ??= setTimeout(tell, delayMs);
+      if (!isStopped) timer ??= setTimeout(publish, delayMs);
     },
     later: () => {
-      if (!isStopped) lateTimer ??= setTimeout(tell, Math.max(laterMs, delayMs));
+      if (!isStopped) lateTimer ??= setTimeout(publish, Math.max(laterMs, delayMs));
     },
     stop: () => {
       // The shell still gets inputs after this task stops. They must not overwrite the final report.

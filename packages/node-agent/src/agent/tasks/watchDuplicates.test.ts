@@ -41,8 +41,8 @@ function nodeBeside(answers: Record<string, Answers>, removed = '') {
     shell: { state: { member: 'a', peers: members, tuning: { heartbeatMs: 60_000 } } },
     transport: { query, connected: () => names },
   } as unknown as Parts;
-  const telling = { now: vi.fn(), soon: vi.fn(), later: vi.fn() };
-  return { task: watchDuplicates(parts, { telling }), query, telling };
+  const statusPublisher = { now: vi.fn(), soon: vi.fn(), later: vi.fn() };
+  return { task: watchDuplicates(parts, { statusPublisher }), query, telling: statusPublisher };
 }
 
 afterEach(() => vi.useRealTimers());

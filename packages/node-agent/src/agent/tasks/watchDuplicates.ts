@@ -27,7 +27,7 @@ type Needs = QueryNeeds & Pick<Parts, 'events' | 'reports'>;
 /** Creates the task that compares this node's addresses with those of other nodes. */
 export function watchDuplicates(
   parts: Needs,
-  { telling }: Pick<Tasks, 'telling'>,
+  { statusPublisher }: Pick<Tasks, 'statusPublisher'>,
 ): Tasks['duplicates'] {
   const { member: self, tuning } = parts.shell.state;
   let own: readonly Confirmed[] = [];
@@ -36,7 +36,7 @@ export function watchDuplicates(
   function report(found: readonly Confirmed[]): void {
     own = found.filter(({ members }) => members.includes(self));
     raise(parts, own);
-    telling.soon();
+    statusPublisher.soon();
   }
   async function check(): Promise<void> {
     const removed = connectedRemoved(parts);

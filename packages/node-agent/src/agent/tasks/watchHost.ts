@@ -12,7 +12,7 @@ import {
 import { isInForce } from '@hedgerow/core/internal/fence';
 import { isLauncher } from '@hedgerow/core/internal/podNames';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
-import { toldIn } from '../../host/machine/poolAddresses.ts';
+import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import {
   createPresence,
   hostRoutes,
@@ -80,7 +80,7 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
   let ofHost: readonly Condition[] = [];
   let claims: readonly NamedClaim[] = [];
   let soon: NodeJS.Timeout | undefined;
-  const tellMembers = (): void => {
+  const updateReports = (): void => {
     soon = undefined;
     parts.poolFiles.write();
     const before = reports.duplicates;
@@ -97,11 +97,11 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
     claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isLauncher(pod));
     isScanning = false;
     hooks.onScan();
-    tellMembers();
+    updateReports();
   };
   // Batch the changes: many nodes can join at once, and a Byzantine member could announce itself constantly.
-  const tellSoon = (members: readonly MemberBody[]): void => {
-    if (mayKeepBack(parts, members)) soon ??= setTimeout(tellMembers, soonMs).unref();
+  const scheduleUpdate = (members: readonly MemberBody[]): void => {
+    if (mayKeepBack(parts, members)) soon ??= setTimeout(updateReports, soonMs).unref();
   };
   const timer = every(scanIntervalMs, scanNow);
   return {
@@ -111,12 +111,12 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
       detach(scanNow());
       isRunning = true;
       parts.events.on('pools', scanNow);
-      parts.events.on('members', tellSoon);
+      parts.events.on('members', scheduleUpdate);
       timer.start();
     },
     stop() {
       parts.events.off('pools', scanNow);
-      parts.events.off('members', tellSoon);
+      parts.events.off('members', scheduleUpdate);
       clearTimeout(soon);
       isRunning = false;
       timer.stop();
@@ -132,7 +132,7 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
  */
 function mayKeepBack({ shell, pools }: Needs, members: readonly MemberBody[]): boolean {
   if (!isLargeCluster(shell.state)) return true;
-  return members.some((body) => pools.some((pool) => toldIn(pool, body).length > 0));
+  return members.some((body) => pools.some((pool) => announcedInPool(pool, body).length > 0));
 }
 
 /** Warns if the database file was deleted. The open database keeps working, but the next start would find nothing. */

@@ -45,7 +45,7 @@ type Needs = PoolSources &
 /** The other tasks that `watchLan` calls. */
 interface Callees {
   readonly kernel: Pick<Tasks['kernel'], 'check'>;
-  readonly telling: Pick<Tasks['telling'], 'soon'>;
+  readonly telling: Pick<Tasks['statusPublisher'], 'soon'>;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { NodeTold, UseTold } from '../../contract/status.ts';
+import type { NodeTold, ReportedUsage } from '../../contract/status.ts';
 import { Inquiry } from './inquiry.ts';
 
 beforeEach(() => vi.useFakeTimers());
@@ -24,7 +24,7 @@ test('the map polls members only while it has viewers, and shares each reply amo
   const { asked, inquiry } = start('birch', 'cedar');
   await vi.advanceTimersByTimeAsync(60_000);
   expect(asked.size).toBe(0);
-  const told: UseTold[] = [];
+  const told: ReportedUsage[] = [];
   const ends = [inquiry.follow((each) => told.push(each)), inquiry.follow(() => {})];
   await vi.advanceTimersByTimeAsync(59_000);
   expect([...asked]).toEqual([
@@ -51,7 +51,7 @@ test('a new viewer of the map gets the cached usage reports, with their age', as
   const { inquiry } = start('birch');
   const end = inquiry.follow(() => {});
   await vi.advanceTimersByTimeAsync(4000);
-  const told: UseTold[] = [];
+  const told: ReportedUsage[] = [];
   inquiry.follow((each) => told.push(each))();
   expect(told).toEqual([{ member: 'birch', ageMs: 4000, pools }]);
   end();
@@ -59,7 +59,7 @@ test('a new viewer of the map gets the cached usage reports, with their age', as
 
 test("the map drops a member's usage report when the member is unreachable, or misses two polls", async () => {
   const { heard, well, inquiry } = start('birch', 'cedar');
-  const told: UseTold[] = [];
+  const told: ReportedUsage[] = [];
   const end = inquiry.follow((each) => told.push(each));
   await vi.advanceTimersByTimeAsync(1000);
   told.length = 0;

@@ -3,14 +3,14 @@
  * open, at most one per member in ten seconds, and at most two per second in total, however many pages are open.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { PoolUse, UseTold } from '../../contract/status.ts';
+import type { PoolUse, ReportedUsage } from '../../contract/status.ts';
 import type { AgentHandle } from '../handle.ts';
 
 const [everyMs, pauseMs] = [10_000, 500];
 /** A member's last report is dropped after this many consecutive unanswered requests. */
 const maxMissed = 2;
 
-type Reader = (told: UseTold) => void;
+type Reader = (report: ReportedUsage) => void;
 
 /** The polling state of one member, with its last report. */
 interface Known {
@@ -18,7 +18,7 @@ interface Known {
   readonly missed: number;
   /** The block usage that the member last reported. */
   readonly pools: readonly PoolUse[];
-  readonly toldMs: number;
+  readonly reportedAtMs: number;
 }
 
 /** Polls members for their block usage while a reader follows, and passes each reply to all readers. */
@@ -37,8 +37,8 @@ export class Inquiry {
 
   /** Passes the cached reports to `reader`, and then each new one. Returns the function that unsubscribes. */
   follow(reader: Reader): () => void {
-    for (const [member, { pools, toldMs }] of this.#known) {
-      if (pools.length > 0) reader({ member, ageMs: performance.now() - toldMs, pools });
+    for (const [member, { pools, reportedAtMs }] of this.#known) {
+      if (pools.length > 0) reader({ member, ageMs: performance.now() - reportedAtMs, pools });
     }
     this.#readers.add(reader);
     void this.#ask();
@@ -66,7 +66,7 @@ export class Inquiry {
     for (const [member, { pools }] of this.#known) {
       if (reachable.has(member)) continue;
       this.#known.delete(member);
-      if (pools.length > 0) this.#tell({ member, ageMs: 0, pools: [] });
+      if (pools.length > 0) this.#notify({ member, ageMs: 0, pools: [] });
     }
     let next: MemberId | undefined;
     let earliestMs = performance.now() - everyMs;
@@ -84,16 +84,21 @@ export class Inquiry {
     const answer = await this.#agent.askNode(member);
     if (answer !== undefined) {
       const { pools } = answer;
-      this.#known.set(member, { askedMs, missed: 0, pools, toldMs: performance.now() });
-      return this.#tell({ member, ageMs: 0, pools });
+      this.#known.set(member, { askedMs, missed: 0, pools, reportedAtMs: performance.now() });
+      return this.#notify({ member, ageMs: 0, pools });
     }
-    const { missed = 0, pools = [], toldMs = 0 } = this.#known.get(member) ?? {};
+    const { missed = 0, pools = [], reportedAtMs = 0 } = this.#known.get(member) ?? {};
     const isOver = missed + 1 >= maxMissed;
-    this.#known.set(member, { askedMs, missed: missed + 1, pools: isOver ? [] : pools, toldMs });
-    if (isOver && pools.length > 0) this.#tell({ member, ageMs: 0, pools: [] });
+    this.#known.set(member, {
+      askedMs,
+      missed: missed + 1,
+      pools: isOver ? [] : pools,
+      reportedAtMs,
+    });
+    if (isOver && pools.length > 0) this.#notify({ member, ageMs: 0, pools: [] });
   }
 
-  #tell(told: UseTold): void {
-    for (const read of this.#readers) read(told);
+  #notify(report: ReportedUsage): void {
+    for (const read of this.#readers) read(report);
   }
 }

@@ -120,13 +120,13 @@ function addHistory(
   addStream(app, '/v1/history/stream', (_query, send) => {
     const { past, end } = recorder.follow((change) => send(change, { name: 'change' }));
     send({ ...past, nowMs: Date.now() }, { name: 'past' });
-    const tell = (entry: JournalEntry): void => send(entry, { name: 'entry' });
-    for (const entry of agent.journal()) tell(entry);
-    agent.on('entry', tell);
-    const endInquiry = inquiry.follow((told) => send(told, { name: 'use' }));
+    const sendEntry = (entry: JournalEntry): void => send(entry, { name: 'entry' });
+    for (const entry of agent.journal()) sendEntry(entry);
+    agent.on('entry', sendEntry);
+    const endInquiry = inquiry.follow((report) => send(report, { name: 'use' }));
     return () => {
       endInquiry();
-      agent.off('entry', tell);
+      agent.off('entry', sendEntry);
       end();
     };
   });

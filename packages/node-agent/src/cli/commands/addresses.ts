@@ -22,7 +22,7 @@ import type { DurableList } from '../../contract/durable.ts';
 import { sharedRow } from '../../contract/sharedRows.ts';
 import { matchesName, withLength } from '../../support/addresses.ts';
 import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
-import { alreadySaid, say } from '../answer.ts';
+import { alreadyPrinted, printResult } from '../answer.ts';
 import { show } from '../ask.ts';
 import { dockerHint, isMac, isUnnamed, withDockerNames } from '../dockerNames.ts';
 import { table, titled } from '../text/terminal.ts';
@@ -50,7 +50,7 @@ const addrLs: CommandSpec = {
       const listed = await listCluster(run, name);
       if (!listed.ok) return listed;
       const { addresses, missing } = listed.value;
-      say(context, addresses, () => clusterText(printable(listed.value)));
+      printResult(context, addresses, () => clusterText(printable(listed.value)));
       const mayLackName = addresses.some(isUnnamed) || (name && addresses.length === 0);
       if (mayLackName && !context.config.json) context.io.err(dockerHint);
       if (missing.length === 0) return ok(undefined);
@@ -58,7 +58,7 @@ const addrLs: CommandSpec = {
       // missing members on stderr.
       if (context.config.json)
         for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
-      return refuse(alreadySaid, 'The list is incomplete.');
+      return refuse(alreadyPrinted, 'The list is incomplete.');
     }
     const local = await callAgent(run, 'GET /v1/addresses');
     if (!local.ok) return local;
@@ -70,7 +70,7 @@ const addrLs: CommandSpec = {
       matchesName(row, name ?? ''),
     );
     const none = (): string => 'no address on this host matches; add --all to search all hosts';
-    return say(context, rows, name && rows.length === 0 ? none : addressesText);
+    return printResult(context, rows, name && rows.length === 0 ? none : addressesText);
   },
 };
 
@@ -120,10 +120,11 @@ const addrShow: CommandSpec = {
     if (detail.ok && detail.value.holder && isUnnamed(detail.value.holder)) {
       const { holder } = detail.value;
       const pod = (await withDockerNames([{ ...holder, address: detail.value.address }]))[0]?.pod;
-      if (pod) return say(context, { ...detail.value, holder: { ...holder, pod } }, addressText);
+      if (pod)
+        return printResult(context, { ...detail.value, holder: { ...holder, pod } }, addressText);
       context.io.err(dockerHint);
     }
-    if (detail.ok) return say(context, detail.value, addressText);
+    if (detail.ok) return printResult(context, detail.value, addressText);
     if (!['not-found', 'agent-version'].includes(detail.error.code)) return detail;
     // Fall back to the local query, because an agent of an earlier release knows only its own containers.
     return show(context, callAgent(run, 'GET /v1/address', { address }), addressText);

@@ -13,7 +13,7 @@ import { serve } from '../serve.ts';
 import type { CommandSpec } from './types.ts';
 
 /** How long the API keeps answering after the node has left, so that `hedgerow leave` can read the result. */
-const tellLeftMs = 2000;
+const exitAfterLeaveDelayMs = 2000;
 
 /**
  * The operator's confirmations for a single start of the agent. They exist only as command-line flags, so that no
@@ -106,7 +106,7 @@ async function runUntilEnd(
   const failed = new Promise<Error>((resolve) => running.on('failed', resolve));
   // Delay the exit, so that a waiting `hedgerow leave` can read the result.
   const left = new Promise<string>((resolve) =>
-    running.on('left', () => setTimeout(resolve, tellLeftMs, 'left the cluster')),
+    running.on('left', () => setTimeout(resolve, exitAfterLeaveDelayMs, 'left the cluster')),
   );
   running.on('ready', () => {
     const { messages } = running.counts();

@@ -3,7 +3,7 @@ import { type Result, refuse } from '@hedgerow/core';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import type { AuthoritiesPlan, AuthoritiesReport } from '../../contract/members.ts';
-import { orUnchanged, say } from '../answer.ts';
+import { orUnchanged, printResult } from '../answer.ts';
 import { show } from '../ask.ts';
 import {
   authorityOf,
@@ -69,7 +69,7 @@ const authorityCreate: CommandSpec = {
     const { createKey, writeKey } = await import('../../identity/keys/index.ts');
     const key = createKey();
     const written = writeKey(context.command.args[0] ?? '', key);
-    return written.ok ? say(context, { key: key.member }, (made) => made.key) : written;
+    return written.ok ? printResult(context, { key: key.member }, (made) => made.key) : written;
   },
 };
 
@@ -97,7 +97,7 @@ const authoritySeal: CommandSpec = {
     if (!passphrase.ok) return passphrase;
     const sealed = sealKey(path, key.value, passphrase.value);
     if (!sealed.ok) return sealed;
-    return say(
+    return printResult(
       context,
       { key: key.value.member, file: path },
       ({ file }) => `${file} is now encrypted. The key cannot be recovered without the passphrase.`,
@@ -136,7 +136,7 @@ const authoritySet: CommandSpec = {
     if (!published.ok) return published;
     if (vote.authorities.length === 2)
       context.io.err(`warning: ${warningText(warning('few-keys', 'two', {}))}.`);
-    return say(context, plan.value, (told) => votedText(told, voter));
+    return printResult(context, plan.value, (result) => votedText(result, voter));
   },
 };
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent, type DiskOverride } from '../../api/index.ts';
-import { confirm, say } from '../answer.ts';
+import { confirm, printResult } from '../answer.ts';
 import { overrideFor } from '../diskOverride.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -35,7 +35,7 @@ export const confirmDisk: CommandSpec = {
     if (!needed.ok) return needed;
     const override = needed.value;
     if (override === undefined)
-      return say(
+      return printResult(
         context,
         { confirmed: false },
         () => 'This disk needs no confirmation; nothing was changed.',
@@ -49,7 +49,7 @@ export const confirmDisk: CommandSpec = {
     if (!confirmed.ok) return confirmed;
     const restarted = await untilRestarted(config.run);
     if (!restarted.ok) return restarted;
-    return say(
+    return printResult(
       context,
       { confirmed: true },
       () => 'The disk is confirmed, and the agent has restarted. Check it with "hedgerow status".',

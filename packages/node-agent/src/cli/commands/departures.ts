@@ -6,7 +6,7 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { type Call, callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
 import { nameOrId, plural, printable, shortId } from '../../support/text.ts';
-import { confirm, say } from '../answer.ts';
+import { confirm, printResult } from '../answer.ts';
 import { badTimeout, waitFor } from '../ask.ts';
 import { authorityOf, inText, orderOf, withAuthorityKey } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
@@ -120,7 +120,7 @@ export const forget: CommandSpec = {
     if (!ended.ok) return ended;
     // Print one JSON document, even for several members.
     if (config.json)
-      return say(context, unsafe || isSeveral ? ended.value : ended.value[0], () => '');
+      return printResult(context, unsafe || isSeveral ? ended.value : ended.value[0], () => '');
     if (!plans.value[0].isGone && existsSync(upDoneFile)) await adviseReplacement(context);
     return ok(undefined);
   },
@@ -187,7 +187,7 @@ async function remove(
     if (!done.ok) return done;
     ended.push(done.value);
     const text = request.now && each.isGone ? confirmedText : forgottenText;
-    if (!config.json) say(context, done.value, text);
+    if (!config.json) printResult(context, done.value, text);
   }
   return ok(ended);
 }
@@ -352,7 +352,7 @@ export const leave: CommandSpec = {
     const left = await leaveCluster(context, timeout, durable.value);
     if (!left.ok) return left;
     const key = await storedKeyPath(context);
-    return say(context, left.value, () =>
+    return printResult(context, left.value, () =>
       key === undefined
         ? `${leftText}.`
         : `${leftText}, but first copy the authority key ${key} to a safe place. ${withoutKey}.`,
@@ -409,7 +409,7 @@ async function leaveThere(context: CommandContext, text: string): Promise<Result
   const asked = await callAgent(run, 'POST /v1/members/leave', { member, ...order.value });
   if (!asked.ok) return asked;
   if (lost !== undefined) context.io.err(`warning: ${lost}`);
-  return say(context, asked.value, ({ name }) => {
+  return printResult(context, asked.value, ({ name }) => {
     const who = name || shortId(member);
     return `${who} was ordered to leave. It allocates no new addresses, hands over its blocks as its containers end, and then stops.`;
   });

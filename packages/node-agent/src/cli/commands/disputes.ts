@@ -3,7 +3,7 @@ import { callAgent } from '../../api/index.ts';
 import type { DisputesReport, RulingPlan } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import { nameOrId, plural } from '../../support/text.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { show } from '../ask.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { titled } from '../text/terminal.ts';
@@ -81,7 +81,7 @@ const disputeEnd: CommandSpec = {
     const { signRuling } = await import('@hedgerow/core/entries');
     const resolutions = plan.value.rulings.map((body) => signRuling(signer.value, body));
     const published = await publish(config, resolutions);
-    return published.ok ? say(context, plan.value, resolvedText) : published;
+    return published.ok ? printResult(context, plan.value, resolvedText) : published;
   },
 };
 

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { alreadySaid, say } from '../answer.ts';
+import { alreadyPrinted, printResult } from '../answer.ts';
 import { helmLines } from '../helmAdvice.ts';
 import { collect } from '../options.ts';
 import { stepsToShow } from '../outageSteps.ts';
@@ -60,9 +60,9 @@ export const doctor: CommandSpec = {
     const diagnosis = diagnose({ ...facts, ...(comparison && { comparison }) });
     const recovery = status && !context.config.json ? await stepsToShow(context, status) : [];
     const shown = recovery.length > 0 ? { ...diagnosis, recovery } : diagnosis;
-    const told = say(context, shown, (all) =>
+    const printed = printResult(context, shown, (all) =>
       [doctorText(all, io), ...helmLines(io.env, all.findings)].join('\n'),
     );
-    return diagnosis.problems === 0 ? told : refuse(alreadySaid, 'at least one check failed');
+    return diagnosis.problems === 0 ? printed : refuse(alreadyPrinted, 'at least one check failed');
   },
 };

@@ -12,7 +12,7 @@ import type {
   Source,
   WayBack,
 } from '../../integrations/import/index.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
 import { collect } from '../options.ts';
 import { placeFile } from '../placeFile.ts';
@@ -85,7 +85,7 @@ const importDocker: CommandSpec = {
     const { dockerSource, undoDocker } = await import('../../integrations/import/index.ts');
     const site = await siteOf(context);
     if (!undo) return carryOut(context, site, dockerSource(site, engine, network));
-    return sayUndone(context, await undoDocker(site, network, undoOptions(context)));
+    return printUndoResult(context, await undoDocker(site, network, undoOptions(context)));
   },
 };
 
@@ -134,7 +134,7 @@ async function importCni(
   const { cniSource, undoNetwork } = await import('../../integrations/import/index.ts');
   const site = await siteOf(context);
   if (!undo) return carryOut(context, site, cniSource(site, network));
-  return sayUndone(context, await undoNetwork(site, network, undoOptions(context)));
+  return printUndoResult(context, await undoNetwork(site, network, undoOptions(context)));
 }
 
 async function siteOf({ config, command }: CommandContext): Promise<Site> {
@@ -167,7 +167,7 @@ async function carryOut(
   const problems = refused === 1 ? 'the problem' : `the ${refused} problems`;
   const refusal = `Nothing was changed. Resolve ${problems} marked REFUSE, or add --partly to do the rest.`;
   const last = refused > 0 ? `${refusal} Then add --yes.` : dryRunText;
-  if (!yes) return say(context, plan, (each) => `${planText(each)}\n${last}`);
+  if (!yes) return printResult(context, plan, (each) => `${planText(each)}\n${last}`);
   if (refused > 0) {
     context.io.err(planText(plan));
     return refuse('refused', refusal);
@@ -176,7 +176,7 @@ async function carryOut(
   const done = excluded.ok ? await takeOver(site, source, plan) : excluded;
   if (!done.ok) return done;
   const { conf } = context.command.opts<Flags>();
-  return say(context, done.value, (each) =>
+  return printResult(context, done.value, (each) =>
     [planText(each), nextText(source, each), ...(each.isComplete ? unreadText(conf) : [])].join(
       '\n',
     ),
@@ -251,10 +251,10 @@ function undoOptions({ command }: CommandContext): { isReal: boolean; isForced: 
   return { isReal: yes, isForced: force };
 }
 
-function sayUndone(context: CommandContext, way: Result<WayBack>): Result<unknown> {
+function printUndoResult(context: CommandContext, way: Result<WayBack>): Result<unknown> {
   if (!way.ok) return way;
   const done = "Done: no container was restarted. Hedgerow stays out of the old allocator's range.";
-  return say(context, way.value, ({ held, folder, notes }) =>
+  return printResult(context, way.value, ({ held, folder, notes }) =>
     [
       ...(folder === undefined ? [] : [`Leases in ${folder}:`]),
       ...held.map((each) => `  return  ${each.address}  ${each.container}:${each.interface}`),

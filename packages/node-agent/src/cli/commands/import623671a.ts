@@ -12,7 +12,7 @@ import type {
 } from '../../integrations/release623671a/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { plural } from '../../support/text.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
 import { inFlags } from '../inFlags.ts';
 import { readTokenInput, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
@@ -66,7 +66,7 @@ export const import623671a: CommandSpec = {
     if (gone !== undefined && found === undefined)
       return refuse('usage', '--gone goes with --found.');
     const { importedHere } = await import('../../integrations/release623671a/index.ts');
-    if (importedHere(context.config.state)) return sayDone(context);
+    if (importedHere(context.config.state)) return printAlreadyImported(context);
     if (file !== undefined) return exportStep(context, file);
     return found === undefined ? joinStep(context) : foundStep(context, found, gone ?? []);
   },
@@ -80,11 +80,11 @@ function isDry({ command }: CommandContext): boolean {
   return command.opts<Flags>().yes !== true;
 }
 
-function sayDone(context: CommandContext): Result<unknown> {
+function printAlreadyImported(context: CommandContext): Result<unknown> {
   const message =
     'This host is imported already. Start its agent with the options that it had, unless it runs; ' +
     '"hedgerow token create" then makes a token for the other hosts. Nothing was changed.';
-  return say(context, { changed: false, message }, (told) => told.message);
+  return printResult(context, { changed: false, message }, (result) => result.message);
 }
 
 async function exportStep(context: CommandContext, file: string): Promise<Result<unknown>> {
@@ -97,7 +97,8 @@ async function exportStep(context: CommandContext, file: string): Promise<Result
   const plan = await exportNode(placesOf(context), isDry(context));
   if (!plan.ok) return plan;
   const answer = { ...plan.value, changed: !isDry(context) };
-  if (isDry(context)) return say(context, answer, (each) => `${exportText(each)}\n${notYet}`);
+  if (isDry(context))
+    return printResult(context, answer, (each) => `${exportText(each)}\n${notYet}`);
   const text = `${JSON.stringify(plan.value.exported, undefined, 2)}\n`;
   const placed = placeFile(file, Buffer.from(text), 0o644);
   if (!placed.ok)
@@ -106,7 +107,7 @@ async function exportStep(context: CommandContext, file: string): Promise<Result
       `${placed.error.message} The host is retired; run the command again with another file.`,
     );
   const next = `Wrote ${file}. When every host has its export, run on one of them: hedgerow import 623671a --found FILE... --yes`;
-  return say(context, answer, (each) => `${exportText(each)}\n${next}`);
+  return printResult(context, answer, (each) => `${exportText(each)}\n${next}`);
 }
 
 function exportText({ exported, addresses }: ExportPlan): string {
@@ -136,7 +137,8 @@ async function foundStep(
   const node = await foundFromExports(placesOf(context), division.value, isDry(context));
   if (!node.ok) return node;
   const answer = { ...division.value, ...node.value, changed: !isDry(context) };
-  if (isDry(context)) return say(context, answer, (each) => `${divisionText(each)}\n${notYet}`);
+  if (isDry(context))
+    return printResult(context, answer, (each) => `${divisionText(each)}\n${notYet}`);
   const { firstToken } = await import('../firstToken.ts');
   const { authorityKeyPath } = await import('../../agent/index.ts');
   const token = firstToken(context.config, division.value.pools, Date.now());
@@ -145,7 +147,7 @@ async function foundStep(
   for (const warning of tokenWarnings(token.value).map(inFlags))
     context.io.err(`warning: ${warning}`);
   const authorityKey = authorityKeyPath(context.config.state);
-  return say(
+  return printResult(
     context,
     { ...answer, authorityKey, token: token.value },
     (each) => `${divisionText(each)}
@@ -184,11 +186,11 @@ async function joinStep(context: CommandContext): Promise<Result<unknown>> {
       const read = decodeToken(token);
       return read.ok ? joinAsFounder(placesOf(context), token, isDry(context)) : read;
     },
-    tell: (why) => io.err(`Cannot join yet, retrying: ${inFlags(why)}`),
+    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${inFlags(why)}`),
     waitMs: waitMs.value,
   });
   if (!node.ok) return node;
-  return say(context, { ...node.value, changed: !isDry(context) }, (each) =>
+  return printResult(context, { ...node.value, changed: !isDry(context) }, (each) =>
     isDry(context)
       ? `${each.name || each.member} is ready to join.\n${notYet}`
       : importedText(each),

@@ -11,7 +11,7 @@ import type { Founded } from '../../agent/index.ts';
 import type { AgentKey } from '../../identity/keys/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { passphraseOf, streamedKey, withAuthorityKey } from '../authority.ts';
 import { initOptions, nodeOptions } from '../config/index.ts';
 import { inFlags } from '../inFlags.ts';
@@ -42,7 +42,7 @@ export const init: CommandSpec = {
       );
     const founded = await foundCluster(context, { migrating, readKey: () => keyChoice(context) });
     if (!founded.ok) return founded;
-    return say(context, founded.value, (made) => madeText(context, made));
+    return printResult(context, founded.value, (made) => madeText(context, made));
   },
 };
 
@@ -67,10 +67,10 @@ export async function foundCluster(
   { migrating = false, discardsToken = false, readKey = async () => ok({}) }: FoundingOptions = {},
 ): Promise<Result<Founded & { readonly token: string }>> {
   const { config, command, io } = context;
-  const { cluster, members, authorities, ...said } = config.newCluster;
-  const pools = parsePools(said.pools);
+  const { cluster, members, authorities, ...input } = config.newCluster;
+  const pools = parsePools(input.pools);
   if (!pools.ok) return pools;
-  const founders = readFounders(said.founders);
+  const founders = readFounders(input.founders);
   if (!founders.ok) return founders;
   // Imported on demand, so that commands which only query the agent start fast.
   const { initWithKey } = await import('../../agent/index.ts');

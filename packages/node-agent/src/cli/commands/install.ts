@@ -9,7 +9,7 @@ import type { Command } from 'commander';
 import { removeDurably } from '../../support/disk.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { agreedNetwork, networksNeeding, placeStandard, pluginsOf } from '../cniPlugins.ts';
 import { checkDirectory, placeFile } from '../placeFile.ts';
 import { isContained, surroundingsOf } from '../surroundings.ts';
@@ -85,7 +85,7 @@ const install: CommandSpec = {
       if (!placed.ok) return placed;
       files.push(to);
     }
-    return sayAll(context, 'installed', [...others.value, ...files]);
+    return printFiles(context, 'installed', [...others.value, ...files]);
   },
 };
 
@@ -121,7 +121,7 @@ const uninstall: CommandSpec = {
       }
       removed.push(to);
     }
-    return sayAll(context, 'removed', removed);
+    return printFiles(context, 'removed', removed);
   },
 };
 
@@ -248,8 +248,12 @@ function readConf(path: string): Result<Uint8Array> {
   }
 }
 
-function sayAll(context: CommandContext, what: string, files: readonly string[]): Result<unknown> {
-  return say(context, { [what]: files }, () =>
+function printFiles(
+  context: CommandContext,
+  what: string,
+  files: readonly string[],
+): Result<unknown> {
+  return printResult(context, { [what]: files }, () =>
     files.length === 0
       ? `no files were ${what}`
       : files.map((file) => `${what} ${file}`).join('\n'),

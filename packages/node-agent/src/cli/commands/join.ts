@@ -8,7 +8,7 @@ import { callAgent } from '../../api/index.ts';
 import type { Status } from '../../contract/status.ts';
 import type { DamagedState } from '../../store/index.ts';
 import { listed } from '../../support/text.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
 import { inFlags } from '../inFlags.ts';
 import { readTokenInput, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
@@ -44,14 +44,14 @@ export const join: CommandSpec = {
     if (!waitMs.ok) return waitMs;
     const known = ifNeeded ? await memberHere(context) : ok(undefined);
     if (!known.ok) return known;
-    if (known.value !== undefined) return sayKnown(context, known.value);
+    if (known.value !== undefined) return printAlreadyMember(context, known.value);
     const membership = await requestAdmission(context, {
       token: () => readTokenInput(command, io),
       isFile: tokenFile !== undefined,
       ifNeeded,
       waitMs: waitMs.value,
     });
-    return membership.ok ? sayJoined(context, membership.value) : membership;
+    return membership.ok ? printJoined(context, membership.value) : membership;
   },
 };
 
@@ -102,7 +102,7 @@ async function requestAdmission(
       return isBrief && !joined.ok ? briefRefusal(joined.error, token) : joined;
     },
     ...(ifNeeded ? { known: () => memberHere(context) } : {}),
-    tell: (why) => io.err(`Cannot join yet, retrying: ${inFlags(why)}`),
+    onFirstRetry: (why) => io.err(`Cannot join yet, retrying: ${inFlags(why)}`),
   });
 }
 
@@ -128,9 +128,9 @@ async function briefRefusal(error: Refusal, token: string): Promise<Result<never
 }
 
 /** Prints that this node is now a member, and how to start its agent. */
-function sayJoined(context: CommandContext, membership: Born): Result<unknown> {
+function printJoined(context: CommandContext, membership: Born): Result<unknown> {
   const { start, routes } = startAdvice(context.command, surroundingsOf(context.io.env));
-  return say(
+  return printResult(
     context,
     membership,
     ({ member, network }) => `This host is now a member.
@@ -164,14 +164,18 @@ const revokedText: string =
   'and run "hedgerow join" with a new token. Nothing was changed.';
 
 /** Reports that this node is already a member. Refuses if the token is readable and belongs to another cluster. */
-async function sayKnown(context: CommandContext, known: Born): Promise<Result<unknown>> {
+async function printAlreadyMember(context: CommandContext, known: Born): Promise<Result<unknown>> {
   const { command, io } = context;
   const { member, network } = known;
   const token = await readTokenInput(command, io);
   if (!token.ok && token.error.code === 'usage') return token;
   const other = await useAsMember(context, network, token);
   if (other !== undefined) return other;
-  return say(context, { member, network }, () => `This host is already a member: ${member}`);
+  return printResult(
+    context,
+    { member, network },
+    () => `This host is already a member: ${member}`,
+  );
 }
 
 /** Has this member dial the addresses in a readable token. Returns a refusal if the token is of another cluster. */
@@ -220,7 +224,7 @@ export const rejoin: CommandSpec = {
     if (status.ok) {
       if (status.value.state === 'leaving') return refusal('leaving', 'rejoin', {});
       const other = await useAsMember(context, status.value.network, token);
-      return other ?? sayRunning(context, status.value);
+      return other ?? reportRunningMember(context, status.value);
     }
     const { joinAnew, memberIn } = await import('../../agent/index.ts');
     const { state: stateDir, run: runDir } = config;
@@ -229,7 +233,7 @@ export const rejoin: CommandSpec = {
     if (there.value?.end === 'revoked') return refuse('revoked', revokedText);
     if (there.value !== undefined) {
       const other = await useAsMember(context, there.value.network, token);
-      return other ?? sayWell(context, there.value);
+      return other ?? printStillMember(context, there.value);
     }
     const { damagedState } = await import('../../store/index.ts');
     const damaged = damagedState(stateDir);
@@ -241,14 +245,14 @@ export const rejoin: CommandSpec = {
         const clear = checkBeforeJoin(context, text);
         return clear.ok ? joinAnew({ stateDir, token: text }) : clear;
       },
-      tell: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${inFlags(why)}`),
+      onFirstRetry: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${inFlags(why)}`),
       waitMs: waitMs.value,
     });
     if (!membership.ok) return membership;
     const { clearReasons, nodeFiles } = await import('../../rundir/index.ts');
     clearReasons(nodeFiles, runDir);
     if (damaged !== undefined) io.err(`warning: ${damagedText(damaged)}`);
-    return sayJoined(context, membership.value);
+    return printJoined(context, membership.value);
   },
 };
 
@@ -264,17 +268,20 @@ async function checkToken(token: Result<string>, mayCome: boolean): Promise<Resu
 }
 
 /** The result of `rejoin` while the agent runs. It succeeds only if no rejoin is needed. */
-function sayRunning(context: CommandContext, { member, network, alarms }: Status): Result<unknown> {
+function reportRunningMember(
+  context: CommandContext,
+  { member, network, alarms }: Status,
+): Result<unknown> {
   const end = alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
   if (end?.code === 'revoked') return refuse('revoked', revokedText);
   if (alarms.some(({ code }) => code === 'rolled-back'))
     return refusal('rolled-back', 'rejoin', { member });
-  if (end === undefined) return sayWell(context, { member, network });
+  if (end === undefined) return printStillMember(context, { member, network });
   return refusal('agent-runs', 'rejoin', { detail: end.message });
 }
 
-function sayWell(context: CommandContext, { member, network }: Born): Result<unknown> {
-  return say(
+function printStillMember(context: CommandContext, { member, network }: Born): Result<unknown> {
+  return printResult(
     context,
     { member, network },
     () => `This host is still a member and has no record of being forgotten: ${member}`,

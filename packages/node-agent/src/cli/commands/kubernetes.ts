@@ -1,7 +1,7 @@
 /** `hedgerow kubernetes`: commands for pods that may use the API. All nodes join with one token from a Secret; no agent reads the API. */
 import { type Result, refuse } from '@hedgerow/core';
 import { readSecret } from '../../integrations/kubernetes/index.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { initOptions, nodeOptions, parseDuration } from '../config/index.ts';
 import { ignoreLiveOption } from './init.ts';
 import { ensureCluster } from './kubernetes/founding.ts';
@@ -89,7 +89,7 @@ const kubernetesInit: CommandSpec = {
     const cluster = await ensureCluster(context, setting.value);
     if (!cluster.ok) return cluster;
     if (cluster.value === undefined) return renew(context, setting.value);
-    return say(context, cluster.value, ({ network, isFirst }) =>
+    return printResult(context, cluster.value, ({ network, isFirst }) =>
       isFirst
         ? `Created a new cluster, with this node as its first member: ${network}`
         : `A cluster already exists: ${network}`,
@@ -121,7 +121,11 @@ async function renew(context: CommandContext, setting: Setting): Promise<Result<
   if (!token.ok) return token;
   const written = await storeToken(setting, context, secret.value, token.value);
   if (!written.ok) return written;
-  return say(context, { renewed: joinSecret }, () => `Stored a new token in Secret ${joinSecret}.`);
+  return printResult(
+    context,
+    { renewed: joinSecret },
+    () => `Stored a new token in Secret ${joinSecret}.`,
+  );
 }
 
 /** The commands of this file, in the order of the help. */

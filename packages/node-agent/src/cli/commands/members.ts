@@ -6,7 +6,7 @@ import { callAgent } from '../../api/index.ts';
 import type { KeyChangeReport, MemberReport, RevocationPlan } from '../../contract/members.ts';
 import type { PeerStatus } from '../../contract/status.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
-import { confirm, say } from '../answer.ts';
+import { confirm, printResult } from '../answer.ts';
 import { show } from '../ask.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
 import { readTokenInput, tokenOptions } from '../joining.ts';
@@ -55,7 +55,7 @@ const memberRevoke: CommandSpec = {
       ...admissions.map((body) => signAdmission(signer.value, body)),
       signRevocation(signer.value, revocation),
     ]);
-    return published.ok ? say(context, plan.value, revokedText) : published;
+    return published.ok ? printResult(context, plan.value, revokedText) : published;
   },
 };
 
@@ -77,7 +77,7 @@ const key: CommandSpec = {
       io.err(
         'This host has already joined with this id. "hedgerow rejoin" would create a new one.',
       );
-    return say(context, { member: found.value.member }, ({ member }) => member);
+    return printResult(context, { member: found.value.member }, ({ member }) => member);
   },
 };
 
@@ -125,7 +125,7 @@ const keyRenew: CommandSpec = {
     const text = renewed.value
       ? 'Added the pre-shared key of the token to this host. Start the agent: it learns from other hosts which key is current.'
       : 'This host already has the pre-shared key of the token. Start the agent: it dials the addresses in the token.';
-    return say(context, { state: config.state, changed: renewed.value }, () => text);
+    return printResult(context, { state: config.state, changed: renewed.value }, () => text);
   },
 };
 

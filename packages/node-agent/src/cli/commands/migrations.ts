@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
 import type { MigrationReport, MigrationStep } from '../../contract/migrations.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { show } from '../ask.ts';
 import { migrationsText, migrationText } from '../text/migrationText.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -98,7 +98,7 @@ const migrationRelease: CommandSpec = {
       if (!released.ok) return released;
       reports.push(released.value);
     }
-    return say(context, reports, migrationsText);
+    return printResult(context, reports, migrationsText);
   },
 };
 

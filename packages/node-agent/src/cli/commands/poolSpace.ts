@@ -15,7 +15,7 @@ import { type Pool, poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../api/index.ts';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import type { GrowthPlan } from '../../contract/pools.ts';
-import { confirm, orUnchanged, say } from '../answer.ts';
+import { confirm, orUnchanged, printResult } from '../answer.ts';
 import { badTimeout, waitFor } from '../ask.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
@@ -195,5 +195,5 @@ async function showPool(
   if (!pools.ok) return pools;
   const named = pools.value.filter((pool) => pool.name === name);
   const text = `${news} Other hosts learn of it by gossip:\n${poolsText(named)}`;
-  return say(context, named[0], () => text);
+  return printResult(context, named[0], () => text);
 }

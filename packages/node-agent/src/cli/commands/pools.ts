@@ -16,7 +16,7 @@ import type { NodeReport, PinStatus } from '../../contract/status.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { pinLines } from '../../wording/pins.ts';
-import { orUnchanged, say } from '../answer.ts';
+import { orUnchanged, printResult } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { table } from '../text/terminal.ts';
 import { containerText } from './addresses.ts';
@@ -46,7 +46,7 @@ const poolLs: CommandSpec = {
       const pins = pinsIn(pool.name, status.value.pins);
       return { ...withRemainder(pool, nodes.value), ...(totals && { totals }), ...pins };
     });
-    return say(context, listed, poolsText);
+    return printResult(context, listed, poolsText);
   },
 };
 
@@ -64,7 +64,7 @@ const poolSet: CommandSpec = {
           'exclude=CIDR replaces all exclusions; exclude+=CIDR and exclude-=CIDR add and remove one. The same holds for range, static and zone.',
       );
   },
-  run: (context) => setAndSay(context, context.command.args.slice(1)),
+  run: (context) => changeAndPrint(context, context.command.args.slice(1)),
 };
 
 /** `hedgerow pool disable` */
@@ -73,7 +73,7 @@ const poolDisable: CommandSpec = {
   usage: 'disable <pool>',
   help: 'stop allocating from a pool on all hosts; running containers keep their addresses',
   setUp: withAuthorityKey,
-  run: (context) => setAndSay(context, ['disabled=true']),
+  run: (context) => changeAndPrint(context, ['disabled=true']),
 };
 
 /** `hedgerow pool enable` */
@@ -82,15 +82,17 @@ const poolEnable: CommandSpec = {
   usage: 'enable <pool>',
   help: 'allocate from a disabled pool again',
   setUp: withAuthorityKey,
-  run: (context) => setAndSay(context, ['disabled=false']),
+  run: (context) => changeAndPrint(context, ['disabled=false']),
 };
 
-async function setAndSay(
+async function changeAndPrint(
   context: CommandContext,
   changes: readonly string[],
 ): Promise<Result<unknown>> {
   const changed = await changePool(context, context.command.args[0] ?? '', changes);
-  return changed.ok ? say(context, changed.value, changedPoolText) : orUnchanged(context, changed);
+  return changed.ok
+    ? printResult(context, changed.value, changedPoolText)
+    : orUnchanged(context, changed);
 }
 
 /** Signs and publishes `KEY=VALUE` changes of a pool. Codes: those of `authorityOf` and of the agent. */

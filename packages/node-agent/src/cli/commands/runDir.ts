@@ -3,7 +3,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import type { LossReport } from '../../contract/addresses.ts';
 import { plural } from '../../support/text.ts';
-import { confirm, say } from '../answer.ts';
+import { confirm, printResult } from '../answer.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const confirmationWord = 'accept-loss';
@@ -55,7 +55,7 @@ async function accept(context: CommandContext, source: Source): Promise<Result<u
     if (!meant.ok) return meant;
   }
   const accepted = await source.accept(ignoreBlind);
-  return accepted.ok ? say(context, accepted.value, acceptedLossText) : accepted;
+  return accepted.ok ? printResult(context, accepted.value, acceptedLossText) : accepted;
 }
 
 async function sourceOf({ config }: CommandContext): Promise<Result<Source>> {

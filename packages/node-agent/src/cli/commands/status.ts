@@ -5,7 +5,7 @@ import { callAgent, followEvents } from '../../api/index.ts';
 import type { JournalEntry } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { printable, printableJson } from '../../support/text.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { askWithNodes, badTimeout } from '../ask.ts';
 import { parseDuration } from '../config/index.ts';
 import { helmLines } from '../helmAdvice.ts';
@@ -57,7 +57,7 @@ export const status: CommandSpec = {
     const report = await askWithNodes(context.config.run, 'GET /v1/status');
     if (!report.ok) return explained(context, report.error);
     const text = context.config.json ? '' : await textOf(context, report.value);
-    return say(context, report.value, () => text);
+    return printResult(context, report.value, () => text);
   },
 };
 
@@ -68,11 +68,15 @@ async function explained(context: CommandContext, error: Refusal): Promise<Resul
   return { ok: false, error: explainMissingAgent(error, context.config, hostToDiagnose(context)) };
 }
 
-async function textOf(context: CommandContext, told: Status): Promise<string> {
+async function textOf(context: CommandContext, report: Status): Promise<string> {
   const { verbose } = context.command.opts<Flags>();
-  const recovery = await stepsToShow(context, told, verbose);
-  const text = statusText(withRunbookPaths(printable({ ...told, recovery })), context.io, verbose);
-  const { alarms, waiting, notices = [] } = told;
+  const recovery = await stepsToShow(context, report, verbose);
+  const text = statusText(
+    withRunbookPaths(printable({ ...report, recovery })),
+    context.io,
+    verbose,
+  );
+  const { alarms, waiting, notices = [] } = report;
   return [text, ...helmLines(context.io.env, [...alarms, ...waiting, ...notices])].join('\n');
 }
 
@@ -102,7 +106,7 @@ export const map: CommandSpec = {
     const { config, command, io } = context;
     const { pool } = command.opts<{ pool?: string }>();
     const report = await askWithNodes(config.run, 'GET /v1/map', { pool });
-    return report.ok ? say(context, report.value, (drawn) => mapText(drawn, io)) : report;
+    return report.ok ? printResult(context, report.value, (drawn) => mapText(drawn, io)) : report;
   },
 };
 

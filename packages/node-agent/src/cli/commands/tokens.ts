@@ -8,7 +8,7 @@ import type { MemberReport } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';
 import type { TokenWish } from '../../identity/token/index.ts';
 import { nameOrId, shortId } from '../../support/text.ts';
-import { say } from '../answer.ts';
+import { printResult } from '../answer.ts';
 import { show, waitFor } from '../ask.ts';
 import { admission, countingAuthority, publish, withAuthorityKey } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
@@ -123,7 +123,7 @@ const tokenCreate: CommandSpec = {
       );
     for (const warning of tokenWarnings(made.value.token).map(inFlags))
       io.err(`warning: ${warning}`);
-    return say(context, made.value, ({ token }) => token);
+    return printResult(context, made.value, ({ token }) => token);
   },
 };
 
@@ -156,7 +156,7 @@ const tokenRevoke: CommandSpec = {
     const others = await othersOf(config, revoked.value);
     if (!others.ok) return others;
     const where = others.value.length === 0 ? '' : hereOnly(others.value);
-    return say(context, revoked.value, (token) => `Revoked token ${token.id}${where}`);
+    return printResult(context, revoked.value, (token) => `Revoked token ${token.id}${where}`);
   },
 };
 
@@ -213,7 +213,7 @@ async function revokeEverywhere(
     member !== undefined && members.value.some((each) => each.member === member)
       ? `. It was for ${shortId(member)}, which remains a member until you run "hedgerow member revoke".`
       : '';
-  return say(context, token, () => `Revoked token ${token.id}${stays}`);
+  return printResult(context, token, () => `Revoked token ${token.id}${stays}`);
 }
 
 function parseTokenOptions(

@@ -200,10 +200,10 @@ async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise
   const connected = nodes.filter(({ state }) => state === 'connected');
   const sample = connected.filter((_, at) => at % Math.ceil(connected.length / 8) === 0);
   const probes = sample.map(async ({ member, name, dial }) => {
-    const told = await callAgent(run, 'GET /v1/node/routes', { member });
-    if (!told.ok) return [];
+    const report = await callAgent(run, 'GET /v1/node/routes', { member });
+    if (!report.ok) return [];
     const port = endpointOf(dial[0] ?? '')?.port ?? 4710;
-    const { addresses } = told.value;
+    const { addresses } = report.value;
     const answers = await Promise.all(
       addresses.map(async (address) => {
         const failure = await tryConnect(address, port);
@@ -212,7 +212,7 @@ async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise
       }),
     );
     const answered = addresses.filter((_, at) => answers[at]);
-    return { ...told.value, name: name || member, answered };
+    return { ...report.value, name: name || member, answered };
   });
   return (await Promise.all(probes)).flat();
 }

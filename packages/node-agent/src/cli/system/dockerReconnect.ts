@@ -32,7 +32,7 @@ const userFields = ['Aliases', 'IPAMConfig', 'Links', 'DriverOpts', 'GwPriority'
 export async function reconnectContainers(host: Host): Promise<void> {
   const found = await surveyContainers(host);
   if (!found.ok) {
-    host.tell(`warning: cannot check Docker's stopped containers: ${found.error.message}`);
+    host.notify(`warning: cannot check Docker's stopped containers: ${found.error.message}`);
     return;
   }
   const placeholders = new Set<string>();
@@ -41,7 +41,7 @@ export async function reconnectContainers(host: Host): Promise<void> {
     const targets = stale.length > 0 ? stale : networks;
     const what = `the stopped container ${name} to the network${targets.length > 1 ? 's' : ''} ${listed(targets)}`;
     const done = await repair(host, container, placeholders);
-    host.tell(
+    host.notify(
       done.ok
         ? `note: reconnected ${what}`
         : `warning: cannot reconnect ${what}: ${done.error.message}. Create the container again`,
@@ -50,7 +50,7 @@ export async function reconnectContainers(host: Host): Promise<void> {
   for (const name of found.value.unusedPlaceholders) {
     const removed = await host.exec('docker', 'network', 'rm', name);
     if (!removed.ok)
-      host.tell(`warning: cannot remove the unused network ${name}: ${removed.error.message}`);
+      host.notify(`warning: cannot remove the unused network ${name}: ${removed.error.message}`);
   }
 }
 
@@ -73,7 +73,7 @@ async function repair(
   });
   if (!created.ok) return created;
   placeholders.add(lostMode);
-  host.tell(
+  host.notify(
     `note: created the empty Docker network ${lostMode}. Keep it: containers that refer to this former id need it to start`,
   );
   return created;
@@ -102,7 +102,7 @@ async function reconnect(
   });
   if (!connected.ok) return connected;
   if (mac && (await hasLostMac(host, major, path)))
-    host.tell(
+    host.notify(
       `warning: Docker ${major} drops the MAC address ${mac} of ${name} when it reconnects it. If the container needs that address, create it again`,
     );
   return ok(undefined);

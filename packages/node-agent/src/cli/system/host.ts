@@ -15,7 +15,7 @@ export type Member = Born & { readonly end?: string | undefined };
 export interface Host {
   readonly node: LocalNode;
   /** Prints a warning or a note. */
-  tell(line: string): void;
+  notify(line: string): void;
   /** Runs a program and returns its output. Code: `install`. */
   exec(program: string, ...args: string[]): Promise<Result<string>>;
   /** Sends a GET request to Docker's API, or a POST request with `body`. Code: `engine`. */

@@ -55,6 +55,6 @@ export function removeOwn(host: Host, paths: readonly string[]): void {
 
 function keeps(host: Host, path: string): boolean {
   if (!isUsers(host, path)) return false;
-  host.tell(`warning: kept ${path} as it is, because you wrote or edited it`);
+  host.notify(`warning: kept ${path} as it is, because you wrote or edited it`);
   return true;
 }

@@ -185,8 +185,10 @@ interface Placed<T> {
 function cellsOf(pool: PoolMap, count: number, nodes: readonly NodeReport[] = []): readonly Cell[] {
   const prefix = prefixOf(pool.prefix);
   const size = sizeOf(prefix) / BigInt(count);
-  const told = nodes.flatMap((node) => node.told?.pools ?? []).filter((p) => p.pool === pool.name);
-  const blocks = placed(told.flatMap((each) => each.blocks));
+  const poolUsages = nodes
+    .flatMap((node) => node.told?.pools ?? [])
+    .filter((p) => p.pool === pool.name);
+  const blocks = placed(poolUsages.flatMap((each) => each.blocks));
   const pieces = placed(pool.pieces);
   const nextPieces = sweeper(pieces);
   const nextBlocks = sweeper(blocks);

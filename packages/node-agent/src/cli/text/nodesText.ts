@@ -52,10 +52,11 @@ function plainNodes({ peers, member, name }: Known): readonly NodeReport[] {
 }
 
 function totalText(nodes: readonly NodeReport[]): string {
-  const told = nodes.filter((node) => node.told !== undefined);
-  if (!told.some(usedBy)) return '';
-  const used = told.reduce((sum, node) => sum + (usedBy(node)?.used ?? 0), 0);
-  const where = told.length === nodes.length ? '' : ` on the ${told.length} that reported`;
+  const reporting = nodes.filter((node) => node.told !== undefined);
+  if (!reporting.some(usedBy)) return '';
+  const used = reporting.reduce((sum, node) => sum + (usedBy(node)?.used ?? 0), 0);
+  const where =
+    reporting.length === nodes.length ? '' : ` on the ${reporting.length} that reported`;
   return `, ${plural(used, 'address')} in use${where}`;
 }
 

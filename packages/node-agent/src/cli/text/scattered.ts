@@ -3,14 +3,17 @@ import type { NodeReport, PoolUse } from '../../contract/status.ts';
 import { plural } from '../../support/text.ts';
 
 /** A member's report lists at most this many blocks, and omits reserve first. */
-const mostTold = 1024;
+const maxReportedBlocks = 1024;
 
 /** The note for a pool in which no connected node has reserve. Undefined if one has, or any report is incomplete. */
 export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
   const living = nodes.filter(({ state }) => state === 'here' || state === 'connected');
   const uses = living.flatMap(({ told }): readonly PoolUse[] => {
-    const blocks = told?.pools.reduce((sum, each) => sum + each.blocks.length, 0) ?? mostTold;
-    return blocks < mostTold ? (told?.pools.filter((each) => each.pool === pool) ?? []) : [];
+    const blocks =
+      told?.pools.reduce((sum, each) => sum + each.blocks.length, 0) ?? maxReportedBlocks;
+    return blocks < maxReportedBlocks
+      ? (told?.pools.filter((each) => each.pool === pool) ?? [])
+      : [];
   });
   if (living.length < 2 || uses.length < living.length) return undefined;
   if (uses.some(({ blocks }) => blocks.some(({ use, usable }) => use === 'reserve' && usable > 0)))

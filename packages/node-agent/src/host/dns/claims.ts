@@ -118,20 +118,20 @@ function keyOf({ name, project }: Pick<NameClaim, 'name' | 'project'>): string {
 function presentIn({ byMember, nowMs, isReachable }: MemberFacts): Present {
   const running = new Map<string, NameClaim>();
   const [stopped, projects, untold] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  for (const [member, told] of byMember) {
-    if (told.projects === undefined) {
+  for (const [member, reported] of byMember) {
+    if (reported.projects === undefined) {
       untold.add(member);
       continue;
     }
-    for (const { name: project, stopped: names } of told.projects) {
+    for (const { name: project, stopped: names } of reported.projects) {
       if (project !== noProject) projects.add(project);
       for (const name of names) stopped.add(keyOf({ name, project }));
     }
-    const projectOf = projectsByAddress(told.projects);
+    const projectOf = projectsByAddress(reported.projects);
     const withNetwork = new Set(
-      told.projects.flatMap((each) => (each.hasOwnNetwork ? each.name : [])),
+      reported.projects.flatMap((each) => (each.hasOwnNetwork ? each.name : [])),
     );
-    for (const [name, address] of told.records) {
+    for (const [name, address] of reported.records) {
       const claim = { name, project: projectOf.get(address) ?? noProject, wasServed: false };
       const earlier = running.get(keyOf(claim));
       const members = new Set(earlier?.members).add(member);

@@ -60,11 +60,12 @@ export function copyOn(
   if (names === undefined) return undefined;
   if (member === facts.self) return ownCopy(service, names, evidence, facts);
   const { holder, before, reported } = evidence;
-  const told = names.copies?.find(
+  const selfReported = names.copies?.find(
     (each) =>
       each.member === member && each.name === service.name && each.project === service.project,
   );
-  const { container, runtime } = told ?? before ?? reported ?? containerIn(names, holder, service);
+  const { container, runtime } =
+    selfReported ?? before ?? reported ?? containerIn(names, holder, service);
   const isReachable = facts.isReachable(member);
   const { replies = 0 } = names;
   const firstSeenIn = before === undefined ? replies : before.firstSeenIn;
@@ -82,7 +83,8 @@ export function copyOn(
   const hasJustStopped = before?.state === 'running' && firstSeenIn !== 0;
   if (!isProven && !hasJustStopped) return undefined;
   if (!isReachable || replies === 0) return { ...copy, state: 'unreachable' };
-  if (told !== undefined || isListedAsStopped(names, service)) return { ...copy, state: 'stopped' };
+  if (selfReported !== undefined || isListedAsStopped(names, service))
+    return { ...copy, state: 'stopped' };
   const bootingSince = bootingSinceOf(names, before, facts.nowMs);
   return bootingSince === undefined ? undefined : { ...copy, state: 'stopped', bootingSince };
 }

@@ -135,14 +135,14 @@ class Collector {
   /** Runs one leak check, which releases nothing with `isDry`. Appends its results to `reports`, if given. */
   async check(isDry: boolean, reports: LeakReport[] | undefined): Promise<void> {
     const { namespaces, files, place, nowMs, addresses = addressesHere } = this.#options;
-    const tell = (named: NamedClaim, state: LeakReport['state'], reason: string): void => {
+    const reportAs = (named: NamedClaim, state: LeakReport['state'], reason: string): void => {
       reports?.push(leakReport(files, place, named, state, reason));
     };
     const claims = await this.#options.claims();
     // Take the time before reading any path, so that one slow leak check never counts as two.
     const checkedAtMs = nowMs();
     const { seen, gone, replaced } = await this.#classifyClaims(claims, (named, reason) =>
-      tell(named, 'kept', reason),
+      reportAs(named, 'kept', reason),
     );
     const absent = [...gone, ...replaced];
     if (absent.length === 0) return this.#absences.clear();
@@ -157,7 +157,7 @@ class Collector {
       if (leftMs > 0 && reports === undefined) continue;
       const isReplaced = replaced.has(named);
       const why = `${named.netns} is ${isReplaced ? 'now a different namespace' : 'gone'}`;
-      if (leftMs > 0) tell(named, 'waiting', `${why}; ${pendingReleaseText(leftMs)}`);
+      if (leftMs > 0) reportAs(named, 'waiting', `${why}; ${pendingReleaseText(leftMs)}`);
       else {
         const report = await this.#freeUnused({ named, why, isReplaced }, now);
         reports?.push(report);
@@ -224,16 +224,16 @@ class Collector {
   async #freeUnused(ended: Ended, { namesakesOf, used, isDry, living }: Now): Promise<LeakReport> {
     const { files, place } = this.#options;
     const { named, why, isReplaced } = ended;
-    const tell = (state: LeakReport['state'], reason: string): LeakReport =>
+    const reportAs = (state: LeakReport['state'], reason: string): LeakReport =>
       leakReport(files, place, named, state, reason);
     const { isOver, namesakes } = this.#absenceOf(named);
     const isEnded = isOver || isSucceeded(named, namesakes, namesakesOf(named));
-    if (!isEnded && 'problem' in used) return tell('kept', used.problem);
-    if (!isEnded) return tell('kept', `${why}, but its namespace is still in use`);
-    const report = tell(isDry ? 'due' : 'freed', why);
+    if (!isEnded && 'problem' in used) return reportAs('kept', used.problem);
+    if (!isEnded) return reportAs('kept', `${why}, but its namespace is still in use`);
+    const report = reportAs(isDry ? 'due' : 'freed', why);
     const isUnseen = isReplaced || this.#observations?.get(named.claim)?.isDoubtful === true;
     const problem = isUnseen ? await living(report.address) : undefined;
-    if (problem !== undefined) return tell('kept', `${why}, but ${problem}`);
+    if (problem !== undefined) return reportAs('kept', `${why}, but ${problem}`);
     if (isDry) return report;
     const failure = this.#freeOne(ended);
     return failure === undefined ? report : { ...report, state: 'kept', reason: failure };

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { NetworkInterfaceInfo } from 'node:os';
 import { describe, expect, it } from 'vitest';
-import { dialable, hostAddresses, maxTold } from './host.ts';
+import { dialable, hostAddresses, maxAnnouncedAddresses } from './host.ts';
 import type { Interfaces } from './interfaces.ts';
 
 describe('the dial addresses of a node', () => {
@@ -85,7 +85,7 @@ describe('the addresses that a host announces', () => {
   it("are limited in number, with the uplink's first", () => {
     const many = Array.from({ length: 40 }, (_, at) => `10.9.${at}.1`);
     const all = told({ net1: many, eth0: ['192.0.2.1'] });
-    expect(all).toHaveLength(maxTold);
+    expect(all).toHaveLength(maxAnnouncedAddresses);
     expect(all[0]).toBe('192.0.2.1');
   });
 

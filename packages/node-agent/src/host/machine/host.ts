@@ -8,7 +8,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { type Interfaces, readInterfaces } from './interfaces.ts';
 
 /** The most addresses that a node announces. Other members try each of them while it is unreachable. */
-export const maxTold = 16;
+export const maxAnnouncedAddresses = 16;
 
 /** Refuses a process that may not list its host's addresses, which both the agent and libp2p do. Code: `interfaces`. */
 export function checkInterfaces(): Result<void> {
@@ -56,10 +56,10 @@ export function hostAddresses(
     });
   });
   const sure = new Set(usable.filter(({ isDoubtful }) => !isDoubtful).map(({ family }) => family));
-  const told = usable
+  const announced = usable
     .filter((each) => !each.isDoubtful || !sure.has(each.family))
     .toSorted((a, b) => a.rank - b.rank);
-  return [...new Set(told.map(({ text }) => text))].slice(0, maxTold);
+  return [...new Set(announced.map(({ text }) => text))].slice(0, maxAnnouncedAddresses);
 }
 
 /** True for the gateway of the pool or of a block. A bridge that is also the uplink may have that address. */
@@ -80,7 +80,7 @@ export function dialable(
   hosts: readonly string[],
   listening: readonly string[] = [],
 ): readonly string[] {
-  const told = listen.flatMap((address) => {
+  const announced = listen.flatMap((address) => {
     const match = /^\/(ip4|ip6)\/([^/]+)\/tcp\/(\d+)/.exec(address);
     if (match === null) return [address];
     const [, family, host = '', configuredPort = ''] = match;
@@ -90,7 +90,7 @@ export function dialable(
       .filter((each) => each.includes(':') === (family === 'ip6'))
       .map((each) => `/${family}/${each}/tcp/${port}`);
   });
-  return [...new Set(told)].slice(0, maxTold);
+  return [...new Set(announced)].slice(0, maxAnnouncedAddresses);
 }
 
 function boundPort(listening: readonly string[], family: string): string {

@@ -33,13 +33,13 @@ export function ownInPools(
  * Returns the host addresses that a member announces inside a pool. They are capped at half of the pool, so that a
  * Byzantine member cannot make the others withhold all of it.
  */
-export function toldIn(
+export function announcedInPool(
   pool: Pick<Pool, 'prefix'>,
   { nodeAddresses, inPools = [] }: Pick<MemberBody, 'nodeAddresses' | 'inPools'>,
 ): readonly Prefix[] {
   const whole = prefixOf(pool.prefix);
-  const told = [...validAddresses(nodeAddresses).map(single), ...inPools.map(prefixOf)];
-  const inside = told.filter((each) => covers(whole, each));
+  const announced = [...validAddresses(nodeAddresses).map(single), ...inPools.map(prefixOf)];
+  const inside = announced.filter((each) => covers(whole, each));
   return inside.length === 0 ? [] : noMoreThan(mergePrefixes(inside), sizeNumber(whole) / 2);
 }
 

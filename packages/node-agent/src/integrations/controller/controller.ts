@@ -18,7 +18,7 @@ import {
 } from './departures.ts';
 import { createReporter, type Reporter } from './events.ts';
 import { openLease } from './lease.ts';
-import { sayOnce } from './sayOnce.ts';
+import { createProblemLogger } from './sayOnce.ts';
 
 /** What a controller needs. The Kubernetes client must use the same signal. */
 export interface ControllerOptions extends DepartureOptions {
@@ -78,7 +78,7 @@ export async function runController(options: ControllerOptions): Promise<Result<
 
 async function runCheckLoop(run: Run): Promise<void> {
   const { log, checkIntervalMs, signal } = run.options;
-  const sayFailure = sayOnce(log);
+  const logFailure = createProblemLogger(log);
   const seen = (): { nodes: Nodes } | undefined => {
     const nodes = run.nodes();
     return nodes && { nodes };
@@ -95,7 +95,7 @@ async function runCheckLoop(run: Run): Promise<void> {
     // While the list of Nodes is unavailable, retry soon and log nothing. Such a poll sends no request, and the watch
     // logs its own failures.
     const isBlind = run.failure === noNodes;
-    if (!isBlind) sayFailure(run.failure === undefined ? [] : [run.failure]);
+    if (!isBlind) logFailure(run.failure === undefined ? [] : [run.failure]);
     await pause(isBlind ? Math.min(checkIntervalMs, 1_000) : checkIntervalMs, signal);
   }
 }
@@ -106,7 +106,7 @@ async function runCheckLoop(run: Run): Promise<void> {
  */
 async function keepReporting(run: Run): Promise<void> {
   const { client, runDir, log, checkIntervalMs, signal } = run.options;
-  const say = sayOnce(log);
+  const logProblems = createProblemLogger(log);
   const poll = createAlarmPoll(async (member) => {
     if (signal.aborted) return undefined;
     const answer = await callAgent(runDir, 'GET /v1/node/alarms', { member });
@@ -120,7 +120,9 @@ async function keepReporting(run: Run): Promise<void> {
       report ??= createReporter(client, eventGapIntervals * checkIntervalMs);
       const done = await report(await poll(status), nodes, performance.now());
       if (signal.aborted) return;
-      say(done.ok ? [] : [`cannot report alarms as Events: ${done.error.message} ${eventsAdvice}`]);
+      logProblems(
+        done.ok ? [] : [`cannot report alarms as Events: ${done.error.message} ${eventsAdvice}`],
+      );
     }
     await pause(checkIntervalMs, signal);
   }

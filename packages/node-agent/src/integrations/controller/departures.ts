@@ -10,7 +10,7 @@ import type { Log } from '../../agent/index.ts';
 import { callAgent, type Encoded } from '../../api/index.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
 import { decide, type NodeObservation } from './decide.ts';
-import { sayOnce } from './sayOnce.ts';
+import { createProblemLogger } from './sayOnce.ts';
 
 /** Where the timers are kept. Codes: those of the client. */
 export interface MemoryStore {
@@ -56,7 +56,7 @@ export function createDepartures(
   onOrder?: () => void,
 ): () => Promise<Result<Status | undefined>> {
   const { runDir, afterMs, checkIntervalMs, signal, log } = options;
-  const [say, sayRefusedLeave] = [sayOnce(log), sayOnce(log)];
+  const [logProblems, logRefusedLeave] = [createProblemLogger(log), createProblemLogger(log)];
   const orderedMs = new Map<MemberId, number>();
   let lastMs: number | undefined;
 
@@ -75,7 +75,7 @@ export function createDepartures(
     const decided = decide(memory.value, { ...known, status: status.value, passedMs, afterMs });
     const held = await store.hold(decided.memory);
     if (!held.ok || !held.value) return held.ok ? ok(undefined) : held;
-    say(decided.problems);
+    logProblems(decided.problems);
     const orders = [
       ...decided.leave.map((peer) => () => haveLeave(options, peer)),
       ...decided.forget.map((peer) => () => forget(options, peer, orderedMs)),
@@ -87,7 +87,7 @@ export function createDepartures(
     // This node leaves last, because a leaving agent gives no more orders.
     const left = decided.leavesHere ? await callAgent(runDir, 'POST /v1/leave') : ok(undefined);
     // Only log a refused leave. Failing the check would stop the timers of deleted Nodes and the reports of alarms.
-    sayRefusedLeave(left.ok ? [] : [`this node cannot leave: ${left.error.message}`]);
+    logRefusedLeave(left.ok ? [] : [`this node cannot leave: ${left.error.message}`]);
     return status;
   }
 
@@ -129,7 +129,8 @@ async function haveLeave(
 ): Promise<void> {
   const signed = await order(member, 'leave');
   const body = { member, ...(signed.ok ? signed.value : {}) };
-  const told = signed.ok ? await callAgent(runDir, 'POST /v1/members/leave', body) : signed;
-  if (!told.ok) log.warn({ member, name }, `cannot order ${name} to leave: ${told.error.message}`);
+  const response = signed.ok ? await callAgent(runDir, 'POST /v1/members/leave', body) : signed;
+  if (!response.ok)
+    log.warn({ member, name }, `cannot order ${name} to leave: ${response.error.message}`);
   else log.info({ member, name }, `ordered ${name} to leave, as its Node requests`);
 }

@@ -3,4 +3,4 @@ export { runController } from './controller.ts';
 export { createDepartures, type DepartureOptions, type MemoryStore } from './departures.ts';
 export { createReporter, describeAlarm, reasonOf } from './events.ts';
 export { memoryIn } from './lease.ts';
-export { sayOnce } from './sayOnce.ts';
+export { createProblemLogger } from './sayOnce.ts';

@@ -2,10 +2,10 @@
 import type { Log } from '../../agent/index.ts';
 
 /** Returns a function that logs each problem once, when it first appears. */
-export function sayOnce(log: Log): (problems: readonly string[]) => void {
-  let said: readonly string[] = [];
+export function createProblemLogger(log: Log): (problems: readonly string[]) => void {
+  let logged: readonly string[] = [];
   return (problems) => {
-    for (const problem of problems) if (!said.includes(problem)) log.warn({}, problem);
-    said = problems;
+    for (const problem of problems) if (!logged.includes(problem)) log.warn({}, problem);
+    logged = problems;
   };
 }

@@ -22,7 +22,7 @@ import { fitsPool, isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import type { UnnamedContainers } from './previous.ts';
 import { retryNote } from './refused.ts';
-import { partIn, type Said, textIn } from './said.ts';
+import { partIn, type RequestBody, textIn } from './said.ts';
 
 /** The state that the handlers of Docker's calls share. */
 export interface DriverState {
@@ -45,13 +45,13 @@ const nameOption = 'com.docker.network.endpoint.name';
 type Answer = Result<{ readonly Address: string; readonly Data: object }>;
 
 /** Allocates an address for a container, reserves a gateway or auxiliary address, or returns the pool's gateway. */
-export async function requestAddress(state: DriverState, said: Said): Promise<Answer> {
-  const idText = textIn(said, 'PoolID');
+export async function requestAddress(state: DriverState, body: RequestBody): Promise<Answer> {
+  const idText = textIn(body, 'PoolID');
   if (idText === '') return refuseForNow(state, 'no-content', lostContent);
   const id = parsePoolId(idText);
   if (id === undefined) return refuse('bad-pool-id', strangeNetwork);
-  const options = partIn(said, 'Options');
-  const text = textIn(said, 'Address');
+  const options = partIn(body, 'Options');
+  const text = textIn(body, 'Address');
   const mac = textIn(options, macOption);
   if (text === '' && mac === '') {
     const isGateway = textIn(options, 'RequestAddressType') === gatewayLabel;
@@ -102,7 +102,7 @@ function keep({ allocator, reservations }: DriverState, id: PoolId, address: Add
 async function allocateAddress(
   state: DriverState,
   id: PoolId,
-  options: Said,
+  options: RequestBody,
   address: Address | undefined,
 ): Promise<Answer> {
   const [mac, name] = [textIn(options, macOption), textIn(options, nameOption)];
@@ -228,10 +228,10 @@ async function allocateWithAgent(
  */
 export function releaseAddress(
   { allocator, reservations }: DriverState,
-  said: Said,
+  body: RequestBody,
 ): Result<object> {
-  const id = parsePoolId(textIn(said, 'PoolID'));
-  const address = textIn(said, 'Address');
+  const id = parsePoolId(textIn(body, 'PoolID'));
+  const address = textIn(body, 'Address');
   if (id === undefined || address === '') return ok({});
   const removed = reservations.remove([`${address} ${id.network}`]);
   if (!removed.ok) return removed;

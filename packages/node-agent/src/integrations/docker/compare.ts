@@ -49,7 +49,7 @@ interface LeakCheckContext {
   readonly reservations: Reservations;
   readonly ask: () => Promise<Result<Seen>>;
   /** Logs each released address, and each new reason why a check was skipped. */
-  readonly tell: (message: string) => void;
+  readonly log: (message: string) => void;
 }
 
 /** Returns a function that runs one leak check per call. */
@@ -57,30 +57,30 @@ export function createLeakCheck({
   allocator,
   reservations,
   ask,
-  tell,
+  log,
 }: LeakCheckContext): () => Promise<void> {
   let missing: ReadonlySet<string> = new Set();
   let trouble = '';
-  function say(message: string): void {
+  function logSkip(message: string): void {
     if (message !== trouble && message !== '')
-      tell(`skipped the check for leaked addresses: ${message}`);
+      log(`skipped the check for leaked addresses: ${message}`);
     trouble = message;
   }
   return async () => {
     const held = allocator.list();
     const named = reservations.entries();
     const seen = await ask();
-    if (!held.ok) return say(held.error.message);
-    if (!seen.ok) return say(seen.error.message);
-    say('');
+    if (!held.ok) return logSkip(held.error.message);
+    if (!seen.ok) return logSkip(seen.error.message);
+    logSkip('');
     const found = compare(held.value, named, seen.value, missing);
     missing = found.missing;
     for (const { attachment, address } of found.left) {
       const freed = allocator.release({ attachment, address });
-      if (freed.ok) tell(`released ${address}, which no Docker container uses any more`);
-      else say(freed.error.message);
+      if (freed.ok) log(`released ${address}, which no Docker container uses any more`);
+      else logSkip(freed.error.message);
     }
     const removed = reservations.remove(found.unnamed);
-    if (!removed.ok) say(removed.error.message);
+    if (!removed.ok) logSkip(removed.error.message);
   };
 }

@@ -15,7 +15,7 @@ import { defaultSocket } from './places.ts';
 import { releasePool, requestPool } from './pools.ts';
 import { UnnamedContainers } from './previous.ts';
 import { startRefused } from './refused.ts';
-import type { Said } from './said.ts';
+import type { RequestBody } from './said.ts';
 import { createCallServer, isHanded, listen } from './serve.ts';
 import { SubnetList } from './subnets.ts';
 
@@ -77,9 +77,9 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const subnets = new SubnetList(stateDir, log);
   const closed = new ClosedNetworks(options, end.signal);
   const server = createCallServer(
-    async (path, said) => {
+    async (path, body) => {
       if (path === '/IpamDriver.RequestAddress') names.resume();
-      const answer = await answerCall(state, path, said);
+      const answer = await answerCall(state, path, body);
       // Only the answer to a successful `RequestPool` has this field.
       if (!(answer && 'Pool' in answer)) return answer;
       subnets.add(String(answer.Pool));
@@ -96,7 +96,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   const checkLeaks = createLeakCheck({
     ...state,
     ask: () => poll(engine, subnets, closed),
-    tell: (message) => log.info({}, message),
+    log: (message) => log.info({}, message),
   });
   const leakCheckLoop = repeat(checkLeaks, checkIntervalMs, end.signal);
   const retrying = repeat(() => retry.tick(), tickMs, end.signal);
@@ -134,7 +134,7 @@ async function repeat(
   }
 }
 
-type Call = (state: DriverState, said: Said) => Result<object> | Promise<Result<object>>;
+type Call = (state: DriverState, body: RequestBody) => Result<object> | Promise<Result<object>>;
 
 /**
  * The handlers of Docker's calls, by path: https://github.com/moby/libnetwork/blob/master/docs/ipam.md. Docker shows
@@ -161,10 +161,10 @@ const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
 async function answerCall(
   state: DriverState,
   path: string,
-  said: Said,
+  body: RequestBody,
 ): Promise<object | undefined> {
   const call = calls.get(path);
   if (call === undefined) return undefined;
-  const result = await call(state, said);
+  const result = await call(state, body);
   return result.ok ? result.value : { Error: result.error.message };
 }

@@ -12,7 +12,7 @@ import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
 import type { Reservations } from './kept.ts';
 import { formatPoolId, newNetwork, parsePoolId } from './poolId.ts';
-import { parseMasked, partIn, type Said, textIn } from './said.ts';
+import { parseMasked, partIn, type RequestBody, textIn } from './said.ts';
 
 /** Docker's name for a gateway, in requests and in answers. */
 export const gatewayLabel = 'com.docker.network.gateway';
@@ -23,11 +23,11 @@ export const gatewayLabel = 'com.docker.network.gateway';
  */
 export function requestPool(
   { allocator }: { readonly allocator: Allocator },
-  said: Said,
+  body: RequestBody,
 ): Result<object> {
   const pools = allocator.pools();
   if (!pools.ok) return pools;
-  const text = textIn(said, 'Pool');
+  const text = textIn(body, 'Pool');
   if (text === '') return refuse('no-subnet', `Specify the pool: ${subnetsOf(pools.value)}`);
   const subnet = parseMasked(text);
   if (!subnet.ok) return subnet;
@@ -40,9 +40,9 @@ export function requestPool(
   if (pool.outsideZone !== undefined)
     return refuse('outside', `Cannot use ${wanted}: ${outsideZoneText([pool])}; ${zoneAdvice}`);
   if (pool.subnet === 'block') return refuse('blocks', noCommonSubnet(pool));
-  const range = rangeIn(pool, subnet.value, textIn(said, 'SubPool'));
+  const range = rangeIn(pool, subnet.value, textIn(body, 'SubPool'));
   if (!range.ok) return range;
-  const exclude = excludedIn(partIn(said, 'Options'), subnet.value, pools.value);
+  const exclude = excludedIn(partIn(body, 'Options'), subnet.value, pools.value);
   if (!exclude.ok) return exclude;
   const network = newNetwork();
   const id = {
@@ -61,9 +61,9 @@ export function requestPool(
 /** Removes the network's reserved addresses. Docker releases its containers' addresses one by one. */
 export function releasePool(
   { reservations }: { readonly reservations: Reservations },
-  said: Said,
+  body: RequestBody,
 ): Result<object> {
-  const id = parsePoolId(textIn(said, 'PoolID'));
+  const id = parsePoolId(textIn(body, 'PoolID'));
   if (id === undefined) return ok({});
   const removed = reservations.remove(
     reservations.entries().filter((entry) => entry.endsWith(` ${id.network}`)),
@@ -119,7 +119,7 @@ function rangeIn(
  * Docker passes the same options for each subnet of a network, so items of other pools are skipped.
  */
 function excludedIn(
-  options: Said,
+  options: RequestBody,
   subnet: Prefix,
   pools: readonly OpenPoolInfo[],
 ): Result<readonly string[]> {

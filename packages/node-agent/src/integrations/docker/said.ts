@@ -3,17 +3,17 @@ import { enclosingPrefix, type Prefix, parseAddress, parsePrefix } from '@hedger
 /** Reads fields of Docker's request bodies, without assuming their types. */
 
 /** The body of a call, or a part of it. */
-export type Said = Readonly<Record<string, unknown>>;
+export type RequestBody = Readonly<Record<string, unknown>>;
 
 /** The string in field `name`, or '' if it is missing or not a string. */
-export function textIn(said: Said, name: string): string {
-  const value = said[name];
+export function textIn(body: RequestBody, name: string): string {
+  const value = body[name];
   return typeof value === 'string' ? value : '';
 }
 
 /** The object in field `name`. Empty if it is missing or `null`, which Docker sends for no options. */
-export function partIn(said: Said, name: string): Said {
-  const value = said[name];
+export function partIn(body: RequestBody, name: string): RequestBody {
+  const value = body[name];
   return typeof value === 'object' && value !== null ? { ...value } : {};
 }
 

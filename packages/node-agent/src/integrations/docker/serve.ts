@@ -2,10 +2,10 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { clearSocket, listenPrivately } from '../../api/socket.ts';
-import type { Said } from './said.ts';
+import type { RequestBody } from './said.ts';
 
 /** Handles one call, and returns the response body. Undefined for an unknown path. */
-export type Answer = (path: string, said: Said) => Promise<object | undefined>;
+export type Answer = (path: string, requestBody: RequestBody) => Promise<object | undefined>;
 
 const contentType = 'application/vnd.docker.plugins.v1.2+json';
 /** The size limit of a request body. Docker's have a few hundred bytes. */
@@ -26,15 +26,15 @@ export function createCallServer(answer: Answer, onBug: (error: unknown) => void
 }
 
 async function replyTo(request: IncomingMessage, answer: Answer) {
-  const said = await read(request);
-  const body = said.ok
-    ? await answer(request.url ?? '', said.value)
-    : { Error: said.error.message };
+  const requestBody = await read(request);
+  const body = requestBody.ok
+    ? await answer(request.url ?? '', requestBody.value)
+    : { Error: requestBody.error.message };
   if (body !== undefined) return { status: 200, body };
   return { status: 404, body: { Err: `Unknown endpoint ${request.url}.` } };
 }
 
-async function read(request: IncomingMessage): Promise<Result<Said>> {
+async function read(request: IncomingMessage): Promise<Result<RequestBody>> {
   let text = '';
   request.setEncoding('utf8');
   for await (const chunk of request) {

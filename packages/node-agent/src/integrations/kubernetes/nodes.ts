@@ -100,13 +100,13 @@ interface WatchOptions {
 
 /**
  * Watches the Kubernetes Nodes until the signal aborts, which the client must use too. The returned function gives the
- * current Nodes, or undefined between a failure and the next watch. `tell` receives each failure, unless it repeats the
+ * current Nodes, or undefined between a failure and the next watch. `onProblem` receives each failure, unless it repeats the
  * last one.
  */
 export function watchNodes(
   client: KubernetesClient,
   signal: AbortSignal,
-  tell: (problem: string) => void,
+  onProblem: (problem: string) => void,
   { firstPauseMs = 1_000, onChange }: WatchOptions = {},
 ): () => Nodes | undefined {
   let listed: Listed | undefined;
@@ -115,7 +115,7 @@ export function watchNodes(
   return () => current;
 
   async function follow(): Promise<void> {
-    let [attempts, told] = [0, ''];
+    let [attempts, lastProblem] = [0, ''];
     while (!signal.aborted) {
       const startMs = performance.now();
       const ended = await attempt();
@@ -123,8 +123,8 @@ export function watchNodes(
       if (signal.aborted) return;
       if (!ended.ok && !resumable.includes(ended.error.code)) listed = undefined;
       const problem = ended.ok || ended.error.code === 'expired' ? '' : ended.error.message;
-      if (problem !== '' && problem !== told) tell(problem);
-      told = problem;
+      if (problem !== '' && problem !== lastProblem) onProblem(problem);
+      lastProblem = problem;
       const isSteady = listed !== undefined && performance.now() - startMs >= steadyMs;
       attempts = isSteady ? 1 : attempts + 1;
       await pause(backoffMs(attempts, firstPauseMs), signal);

@@ -9,7 +9,11 @@ import { ok, type Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { NodeAlarm } from '../../contract/status.ts';
-import { createDepartures, type DepartureOptions, sayOnce } from '../controller/index.ts';
+import {
+  createDepartures,
+  createProblemLogger,
+  type DepartureOptions,
+} from '../controller/index.ts';
 import { hasReadyManager, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
 import { createDrainLog, type DrainLog } from './drainLog.ts';
 import { createPodComparison, type PodComparison, podListMs } from './duplicatePods.ts';
@@ -102,11 +106,11 @@ export function followNodes(options: FollowOptions): Following {
 
 /** Returns a function that logs each new failure of one job. The manager's main loop reports a missing agent. */
 function failureLog({ log, signal }: Run, job: string): (result: Result<unknown>) => void {
-  const say = sayOnce(log);
+  const logProblems = createProblemLogger(log);
   return (result) => {
-    if (result.ok || signal.aborted || result.error.code === 'agent-down') return say([]);
+    if (result.ok || signal.aborted || result.error.code === 'agent-down') return logProblems([]);
     const advice = result.error.code === 'forbidden' ? ' Apply the current manifests.' : '';
-    say([`cannot ${job}: ${result.error.message}${advice}`]);
+    logProblems([`cannot ${job}: ${result.error.message}${advice}`]);
   };
 }
 
@@ -170,7 +174,7 @@ async function record(run: Run): Promise<Result<unknown>> {
 
 async function keepRemoving(run: Run): Promise<void> {
   const note = failureLog(run, 'remove the members of deleted Nodes');
-  const say = sayOnce(run.log);
+  const logProblems = createProblemLogger(run.log);
   let last = { plan: '', atMs: 0 };
   while (!run.signal.aborted) {
     const { view } = run;
@@ -188,7 +192,7 @@ async function keepRemoving(run: Run): Promise<void> {
         last = { plan, atMs: nowMs };
         const obstacles = await removeDestroyed(run, view);
         note(obstacles);
-        if (obstacles.ok) say(obstacles.value);
+        if (obstacles.ok) logProblems(obstacles.value);
       }
     }
     await pause(pollIntervalMs, run.signal);

@@ -54,12 +54,12 @@ async function attempt(
   signal: AbortSignal,
 ): Promise<Result<unknown> | string> {
   const { notes, entries, start, log } = self;
-  const toldEntry = notes.value.entry;
+  const announcedEntry = notes.value.entry;
   const poll = await pollReplicas(self, signal, { wantsInvitation: true });
   const step = firstStep(poll, start);
   if (step.type === 'wait') return step.why;
   // The members must learn this replica's entry before it joins, or they could not remove it after another lost volume.
-  if (toldEntry !== notes.value.entry) return 'This replica has just found its entry.';
+  if (announcedEntry !== notes.value.entry) return 'This replica has just found its entry.';
   const saved = notes.update({
     isFounding: step.type === 'found' || step.isFounding,
     // The replicas that saw a former holder may lose their volumes before it is removed.
@@ -74,7 +74,7 @@ async function attempt(
   }
   const invitation = parseInvitation(step.invitation);
   if (!invitation.ok) return invitation;
-  const peers = entries.filter((entry) => entry !== toldEntry).map(addressOf);
+  const peers = entries.filter((entry) => entry !== announcedEntry).map(addressOf);
   const joined = await joinInvited(
     { stateDir: founding.stateDir, peers, signal },
     invitation.value,

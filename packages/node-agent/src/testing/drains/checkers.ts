@@ -64,13 +64,13 @@ export function cordonsKeepGuardians(): Checker {
 /** A checker that runs once, some minutes after the faults, while the drain order is still in force. */
 function afterFaults(
   invariant: string,
-  says: string,
+  description: string,
   check: (cluster: World) => string | undefined,
 ): Checker {
   let isChecked = false;
   return {
     invariant,
-    says,
+    says: description,
     stepped({ cluster }) {
       const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = cluster;
       if (isChecked || nowMs < healedAtMs + afterFaultsMs - 30_000) return undefined;

@@ -18,7 +18,7 @@ const fewestWithClone = 6;
 
 function drainEvent(
   name: string,
-  says: string,
+  description: string,
   begin: (node: Machine, later: (step: () => void) => void) => void,
 ): FaultEvent {
   return {
@@ -36,7 +36,7 @@ function drainEvent(
       begin(node, (step) =>
         cluster.after(afterMs, () => cluster.healedAtMs === undefined && step()),
       );
-      return `${node.name} ${says} after ${afterMs} ms`;
+      return `${node.name} ${description} after ${afterMs} ms`;
     },
   };
 }

@@ -114,9 +114,9 @@ async function dismissJoined(
   for (const { member, name } of joined) {
     const signed = await sign(member, 'leave');
     const body = { member, ...(signed.ok ? signed.value : {}) };
-    const told = await callAgent(run, 'POST /v1/members/leave', body);
-    if (told.ok) continue;
-    return log.warn({ member, name }, `cannot order ${name} to leave: ${told.error.message}`);
+    const response = await callAgent(run, 'POST /v1/members/leave', body);
+    if (response.ok) continue;
+    return log.warn({ member, name }, `cannot order ${name} to leave: ${response.error.message}`);
   }
   // This node leaves last, because its agent carries the orders.
   const left = await callAgent(run, 'POST /v1/leave');

@@ -14,12 +14,12 @@ const mostRestarts = 2;
 export function watchAgent(host: Host, nowMs = (): number => performance.now()): OnWait {
   const beganMs = nowMs();
   let checkedMs = beganMs;
-  let hasTold = false;
+  let hasPrintedNotice = false;
   let firstRestarts: number | undefined;
   return async ({ code, message }) => {
-    if (!hasTold && nowMs() - beganMs >= quietMs) {
-      host.tell(`waiting: ${code === 'agent-down' ? 'the agent does not answer yet' : message}`);
-      hasTold = true;
+    if (!hasPrintedNotice && nowMs() - beganMs >= quietMs) {
+      host.notify(`waiting: ${code === 'agent-down' ? 'the agent does not answer yet' : message}`);
+      hasPrintedNotice = true;
     }
     if (code !== 'agent-down' || nowMs() - checkedMs < checkMs) return ok(undefined);
     checkedMs = nowMs();

@@ -1,7 +1,7 @@
 /** Connects the stages of `up` and `down` to the command line and the real host. */
 import type { Result } from '@hedgerow/core';
 import { authorityKeyPath } from '../../../agent/index.ts';
-import { say } from '../../answer.ts';
+import { printResult } from '../../answer.ts';
 import type { Host } from '../../system/host.ts';
 import { recordRuntimes } from '../../system/runtimeRecord.ts';
 import { durableOption } from '../departures.ts';
@@ -60,7 +60,7 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   if (!outcome.ok) return outcome;
   if (outcome.value === 'dry-run') return outcome;
   if (outcome.value === 'empty')
-    return say(context, { changed: false }, () => 'This host is already down.');
+    return printResult(context, { changed: false }, () => 'This host is already down.');
   await syncSettings(host);
   const { member, peerCount } = facts.value;
   const lines = ['This host is down. IP forwarding stays on until the next boot.'];
@@ -72,14 +72,14 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
     lines.push(
       `The other hosts still count it as a member. Unless it was a copy of a host that stays, run on one of them:\n  ${forget}`,
     );
-  return say(context, { changed: true, forget }, () => lines.join('\n'));
+  return printResult(context, { changed: true, forget }, () => lines.join('\n'));
 }
 
 /** Makes durable what other programs wrote for the steps, such as the links of `systemctl enable` and Podman's network. */
 async function syncSettings(host: Host): Promise<void> {
   const synced = await host.exec('sync', '-f', '/etc');
   if (!synced.ok)
-    host.tell(
+    host.notify(
       `warning: a power cut could undo these changes, because ${synced.error.message}. Run "sync".`,
     );
 }

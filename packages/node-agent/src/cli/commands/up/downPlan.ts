@@ -220,7 +220,7 @@ function retireStep(member: Member): Step {
       if (!idle.ok) return idle;
       const silenced = await stopDns(host);
       if (!silenced.ok) return silenced;
-      if (member.network === '') host.tell(unknownCluster);
+      if (member.network === '') host.notify(unknownCluster);
       else await host.node.removeRouting(member.network);
       removeFirewalldLeftovers(host, member.network);
       warnOfSavedRules(host, member.network);

@@ -62,7 +62,7 @@ export function adoptingEncryption(
     async run(host) {
       const started = await start.run(host);
       if (!started.ok || !(await host.node.mustEncrypt())) return started;
-      host.tell(
+      host.notify(
         'note: other hosts encrypt their traffic, so this host uses --routes wireguard too',
       );
       const obstacle = await wireguardObstacle(host);

@@ -72,7 +72,7 @@ function markDone(host: Host): Result<void> {
 async function retireScript(host: Host): Promise<Result<unknown>> {
   const unitFiles = ownPaths(host).filter((path) => basename(path) === scriptUnit);
   if (unitFiles.some((path) => isUsers(host, path))) {
-    host.tell(`warning: kept ${scriptFile}, because you edited ${scriptUnit}, which runs it`);
+    host.notify(`warning: kept ${scriptFile}, because you edited ${scriptUnit}, which runs it`);
     return ok(undefined);
   }
   const stopped = await removeScriptRules(host);

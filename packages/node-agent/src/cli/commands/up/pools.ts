@@ -17,7 +17,8 @@ export function checkStored(host: Host, found: readonly Runtime[], all: Pools): 
     if (stored === undefined) return [];
     const pools = all.filter((pool) => stored.uses(pool) && stored.fits?.(pool) !== false);
     const names = pools.map((pool) => pool.name).join(' and ') || 'none of this cluster';
-    if (all.length > pools.length) host.tell(`note: the ${name} network keeps its pool: ${names}`);
+    if (all.length > pools.length)
+      host.notify(`note: the ${name} network keeps its pool: ${names}`);
     return pools.some(serves) ? [] : `"${stored.removal}"`;
   });
   if (removals.length === 0) return ok(undefined);

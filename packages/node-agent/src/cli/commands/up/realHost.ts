@@ -26,7 +26,7 @@ import { realNode } from './realNode.ts';
 export function realHost(caller: Caller, timeout: string, programMs = 120_000): Host {
   const host: Host = {
     node: realNode(caller, timeout, () => watchAgent(host)),
-    tell: caller.io.err,
+    notify: caller.io.err,
     exec: (program, ...args) => exec(program, args, programMs),
     callDocker: (path, body) => callEngine(defaultEngine, path, body),
     wouldStartDocker,

@@ -8,7 +8,7 @@ import type { Status } from '../../../contract/status.ts';
 import { modeOfUp, routeModeOf, scriptFile, scriptState } from '../../../host/network/index.ts';
 import { followsFromOutage, isUnanswered } from '../../../support/outage.ts';
 import { listed, nameOrId, plural } from '../../../support/text.ts';
-import { alreadySaid, say } from '../../answer.ts';
+import { alreadyPrinted, printResult } from '../../answer.ts';
 import { acrossRestart, waitFor } from '../../ask.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnoseSetUp, doctorText, gatherFacts } from '../../doctor/index.ts';
@@ -108,8 +108,8 @@ export async function printClosingLines(
     examples,
     doctor,
   };
-  const told = say(caller, result, () => lines.join('\n'));
-  return isReady ? told : refuse(alreadySaid, 'the host is not ready');
+  const printed = printResult(caller, result, () => lines.join('\n'));
+  return isReady ? printed : refuse(alreadyPrinted, 'the host is not ready');
 }
 
 /**

@@ -41,20 +41,20 @@ export async function runPlan(
 ): Promise<Result<'empty' | 'dry-run' | 'done'>> {
   for (const notice of notices) io.err(notice);
   if (steps.length === 0) return ok('empty');
-  const tell = json ? io.err : io.out;
+  const print = json ? io.err : io.out;
   if (dryRun) {
     const plan = steps.map(fullText);
-    tell(planText(plan));
+    print(planText(plan));
     io.out(json ? JSON.stringify({ plan }, undefined, 2) : 'Nothing was changed.');
     return ok('dry-run');
   }
   if (mustConfirm) {
-    tell(planText(steps.map(shortText)));
+    print(planText(steps.map(shortText)));
     const confirmed = await confirm(io, 'yes');
     if (!confirmed.ok) return confirmed;
   }
   for (const [at, step] of steps.entries()) {
-    tell(`Step ${at + 1} of ${steps.length}: ${mustConfirm ? step.title : shortText(step)}`);
+    print(`Step ${at + 1} of ${steps.length}: ${mustConfirm ? step.title : shortText(step)}`);
     const done = await runStep(host, step);
     if (!done.ok) return done;
   }

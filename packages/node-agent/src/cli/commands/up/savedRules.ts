@@ -6,7 +6,7 @@ import type { Host } from '../../system/host.ts';
 /** Names each saved ruleset that has this cluster's rules. */
 export function warnOfSavedRules(host: Host, cluster: string): void {
   for (const path of rulesetsNaming(host, tunnelDevice(cluster)))
-    host.tell(
+    host.notify(
       `warning: ${path} has a copy of Hedgerow's firewall rules, which would return at the next boot. Save your ruleset to that file again.`,
     );
 }

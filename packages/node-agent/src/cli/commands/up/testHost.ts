@@ -124,7 +124,7 @@ export class FakeHost implements Host {
     },
   };
 
-  tell = this.io.err;
+  notify = this.io.err;
   callDocker: Host['callDocker'] = async () => ok([] as never);
   isInstalled: Host['isInstalled'] = (program) => this.state.programs.has(program);
   programPath: Host['programPath'] = (name) => `/usr/bin/${name}`;

@@ -42,7 +42,7 @@ interface Unroutable {
 }
 
 /** Chooses the next hop among the addresses that a member announced in one family. Undefined if none leads to it. */
-export type HopTo = (member: MemberId, told: readonly string[]) => string | undefined;
+export type HopTo = (member: MemberId, announced: readonly string[]) => string | undefined;
 
 /** Builds routes through a tunnel whose outer packets have this family. */
 export interface TunnelRouter {
@@ -79,17 +79,17 @@ export function desiredRoutes(
     for (const prefix of mergePrefixes(pieces.map((piece) => prefixOf(piece.prefix)))) {
       const text = formatPrefix(prefix);
       const family = tunnel?.family ?? prefix.family;
-      const told = (addresses ?? []).filter((address) => isIP(address) === family);
-      const via = isMember(owner) ? hopTo(owner, told) : undefined;
+      const announced = (addresses ?? []).filter((address) => isIP(address) === family);
+      const via = isMember(owner) ? hopTo(owner, announced) : undefined;
       if (conflict !== undefined)
         unroutable.push({ prefix: text, owner, reason: conflict, isOtherMode: true });
       else if (via !== undefined)
         routes.push(tunnel?.route(text, owner, via) ?? { prefix: text, via });
       else if (isMember(owner)) {
         const unannouncedText = `${owner} has not announced its host address yet`;
-        const reason = addresses === undefined ? unannouncedText : noHop(owner, family, told);
+        const reason = addresses === undefined ? unannouncedText : noHop(owner, family, announced);
         const unannounced = addresses === undefined ? { isUnannounced: true as const } : {};
-        const taken = told.length > 0 && { isAddressTaken: true as const };
+        const taken = announced.length > 0 && { isAddressTaken: true as const };
         unroutable.push({ prefix: text, owner, reason, ...unannounced, ...taken });
       } else {
         const reason = `its owner ${owner} is no longer a member: run "hedgerow forget" to reclaim its addresses`;
@@ -119,15 +119,15 @@ export function routeProblems(
     }));
 }
 
-function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string {
-  if (told.length === 0) {
+function noHop(owner: MemberId, family: 4 | 6, announced: readonly string[]): string {
+  if (announced.length === 0) {
     return (
       `${owner} announced no IPv${family} host address: start its agent with one in \`nodeAddresses\`, or disable ` +
       'routes for this pool ("hedgerow pool set NAME routes=none")'
     );
   }
   return (
-    `${owner} announced only addresses that this host or another host also has (${told.join(', ')}): start its agent ` +
+    `${owner} announced only addresses that this host or another host also has (${announced.join(', ')}): start its agent ` +
     'with a unique address in `nodeAddresses`'
   );
 }

@@ -26,10 +26,14 @@ export interface WorkingHop {
 /** Chooses next hops, and keeps a working choice while its member is unreachable. */
 export interface NextHops {
   /**
-   * Chooses the next hop from `told`, the addresses of one family that the member announces. Returns undefined if none
+   * Chooses the next hop from `announced`, the addresses of one family that the member announces. Returns undefined if none
    * can lead to the member.
    */
-  choose(member: MemberId, told: readonly string[], surroundings: Surroundings): string | undefined;
+  choose(
+    member: MemberId,
+    announced: readonly string[],
+    surroundings: Surroundings,
+  ): string | undefined;
   /** Records an address that is known to lead to the member. */
   remember(member: MemberId, address: string): void;
   /** Returns the next hop of this address family that last worked for the member. */
@@ -54,7 +58,7 @@ export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHop
     remember,
     last: lastOf,
     remembered: () => [...worked.values()],
-    choose(member, told, surroundings) {
+    choose(member, announced, surroundings) {
       const { own, networks, connected } = surroundings;
       const hosts = connectedHosts.get(surroundings) ?? new Set([...connected.values()].flat());
       connectedHosts.set(surroundings, hosts);
@@ -63,8 +67,8 @@ export function createNextHops(reach: 'on-link' | 'routed' = 'on-link'): NextHop
         !now.includes(address) && hosts.has(address);
       // Also count the addresses of unplugged interfaces as this host's, because `own` may lack them.
       const here = new Set([...own, ...networks.map(({ address }) => formatAddress(address))]);
-      const last = lastOf(member, familyOf(told[0] ?? ''));
-      const others = told.filter(
+      const last = lastOf(member, familyOf(announced[0] ?? ''));
+      const others = announced.filter(
         (address) => !here.has(address) && (address === last || !isOfAnother(address)),
       );
       const near = others.filter((address) => isOn(networks, address));

@@ -24,7 +24,7 @@ import type { Neighbourhood } from './neighbourhood.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
 /** The most networks, and the most routes, to report for one pool. */
-const maxTold = 3;
+const maxWarnings = 3;
 
 /**
  * One warning for each network, route or address of this host that overlaps a pool.
@@ -61,14 +61,14 @@ export function overlapWarnings(
                   ? leftoverBridgeWarnings(pool, network)
                   : networkOverlap(pool, network, routers),
               )
-              .slice(0, maxTold),
+              .slice(0, maxWarnings),
             ...routes
               .filter((route) => overlaps(prefix, route.prefix) && !isOld(route.prefix))
               // Ignore block-sized routes that a routing daemon has learned: they are the blocks that other nodes
               // export.
               .filter((route) => !route.isLearned || route.prefix.length !== pool.blockLength)
               .map((route) => routeOverlap(pool, route))
-              .slice(0, maxTold),
+              .slice(0, maxWarnings),
           ];
     // Remove duplicate warnings, which arise when an interface has several addresses in one network.
     return [...new Map(found.map((each) => [JSON.stringify(each.args), each])).values()];

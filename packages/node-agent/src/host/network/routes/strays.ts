@@ -18,7 +18,7 @@ import { createRouteTable, type RouteTable } from './kernel.ts';
 import { presentPools } from './presence.ts';
 
 /** The most warnings about other clusters' routes to report at a time. */
-const maxTold = 3;
+const maxWarnings = 3;
 /**
  * The shortest prefix length under which leftover routes are reported as one group. Routes that are further apart
  * probably belong to different clusters.
@@ -41,7 +41,7 @@ export async function orphanedRouteWarnings(
       activePools,
     ),
   );
-  return groups.slice(0, maxTold).map(orphanedRouteWarning);
+  return groups.slice(0, maxWarnings).map(orphanedRouteWarning);
 }
 
 function orphanedRouteWarning(group: Prefix): Condition {

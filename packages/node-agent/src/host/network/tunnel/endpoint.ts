@@ -4,7 +4,7 @@ import { formatAddress } from '@hedgerow/core/address';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { AgentOptions } from '../../../contract/agent.ts';
 import { validAddresses } from '../../../support/addresses.ts';
-import { maxTold } from '../../machine/host.ts';
+import { maxAnnouncedAddresses } from '../../machine/host.ts';
 
 type Options = Pick<AgentOptions, 'nodeAddresses' | 'advertise'>;
 
@@ -40,7 +40,7 @@ export function announcedEndpoints(
   // that comes up late would make the host appear to be behind NAT.
   const wasLocal = previous.join() === advertised.join();
   if (isLocal || wasLocal) return advertised;
-  return [...new Set([...advertised, ...hosts])].slice(0, maxTold);
+  return [...new Set([...advertised, ...hosts])].slice(0, maxAnnouncedAddresses);
 }
 
 /**
