@@ -54,10 +54,10 @@ async function measure(start: () => Promise<Subject>): Promise<ReadonlyMap<strin
   const rows = new Map([['start, until ready', await subject.read()]]);
   await check(subject);
   rows.set('from then to the end of the first leak check', await subject.read());
-  for (const [name, ask] of Object.entries(requests)) {
+  for (const [name, sendRequest] of Object.entries(requests)) {
     const all: Reading[] = [];
     for (let round = 0; round < rounds; round += 1) {
-      await ask(subject);
+      await sendRequest(subject);
       all.push(await subject.read());
     }
     const turnMs = Math.max(...all.map((each) => each.turnMs));

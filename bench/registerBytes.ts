@@ -93,13 +93,13 @@ export function registerBytes(blocks: number, traded: number): RegisterBytes {
   const about = { owner: member, epoch };
   const ask = { ...about, type: 'accept' as const, ballot, digest, signature, body };
   const initialRecord = { ...bornRecord(rules, member, guardian, cell, epoch), set, previous: set };
-  const asked = acceptorStep(rules, openAcceptor<Estate, Change>(initialRecord), {
+  const acceptResult = acceptorStep(rules, openAcceptor<Estate, Change>(initialRecord), {
     type: 'ask',
     from: member,
     ask,
   });
-  const [sent] = acceptorStep(rules, asked.state, { type: 'persisted' }).effects;
-  const [stored] = asked.effects;
+  const [sent] = acceptorStep(rules, acceptResult.state, { type: 'persisted' }).effects;
+  const [stored] = acceptResult.effects;
   if (stored?.type !== 'persist' || sent?.type !== 'send') throw new Error('the write was refused');
   if (sent.message.type !== 'accepted') throw new Error(`the answer is ${sent.message.type}`);
   const vote = { guardian, signature: sent.message.signature };

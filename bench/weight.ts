@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { askSocket } from '../tests/support/agentProcess.ts';
+import { callLocalApi } from '../tests/support/agentProcess.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../tests/support/testNode.ts';
 import { start } from './agents.ts';
@@ -89,7 +89,7 @@ async function measureOnce({ program, founder, samples }: Build): Promise<void> 
     let missing = 2;
     for await (const line of createInterface(agent.stderr)) {
       if (line.includes('"msg":"running"')) {
-        await askSocket(founder.place, '/v1/status', undefined);
+        await callLocalApi(founder.place, '/v1/status', undefined);
         samples.answer.push(cpuOfProcess(agent.pid ?? 0));
       }
       if (/"afterMs":|"msg":"running"/.test(line)) missing -= 1;

@@ -68,7 +68,7 @@ export async function prepare(
       allocated,
       read: () => read(agent.pid, file),
       ask: (path, body) =>
-        ask(
+        httpRequest(
           path === '/metrics'
             ? { host: '127.0.0.1', port }
             : { socketPath: `${place.runDir}/api.sock` },
@@ -122,7 +122,7 @@ export async function read(pid: number, file: string): Promise<Reading> {
   throw new Error('the probe in the agent does not answer');
 }
 
-async function ask(where: object, path: string, body: unknown): Promise<string> {
+async function httpRequest(where: object, path: string, body: unknown): Promise<string> {
   const method = body === undefined ? 'GET' : 'POST';
   const headers = { 'content-type': 'application/json' };
   const call = request({ ...where, path, method, headers, agent: false });

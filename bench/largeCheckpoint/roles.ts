@@ -44,12 +44,12 @@ async function startMember(
 
 /** Waits for an entry of the agent. It usually arrives by gossip, so the costly request is rare. */
 async function syncUntil(subject: Subject, replica: Replica, isDone: () => boolean): Promise<void> {
-  let askAtMs = performance.now() + 3_000;
+  let nextSyncAtMs = performance.now() + 3_000;
   await until(
     'the agent publishes',
     async () => {
       if (isDone()) return true;
-      if (performance.now() < askAtMs) return false;
+      if (performance.now() < nextSyncAtMs) return false;
       await subject.ping();
       subject.send({
         type: 'syncVector',
@@ -57,7 +57,7 @@ async function syncUntil(subject: Subject, replica: Replica, isDone: () => boole
         hash: replica.mark(),
         reply: false,
       });
-      askAtMs = performance.now() + 20_000;
+      nextSyncAtMs = performance.now() + 20_000;
       return false;
     },
     waitTimeoutMs,

@@ -64,8 +64,8 @@ export function createCluster(base: string, pools: readonly string[], cleanup: C
         const poolArgs = pools.flatMap((pool) => ['--pool', pool]);
         await command(made, ['init', ...poolArgs, '--state', made.place.stateDir, ...made.reach]);
       } else {
-        const asked = ['token', 'create', '--run', first.place.runDir];
-        const token = (await command(first, asked)).trim();
+        const tokenArgs = ['token', 'create', '--run', first.place.runDir];
+        const token = (await command(first, tokenArgs)).trim();
         await command(made, ['join', token, '--state', made.place.stateDir]);
       }
       const node: Node = { ...made, agent: start(made) };

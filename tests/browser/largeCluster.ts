@@ -48,8 +48,8 @@ const start: Snapshot = {
 
 function pageFrom(first: number): AddressPage {
   const end = first + hostsPerPage;
-  const asked = hosts.slice(first, end);
-  const running = asked.filter(({ at }) => at !== off);
+  const pageHosts = hosts.slice(first, end);
+  const running = pageHosts.filter(({ at }) => at !== off);
   return {
     addresses: running.flatMap(({ at, ...node }) =>
       Array.from({ length: 20 }, (_, count) => ({
@@ -64,7 +64,7 @@ function pageFrom(first: number): AddressPage {
       })),
     ),
     reachability: running.map(({ at, member }) => ({ member, unreachable: missed[at] ?? [] })),
-    missing: asked
+    missing: pageHosts
       .filter(({ at }) => at === off)
       .map(({ member, name }) => ({ member, name, reason: 'unreachable' })),
     ...(end < hosts.length && { next: `${end}` }),

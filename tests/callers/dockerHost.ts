@@ -143,13 +143,18 @@ async function createHost(
       await until('dockerd answers', () => made.ask('GET', '/info'));
     },
     type: (script) => host.must('sh', ['-e', '-c', script], { env, timeoutMs: 300_000 }),
-    ask: (...call) => askDocker(host.outside('/run/docker.sock'), ...call),
+    ask: (...call) => callDockerApi(host.outside('/run/docker.sock'), ...call),
     docker: (...args) => host.run('docker', args, { env, timeoutMs: 300_000 }),
   };
   return made;
 }
 
-function askDocker<T>(socketPath: string, method: string, path: string, body?: object): Promise<T> {
+function callDockerApi<T>(
+  socketPath: string,
+  method: string,
+  path: string,
+  body?: object,
+): Promise<T> {
   return new Promise((resolve, reject) => {
     const headers = { 'content-type': 'application/json' };
     const call = request({ socketPath, method, path, headers }, (response) => {

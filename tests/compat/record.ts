@@ -5,7 +5,7 @@ import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { Status } from '@hedgerow/node-agent';
-import { type AgentProcess, askSocket } from '../support/agentProcess.ts';
+import { type AgentProcess, callLocalApi } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
 import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
@@ -190,15 +190,15 @@ async function allocateDurable(first: TestNode, second: TestNode): Promise<Recor
   for (const name of ['laptop', 'released', 'phone'])
     await until(`${name} has an address`, () => first.json('addr', 'add', name, '--pool=shared'));
   await first.json('addr', 'rm', 'released');
-  await askSocket(first.place, '/v1/durable/update', { name: 'phone', value: { owner: 'ada' } });
+  await callLocalApi(first.place, '/v1/durable/update', { name: 'phone', value: { owner: 'ada' } });
   await until('the VM has an address', () => second.json('addr', 'add', 'vm', '--pool=added'));
   const { stdout } = await second.cli('addr', 'export');
   return JSON.parse(stdout, (key, value) => (key === 'poolDefinitions' ? undefined : value));
 }
 
 async function answersOf(agent: AgentProcess): Promise<Record<string, unknown>> {
-  const asked = isFirst ? paths.slice(0, 3) : paths;
-  const answers = asked.map(async (name) => [`/v1/${name}`, await agent.ask(`/v1/${name}`)]);
+  const queriedPaths = isFirst ? paths.slice(0, 3) : paths;
+  const answers = queriedPaths.map(async (name) => [`/v1/${name}`, await agent.ask(`/v1/${name}`)]);
   const find = '/v1/durable/find';
   const shared = isFirst ? {} : { [find]: await agent.ask(find, { pools: ['shared'] }) };
   return { ...Object.fromEntries(await Promise.all(answers)), ...shared };

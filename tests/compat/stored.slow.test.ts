@@ -187,7 +187,7 @@ describe.each(openable)('the stored state of release $release', (recording) => {
       unpackTree(notes.files, folder);
       const client = {
         namespace: 'hedgerow',
-        ask: async <T>() => ok(notes.rosterSecret as T),
+        request: async <T>() => ok(notes.rosterSecret as T),
         watch: vi.fn(),
       };
       expect({

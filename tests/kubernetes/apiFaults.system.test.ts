@@ -62,7 +62,7 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
 
   it.each(['GET', 'PUT'] as const)('repeats a %s after its Retry-After', async (method) => {
     const { client, gapMs } = await serve([busy, list]);
-    expect(await client.ask(method, '/x')).toMatchObject({ ok: true });
+    expect(await client.request(method, '/x')).toMatchObject({ ok: true });
     expect(gapMs(1)).toBeGreaterThan(950);
   });
 
@@ -71,7 +71,9 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
       (to) => to.writeHead(429, { 'retry-after': '300' }).end(),
     ]);
     for (const path of ['/x', '/y'])
-      expect(await client.ask('GET', path)).toMatchObject({ error: { code: 'kubernetes-busy' } });
+      expect(await client.request('GET', path)).toMatchObject({
+        error: { code: 'kubernetes-busy' },
+      });
     expect(asked).toHaveLength(1);
   });
 
@@ -80,8 +82,8 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
     ['a cut response', cut],
   ])('repeats a read after %s, but never a write', async (_name, fault) => {
     const { client, asked } = await serve([fault, list, fault]);
-    expect(await client.ask('GET', '/x')).toMatchObject({ ok: true });
-    expect(await client.ask('PUT', '/x')).toMatchObject({ ok: false });
+    expect(await client.request('GET', '/x')).toMatchObject({ ok: true });
+    expect(await client.request('PUT', '/x')).toMatchObject({ ok: false });
     expect(asked).toHaveLength(3);
   });
 
@@ -91,7 +93,7 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
   ])('does not wait for ever for %s', async (_name, answers, timing, text) => {
     const { client } = await serve(answers, timing);
     const error = { code: 'kubernetes-down', message: expect.stringContaining(text) };
-    expect(await client.ask('PUT', '/x')).toMatchObject({ error });
+    expect(await client.request('PUT', '/x')).toMatchObject({ error });
   });
 
   it('ends an open watch and a waiting request when its signal aborts', async () => {
@@ -102,7 +104,7 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
     };
     const watch = client.watch('/x?watch=1', () => {}, onOpen);
     await until('the watch is open', () => isOpen);
-    const request = client.ask('GET', '/x');
+    const request = client.request('GET', '/x');
     await until('the request has arrived', () => asked.length > 1);
     end.abort();
     expect(await Promise.all([watch, request])).toMatchObject([{ ok: false }, { ok: false }]);

@@ -6,12 +6,12 @@ import type { NodeReport } from '../../packages/node-agent/src/contract/status.t
 import { slowly } from './lab/controlPlane.ts';
 import { type Lab, type NodeName, nodeNames } from './lab/lab.ts';
 import {
-  askSources,
   hedgerowInManager,
   kubectlHedgerow,
   type Pod,
   podsOf,
   serverContainer,
+  sourceQueryCommand,
 } from './workload.ts';
 
 /** The pool of the namespace `small`. It has one address for each pod of the StatefulSet. */
@@ -129,7 +129,7 @@ export class NodeGroup {
     for (const { address } of databases) expect(address).toMatch(/^10\.246\.0\.[2-5]$/);
     const client = databases[0] as Pod;
     const seen = await this.#untilWorks(() =>
-      lab.sh(askSources(client, [...addresses, serviceAddress])),
+      lab.sh(sourceQueryCommand(client, [...addresses, serviceAddress])),
     );
     expect(new Set(seen.split('\n'))).toEqual(new Set([client.address]));
     await lab.sh(`${kubectlHedgerow} rollout status daemonset/hedgerow`);

@@ -72,18 +72,18 @@ export async function podsOf(
 }
 
 /** The command that prints, for each target, the source address that it sees in a request from this pod. */
-export function askSources({ name, namespace }: Pod, targets: readonly string[]): string {
+export function sourceQueryCommand({ name, namespace }: Pod, targets: readonly string[]): string {
   const requests = targets.map((target) => `timeout 20 wget -qO- ${target}/cgi-bin/source`);
   return `kubectl --namespace ${namespace} exec ${name} -- sh -c '${requests.join(' && ')}'`;
 }
 
-/** The answers to `askSources`. Waits for routes and Services. */
+/** The answers to `sourceQueryCommand`. Waits for routes and Services. */
 export async function sourcesSeen(
   lab: Lab,
   pod: Pod,
   targets: readonly string[],
 ): Promise<readonly string[]> {
-  return (await lab.eventually(askSources(pod, targets))).split('\n');
+  return (await lab.eventually(sourceQueryCommand(pod, targets))).split('\n');
 }
 
 /** Checks that the pods have distinct addresses, and that each reaches all with its own address as the source. */

@@ -23,16 +23,16 @@ const trials = [
 const isCheck = process.argv.includes('--check');
 const args = process.argv.slice(2).filter((word) => word !== '--check');
 const chosen = trials.filter((trial) => args.includes(trial.join('/')));
-const [asked = '10', ...unknown] = args.filter(
+const [secondsArg = '10', ...unknown] = args.filter(
   (word) => !chosen.some((trial) => trial.join('/') === word),
 );
-if (!/^[1-9]\d*$/.test(asked) || unknown.length > 0) {
+if (!/^[1-9]\d*$/.test(secondsArg) || unknown.length > 0) {
   process.stderr.write(
     'Usage: npm run redteam [-- SECONDS] [ATTACKER/ATTACK...] [--check]   seconds for each attack; without rows or --check it writes tests/redteam/README.md\n',
   );
-  process.exit(asked === '--help' ? 0 : 2);
+  process.exit(secondsArg === '--help' ? 0 : 2);
 }
-const seconds = Number(asked);
+const seconds = Number(secondsArg);
 const page = new URL('README.md', import.meta.url);
 const rows: Row[] = [];
 /** The next attack starts while the agents of the last one recover, which costs them no CPU time. */

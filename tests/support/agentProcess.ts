@@ -105,7 +105,7 @@ export function startAgent(
     failure = error;
   });
   const ended = new Promise<number | null>((resolve) => child.once('close', resolve));
-  const ask = <T>(path: string, body?: unknown): Promise<T> => askSocket(place, path, body);
+  const ask = <T>(path: string, body?: unknown): Promise<T> => callLocalApi(place, path, body);
   const status = (): Promise<AgentStatus> => ask('/v1/status');
   return {
     place,
@@ -164,7 +164,7 @@ export function logOf(place: AgentPlace): string {
 }
 
 /** One request to the local API: a GET, or a POST if it has a body. */
-export function askSocket<T>({ runDir }: AgentPlace, path: string, body: unknown): Promise<T> {
+export function callLocalApi<T>({ runDir }: AgentPlace, path: string, body: unknown): Promise<T> {
   return new Promise((resolve, reject) => {
     const method = body === undefined ? 'GET' : 'POST';
     const headers = { 'content-type': 'application/json' };

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import {
   type AgentPlace,
   type AgentProcess,
-  askSocket,
+  callLocalApi,
   type Prefix,
   startAgent,
 } from './agentProcess.ts';
@@ -99,7 +99,7 @@ export async function createNode(
     async json(...args) {
       return JSON.parse((await mustRun(hedgerow, [...args, ...where, '--json'])).stdout);
     },
-    ask: (path) => askSocket(place, path, undefined),
+    ask: (path) => callLocalApi(place, path, undefined),
     async init(...args) {
       const flags = args.flatMap((word) => (word.startsWith('--') ? [word] : ['--pool', word]));
       const [command = hedgerow, ...rest] = [...prefix, hedgerow, 'init'];

@@ -110,23 +110,23 @@ function runVerb(port: Port, call: Call): CniResult<JsonObject | undefined> {
 
 /** Answers VERSION. The CNI specification treats a configuration without a version as CNI 0.1.0. */
 function answerVersion({ cniVersion }: JsonObject): CniResult<JsonObject> {
-  const asked = readText(cniVersion, 'cniVersion');
-  return asked.ok ? ok(versionAnswer(asked.value ?? '0.1.0')) : asked;
+  const requested = readText(cniVersion, 'cniVersion');
+  return requested.ok ? ok(versionAnswer(requested.value ?? '0.1.0')) : requested;
 }
 
 /** The request's CNI version. DEL prints no result and accepts any, so that cleanup after a refused ADD succeeds. */
 function readVersion({ cniVersion }: JsonObject, command: string): CniResult<CniVersion> {
-  const asked = readText(cniVersion, 'cniVersion');
-  const checked = asked.ok ? checkVersion(asked.value) : asked;
+  const requested = readText(cniVersion, 'cniVersion');
+  const checked = requested.ok ? checkVersion(requested.value) : requested;
   return checked.ok || command !== 'DEL' ? checked : ok(newestVersion);
 }
 
-function checkVersion(asked: string | undefined): CniResult<CniVersion> {
-  if (asked === undefined) {
+function checkVersion(requested: string | undefined): CniResult<CniVersion> {
+  if (requested === undefined) {
     const details = `add it to the network configuration; supported versions: ${supportedVersions.join(', ')}`;
     return cniError('version', 'cniVersion is missing', details);
   }
-  if (isSupported(asked)) return ok(asked);
-  const msg = `version ${JSON.stringify(asked)} of CNI is not supported`;
+  if (isSupported(requested)) return ok(requested);
+  const msg = `version ${JSON.stringify(requested)} of CNI is not supported`;
   return cniError('version', msg, `this plugin supports ${supportedVersions.join(', ')}`);
 }

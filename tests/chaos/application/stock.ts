@@ -47,7 +47,7 @@ function cgi(...lines: readonly string[]): string {
   return ['#!/bin/sh', ...lines, 'echo'].join('\n');
 }
 
-function ask(name: string, seconds: number): string {
+function requestCommand(name: string, seconds: number): string {
   return `timeout ${seconds} wget -SO- http://${name}/cgi-bin/visit 2>&1 | grep -o 'Answered-By: .*'`;
 }
 
@@ -60,8 +60,8 @@ export async function deployStandardProject(
   const files = {
     'compose.yaml': stringify({ ...layouts[layout], volumes: { data: {} } }),
     [overrideFile(layout)]: override(layout, project),
-    'web/cgi-bin/relay': cgi(ask('web.$QUERY_STRING.hedgerow.internal', 4)),
-    'web/cgi-bin/visit': cgi(ask('db', 1), `echo Answered-By: ${project}/web`),
+    'web/cgi-bin/relay': cgi(requestCommand('web.$QUERY_STRING.hedgerow.internal', 4)),
+    'web/cgi-bin/visit': cgi(requestCommand('db', 1), `echo Answered-By: ${project}/web`),
     'db/cgi-bin/visit': cgi(`echo Answered-By: ${project}/db`),
   };
   const writes = Object.entries(files).map(([path, text]) => `cat >${path} <<'END'\n${text}\nEND`);

@@ -1,7 +1,7 @@
 // What must hold throughout the run, and what must hold again after each fault.
 
 import { containersOn } from './containers.ts';
-import { askAll, type Reply } from './requests.ts';
+import { type Reply, requestFromAll } from './requests.ts';
 import { note, type Server, type Site, settle } from './site.ts';
 
 /** Lists the addresses that are live twice, and the containers that run although their user stopped them. */
@@ -42,7 +42,7 @@ export async function survey(servers: readonly Server[]): Promise<Survey> {
     .flatMap(containersOn)
     .filter(({ name, addresses }) => wanted.includes(name) && addresses.length > 0);
   const missing = wanted.filter((name) => !running.some((each) => each.name === name));
-  const replies = await askAll(servers, running);
+  const replies = await requestFromAll(servers, running);
   const wrongAnswers = replies
     .filter(({ to, answer }) => answer !== '' && answer !== to)
     .map(({ from, to, at, answer }) => `${from} asked ${to} at ${at}, and ${answer} answered`);

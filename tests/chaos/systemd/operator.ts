@@ -75,12 +75,12 @@ async function takeDown(server: Server): Promise<void> {
 /** Repeats `up` until it prints a token and, if a host is dead, the command that forgets it. */
 async function advice(site: Site, on: Server, hasDeadHost: boolean): Promise<Advice> {
   let printed: Partial<Advice> = {};
-  const ask = async (): Promise<readonly string[]> => {
+  const pollUp = async (): Promise<readonly string[]> => {
     printed = JSON.parse((await attempt(site, on, 'hedgerow up --json')).stdout || '{}');
     if (!printed.token) return [`up prints no token on ${on.name}`];
     return hasDeadHost && !printed.forget?.length ? [`up names no dead host on ${on.name}`] : [];
   };
-  await settle(site, ask, retryMs);
+  await settle(site, pollUp, retryMs);
   return printed as Advice;
 }
 

@@ -20,7 +20,7 @@ export interface Reply extends Target {
 }
 
 /** Sends a request from each client to every other container that must run on these hosts, in each way. */
-export async function askAll(
+export async function requestFromAll(
   servers: readonly Server[],
   clients: readonly Container[],
 ): Promise<readonly Reply[]> {
@@ -29,10 +29,12 @@ export async function askAll(
     ...[...keptAddresses].map(([to, at]) => ({ to, at, isKeptAddress: true })),
   ]);
   const othersOf = ({ name }: Container): Target[] => targets.filter(({ to }) => to !== name);
-  return (await Promise.all(clients.map((client) => ask(client, othersOf(client))))).flat();
+  return (
+    await Promise.all(clients.map((client) => requestTargets(client, othersOf(client))))
+  ).flat();
 }
 
-async function ask(
+async function requestTargets(
   { name, pid }: Container,
   targets: readonly Target[],
 ): Promise<readonly Reply[]> {

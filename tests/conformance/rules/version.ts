@@ -32,11 +32,11 @@ export const version: RuleGroup = {
       check: (bench) =>
         each(
           [...bench.listed, '9.9.9'],
-          (asked) => asked,
-          async (asked) => {
-            const input = JSON.stringify({ cniVersion: asked });
+          (requested) => requested,
+          async (requested) => {
+            const input = JSON.stringify({ cniVersion: requested });
             const { json } = await bench.succeed('VERSION', { input });
-            expect(json?.['cniVersion'] === asked, `answers ${brief(json?.['cniVersion'])}`);
+            expect(json?.['cniVersion'] === requested, `answers ${brief(json?.['cniVersion'])}`);
           },
         ),
     },
@@ -74,9 +74,9 @@ export const version: RuleGroup = {
       check: (bench) =>
         each(
           ['0.9.9', '1.99.0', '99.0.0'],
-          (asked) => asked,
-          async (asked) => {
-            const answer = await bench.call('ADD', { version: asked });
+          (requested) => requested,
+          async (requested) => {
+            const answer = await bench.call('ADD', { version: requested });
             expect(answer.status !== 0 && answer.json?.['code'] === 1, describeAnswer(answer));
           },
         ),

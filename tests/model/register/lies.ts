@@ -92,7 +92,7 @@ export function proposalsOf(byzantine: string, { epoch, members }: GuardianSet):
     [invented, { kind: 'step', parent: digestOf(first), step, basis }],
     [invented, { kind: 'whole', cell: invented, basis }],
   ];
-  const asks = bodies.map(([cell, body]): Ask<string, Letter> => {
+  const requests = bodies.map(([cell, body]): Ask<string, Letter> => {
     const about = { owner, epoch, ballot, digest: digestOf(cell), signature: genuine };
     return { ...about, type: 'accept', body };
   });
@@ -103,7 +103,7 @@ export function proposalsOf(byzantine: string, { epoch, members }: GuardianSet):
   return members
     .filter(({ member }) => member !== byzantine)
     .flatMap(({ member: to }) =>
-      [...asks, freeze].map((ask) => ({ from: byzantine, to, body: { ask } })),
+      [...requests, freeze].map((ask) => ({ from: byzantine, to, body: { ask } })),
     );
 }
 

@@ -34,12 +34,12 @@ export function isImpatient(
 }
 
 /** True if the request can never change this guardian again, unless the guardian is rolled back. */
-export function isSpent(keeper: Keeper, ask: Ask<string, Letter>): boolean {
-  const record = keeper.records.find(({ set }) => set.epoch === ask.epoch);
+export function isSpent(keeper: Keeper, request: Ask<string, Letter>): boolean {
+  const record = keeper.records.find(({ set }) => set.epoch === request.epoch);
   if (record === undefined) return false;
-  if (ask.type === 'enlist') return record.ready;
+  if (request.type === 'enlist') return record.ready;
   if (record.accepted === undefined) return false;
-  if (ask.type === 'freeze' || ask.type === 'seed') return false;
-  const order = compareBallots(ask.ballot, record.promised);
-  return order < 0 || (order === 0 && ask.type === 'prepare');
+  if (request.type === 'freeze' || request.type === 'seed') return false;
+  const order = compareBallots(request.ballot, record.promised);
+  return order < 0 || (order === 0 && request.type === 'prepare');
 }

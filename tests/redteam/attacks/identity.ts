@@ -9,7 +9,7 @@ import {
   signerOf,
 } from '../../../packages/node-agent/src/identity/keys/index.ts';
 import { decodeToken, signBearing } from '../../../packages/node-agent/src/identity/token/index.ts';
-import { askToJoin } from '../../../packages/node-agent/src/transport/index.ts';
+import { requestJoin } from '../../../packages/node-agent/src/transport/index.ts';
 
 /** A member, as text, so that another process can be it. */
 export interface Identity {
@@ -31,7 +31,13 @@ export async function comeIn(
   const { network } = invitation;
   const shown = bearer && signBearing(signerOf(keyFromSeed(bearer)), key.member);
   const question = { network, invitation: signed, ...(shown && { proof: shown }) };
-  const answer = await askToJoin({ dial, psk, key, question, beforeAsking: () => ok(undefined) });
+  const answer = await requestJoin({
+    dial,
+    psk,
+    key,
+    question,
+    beforeRequest: () => ok(undefined),
+  });
   if (!answer.ok) return answer;
   return ok({
     member: key.member,

@@ -26,7 +26,7 @@ export const questions: Attack = eachTarget(async (thief, target, signal) => {
   const about = { epoch: 0, taken: 0, given: 0 };
   return pour(await thief.open(target), signal, (n) => {
     const hash = anyHash(n);
-    const asked = [
+    const requests = [
       { type: 'hello', network, bootNonce: `${n}`, hash, about },
       { type: 'syncHash', hash },
       { type: 'syncSlice', slice: '', hashes: Array.from({ length: 16 }, () => hash) },
@@ -37,7 +37,7 @@ export const questions: Attack = eachTarget(async (thief, target, signal) => {
       { type: 'collect', owner: thief.signer.member },
       { type: 'ack', counter: n },
     ] as const;
-    return messageFrame(asked[n % asked.length] ?? asked[0]);
+    return messageFrame(requests[n % requests.length] ?? requests[0]);
   });
 });
 

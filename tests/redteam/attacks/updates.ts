@@ -10,7 +10,7 @@ function updateFrame(update: Uint8Array): Uint8Array {
   return messageFrame({ type: 'syncUpdate', update, more: true });
 }
 
-const askForAll = messageFrame({
+const fullSyncRequest = messageFrame({
   type: 'syncVector',
   hash: '0'.repeat(64),
   vector: yjsEncoding.vector(new Map()),
@@ -21,7 +21,7 @@ const askForAll = messageFrame({
 export const replays: Attack = eachTarget(async (thief, target, signal) =>
   pour(await thief.open(target), signal, (n) => {
     const update = thief.updates[n % thief.updates.length];
-    if (update === undefined || n % 50 === 0) return askForAll;
+    if (update === undefined || n % 50 === 0) return fullSyncRequest;
     const changed = Uint8Array.from(update);
     if (n % 2 === 1) changed[randomInt(changed.length)] = randomInt(256);
     return updateFrame(changed);

@@ -103,8 +103,8 @@ function keepsOffering(byzantine: SimNode, target: SimNode, helpers = ownKeys): 
 function refused(target: SimNode): string | undefined {
   const cluster = target.cluster as Cluster;
   wait(cluster, 45_000);
-  const isAsked = target.alarms.some(({ cause }) => cause === 'unconfirmed');
-  return cluster.violation?.message ?? (isAsked ? undefined : `${absent}: no operator is asked`);
+  const hasAlarm = target.alarms.some(({ cause }) => cause === 'unconfirmed');
+  return cluster.violation?.message ?? (hasAlarm ? undefined : `${absent}: no operator is asked`);
 }
 
 /**

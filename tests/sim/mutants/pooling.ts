@@ -71,18 +71,18 @@ export function grownApart(all: Testing): string | undefined {
   for (const one of far) {
     for (const other of cluster.nodes) if (!far.includes(other)) separate(cluster, one, other);
   }
-  const ask = (node: number, name: string, prefix: string, grows?: string): void => {
+  const requestPool = (node: number, name: string, prefix: string, grows?: string): void => {
     const entries = [cluster.replicas.want({ name, prefix, ...layout }, grows)];
     at(cluster, node).take({ type: 'membership', entries });
     wait(cluster, minute);
   };
-  ask(1, 'default', '10.96.0.128/25', pool.prefix);
-  ask(3, 'inside', '10.96.0.128/26');
-  ask(3, 'default', '10.96.0.0/24', pool.prefix);
+  requestPool(1, 'default', '10.96.0.128/25', pool.prefix);
+  requestPool(3, 'inside', '10.96.0.128/26');
+  requestPool(3, 'default', '10.96.0.0/24', pool.prefix);
   cluster.links.mendAll();
   wait(cluster, 3 * minute);
-  ask(2, 'beside', '10.96.1.0/24');
-  ask(2, 'default', '10.96.0.0/23', '10.96.0.128/25');
+  requestPool(2, 'beside', '10.96.1.0/24');
+  requestPool(2, 'default', '10.96.0.0/23', '10.96.0.128/25');
   for (let count = 0; count < 150; count += 1) at(cluster, count % 5).containers.add();
   wait(cluster, minute);
   if (cluster.violation !== undefined) return cluster.violation.message;

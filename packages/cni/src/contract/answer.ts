@@ -58,8 +58,8 @@ function routeFor(version: CniVersion, { fields }: Route): JsonObject {
 }
 
 /** The result of VERSION: echoes the version that was asked. */
-export function versionAnswer(asked: string): JsonObject {
-  return { cniVersion: asked, supportedVersions };
+export function versionAnswer(requestedVersion: string): JsonObject {
+  return { cniVersion: requestedVersion, supportedVersions };
 }
 
 /** The length limit of an error's details. They must fit into one Kubernetes Event, after the runtime's own text. */

@@ -87,6 +87,6 @@ const wrong: ReadonlySet<string> = new Set(['no-plugin', 'cni-7']);
 function checkPools(port: DriverPort, name: string, ipam: unknown): Result<void> {
   const type = 'hedgerow-ipam';
   const config = { cniVersion: '1.1.0', name, type, ipam };
-  const asked = callPlugin(port, 'STATUS', config);
-  return !asked.ok && wrong.has(asked.error.code) ? asked : ok(undefined);
+  const status = callPlugin(port, 'STATUS', config);
+  return !status.ok && wrong.has(status.error.code) ? status : ok(undefined);
 }

@@ -9,7 +9,6 @@ import {
   type OpenPool,
 } from '@hedgerow/core/claims';
 import {
-  askAboutVm,
   endVmQuestion,
   followsNames,
   type Guest,
@@ -18,6 +17,7 @@ import {
   readNames,
   readVmReport,
   type VmReport,
+  writeVmQuery,
 } from '@hedgerow/core/internal/nameFiles';
 import { agentSocketPath, wasJustStarted } from '@hedgerow/core/internal/noSpace';
 import type { Port } from '../port.ts';
@@ -49,7 +49,7 @@ export function findGuest(
   const question = { id, key: nameKey(attachment, stickyName), vm: pod.slice(0, -5) };
   const readReport = (): VmReport | undefined => {
     if (agent?.findsVms) {
-      askAboutVm(files, place, question);
+      writeVmQuery(files, place, question);
       files.mkdir(namesChangedPath(place));
       return readVmReport(files, place, id);
     }

@@ -65,7 +65,7 @@ export const proof: fc.Arbitrary<Equivocation> = fc.record({
   signatures: fc.tuple(signature, fc.oneof(signature, fc.constant(new Uint8Array(0)))),
 });
 const about = { owner: member, epoch: counter };
-const asks: Record<Ask<Estate, Change>['type'], fc.Arbitrary<Ask<Estate, Change>>> = {
+const requests: Record<Ask<Estate, Change>['type'], fc.Arbitrary<Ask<Estate, Change>>> = {
   prepare: fc.record({
     type: fc.constant('prepare'),
     ...about,
@@ -172,7 +172,9 @@ const results: Record<ErrandResult['outcome'], fc.Arbitrary<ErrandResult>> = {
   failed: fc.record({ outcome: fc.constant('failed'), message: messageText }),
 };
 export const messages: readonly (readonly [string, fc.Arbitrary<Message>])[] = [
-  ...Object.entries(asks).map(([type, each]) => [`request ${type}`, asked(each)] as const),
+  ...Object.entries(requests).map(
+    ([type, each]) => [`request ${type}`, requestMessage(each)] as const,
+  ),
   ...Object.entries(answers).map(([type, each]) => [`answer ${type}`, answered(each)] as const),
   ...Object.entries(forwardedRequests).map(
     ([want, each]) => [`forwarded request ${want}`, forwardedMessage(each)] as const,
@@ -183,7 +185,7 @@ export const messages: readonly (readonly [string, fc.Arbitrary<Message>])[] = [
 ];
 export const message = fc.oneof(...messages.map(([, each]) => each));
 
-function asked(each: fc.Arbitrary<Ask<Estate, Change>>): fc.Arbitrary<Message> {
+function requestMessage(each: fc.Arbitrary<Ask<Estate, Change>>): fc.Arbitrary<Message> {
   return each.map((ask) => ({ type: 'register', ask }));
 }
 

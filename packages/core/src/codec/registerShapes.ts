@@ -139,7 +139,7 @@ export const decided: z.ZodType<Extract<ErrandResult, { outcome: 'read' }>> = z.
 const about = { owner: member, epoch: counter };
 
 /** The schema of a proposer's request to a guardian. */
-export const ask: z.ZodType<Ask<Estate, Change>> = z.discriminatedUnion('type', [
+export const registerRequest: z.ZodType<Ask<Estate, Change>> = z.discriminatedUnion('type', [
   z.strictObject({
     ...about,
     type: z.literal('prepare'),

@@ -37,7 +37,7 @@ import {
   prefix,
   signature,
 } from './fields.ts';
-import { answer, ask, ballot, decided } from './registerShapes.ts';
+import { answer, ballot, decided, registerRequest } from './registerShapes.ts';
 
 /** Most ids in one `syncIds` message. */
 export const maxSyncIds: number = Math.floor(maxPayloadBytes / digestLength);
@@ -252,7 +252,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     total: counter,
     bytes: payload,
   }),
-  z.strictObject({ type: z.literal('register'), ask }),
+  z.strictObject({ type: z.literal('register'), ask: registerRequest }),
   z.strictObject({ type: z.literal('registerAnswer'), answer }),
   z.strictObject({ type: z.literal('heartbeat'), bootNonce: nonce, isLast: z.boolean() }),
   z.strictObject({ type: z.literal('heartbeatReply'), bootNonce: nonce }),

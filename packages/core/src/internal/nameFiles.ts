@@ -13,10 +13,10 @@ export {
 export { nameKey } from '../claims/allocation/kept.ts';
 export { followsNames, readNames, writeNames } from '../claims/messages/namesFile.ts';
 export {
-  askAboutVm,
   endVmQuestion,
   readVmReport,
   type VmReport,
   vmQuestions,
+  writeVmQuery,
   writeVmReport,
 } from '../claims/messages/vmLookups.ts';

@@ -11,8 +11,8 @@ import {
 import {
   accept,
   answered,
-  ask,
   ballot,
+  deliver,
   guardian,
   initialState,
   type Letter,
@@ -35,7 +35,9 @@ describe('an acceptor', () => {
   it('makes no promise before it is seeded, and stores its enlistment before it confirms it', () => {
     expect(answered(fresh(), prepare(ballot(1)))[1]).toMatchObject({ because: 'unseeded' });
     expect(answered(fresh(), sow)[1]).toMatchObject({ because: 'invalid' });
-    expect(ask(fresh(), enlist)[1]).toMatchObject([{ type: 'persist', record: { ready: true } }]);
+    expect(deliver(fresh(), enlist)[1]).toMatchObject([
+      { type: 'persist', record: { ready: true } },
+    ]);
     const [ready] = answered(fresh(), enlist);
     const [seeded, answer] = answered(ready, sow);
     expect(answer).toMatchObject({ type: 'seeded' });
@@ -91,7 +93,7 @@ describe('an acceptor', () => {
   });
 
   it('stops voting permanently once it suspects a rollback, and withholds the reply for a write in progress', () => {
-    const [storing] = ask(initialState(), prepare(ballot(1)));
+    const [storing] = deliver(initialState(), prepare(ballot(1)));
     let [state, effects] = step(storing, { type: 'suspect', reason: 'older than others saw' });
     expect(effects).toEqual([]);
     [state, effects] = step(state, { type: 'persisted' });
@@ -100,7 +102,7 @@ describe('an acceptor', () => {
     ]);
     [state, effects] = step(state, { type: 'persistFailed' });
     expect(effects).toEqual([]);
-    [state, effects] = ask(state, prepare(ballot(2)));
+    [state, effects] = deliver(state, prepare(ballot(2)));
     expect(effects).toMatchObject([
       { type: 'persist', record: { abstains: 'older than others saw' } },
     ]);

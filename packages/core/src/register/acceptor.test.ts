@@ -4,9 +4,9 @@ import { type Ask, counterLimit, longestLeap, nextBallot } from './index.ts';
 import {
   accept,
   answered,
-  ask,
   ballot,
   basis,
+  deliver,
   guardian,
   initialState,
   type Letter,
@@ -16,11 +16,11 @@ import {
 
 describe('an acceptor', () => {
   it('answers only after the promise or the value is stored', () => {
-    const [waiting, effects] = ask(initialState(), prepare(ballot(1)));
+    const [waiting, effects] = deliver(initialState(), prepare(ballot(1)));
     expect(effects.map(({ type }) => type)).toEqual(['persist']);
     const [promised, sent] = step(waiting, { type: 'persisted' });
     expect(sent).toMatchObject([{ type: 'send', to: 'x', message: { type: 'promise' } }]);
-    const [accepting, storing] = ask(promised, accept(ballot(1), 'a'));
+    const [accepting, storing] = deliver(promised, accept(ballot(1), 'a'));
     expect(storing).toMatchObject([{ type: 'persist', record: { accepted: { digest: '1.1.a' } } }]);
     expect(step(accepting, { type: 'persisted' })[1]).toMatchObject([
       { message: { type: 'accepted', digest: '1.1.a' } },
@@ -28,8 +28,8 @@ describe('an acceptor', () => {
   });
 
   it('discards a promise that it could not store, and continues with the queued requests', () => {
-    const [waiting] = ask(initialState(), prepare(ballot(5)));
-    const [queued, none] = ask(waiting, prepare(ballot(2)));
+    const [waiting] = deliver(initialState(), prepare(ballot(5)));
+    const [queued, none] = deliver(waiting, prepare(ballot(2)));
     expect(none).toEqual([]);
     const [after, effects] = step(queued, { type: 'persistFailed' });
     expect(after.record.promised.counter).toBe(0);
@@ -40,16 +40,16 @@ describe('an acceptor', () => {
 
   it('repeats a promise or refuses a lower ballot without a disk write', () => {
     const [promised] = answered(initialState(), prepare(ballot(3)));
-    expect(ask(promised, prepare(ballot(3)))[1]).toMatchObject([{ type: 'send' }]);
-    expect(ask(promised, prepare(ballot(2)))[1]).toMatchObject([
+    expect(deliver(promised, prepare(ballot(3)))[1]).toMatchObject([{ type: 'send' }]);
+    expect(deliver(promised, prepare(ballot(2)))[1]).toMatchObject([
       { message: { type: 'refused', because: 'promised', promised: { counter: 3 } } },
     ]);
   });
 
   it('queues a bounded number of messages during a disk write', () => {
-    let [state] = ask(initialState(), prepare(ballot(1)));
+    let [state] = deliver(initialState(), prepare(ballot(1)));
     for (let counter = 2; counter < 200; counter += 1)
-      [state] = ask(state, prepare(ballot(counter)));
+      [state] = deliver(state, prepare(ballot(counter)));
     expect(state.waiting).toHaveLength(64);
   });
 });
@@ -62,8 +62,8 @@ describe('writes that queue behind a disk write', () => {
 
   /** Queues `second` and `last` behind a first write, and completes that. */
   function afterFirst(last: Ask<string, Letter>, from = 'x') {
-    const [writing] = ask(initialState(), accept(ballot(1), 'a'));
-    const [queued] = ask(ask(writing, second)[0], last, from);
+    const [writing] = deliver(initialState(), accept(ballot(1), 'a'));
+    const [queued] = deliver(deliver(writing, second)[0], last, from);
     return step(queued, { type: 'persisted' });
   }
 
@@ -166,7 +166,7 @@ describe('an acceptor', () => {
       proof: frozen.record.frozen as never,
     };
     expect(answered(initialState(), told)[1]).toMatchObject({ type: 'frozen' });
-    const [kept, effects] = ask(initialState(), {
+    const [kept, effects] = deliver(initialState(), {
       ...told,
       proof: { ...(frozen.record.frozen as object), digests: ['d', 'd'] } as never,
     });

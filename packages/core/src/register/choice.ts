@@ -23,7 +23,7 @@ import { isDecided } from './seed.ts';
 import type { Ballot, Proof } from './types.ts';
 
 /** A register, its guardians, and the proposer that requested the promises. */
-export interface Asked {
+export interface PrepareContext {
   readonly owner: MemberId;
   readonly set: GuardianSet;
   readonly proposer: MemberId;
@@ -33,8 +33,11 @@ export interface Asked {
  * Selects the promises that the proposer may rely on. The first reports the cell from which the proposer must continue.
  * Returns an empty list if more promises are needed.
  */
-export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): readonly R[] {
-  const { owner, set } = asked;
+export function chosen<R extends Reading>(
+  context: PrepareContext,
+  all: readonly R[],
+): readonly R[] {
+  const { owner, set } = context;
   const equivocations = all.filter(({ accepted }) => isContradicted(owner, accepted, all));
   const isByzantine = (member: MemberId): boolean =>
     equivocations.some(({ accepted }) => accepted.ballot.proposer === member);
@@ -43,7 +46,7 @@ export function chosen<R extends Reading>(asked: Asked, all: readonly R[]): read
   const shownBy = ({ accepted }: R): number =>
     trusted.filter((each) => isSameCell(each.accepted, accepted)).length;
   const counted = trusted
-    .filter((each) => !isOwn(asked, each, trusted))
+    .filter((each) => !isOwn(context, each, trusted))
     .toSorted(
       (a, b) => compareBallots(b.accepted.ballot, a.accepted.ballot) || shownBy(b) - shownBy(a),
     );
@@ -69,7 +72,7 @@ function isSameCell(one: Proposal, other: Proposal): boolean {
  * and no other guardian reports that ballot or a later one. Always false if two quorums may share only one guardian.
  */
 export function isOwn(
-  { owner, set, proposer }: Asked,
+  { owner, set, proposer }: PrepareContext,
   { accepted: { ballot } }: Reading,
   all: readonly Reading[],
 ): boolean {
@@ -106,7 +109,7 @@ function isContradicted(
  */
 export function foundedOn<V, C>(
   rules: Rules<V, C>,
-  { owner, set }: Pick<Asked, 'owner' | 'set'>,
+  { owner, set }: Pick<PrepareContext, 'owner' | 'set'>,
   ballot: Ballot,
   digest: string,
   basis: Basis | undefined,
@@ -117,8 +120,8 @@ export function foundedOn<V, C>(
     const claim = { owner, set, ballot: before, digest };
     return isDecided(rules.verify, claim, basis.votes) ? before : undefined;
   }
-  const asked = { owner, set, proposer: ballot.proposer };
-  const top = topOf(rules, asked, ballot, basis.readings);
+  const context = { owner, set, proposer: ballot.proposer };
+  const top = topOf(rules, context, ballot, basis.readings);
   if (top === undefined) return undefined;
   const { proven, shown } = basis;
   if (isLater(proven, top)) {
@@ -126,7 +129,7 @@ export function foundedOn<V, C>(
     return isProven && proven.digest === digest ? proven.ballot : undefined;
   }
   const last = isShownLater(set, shown, basis.readings, top)
-    ? topOf(rules, asked, shown.ballot, shown.readings)
+    ? topOf(rules, context, shown.ballot, shown.readings)
     : top;
   return last?.accepted.digest === digest ? last.accepted.ballot : undefined;
 }
@@ -134,11 +137,11 @@ export function foundedOn<V, C>(
 /** Verifies promises for `ballot`, and returns the one to continue from. Undefined if they are too few or invalid. */
 function topOf<V, C>(
   rules: Rules<V, C>,
-  asked: Asked,
+  context: PrepareContext,
   ballot: Ballot,
   promises: readonly Reading[],
 ): Reading | undefined {
-  const { owner, set, proposer } = asked;
+  const { owner, set, proposer } = context;
   const { epoch } = set;
   const readings = distinct(promises);
   const areSigned = readings.every((each) => {
@@ -152,7 +155,7 @@ function topOf<V, C>(
       (sameBallot(at, seedBallot) || rules.verify(at.proposer, proposal, accepted.signature))
     );
   });
-  return areSigned && ballot.proposer === proposer ? chosen(asked, readings)[0] : undefined;
+  return areSigned && ballot.proposer === proposer ? chosen(context, readings)[0] : undefined;
 }
 
 function distinct(readings: readonly Reading[]): readonly Reading[] {

@@ -18,7 +18,7 @@ import type { Rules } from './cell.ts';
 import type { Equivocation, Proposal } from './messages.ts';
 import type { DecidedCell, Goal, ProposerState, ProposerStep, Verdict } from './proposerState.ts';
 import { quorumOf, sameSet } from './quorum.ts';
-import { advance, askAll, finish, repropose } from './rounds.ts';
+import { advance, finish, repropose, sendRequests } from './rounds.ts';
 import type { Ballot } from './types.ts';
 
 type WriteGoal<C> = Extract<Goal<C>, { kind: 'write' }>;
@@ -65,7 +65,7 @@ export function decideFrom<V, C>(
         return made(sameSet(state.set, goal.next) ? 'decided' : 'conflict');
       }
       if (!goal.ready)
-        return askAll(rules, {
+        return sendRequests(rules, {
           ...state,
           phase: { kind: 'enlisting', next: goal.next, ready: [] },
         });

@@ -4,7 +4,7 @@
  */
 
 import { type Cell, type Rules, type Step, successor } from './cell.ts';
-import { type Asked, foundedOn } from './choice.ts';
+import { foundedOn, type PrepareContext } from './choice.ts';
 import type { Grounds } from './messages.ts';
 import type { Ballot } from './types.ts';
 
@@ -15,7 +15,7 @@ import type { Ballot } from './types.ts';
  */
 export function grounded<V, C>(
   rules: Rules<V, C>,
-  { owner, set }: Pick<Asked, 'owner' | 'set'>,
+  { owner, set }: Pick<PrepareContext, 'owner' | 'set'>,
   ballot: Ballot,
   { basis, made }: Grounds<V, C>,
   reproposed: Cell<V> | undefined,

@@ -38,42 +38,44 @@ import { isGuardian, sameSet } from './quorum.ts';
 import { isSeedValid } from './seed.ts';
 import type { Ballot } from './types.ts';
 
-type AskOf<V, C, T> = Extract<Ask<V, C>, { type: T }>;
+type RequestOf<V, C, T> = Extract<Ask<V, C>, { type: T }>;
 
 /** Decides on one request from `from`. `isBusy` is true while another start of the owner is in recent contact. */
 export function handleRequest<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   from: MemberId,
-  ask: Ask<V, C>,
+  request: Ask<V, C>,
   isBusy: (ballot: Ballot) => boolean,
 ): AcceptorDecision<V, C> {
   if (record.frozen !== undefined) {
     return { record, answer: { ...about(record), type: 'frozen', proof: record.frozen } };
   }
-  switch (ask.type) {
+  switch (request.type) {
     case 'enlist':
-      if (record.abstains !== undefined) return refused(record, ask.type, 'abstains');
-      if (!isSuccession(record, ask)) return refused(record, ask.type, 'invalid');
+      if (record.abstains !== undefined) return refused(record, request.type, 'abstains');
+      if (!isSuccession(record, request)) return refused(record, request.type, 'invalid');
       return {
         record: record.ready ? record : { ...record, ready: true },
         answer: { ...about(record), type: 'ready' },
       };
     case 'seed':
-      return handleSeed(rules, record, ask.seed);
+      return handleSeed(rules, record, request.seed);
     case 'freeze':
-      return handleFreeze(rules, record, ask.proof);
+      return handleFreeze(rules, record, request.proof);
     default: {
       const { accepted } = record;
-      if (record.abstains !== undefined) return refused(record, ask.type, 'abstains', ask.ballot);
-      if (accepted === undefined) return refused(record, ask.type, 'unseeded', ask.ballot);
-      const isBelow = ask.ballot.counter < counterLimit;
-      if (!isBelow || from !== ask.ballot.proposer)
-        return refused(record, ask.type, 'invalid', ask.ballot);
-      if (ask.ballot.counter > record.promised.counter + longestLeap)
-        return refused(afterLeap(record), ask.type, 'invalid', ask.ballot);
-      if (ask.type === 'prepare') return handlePrepare(rules, record, accepted, ask, isBusy);
-      return handleAccept(rules, record, accepted, ask, isBusy);
+      if (record.abstains !== undefined)
+        return refused(record, request.type, 'abstains', request.ballot);
+      if (accepted === undefined) return refused(record, request.type, 'unseeded', request.ballot);
+      const isBelow = request.ballot.counter < counterLimit;
+      if (!isBelow || from !== request.ballot.proposer)
+        return refused(record, request.type, 'invalid', request.ballot);
+      if (request.ballot.counter > record.promised.counter + longestLeap)
+        return refused(afterLeap(record), request.type, 'invalid', request.ballot);
+      if (request.type === 'prepare')
+        return handlePrepare(rules, record, accepted, request, isBusy);
+      return handleAccept(rules, record, accepted, request, isBusy);
     }
   }
 }
@@ -88,7 +90,7 @@ function handlePrepare<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   accepted: Accepted<V, C>,
-  { ballot, has, type }: AskOf<V, C, 'prepare'>,
+  { ballot, has, type }: RequestOf<V, C, 'prepare'>,
   isBusy: (ballot: Ballot) => boolean,
 ): AcceptorDecision<V, C> {
   const order = compareBallots(ballot, record.promised);
@@ -109,10 +111,10 @@ function handleAccept<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   accepted: Accepted<V, C>,
-  ask: AskOf<V, C, 'accept'>,
+  request: RequestOf<V, C, 'accept'>,
   isBusy: (ballot: Ballot) => boolean,
 ): AcceptorDecision<V, C> {
-  const { ballot, digest, signature, type } = ask;
+  const { ballot, digest, signature, type } = request;
   const statement = proposalOf(record, ballot, digest);
   if (!rules.verify(ballot.proposer, statement, signature)) {
     return refused(record, type, 'invalid', ballot);
@@ -130,7 +132,7 @@ function handleAccept<V, C>(
   }
   if (compareBallots(ballot, record.promised) < 0) return refused(record, type, 'promised', ballot);
   if (isBusy(ballot)) return refused(record, type, 'nonce', ballot);
-  const made = madeOf(rules, record, accepted, ask);
+  const made = madeOf(rules, record, accepted, request);
   if (made === 'lacks') return refused(record, type, 'lacks', ballot);
   if (made === undefined || rules.digest(record.owner, record.set.epoch, made.cell) !== digest) {
     return refused(record, type, 'invalid', ballot);
@@ -149,7 +151,7 @@ function madeOf<V, C>(
   rules: Rules<V, C>,
   record: AcceptorRecord<V, C>,
   accepted: Accepted<V, C>,
-  { ballot, digest, body }: AskOf<V, C, 'accept'>,
+  { ballot, digest, body }: RequestOf<V, C, 'accept'>,
 ): Pick<Accepted<V, C>, 'cell' | 'from' | 'grounds'> | 'lacks' | undefined {
   const first = body.kind === 'whole' ? body.cell : accepted.cell;
   if (body.kind === 'keep' && accepted.digest !== digest) return 'lacks';
@@ -172,9 +174,9 @@ function madeOf<V, C>(
  */
 function isSuccession<V, C>(
   { previous, set }: AcceptorRecord<V, C>,
-  ask: AskOf<V, C, 'enlist'>,
+  request: RequestOf<V, C, 'enlist'>,
 ): boolean {
-  return set.epoch === previous.epoch + 1 && sameSet(previous, ask.previous);
+  return set.epoch === previous.epoch + 1 && sameSet(previous, request.previous);
 }
 
 /**

@@ -25,9 +25,9 @@ describe('a register kept by guardians', () => {
     const fresh = openProposer<Estate, Change>(owner, owner, 'n2', state.set);
     const read = cluster.run(owner, propose(rules, fresh, { kind: 'read' }));
     expect(read.outcome).toMatchObject({ kind: 'decided' });
-    cluster.asks = [];
+    cluster.requests = [];
     const written = cluster.run(owner, write(read.state, 0));
-    expect(cluster.asks.map(({ to, ask }) => `${to} ${ask.type}`).sort()).toEqual(
+    expect(cluster.requests.map(({ to, ask }) => `${to} ${ask.type}`).sort()).toEqual(
       ['a', 'b', 'c', 'd'].map((member) => `${member} accept`),
     );
     expect(written.outcome).toMatchObject({ kind: 'decided' });
@@ -90,7 +90,7 @@ describe('a register kept by guardians', () => {
       const { cluster, state } = grown({ ...firstOne(), out });
       const goal = { kind: 'write' as const, changes: [commit(0)] };
       cluster.run(owner, propose(rulesOf(owner), state, goal));
-      return encode(cluster.asks[0]?.ask).length;
+      return encode(cluster.requests[0]?.ask).length;
     });
     expect(sizes[0]).toBe(sizes[1]);
     expect(sizes[0]).toBeLessThan(600);

@@ -16,7 +16,7 @@ import { finishPrepare, onPromise } from './promises.ts';
 import type { Goal, ProposerInput, ProposerState, ProposerStep, Seen } from './proposerState.ts';
 import { guardianKey, mayPropose, quorumOf } from './quorum.ts';
 import { hasAnswered, helping, onFrozen, onRefused } from './refusals.ts';
-import { askAll, audience, decided, finish, prepare, still } from './rounds.ts';
+import { audience, decided, finish, prepare, sendRequests, still } from './rounds.ts';
 
 /**
  * Retries after which a proposer abandons a goal. The owner never abandons a read or a write: the write may already be
@@ -65,7 +65,10 @@ export function propose<V, C>(
   if (state.goal !== undefined) throw new Error('register: a goal is in work');
   const begun = { ...state, goal, tries: 0 };
   if (goal.kind === 'move' && isNext(begun, goal)) {
-    return askAll(rules, { ...begun, phase: { kind: 'enlisting', next: goal.next, ready: [] } });
+    return sendRequests(rules, {
+      ...begun,
+      phase: { kind: 'enlisting', next: goal.next, ready: [] },
+    });
   }
   return tryStanding(rules, begun);
 }
@@ -151,7 +154,7 @@ function onSeeded<V, C>(
   const key = guardianKey(guardian);
   if (phase.kind !== 'seeding') {
     if (hasAnswered(state, guardian) || state.helped?.[key] !== 'seeded') return still(state);
-    return askAll(rules, helping(state, key, 'asked'), [guardian]);
+    return sendRequests(rules, helping(state, key, 'asked'), [guardian]);
   }
   if (phase.seeded.includes(key)) return still(state);
   const seeded = [...phase.seeded, key];
@@ -178,7 +181,7 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
   const isOutbid = 'outbid' in phase && phase.outbid.length > 0;
   return phase.kind === 'waiting' || isOutbid
     ? prepare(rules, withLead(next))
-    : askAll(rules, next);
+    : sendRequests(rules, next);
 }
 
 /**

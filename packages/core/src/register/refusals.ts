@@ -6,7 +6,7 @@ import { isEquivocation } from './judgement.ts';
 import type { Answer, Equivocation } from './messages.ts';
 import type { ProposerEffect, ProposerState, ProposerStep } from './proposerState.ts';
 import { guardianKey, isGuardian, quorumOf } from './quorum.ts';
-import { acceptAsk, finish, prepare, still, wholeOf } from './rounds.ts';
+import { buildAcceptRequest, finish, prepare, still, wholeOf } from './rounds.ts';
 
 type Refusal<V, C> = Extract<Answer<V, C>, { type: 'refused' }>;
 
@@ -36,7 +36,7 @@ export function onRefused<V, C>(
   if (isHelp(because) && hasAnswered(state, guardian)) return still(state);
   const key = guardianKey(guardian);
   if (because === 'lacks' && phase.kind === 'accepting') {
-    return send(acceptAsk(rules, state, phase, wholeOf(phase)));
+    return send(buildAcceptRequest(rules, state, phase, wholeOf(phase)));
   }
   if (because === 'unseeded' && seed !== undefined && isGuardian(set, guardian)) {
     if (state.helped?.[key] !== undefined) return still(state);

@@ -19,7 +19,7 @@ import type { Ballot } from './types.ts';
 type Accepting<V, C> = Extract<Phase<V, C>, { kind: 'accepting' }>;
 
 /** Builds the request to a guardian for the proposer's current phase. Returns undefined if the phase has no request. */
-function askFor<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask<V, C> | undefined {
+function buildRequest<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask<V, C> | undefined {
   const { owner, set, phase, seed } = state;
   const about = { owner, epoch: set.epoch };
   switch (phase.kind) {
@@ -33,7 +33,7 @@ function askFor<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask<V, C>
         has: state.current?.digest ?? '',
       };
     case 'accepting':
-      return acceptAsk(rules, state, phase, phase.body);
+      return buildAcceptRequest(rules, state, phase, phase.body);
     case 'seeding':
       return seed && { ...about, type: 'seed', seed };
     default:
@@ -42,7 +42,7 @@ function askFor<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Ask<V, C>
 }
 
 /** Builds and signs this round's accept request. A proposer other than the owner attaches its `basis`. */
-export function acceptAsk<V, C>(
+export function buildAcceptRequest<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
   { held: { ballot, digest } }: Accepting<V, C>,
@@ -70,12 +70,12 @@ export function audience<V, C>({ set, phase }: ProposerState<V, C>): readonly Gu
 }
 
 /** Sends the current phase's request to each of `guardians` that has not answered it yet. */
-export function askAll<V, C>(
+export function sendRequests<V, C>(
   rules: Rules<V, C>,
   state: ProposerState<V, C>,
   guardians: readonly Guardian[] = audience(state),
 ): ProposerStep<V, C> {
-  const message = askFor(rules, state);
+  const message = buildRequest(rules, state);
   if (message === undefined) return { state, effects: [] };
   const done = answered(state.phase);
   const effects = guardians
@@ -106,7 +106,7 @@ export function prepare<V, C>(
 ): ProposerStep<V, C> {
   const ballot = ballotAfter(state.highest, state.member, state.bootNonce);
   const phase = { kind: 'preparing' as const, ballot, promises: {}, outbid: [] };
-  return askAll(rules, { ...state, highest: ballot.counter, phase });
+  return sendRequests(rules, { ...state, highest: ballot.counter, phase });
 }
 
 /** Proposes the cell that was read, unchanged: makes sure that it is decided, and collects its votes. */
@@ -152,7 +152,10 @@ function accept<V, C>(
   parent?: Cell<V>,
 ): ProposerStep<V, C> {
   const bare = { kind: 'accepting' as const, held, body, votes: {}, outbid: [], verdict };
-  return askAll(rules, { ...state, phase: parent === undefined ? bare : { ...bare, parent } });
+  return sendRequests(rules, {
+    ...state,
+    phase: parent === undefined ? bare : { ...bare, parent },
+  });
 }
 
 /**
@@ -189,7 +192,7 @@ export function seedNext<V, C>(
 ): ProposerStep<V, C> {
   const { next } = seed.stop;
   if (next === undefined) throw new Error('register: a cell that is no Stop names no next set');
-  return askAll(rules, { ...state, set: next, seed, phase: { kind: 'seeding', seeded: [] } });
+  return sendRequests(rules, { ...state, set: next, seed, phase: { kind: 'seeding', seeded: [] } });
 }
 
 /** Ends the proposer's current read, write or change of guardians with an outcome. */

@@ -83,7 +83,7 @@ export function step(
 }
 
 /** Delivers one request, and returns the acceptor's new state and effects. */
-export function ask(
+export function deliver(
   state: State,
   message: Ask<string, Letter>,
   from = 'x',
@@ -97,7 +97,7 @@ export function answered(
   message: Ask<string, Letter>,
   from = 'x',
 ): readonly [State, Answer<string, Letter> | undefined] {
-  let [next, effects] = ask(state, message, from);
+  let [next, effects] = deliver(state, message, from);
   if (next.flight !== undefined) [next, effects] = step(next, { type: 'persisted' });
   const sent = effects.find((each) => each.type === 'send');
   return [next, sent?.message];

@@ -37,7 +37,7 @@ export class Cluster {
   /** The acceptors, keyed by member and epoch, as in `a 3`. */
   readonly acceptors: Map<string, AcceptorState<Estate, Change>> = new Map();
   readonly silent: Set<string> = new Set();
-  asks: { readonly to: string; readonly ask: Ask<Estate, Change> }[] = [];
+  requests: { readonly to: string; readonly ask: Ask<Estate, Change> }[] = [];
 
   constructor(estate: Estate) {
     const cell = { version: 0, mark: '', value: estate };
@@ -54,7 +54,7 @@ export class Cluster {
     const posts = [...first.effects];
     let outcome = first.outcome;
     for (let post = posts.shift(); post !== undefined; post = posts.shift()) {
-      this.asks.push({ to: post.to, ask: post.message });
+      this.requests.push({ to: post.to, ask: post.message });
       for (const answer of this.answers(member, post.to, post.message)) {
         step = proposerStep(rulesOf(member), step.state, { type: 'answer', from: post.to, answer });
         outcome ??= step.outcome;
@@ -64,16 +64,20 @@ export class Cluster {
     return outcome === undefined ? step : { ...step, outcome };
   }
 
-  private answers(from: string, to: string, ask: Ask<Estate, Change>): readonly Answer<Estate>[] {
+  private answers(
+    from: string,
+    to: string,
+    request: Ask<Estate, Change>,
+  ): readonly Answer<Estate>[] {
     if (this.silent.has(to)) return [];
-    const key = `${to} ${ask.epoch}`;
+    const key = `${to} ${request.epoch}`;
     let acceptor = this.acceptors.get(key);
     if (acceptor === undefined) {
-      if (ask.type !== 'enlist') return [];
+      if (request.type !== 'enlist') return [];
       const guardian = { member: to, store: `s${to}` };
-      acceptor = openAcceptor(enlistedRecord(owner, guardian, ask.set, ask.previous));
+      acceptor = openAcceptor(enlistedRecord(owner, guardian, request.set, request.previous));
     }
-    let step = acceptorStep(rulesOf(to), acceptor, { type: 'ask', from, ask });
+    let step = acceptorStep(rulesOf(to), acceptor, { type: 'ask', from, ask: request });
     const effects = [...step.effects];
     if (step.state.flight !== undefined) {
       step = acceptorStep(rulesOf(to), step.state, { type: 'persisted' });
@@ -109,6 +113,6 @@ export function grown(estate: Estate = firstOne()): {
     if (moved.outcome?.kind !== 'decided') throw new Error(`the move ended ${moved.outcome?.kind}`);
     state = moved.state;
   }
-  cluster.asks = [];
+  cluster.requests = [];
   return { cluster, state };
 }

@@ -76,14 +76,14 @@ export class Guardians {
   }
 
   /** Delivers a request to a guardian, completes its disk writes, and returns what it answers. */
-  answer(from: string, to: string, ask: Ask<string, string>): Reply {
-    const key = `${to} ${ask.epoch}`;
+  answer(from: string, to: string, request: Ask<string, string>): Reply {
+    const key = `${to} ${request.epoch}`;
     const guardian: Guardian = { member: to, store: `s${to}` };
-    if (ask.type === 'enlist' && !this.records.has(key)) {
-      this.records.set(key, enlistedRecord(owner, guardian, ask.set, ask.previous));
+    if (request.type === 'enlist' && !this.records.has(key)) {
+      this.records.set(key, enlistedRecord(owner, guardian, request.set, request.previous));
     }
     const record = this.records.get(key) as AcceptorRecord<string, string>;
-    const input = { type: 'ask' as const, from, ask };
+    const input = { type: 'ask' as const, from, ask: request };
     let step = acceptorStep(rulesOf(to), openAcceptor<string, string>(record), input);
     const effects = [...step.effects];
     if (step.state.flight !== undefined) {

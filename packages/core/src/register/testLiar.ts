@@ -25,7 +25,7 @@ export interface Draw {
 }
 
 /** The promises that the Byzantine guardian collected for one of its ballots. */
-interface Asked {
+interface PrepareRound {
   readonly ballot: Ballot;
   readonly readings: Map<string, Reading>;
 }
@@ -36,7 +36,7 @@ export class ByzantineGuardian {
   readonly #names: readonly string[];
   readonly #draw: Draw;
   readonly #rules = rulesOf('d');
-  readonly #asked: [Asked, ...Asked[]];
+  readonly #rounds: [PrepareRound, ...PrepareRound[]];
   #highest = 1;
   /** The cells that this guardian has seen or invented. */
   readonly cells: [Cell<string>, ...Cell<string>[]] = [
@@ -54,7 +54,7 @@ export class ByzantineGuardian {
     this.#names = names;
     this.#draw = draw;
     const ballot = { counter: 1, proposer: 'd', bootNonce: 'lies' };
-    this.#asked = [{ ballot, readings: new Map() }];
+    this.#rounds = [{ ballot, readings: new Map() }];
   }
 
   /** Collects promises from the other guardians, and uses them for an arbitrary proposal. */
@@ -63,8 +63,14 @@ export class ByzantineGuardian {
     for (let attempt = 0; attempt < 6; attempt += 1) {
       const cell = this.#draw.pick(this.cells);
       const body = { kind: 'whole' as const, cell, basis: this.#basis(ballot) };
-      const ask = { ...this.#signed(ballot, cell), owner, epoch: 1, type: 'accept', body } as const;
-      for (const to of this.#others()) this.#guardians.answer('d', to, ask);
+      const request = {
+        ...this.#signed(ballot, cell),
+        owner,
+        epoch: 1,
+        type: 'accept',
+        body,
+      } as const;
+      for (const to of this.#others()) this.#guardians.answer('d', to, request);
     }
   }
 
@@ -81,29 +87,29 @@ export class ByzantineGuardian {
     this.#highest = Math.max(this.#highest, counter);
   }
 
-  #prepare(): Asked {
+  #prepare(): PrepareRound {
     const counter = this.#highest + this.#draw.below(4);
     const ballot = { counter, proposer: 'd', bootNonce: `lies${this.#draw.below(3)}` };
-    const asked = this.#draw.chance(0.6)
-      ? this.#draw.pick(this.#asked)
+    const round = this.#draw.chance(0.6)
+      ? this.#draw.pick(this.#rounds)
       : { ballot, readings: new Map<string, Reading>() };
-    if (!this.#asked.includes(asked)) this.#asked.unshift(asked);
-    const ask = { owner, epoch: 1, type: 'prepare', ballot: asked.ballot, has: '' } as const;
+    if (!this.#rounds.includes(round)) this.#rounds.unshift(round);
+    const request = { owner, epoch: 1, type: 'prepare', ballot: round.ballot, has: '' } as const;
     for (const to of this.#others()) {
-      const answer = this.#guardians.answer('d', to, ask);
+      const answer = this.#guardians.answer('d', to, request);
       if (answer.type === 'refused') this.#observeBallot(answer.promised);
       if (answer.type !== 'promise') continue;
       const { cell, grounds: _, ...accepted } = answer.accepted;
       if (cell !== undefined) this.cells.push(cell);
       const { guardian, signature } = answer;
-      asked.readings.set(to, { guardian, accepted, signature });
+      round.readings.set(to, { guardian, accepted, signature });
     }
-    return asked;
+    return round;
   }
 
   /** Builds a cell with a justification from promises that this guardian received, or claims to have received. */
   #grounded(): Accepted<string, string> {
-    const { ballot } = this.#draw.pick(this.#asked);
+    const { ballot } = this.#draw.pick(this.#rounds);
     const basis = this.#basis(ballot);
     const set = setOf(1, ...this.#names);
     const from = (cell: Cell<string>): Ballot | undefined =>
@@ -127,14 +133,14 @@ export class ByzantineGuardian {
 
   /** Invents an arbitrary cell, as if it had been proposed a moment ago. */
   #invented(before: Ballot): Accepted<string, string> {
-    const ballot = { ...this.#asked[0].ballot, counter: Math.max(1, before.counter - 1) };
+    const ballot = { ...this.#rounds[0].ballot, counter: Math.max(1, before.counter - 1) };
     const cell = this.#draw.pick(this.cells);
     return { ...this.#signed(ballot, cell), cell, from: this.#draw.pick(this.#ballots(ballot)) };
   }
 
   #basis(ballot: Ballot): Basis {
     const readings = this.#readings(ballot);
-    const { ballot: earlier } = this.#draw.pick(this.#asked);
+    const { ballot: earlier } = this.#draw.pick(this.#rounds);
     const [proof] = this.proofs.toReversed();
     return {
       kind: 'promises',
@@ -148,7 +154,7 @@ export class ByzantineGuardian {
 
   /** Returns the other guardians' promises for a ballot, with an arbitrary one of this guardian. */
   #readings(ballot: Ballot): readonly Reading[] {
-    const all = this.#asked.find((each) => each.ballot === ballot)?.readings ?? new Map();
+    const all = this.#rounds.find((each) => each.ballot === ballot)?.readings ?? new Map();
     const sample = [...all.values()].filter(() => this.#draw.chance(0.9));
     const guardian = { member: 'd', store: 'sd' };
     const { cell: _, ...invented } = this.#invented(ballot);

@@ -33,7 +33,7 @@ interface Prepared {
 
 interface Waiting extends Prepared {
   /** The ids of all entries passed to `prepare`, including any that did not fit into this update. */
-  readonly asked: readonly RecordId[];
+  readonly requestedIds: readonly RecordId[];
 }
 
 /** Gives access to the current logs. Do not cache `log`: checkpoints and shared simulated content replace it. */
@@ -62,13 +62,13 @@ export class Outgoing {
   /** Assigns log positions to these entries. If the same entries are already pending, returns that same update. */
   prepare(entries: ReadonlyMap<RecordId, SignedEntry>): Update | undefined {
     if (entries.size === 0) return undefined;
-    const asked = [...entries.keys()];
-    const same = this.#waiting.find((other) => equalIds(other.asked, asked));
+    const requestedIds = [...entries.keys()];
+    const same = this.#waiting.find((other) => equalIds(other.requestedIds, requestedIds));
     if (same !== undefined) return same.update;
     const last = this.#waiting.at(-1)?.places.at(-1)?.clock ?? -1;
     const clock = Math.max(last + 1, this.#content.log.next(this.#packer.client));
     const prepared = this.#packer.pack(clock, entries);
-    this.#waiting.push({ ...prepared, asked });
+    this.#waiting.push({ ...prepared, requestedIds });
     return prepared.update;
   }
 

@@ -110,8 +110,8 @@ function buildResolutions(
 ): readonly RulingBody[] {
   const others = new Others();
   for (const { rank, owner, pool, prefix } of lost) {
-    const isAsked = isLiving(replica, owner) && (rank !== 'nobody' || isInReach(owner));
-    if (isAsked) others.add(owner, pool, prefix);
+    const mustYield = isLiving(replica, owner) && (rank !== 'nobody' || isInReach(owner));
+    if (mustYield) others.add(owner, pool, prefix);
   }
   for (const { signer, pool, prefix } of replica.view.disputes()) {
     if (isLiving(replica, signer)) others.add(signer, pool, prefix);

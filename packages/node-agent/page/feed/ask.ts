@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { parseReport } from './reports.ts';
 
 /** The answer of `GET path`, or undefined when there is none: the agent is unreachable, or refused. */
-export async function ask<T>(path: string): Promise<T | undefined> {
+export async function fetchJson<T>(path: string): Promise<T | undefined> {
   try {
     const response = await fetch(path);
     return response.ok ? parseReport<T>(await response.text()) : undefined;
@@ -22,7 +22,7 @@ export function useAnswer<T>(path: string | undefined, when: unknown): T | undef
     if (path === undefined) return;
     let isWanted = true;
     const timer = setTimeout(async () => {
-      const value = await ask<T>(path);
+      const value = await fetchJson<T>(path);
       if (isWanted) setAnswer({ path, value });
     }, pauseMs);
     return () => {

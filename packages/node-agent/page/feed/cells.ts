@@ -10,7 +10,7 @@ import {
 import type { BlockReport } from '../../src/contract/addresses.ts';
 import type { Block } from '../map/scene.ts';
 import type { Cell } from '../paint/picture.ts';
-import { ask } from './ask.ts';
+import { fetchJson } from './ask.ts';
 
 /** The refresh interval, the share of the agent's time that requests may take, and the longest pause between them. */
 const [maxAgeMs, share, maxPauseMs] = [2000, 0.02, 3000];
@@ -28,7 +28,7 @@ export class Cells {
   readonly #onUpdate: () => void;
   /** Blocks of the last frame, with how many of their addresses are used. */
   #seen = new Map<string, number>();
-  #isAsking = false;
+  #isFetching = false;
 
   /** `onUpdate` is called after each response. */
   constructor(onUpdate: () => void) {
@@ -43,26 +43,26 @@ export class Cells {
   /** Marks a block as visible, and returns its addresses in order. Undefined until they are fetched. */
   in({ cidr, used }: Pick<Block, 'cidr' | 'used'>): readonly Cell[] | undefined {
     this.#seen.set(cidr, used);
-    void this.#ask();
+    void this.#fetchDue();
     return this.#known.get(cidr)?.cells;
   }
 
   /** Fetches due blocks one at a time, and pauses in proportion to the response time. */
-  async #ask(): Promise<void> {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+  async #fetchDue(): Promise<void> {
+    if (this.#isFetching) return;
+    this.#isFetching = true;
     for (let next = this.#next(); next !== undefined; next = this.#next()) {
       const used = this.#seen.get(next) ?? 0;
       const beganMs = performance.now();
-      const report = await ask<BlockReport>(`v1/block?block=${encodeURIComponent(next)}`);
+      const report = await fetchJson<BlockReport>(`v1/block?block=${encodeURIComponent(next)}`);
       const atMs = performance.now();
       this.#known.set(next, { cells: report === undefined ? [] : cellsOf(report), atMs, used });
       this.#onUpdate();
       const pauseMs = Math.min((atMs - beganMs) / share, maxPauseMs);
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
-    this.#isAsking = false;
-    if (this.#seen.size > 0) setTimeout(() => this.#ask(), maxAgeMs);
+    this.#isFetching = false;
+    if (this.#seen.size > 0) setTimeout(() => this.#fetchDue(), maxAgeMs);
   }
 
   /** The next block to fetch: first those that are new or whose usage has changed, then the stalest. */

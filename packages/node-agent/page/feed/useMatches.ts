@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { AddressPage, ClusterAddress } from '../../src/contract/clusterView.ts';
 import { missingText } from '../../src/contract/clusterWords.ts';
-import { ask } from './ask.ts';
+import { fetchJson } from './ask.ts';
 
 const [enough, typingMs] = [8, 300];
 
@@ -20,7 +20,7 @@ export function useMatches(name: string): Matches {
     let isWanted = true;
     async function search(cursor: string, before: Matches): Promise<void> {
       const query = new URLSearchParams({ name, cursor });
-      const page = await ask<AddressPage>(`v1/cluster/addresses?${query}`);
+      const page = await fetchJson<AddressPage>(`v1/cluster/addresses?${query}`);
       if (!isWanted) return;
       const held = [...before.held, ...(page?.addresses ?? [])];
       const problems = before.problems.concat(

@@ -1,7 +1,7 @@
 /** Lists the cluster's allocations again and again while the page shows them. */
 import { useEffect, useState } from 'preact/hooks';
 import type { AddressPage } from '../../src/contract/clusterView.ts';
-import { ask } from '../feed/ask.ts';
+import { fetchJson } from '../feed/ask.ts';
 import { type Listing, listingOf, noListing } from './listing.ts';
 
 /** The pause between rounds grows with the cluster: on average, a page asks for at most 2 hosts and 200 rows a second. */
@@ -13,7 +13,7 @@ export function useListing(isShown: boolean): Listing {
     let isWanted = isShown;
     async function readRound(before: readonly AddressPage[]): Promise<readonly AddressPage[]> {
       const query = new URLSearchParams({ cursor: before.at(-1)?.next ?? '' });
-      const page = await ask<AddressPage>(`v1/cluster/addresses?${query}`);
+      const page = await fetchJson<AddressPage>(`v1/cluster/addresses?${query}`);
       if (page === undefined || !isWanted) return before;
       const pages = [...before, page];
       const isLast = page.next === undefined;

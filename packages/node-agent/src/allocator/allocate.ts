@@ -67,7 +67,7 @@ type Tried =
     };
 
 /** The validated request, which is the same for all attempts. */
-interface Asked {
+interface ValidatedRequest {
   readonly attachment: Attachment;
   readonly excluded: readonly Prefix[];
   /** For each address, its pool and then the fallbacks. */
@@ -120,7 +120,7 @@ export async function allocate(
     ...(previousName && { previousName }),
     ...(pod && { pod }),
   };
-  const asked = {
+  const validated = {
     attachment: attachment.value,
     excluded: excluded.value,
     chains: chains.value,
@@ -131,7 +131,7 @@ export async function allocate(
   const requester = createRequester(context.host.files);
   try {
     const budget = new WaitBudget(context.host, () => performance.now(), requester, waitMs);
-    return await keepTrying(context, asked, budget, signal);
+    return await keepTrying(context, validated, budget, signal);
   } finally {
     requester.end();
   }
@@ -139,14 +139,14 @@ export async function allocate(
 
 async function keepTrying(
   context: AllocatorContext,
-  asked: Asked,
+  validated: ValidatedRequest,
   budget: WaitBudget<WatchedTicket>,
   signal: AbortSignal | undefined,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
   const earlier: EarlierChoices = new Map();
   for (let waitedMs = 0; ; waitedMs = budget.woke()) {
     if (signal?.aborted) return aborted();
-    const tried = attempt(context, asked, budget, earlier);
+    const tried = attempt(context, validated, budget, earlier);
     if (tried.ok) {
       budget.requester.end();
       return untilListed(tried.isListed).then(() => ok(tried.value));
@@ -171,18 +171,18 @@ function aborted(): Refused {
 
 function attempt(
   context: AllocatorContext,
-  asked: Asked,
+  validated: ValidatedRequest,
   budget: WaitBudget<WatchedTicket>,
   earlier: EarlierChoices,
 ): Tried {
   const { host } = context;
-  const found = readRunState(context, asked);
+  const found = readRunState(context, validated);
   if (!found.ok) {
     const pause = later.has(found.error.code) ? 'agent' : undefined;
     return { ok: false, pause, refusal: () => refuseWithAdvice(found.error) };
   }
   const { place, pools, agent, onlyBlocks } = found.value;
-  const requests = buildPoolRequests(context, pools, asked);
+  const requests = buildPoolRequests(context, pools, validated);
   if (!requests.ok) return { ok: false, pause: undefined, refusal: () => requests };
   let pause: Pause<WatchedTicket> | undefined;
   let lacking: PoolWish | undefined;
@@ -190,9 +190,9 @@ function attempt(
     {
       files: host.files,
       place,
-      attachment: asked.attachment,
-      ...asked.named,
-      netns: asked.netns,
+      attachment: validated.attachment,
+      ...validated.named,
+      netns: validated.netns,
       onlyBlocks,
       // Make a repeated call return the same addresses. The library can do that safely, because no runtime undoes its
       // calls with a DEL.
@@ -203,7 +203,8 @@ function attempt(
       isPausing: () => pause !== undefined,
       waitForSpace: (poolRequest, lack) => {
         if (earlier.has(poolRequest.pool.name)) return false;
-        for (const { held } of listAttachment(host.files, place, asked.attachment)?.claims ?? [])
+        for (const { held } of listAttachment(host.files, place, validated.attachment)?.claims ??
+          [])
           if (held !== undefined) earlier.set(held.pool, held.address);
         lacking = poolRequest.requested === undefined ? poolRequest : undefined;
         pause = budget.pause(place, agent, poolRequest, lack);
@@ -214,7 +215,7 @@ function attempt(
   );
   if (!held.ok) {
     // If another caller or node took the address that an earlier attempt chose, try again without requesting it.
-    if (earlier.delete(held.error.pool ?? '')) return attempt(context, asked, budget, earlier);
+    if (earlier.delete(held.error.pool ?? '')) return attempt(context, validated, budget, earlier);
     const shortage = () => lacking && budget.shortageOf(place, lacking);
     const refusal = () => whyNot(context, place, held.error, requests.value, shortage());
     return { ok: false, pause, refusal };
@@ -223,8 +224,8 @@ function attempt(
     const pool = pools.find((each) => each.name === name);
     return pool === undefined ? [] : [{ pool, address }];
   });
-  const { stickyName } = asked.named;
-  const key = stickyName === undefined ? '' : nameKey(asked.attachment, stickyName);
+  const { stickyName } = validated.named;
+  const key = stickyName === undefined ? '' : nameKey(validated.attachment, stickyName);
   const isListed = announceName(host.files, place, key, key === '' ? [] : allocated);
   const value = allocated.map(({ pool, address }) => allocationOf(pool, address));
   return { ok: true, value, isListed: () => isListed() || !isRunning(host, agent) };
@@ -237,7 +238,7 @@ const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
  * Checks that new addresses may be allocated from the run directory, and reads the requested pools and the agent's
  * file.
  */
-function readRunState(context: AllocatorContext, { attachment, chains }: Asked) {
+function readRunState(context: AllocatorContext, { attachment, chains }: ValidatedRequest) {
   const names = chains.flat();
   const { host } = context;
   const entered = enter(context);
@@ -262,12 +263,12 @@ function readRunState(context: AllocatorContext, { attachment, chains }: Asked) 
 function buildPoolRequests(
   context: AllocatorContext,
   named: readonly OpenPool[],
-  { excluded, ...asked }: Asked,
+  { excluded, ...validated }: ValidatedRequest,
 ): Result<readonly PoolWish[], AllocationRefusal> {
   const rest = [...named];
   const here = chooseInZone(
-    asked.chains.map(({ length }) => rest.splice(0, length)),
-    asked.requested,
+    validated.chains.map(({ length }) => rest.splice(0, length)),
+    validated.requested,
   );
   if (!here.ok) return refuse(here.error.code, `${here.error.message}: ${zoneAdvice}`);
   const { chains, requested } = here.value;

@@ -63,7 +63,7 @@ interface Missing {
   readonly place: RunPlace;
   readonly request: PoolWish;
   readonly isOpen: () => boolean;
-  readonly ask: () => unknown;
+  readonly sendRequest: () => unknown;
 }
 
 /** How long `prepare` keeps waiting after the last block opened. Milliseconds. */
@@ -82,13 +82,13 @@ async function prepare(context: AllocatorContext, addresses: readonly string[]):
       place,
       request: { pool, excluded: [], requested: address },
       isOpen: () => blockState(files, place, pool.name, block) === 'open',
-      ask: () => askForBlock(files, place, pool.name, { requested: address }),
+      sendRequest: () => askForBlock(files, place, pool.name, { requested: address }),
     });
   }
   const requester = createRequester(files);
   const sinceMs = context.host.wallMs();
   let cameAtMs = performance.now();
-  let askAtMs = cameAtMs;
+  let nextRequestAtMs = cameAtMs;
   while (missing.size > 0 && performance.now() - cameAtMs < prepareTimeoutMs) {
     const nowMs = performance.now();
     for (const [key, { isOpen }] of missing) {
@@ -96,14 +96,14 @@ async function prepare(context: AllocatorContext, addresses: readonly string[]):
       missing.delete(key);
       cameAtMs = nowMs;
     }
-    if (nowMs >= askAtMs) {
-      for (const { ask } of missing.values()) ask();
-      askAtMs = nowMs + renewWishMs;
+    if (nowMs >= nextRequestAtMs) {
+      for (const { sendRequest } of missing.values()) sendRequest();
+      nextRequestAtMs = nowMs + renewWishMs;
     }
     const [next] = missing.values();
     if (next === undefined) break;
-    const { ticket, dueInMs } = requester.ask(next.place, next.request, sinceMs);
-    await sleepOn(ticket, Math.min(dueInMs, askAtMs - nowMs));
+    const { ticket, dueInMs } = requester.request(next.place, next.request, sinceMs);
+    await sleepOn(ticket, Math.min(dueInMs, nextRequestAtMs - nowMs));
   }
   requester.end();
 }

@@ -18,7 +18,7 @@ import type { Responses, Routes } from './operations.ts';
  * Matches the paths that get a longer timeout. To answer them, the agent may have to dial other members over a slow
  * link, or queue behind other queries.
  */
-const asksMembers = /^\/v1\/(cluster\/|node\/|nodes$|migrations$|reconnect$)/;
+const slowPaths = /^\/v1\/(cluster\/|node\/|nodes$|migrations$|reconnect$)/;
 
 /**
  * Returns how long to wait for an answer, in milliseconds. Imports and exports get the most time, because a file of
@@ -26,7 +26,7 @@ const asksMembers = /^\/v1\/(cluster\/|node\/|nodes$|migrations$|reconnect$)/;
  */
 function timeoutOf(path: string): number {
   if (path === importPath) return 3_600_000;
-  if (asksMembers.test(path)) return 60_000;
+  if (slowPaths.test(path)) return 60_000;
   return path === '/v1/durable/export' ? 120_000 : 10_000;
 }
 

@@ -32,9 +32,10 @@ export function addJournalStream(
   agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,
 ): void {
   addStream(router, streamPath, (query, send) => {
-    const asked = which.safeParse(query);
+    const parsed = which.safeParse(query);
     const sendEntry = (each: JournalEntry): void => send(each, { id: each.number });
-    for (const each of agent.journal(asked.success ? asked.data.after : undefined)) sendEntry(each);
+    for (const each of agent.journal(parsed.success ? parsed.data.after : undefined))
+      sendEntry(each);
     agent.on('entry', sendEntry);
     return () => agent.off('entry', sendEntry);
   });

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import type { Router } from './router.ts';
 
 /** A test request. Its method is GET by default. */
-interface Asked {
+interface TestRequest {
   readonly method?: string;
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -16,7 +16,7 @@ interface Asked {
 /** The status and the parsed body, which is undefined if it is empty. */
 export async function testRequest(
   router: Router,
-  { method = 'GET', url, headers = {}, payload }: Asked,
+  { method = 'GET', url, headers = {}, payload }: TestRequest,
 ): Promise<{ readonly status: number | undefined; readonly answer: unknown }> {
   const server = createServer(router.listener).listen(0, '127.0.0.1');
   await once(server, 'listening');

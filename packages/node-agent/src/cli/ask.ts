@@ -17,7 +17,7 @@ export async function show<T>(
 }
 
 /** Calls a route and adds the list of all members, unless the agent is too old to report it. */
-export async function askWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'>(
+export async function callWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'>(
   run: string,
   route: Name,
   ...input: Call<Name>
@@ -32,15 +32,15 @@ export async function askWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'
 
 const pauseMs = 250;
 
-/** Polls until `isEnd` holds, `ask` refuses, or the time is up. Returns the last answer. */
+/** Polls until `isEnd` holds, `poll` refuses, or the time is up. Returns the last answer. */
 export async function waitFor<T>(
-  ask: () => Promise<Result<T>>,
+  poll: () => Promise<Result<T>>,
   isEnd: (answer: T) => boolean,
   timeoutMs: number,
 ): Promise<Result<T>> {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
-    const answer = await ask();
+    const answer = await poll();
     if (!answer.ok || isEnd(answer.value) || performance.now() >= deadlineMs) return answer;
     await sleep(pauseMs);
   }

@@ -27,7 +27,7 @@ function asking(words: readonly string[], typed?: readonly string[]) {
     err: () => {},
     input: async () => '',
     untilStopped: async () => '',
-    ...(typed === undefined ? {} : { askSecret: async () => lines.shift() ?? '' }),
+    ...(typed === undefined ? {} : { promptSecret: async () => lines.shift() ?? '' }),
   };
   return { command, io };
 }

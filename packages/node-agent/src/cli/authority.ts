@@ -102,7 +102,7 @@ export async function publish(
 // The context for reading a passphrase. It comes from a file or a hidden prompt, and never from an argument, which
 // other users can read.
 
-type Asking = Pick<CommandContext, 'command' | 'io'>;
+type PromptContext = Pick<CommandContext, 'command' | 'io'>;
 
 /** Adds the flag that names a file with the passphrase. */
 export function passphraseOption(command: Command): void {
@@ -117,7 +117,7 @@ export function passphraseOption(command: Command): void {
  * nor a terminal. `open` loads a key that is not in a file. Code: `passphrase-file`.
  */
 export async function passphraseOf(
-  { command, io }: Asking,
+  { command, io }: PromptContext,
   path: string,
   open?: (passphrase?: string) => Result<unknown>,
 ): Promise<Result<string | undefined>> {
@@ -127,23 +127,23 @@ export async function passphraseOf(
   if (key.ok || key.error.code !== 'key-sealed') return ok(undefined);
   const { passphraseFile } = command.opts<{ passphraseFile?: string }>();
   if (passphraseFile !== undefined) return passphraseIn(passphraseFile, (each) => load(each).ok);
-  return ok(await io.askSecret?.(`Passphrase of ${path}: `));
+  return ok(await io.promptSecret?.(`Passphrase of ${path}: `));
 }
 
 /** Gets a new passphrase. Codes: `passphrase-file`, `passphrase`, and `usage` without a file or a terminal. */
-export async function newPassphrase({ command, io }: Asking): Promise<Result<string>> {
+export async function newPassphrase({ command, io }: PromptContext): Promise<Result<string>> {
   const { newPassphraseFile } = command.opts<{ newPassphraseFile?: string }>();
   if (newPassphraseFile !== undefined) return passphraseIn(newPassphraseFile);
-  if (io.askSecret === undefined) {
+  if (io.promptSecret === undefined) {
     return refuse(
       'usage',
       'Cannot ask for a passphrase: standard input is not a terminal. Pass --new-passphrase-file. Nothing was changed.',
     );
   }
-  const typed = await io.askSecret('New passphrase: ');
+  const typed = await io.promptSecret('New passphrase: ');
   if (typed === '')
     return refuse('passphrase', 'The passphrase cannot be empty. Nothing was changed.');
-  if (typed === (await io.askSecret('Repeat the passphrase: '))) return ok(typed);
+  if (typed === (await io.promptSecret('Repeat the passphrase: '))) return ok(typed);
   return refuse('passphrase', 'The passphrases do not match. Nothing was changed.');
 }
 
@@ -211,11 +211,11 @@ async function readKey(context: CommandContext, path: string): Promise<Result<Ag
   return passphrase.ok ? open(passphrase.value) : passphrase;
 }
 
-async function readKeyBytes({ piped, askSecret }: Io, path: string): Promise<Result<Buffer>> {
+async function readKeyBytes({ piped, promptSecret }: Io, path: string): Promise<Result<Buffer>> {
   try {
     const bytes = isStandardInput(path)
       ? ((await piped?.('authority key')) ??
-        Buffer.from((await askSecret?.('Authority key (base64 -w0): ')) ?? ''))
+        Buffer.from((await promptSecret?.('Authority key (base64 -w0): ')) ?? ''))
       : readInputBytes(path, 'authority key');
     return bytes.length > 0 ? ok(bytes) : refuse('key-file', 'it is empty');
   } catch (error) {

@@ -169,21 +169,21 @@ export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
   const warnings = types
     .filter((type) => !hasPlugin(binDir, type))
     .map((type) => `there is no plugin ${type} in ${binDir}, and the network needs it`);
-  const { cniVersion: asked, cniVersions } = network;
-  if (typeof asked !== 'string') return { contents, warnings };
+  const { cniVersion: requested, cniVersions } = network;
+  if (typeof requested !== 'string') return { contents, warnings };
   const listed = Array.isArray(cniVersions) ? cniVersions.map(String) : [];
   const supported = types.map((type) => versionsOf(join(binDir, type)));
   // Assume that a plugin that reports no versions supports `cniVersion`, but nothing newer.
   const works = (version: string): boolean =>
-    supported.every((known) => known?.includes(version) ?? byAge(version, asked) <= 0);
+    supported.every((known) => known?.includes(version) ?? byAge(version, requested) <= 0);
   // Only a plugin list can have `cniVersions`.
-  const isTooNew = Array.isArray(network.plugins) && byAge(asked, newestForAllRuntimes) > 0;
-  const most = isTooNew ? newestForAllRuntimes : asked;
+  const isTooNew = Array.isArray(network.plugins) && byAge(requested, newestForAllRuntimes) > 0;
+  const most = isTooNew ? newestForAllRuntimes : requested;
   const older = supported.flatMap((known) => known ?? []).filter((each) => byAge(each, most) < 0);
-  const version = newest([most, ...older].filter(works)) ?? asked;
-  const offered = [...new Set([version, asked, ...listed])].filter(works).sort(byAge);
-  if (version === asked && listed.every(works)) return { contents, warnings };
-  const [wanted = asked, best = version] = [newest([asked, ...listed]), newest(offered)];
+  const version = newest([most, ...older].filter(works)) ?? requested;
+  const offered = [...new Set([version, requested, ...listed])].filter(works).sort(byAge);
+  if (version === requested && listed.every(works)) return { contents, warnings };
+  const [wanted = requested, best = version] = [newest([requested, ...listed]), newest(offered)];
   warnings.push(
     best === wanted
       ? `the network was installed with "cniVersion": "${version}" and "cniVersions": ${JSON.stringify(offered)}, which older runtimes and plugins accept too`

@@ -28,7 +28,7 @@ export interface Io {
   /** Prompts for one line. Absent if standard input is not a terminal. */
   readonly ask?: (question: string) => Promise<string>;
   /** Like `ask`, but hides the input. */
-  readonly askSecret?: (question: string) => Promise<string>;
+  readonly promptSecret?: (question: string) => Promise<string>;
   /** Replaces the command line that other users see in the process list. */
   readonly setTitle?: (title: string) => void;
   /** Resolves with the signal's name on SIGTERM or SIGINT. */
@@ -51,11 +51,11 @@ export async function lineFrom(where: ReadLineOptions, question: string): Promis
 }
 
 /** Prompts on stderr, so that stdout contains only the command's result. */
-function ask(question: string): Promise<string> {
+function prompt(question: string): Promise<string> {
   return lineFrom({ input: process.stdin, output: process.stderr }, question);
 }
 
-async function askSecret(question: string): Promise<string> {
+async function promptSecret(question: string): Promise<string> {
   process.stderr.write(question);
   const nowhere = new Writable({ write: (_bytes, _encoding, done) => done() });
   const typed = await lineFrom({ input: process.stdin, output: nowhere, terminal: true }, '');
@@ -82,9 +82,9 @@ export function processIo(): Io {
       process.stderr.write(`${withManualPaths(line)}\n`);
     },
     input: () =>
-      process.stdin.isTTY === true ? ask('Token: ') : readInputStream(process.stdin, 'token'),
+      process.stdin.isTTY === true ? prompt('Token: ') : readInputStream(process.stdin, 'token'),
     ...(process.stdin.isTTY === true
-      ? { ask, askSecret }
+      ? { ask: prompt, promptSecret }
       : { piped: (kind: InputKind) => readStreamBytes(process.stdin, kind) }),
     setTitle: (title) => {
       process.title = title;

@@ -9,7 +9,7 @@ import { nameOrId } from '../support/text.ts';
 
 /** How often to ask before concluding that no sponsor answers. A busy sponsor may miss one request. */
 const tries = 3;
-const mostAsked = 8;
+const maxQueried = 8;
 
 /**
  * Refuses to create a token that names no particular node if no sponsor answers now. An authority can sign such a token
@@ -25,11 +25,13 @@ export async function checkSponsorAnswers(
   if (!members.ok) return members;
   const able = members.value.filter((each) => !each.isGone && mayAdmit(each, role));
   if (able.length === 0 || able.some(({ member }) => member === self)) return ok(undefined);
-  const asked = able.toSorted((a, b) => +b.connected - +a.connected).slice(0, mostAsked);
+  const queried = able.toSorted((a, b) => +b.connected - +a.connected).slice(0, maxQueried);
   for (let tried = 0; tried < tries; tried++) {
     const nodes = await callAgent(run, 'GET /v1/nodes');
     if (!nodes.ok) return nodes;
-    const theirs = nodes.value.filter((node) => asked.some(({ member }) => member === node.member));
+    const theirs = nodes.value.filter((node) =>
+      queried.some(({ member }) => member === node.member),
+    );
     if (theirs.some(({ told }) => told !== undefined)) return ok(undefined);
     // In a large cluster, request the alarms of unconnected sponsors, only to make the agent connect to them.
     const apart = theirs.filter(({ state }) => state === 'apart');
@@ -41,7 +43,7 @@ export async function checkSponsorAnswers(
       : '';
   return refuse(
     'not-allowed',
-    `This token would not work: no host that may admit a host as ${role} answers (${asked.map(nameOrId).join(', ')}). ` +
+    `This token would not work: no host that may admit a host as ${role} answers (${queried.map(nameOrId).join(', ')}). ` +
       `Add --for with the id that "hedgerow key" prints on the new host${here}. Nothing was changed.`,
   );
 }

@@ -35,7 +35,6 @@ import {
 } from '@hedgerow/core/internal/durable';
 import { bindingAt, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import {
-  askAboutVm,
   endVmQuestion,
   nameKey,
   readVmReport,
@@ -43,6 +42,7 @@ import {
   type VmReport,
   vmQuestions,
   writeNames,
+  writeVmQuery,
   writeVmReport,
 } from '@hedgerow/core/internal/nameFiles';
 import { isFollowing } from '@hedgerow/core/internal/names';
@@ -235,7 +235,11 @@ export class ClaimsRunDir implements RunDir {
       return this.allocate(container, pools, more);
     const attachment = attachmentOf(container);
     const id = nameKey(attachment, container);
-    askAboutVm(files, place, { id, key: nameKey(attachment, more.name), vm: `lab/${more.name}-` });
+    writeVmQuery(files, place, {
+      id,
+      key: nameKey(attachment, more.name),
+      vm: `lab/${more.name}-`,
+    });
     const report = readVmReport(files, place, id);
     more.isAsking = report === undefined;
     if (more.isAsking && !more.isLast) return undefined;

@@ -33,8 +33,8 @@ async function telling(n: number, told: string | undefined, admits = true): Prom
     onKeys: () => {},
     checkGossip: () => 'ignore' as const,
     onJoin: () => ({ kind: 'refused', code: 'no', message: 'no' }) as const,
-    onAskedAlarms: () => (told === undefined ? undefined : bytes('no alarms')),
-    onAsked: () => (told === undefined ? undefined : bytes(told)),
+    onAlarmsQuery: () => (told === undefined ? undefined : bytes('no alarms')),
+    onStatusQuery: () => (told === undefined ? undefined : bytes(told)),
   };
   return started(n, { handlers, admits: () => admits });
 }
@@ -45,16 +45,16 @@ it("a usage query returns a connected member's reply, and nothing for a silent o
   const silent = await telling(3, undefined);
   await connect(requester, well);
   await connect(requester, silent);
-  expect(await requester.transport.ask(well.member)).toEqual(bytes('I am well'));
-  expect(await requester.transport.ask(silent.member)).toBeUndefined();
-  expect(await requester.transport.ask(keyOf(9).member)).toBeUndefined();
+  expect(await requester.transport.queryStatus(well.member)).toEqual(bytes('I am well'));
+  expect(await requester.transport.queryStatus(silent.member)).toBeUndefined();
+  expect(await requester.transport.queryStatus(keyOf(9).member)).toBeUndefined();
 });
 
 it('a node of a large cluster connects to a member on demand to query its alarms', async () => {
   const well = await telling(2, 'I am well');
   const requester = await started(1, { placesOf: () => well.transport.addresses() });
   await expect
-    .poll(() => requester.transport.askAlarms(well.member), { timeout: 30_000 })
+    .poll(() => requester.transport.queryAlarms(well.member), { timeout: 30_000 })
     .toEqual(bytes('no alarms'));
 });
 
@@ -68,7 +68,7 @@ it('a member that exceeds the rate limit gets no reply, and others still do', as
   expect(await ask()).toEqual(bytes('I am well'));
   let answers: readonly unknown[] = [];
   while (!answers.includes('unreachable')) answers = await Promise.all([ask(), ask()]);
-  expect(await modest.transport.ask(well.member)).toEqual(bytes('I am well'));
+  expect(await modest.transport.queryStatus(well.member)).toEqual(bytes('I am well'));
 });
 
 /** A libp2p node without handlers. */

@@ -31,10 +31,10 @@ export async function answerStreams(
   const protocol = (exchange: Exchange): string => exchangeProtocol(network, exchange);
   await takeNotices(node, protocol('keys'), membership, handlers.onKeys);
   await takeNotices(node, protocol('leave'), membership, (_, order) => handlers.onOrdered?.(order));
-  await handleAbout(node, protocol('about'), membership, () => handlers.onAsked?.());
-  await handleAbout(node, protocol('alarms'), membership, () => handlers.onAskedAlarms?.());
-  await handleAbout(node, protocol('routes'), membership, () => handlers.onAskedRoutes?.());
-  await handleAbout(node, protocol('health'), membership, () => handlers.onAskedHealth?.());
+  await handleAbout(node, protocol('about'), membership, () => handlers.onStatusQuery?.());
+  await handleAbout(node, protocol('alarms'), membership, () => handlers.onAlarmsQuery?.());
+  await handleAbout(node, protocol('routes'), membership, () => handlers.onRoutesQuery?.());
+  await handleAbout(node, protocol('health'), membership, () => handlers.onHealthQuery?.());
   await handleAbout(node, protocol('look'), membership, () => handlers.onScanRequest?.());
   await handleQueries(node, protocol('addresses'), membership, handlers);
 }

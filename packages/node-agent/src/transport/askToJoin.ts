@@ -3,7 +3,7 @@ import { ok, type Refusal, type Result } from '@hedgerow/core';
 import type { Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';
 import { explainDial } from './failures.ts';
-import { askJoin, type Welcome } from './joinExchange.ts';
+import { sendJoinRequest, type Welcome } from './joinExchange.ts';
 import { parseDialAddress } from './multiaddrs.ts';
 import { joinProtocol, joinWithLevelProtocol } from './protocols.ts';
 import type { JoinQuestion } from './types.ts';
@@ -11,7 +11,7 @@ import type { JoinQuestion } from './types.ts';
 /** The maximum number of addresses to try, including those in the token. */
 const maxPlaces = 64;
 
-/** The arguments of `askToJoin`. */
+/** The arguments of `requestJoin`. */
 interface RequestJoinOptions {
   /** Multiaddrs of members, in the order in which they are tried. */
   readonly dial: readonly string[];
@@ -20,7 +20,7 @@ interface RequestJoinOptions {
   /** The key of the joining node. */
   readonly key: AgentKey;
   /** Called after connecting to a member, before the join request is sent. If it refuses, the request is not sent. */
-  readonly beforeAsking: () => Result<void>;
+  readonly beforeRequest: () => Result<void>;
   /** Cancels the join. */
   readonly signal?: AbortSignal;
 }
@@ -41,7 +41,7 @@ type Answered =
  * the last. If no member refused, it reports the failed connections instead, and sets `isUnheard`. A member may then
  * have admitted this node although its reply was lost.
  */
-export async function askToJoin(
+export async function requestJoin(
   options: RequestJoinOptions,
 ): Promise<Result<Welcome, Refusal & { readonly isUnheard: boolean }>> {
   const { createBareNode, defaultLimits } = await import('./node.ts');
@@ -54,14 +54,14 @@ export async function askToJoin(
     onWrongKey: () => {},
   });
   const places = [...options.dial];
-  const asked = new Set<string>();
+  const contacted = new Set<string>();
   const refusals: MemberRefusal[] = [];
   const failures: MemberRefusal[] = [];
   let isSentOn = false;
   try {
     await node.start();
     for (const place of places) {
-      const answered = await ask(node, place, options, asked);
+      const answered = await requestAtAddress(node, place, options, contacted);
       if (options.signal?.aborted) break;
       if (answered === undefined) continue;
       if ('welcome' in answered) return ok(answered.welcome);
@@ -132,11 +132,11 @@ function summary(
 }
 
 /** Sends the join request to the member at this address. Undefined if that member already answered at another address. */
-async function ask(
+async function requestAtAddress(
   node: Libp2p,
   place: string,
-  { question, beforeAsking, signal }: RequestJoinOptions,
-  asked: Set<string>,
+  { question, beforeRequest, signal }: RequestJoinOptions,
+  contacted: Set<string>,
 ): Promise<Answered | undefined> {
   const parsed = parseDialAddress(place);
   if (!parsed.ok) return { refusal: parsed.error, isDefinite: false };
@@ -144,18 +144,18 @@ async function ask(
   try {
     const connection = await node.dial(parsed.value.address, dialOptions);
     const member = connection.remotePeer.toString();
-    if (asked.has(member)) return undefined;
-    const able = beforeAsking();
+    if (contacted.has(member)) return undefined;
+    const able = beforeRequest();
     if (!able.ok) return { refusal: able.error, isDefinite: true };
     const stream = await connection.newStream([joinWithLevelProtocol, joinProtocol], dialOptions);
-    const answer = await askJoin(stream, question);
+    const answer = await sendJoinRequest(stream, question);
     await connection.close();
     if (!answer.ok) {
       const { code, message } = answer.error;
       const isDefinite = code === 'other-network';
       return { refusal: { code, message: `${place}: ${message}` }, isDefinite };
     }
-    asked.add(member);
+    contacted.add(member);
     if (answer.value.kind === 'welcome') return { welcome: answer.value };
     if (answer.value.kind === 'elsewhere') return { elsewhere: answer.value.dial };
     const { code, message } = answer.value;

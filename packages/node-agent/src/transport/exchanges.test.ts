@@ -22,9 +22,9 @@ function answering(notices: Uint8Array[] = []): Promise<Peer> {
       onJoin: () => ({ kind: 'refused', code: 'no', message: 'no' }),
       onKeys: (_, notice) => notices.push(notice),
       onOrdered: (notice) => notices.push(notice),
-      onAsked: () => well,
-      onAskedAlarms: () => well,
-      onAskedRoutes: () => well,
+      onStatusQuery: () => well,
+      onAlarmsQuery: () => well,
+      onRoutesQuery: () => well,
       onScanRequest: async () => well,
       onQuery: async (question) => question,
     },
@@ -39,7 +39,7 @@ it('80 concurrent queries and notices of each kind all succeed', async () => {
   expect(await Promise.all(requests.map((each) => transport.query(member, each)))).toEqual(
     requests,
   );
-  for (const method of ['ask', 'askAlarms', 'askRoutes', 'requestScan'] as const) {
+  for (const method of ['queryStatus', 'queryAlarms', 'queryRoutes', 'requestScan'] as const) {
     const replies = await Promise.all(requests.map(() => transport[method](member)));
     expect(replies).toEqual(requests.map(() => well));
   }

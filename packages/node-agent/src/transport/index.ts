@@ -1,5 +1,5 @@
 export { defaultListen } from './agentAddress.ts';
-export { askToJoin } from './askToJoin.ts';
+export { requestJoin } from './askToJoin.ts';
 export { createTransport, preloadLibp2p } from './createTransport.ts';
 export { ownAddresses } from './dial.ts';
 export { maxGossipBytes } from './gossip.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { afterEach, describe, expect, it } from 'vitest';
-import { askToJoin, type JoinAnswer, type JoinQuestion } from './index.ts';
+import { type JoinAnswer, type JoinQuestion, requestJoin } from './index.ts';
 import {
   bytes,
   closeAll,
@@ -25,10 +25,10 @@ const newcomer = keyOf(9);
 function join(
   dial: readonly string[],
   question: JoinQuestion = { network },
-  over: Partial<Pick<Parameters<typeof askToJoin>[0], 'psk' | 'beforeAsking' | 'signal'>> = {},
+  over: Partial<Pick<Parameters<typeof requestJoin>[0], 'psk' | 'beforeRequest' | 'signal'>> = {},
 ) {
-  const beforeAsking = (): Result<void> => ok(undefined);
-  return askToJoin({ dial, psk, question, key: newcomer, beforeAsking, ...over });
+  const beforeRequest = (): Result<void> => ok(undefined);
+  return requestJoin({ dial, psk, question, key: newcomer, beforeRequest, ...over });
 }
 
 /** A member that gives this answer, and records each request in `asked`. */
@@ -95,8 +95,8 @@ describe('a joining node', () => {
   it('sends no request if it cannot prepare its state', async () => {
     const asked: unknown[] = [];
     const a = await sponsor(1, welcome, asked);
-    const beforeAsking = () => refuse('state-io', 'The disk is full.');
-    expect(await join(a.at, { network }, { beforeAsking })).toMatchObject({
+    const beforeRequest = () => refuse('state-io', 'The disk is full.');
+    expect(await join(a.at, { network }, { beforeRequest })).toMatchObject({
       error: { code: 'state-io' },
     });
     expect(asked).toEqual([]);

@@ -56,8 +56,8 @@ export async function answerJoin(
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxQuestionBytes, maxBufferSize: 4096 });
-    const asked = decode((await frames.read({ signal })).subarray(), { strict: true });
-    const [network, invitation, proof, level, voucher] = questionShape.parse(asked);
+    const decoded = decode((await frames.read({ signal })).subarray(), { strict: true });
+    const [network, invitation, proof, level, voucher] = questionShape.parse(decoded);
     const question = {
       network,
       ...(invitation === null ? {} : { invitation }),
@@ -76,7 +76,7 @@ export async function answerJoin(
  * Sends a join request, and reads the member's answer. Checks that the genesis in a welcome hashes to the cluster id.
  * Codes: `other-network`, `not-hedgerow`.
  */
-export async function askJoin(
+export async function sendJoinRequest(
   stream: Stream,
   { network, invitation, proof, level, voucher }: JoinQuestion,
 ): Promise<Result<Exclude<JoinAnswer, { kind: 'other-network' }>, Refusal<DialFault>>> {

@@ -214,32 +214,32 @@ export class Libp2pTransport implements Transport {
     return isDelivered;
   }
 
-  ask(member: MemberId): Promise<Uint8Array | undefined> {
+  queryStatus(member: MemberId): Promise<Uint8Array | undefined> {
     return this.#exchanges.send('about', member).then(replyOf);
   }
 
-  askRoutes(member: MemberId): Promise<Uint8Array | undefined> {
+  queryRoutes(member: MemberId): Promise<Uint8Array | undefined> {
     return this.#exchanges.send('routes', member).then(replyOf);
   }
 
-  askAlarms(member: MemberId): Promise<Uint8Array | undefined> {
-    return this.#dialAndAsk('alarms', member).then(replyOf);
+  queryAlarms(member: MemberId): Promise<Uint8Array | undefined> {
+    return this.#dialAndQuery('alarms', member).then(replyOf);
   }
 
-  askHealth(member: MemberId): Promise<Uint8Array | undefined> {
-    return this.#dialAndAsk('health', member).then(replyOf);
+  queryHealth(member: MemberId): Promise<Uint8Array | undefined> {
+    return this.#dialAndQuery('health', member).then(replyOf);
   }
 
   requestScan(member: MemberId): Promise<Uint8Array | undefined> {
-    return this.#dialAndAsk('look', member).then(replyOf);
+    return this.#dialAndQuery('look', member).then(replyOf);
   }
 
   async query(member: MemberId, question: Uint8Array): ReturnType<Transport['query']> {
-    const outcome = await this.#dialAndAsk('addresses', member, question);
+    const outcome = await this.#dialAndQuery('addresses', member, question);
     return outcome === 'late' ? 'unreachable' : outcome;
   }
 
-  #dialAndAsk(exchange: Exchange, member: MemberId, request?: Uint8Array): Promise<Outcome> {
+  #dialAndQuery(exchange: Exchange, member: MemberId, request?: Uint8Array): Promise<Outcome> {
     return this.#onDemand.keepOpen(member, async () => {
       await this.#onDemand.reach(member, () => this.#sessions.isOpen(member));
       return this.#exchanges.send(exchange, member, request);

@@ -40,6 +40,6 @@ it('an open stream delivers nothing once its sender is no longer a member', asyn
   for (const text of ['member', 'revoked']) from.transport.sendNameLog(to.member, bytes(text));
   await until(() => frames.length > 0);
   // This round trip follows both frames on the connection.
-  await from.transport.ask(to.member);
+  await from.transport.queryStatus(to.member);
   expect(frames).toEqual(['member']);
 });

@@ -45,7 +45,7 @@ export async function listenForPolls(
 }
 
 /** Asks the replica at a multiaddr. Codes: those of a failed dial. */
-export async function askReplica(
+export async function pollReplica(
   address: string,
   keys: PollKeys,
   question: unknown,

@@ -15,7 +15,7 @@ import { PeerThrottle } from './fairPace.ts';
 import { createFramer, type Framer } from './framer.ts';
 import { type MembershipCheck, nonMemberTimeoutMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
-import { askJoin } from './joinExchange.ts';
+import { sendJoinRequest } from './joinExchange.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
 import { allowedMs, directProtocol, joinProtocol, maxRoundTripMs } from './protocols.ts';
 import type { Squeezer } from './squeeze.ts';
@@ -291,7 +291,7 @@ export class Sessions {
       return ok(await this.#newStream(connection));
     } catch (error) {
       const isOther = (error as Error).name === 'UnsupportedProtocolError';
-      if (isOther) return this.#askNetwork(connection);
+      if (isOther) return this.#diagnoseMismatch(connection);
       return { ok: false, error: explainDial(error, connection.remoteAddr.toString()) };
     }
   }
@@ -300,16 +300,16 @@ export class Sessions {
    * Finds out why a peer does not speak the direct protocol: it is in another cluster, runs another version, or is only
    * joining.
    */
-  async #askNetwork(connection: Connection): Promise<Result<never, Refusal<DialFault>>> {
+  async #diagnoseMismatch(connection: Connection): Promise<Result<never, Refusal<DialFault>>> {
     const where = connection.remoteAddr.toString();
     try {
       const question = { network: this.#options.network };
-      const asked = await askJoin(await connection.newStream(joinProtocol), question);
-      if (!asked.ok && asked.error.code === 'other-network') {
+      const reply = await sendJoinRequest(await connection.newStream(joinProtocol), question);
+      if (!reply.ok && reply.error.code === 'other-network') {
         await connection.close();
-        return refuse('other-network', `${where}: ${asked.error.message}`);
+        return refuse('other-network', `${where}: ${reply.error.message}`);
       }
-      if (asked.ok) return refuse('other-version', otherVersion(where));
+      if (reply.ok) return refuse('other-version', otherVersion(where));
     } catch (error) {
       this.#options.log('debug', `${where} is not a peer: ${(error as Error).message}`);
     }

@@ -64,9 +64,9 @@ export async function peer(
     handlers: {
       onConnected: (member) => events.push(`+${member}`),
       onDisconnected: (member) => events.push(`-${member}`),
-      onJoin: (_peer, asked) => {
+      onJoin: (_peer, request) => {
         const { network: ours = network } = options;
-        if (asked.network !== ours) return { kind: 'other-network', network: ours };
+        if (request.network !== ours) return { kind: 'other-network', network: ours };
         return { kind: 'welcome', genesis: own, proof: [] };
       },
       onKeys: (from, keyRing) =>

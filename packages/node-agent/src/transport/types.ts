@@ -104,16 +104,16 @@ interface TransportHandlers {
   onKeys(from: MemberId, keyRing: Uint8Array): void;
   /** A member forwarded an order about this node; see `orderLeave`. The handler must check who signed it. */
   onOrdered?(order: Uint8Array): void;
-  /** Answers a member's `ask` for this node's status. Undefined sends no answer. */
-  onAsked?(): Uint8Array | undefined;
-  /** Answers a member's `askRoutes`. */
-  onAskedRoutes?(): Uint8Array | undefined;
-  /** Answers a member's `askAlarms`. */
-  onAskedAlarms?(): Uint8Array | undefined;
+  /** Answers a member's `queryStatus` for this node's status. Undefined sends no answer. */
+  onStatusQuery?(): Uint8Array | undefined;
+  /** Answers a member's `queryRoutes`. */
+  onRoutesQuery?(): Uint8Array | undefined;
+  /** Answers a member's `queryAlarms`. */
+  onAlarmsQuery?(): Uint8Array | undefined;
   /** Answers a member's `query`. */
   onQuery?(question: Uint8Array, from: MemberId): Promise<Uint8Array | undefined>;
-  /** Answers a member's `askHealth`. */
-  onAskedHealth?(): Promise<Uint8Array | undefined>;
+  /** Answers a member's `queryHealth`. */
+  onHealthQuery?(): Promise<Uint8Array | undefined>;
   /** Answers a member's `requestScan`. */
   onScanRequest?(): Promise<Uint8Array | undefined>;
   /**
@@ -227,15 +227,15 @@ export interface Transport {
    * Asks a connected member for its encoded status. Resolves to undefined if the member does not reply within a second
    * plus two round trips.
    */
-  ask(member: MemberId): Promise<Uint8Array | undefined>;
-  /** Asks a connected member for the value of its option `routes`. It times out like `ask`. */
-  askRoutes(member: MemberId): Promise<Uint8Array | undefined>;
-  /** Like `ask`, for a member's alarms. It dials the member first if necessary. */
-  askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
-  /** Like `askAlarms`, but has the member inspect its containers again, which may take another three seconds. */
+  queryStatus(member: MemberId): Promise<Uint8Array | undefined>;
+  /** Asks a connected member for the value of its option `routes`. It times out like `queryStatus`. */
+  queryRoutes(member: MemberId): Promise<Uint8Array | undefined>;
+  /** Like `queryStatus`, for a member's alarms. It dials the member first if necessary. */
+  queryAlarms(member: MemberId): Promise<Uint8Array | undefined>;
+  /** Like `queryAlarms`, but has the member inspect its containers again, which may take another three seconds. */
   requestScan(member: MemberId): Promise<Uint8Array | undefined>;
   /** Like `requestScan`, for whether containers can start and talk on the member. */
-  askHealth(member: MemberId): Promise<Uint8Array | undefined>;
+  queryHealth(member: MemberId): Promise<Uint8Array | undefined>;
   /** Asks a member about its addresses, and dials it if necessary. */
   query(member: MemberId, question: Uint8Array): Promise<Uint8Array | 'unreachable' | 'too-old'>;
   /** Dials these addresses now, and retries until they are connected. Resolves to the outcome of the first attempt. */

@@ -12,7 +12,7 @@ import { afterStretched } from './stretch.ts';
  * The ping interval. The peer has half of it to answer, or longer while this node is slow. A side that received data in
  * the last half skips its ping, so one ping serves both sides.
  */
-const askEveryMs = 10_000;
+const pingIntervalMs = 10_000;
 
 /** The private flow-control state of a `@libp2p/yamux` stream: how many bytes its peer may send. */
 interface Window {
@@ -63,7 +63,7 @@ export function wentUnanswered(stream: object): boolean {
 }
 
 /** Creates the multiplexer for libp2p's `streamMuxers` option. */
-export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFactory {
+export function watchedMuxer(everyMs: number = pingIntervalMs): () => StreamMuxerFactory {
   // Turn off yamux's own keep-alive, which sends pings but does nothing when they go unanswered.
   const create = yamux({ enableKeepAlive: false });
   return () => {
@@ -76,18 +76,18 @@ export function watchedMuxer(everyMs: number = askEveryMs): () => StreamMuxerFac
         connection.addEventListener('message', () => {
           lastReceivedMs = performance.now();
         });
-        const ask = async (): Promise<void> => {
-          const askedMs = performance.now();
-          if (askedMs - lastReceivedMs < everyMs / 2) return;
+        const ping = async (): Promise<void> => {
+          const pingedAtMs = performance.now();
+          if (pingedAtMs - lastReceivedMs < everyMs / 2) return;
           muxer.ping().catch((error: Error) => connection.abort(error));
           await new Promise<void>((resolve) => afterStretched(everyMs / 2, resolve));
           // Any data counts as an answer.
-          if (lastReceivedMs >= askedMs) return;
+          if (lastReceivedMs >= pingedAtMs) return;
           clearInterval(timer);
           for (const stream of muxer.streams) unanswered.add(stream);
           connection.abort(new DOMException('the peer did not answer a ping', 'TimeoutError'));
         };
-        const timer = setInterval(ask, everyMs).unref();
+        const timer = setInterval(ping, everyMs).unref();
         connection.addEventListener('close', () => clearInterval(timer));
         batchWrites(muxer, connection);
         return withSeldomWindows(muxer);

@@ -110,9 +110,9 @@ export class WaitBudget<T extends Ticket> {
       : this.#limitMs(agent, request, lack);
     const limitMs = Math.min(shareMs, mostMs);
     const isOver = Math.max(0, this.#wokeMs - fromMs) >= limitMs;
-    const asked = this.requester.ask(place, request, isOver ? undefined : step.wallMs);
+    const pending = this.requester.request(place, request, isOver ? undefined : step.wallMs);
     const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());
-    return isOver ? undefined : { ...asked, leftMs };
+    return isOver ? undefined : { ...pending, leftMs };
   }
 
   /** Records that the ADD has woken from a sleep. Returns how long it has waited, in milliseconds. */

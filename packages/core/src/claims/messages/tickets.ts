@@ -49,7 +49,7 @@ interface TicketHost<T extends Ticket> {
 }
 
 /** How to sleep after asking for a block. */
-interface Asked<T> {
+interface PendingRequest<T> {
   /** The ticket to sleep on. If it is undefined, nothing will wake the caller, which must poll. */
   readonly ticket: T | undefined;
   /** Milliseconds until the request for a block must be repeated. */
@@ -71,19 +71,19 @@ export class BlockRequester<T extends Ticket> {
    * Asks for a block if that is due. `sinceMs`: when the wait began, by the wall clock; undefined if the caller will not sleep, and
    * so needs no ticket.
    */
-  ask(place: RunPlace, request: PoolWish, sinceMs?: number): Asked<T> {
+  request(place: RunPlace, request: PoolWish, sinceMs?: number): PendingRequest<T> {
     const { pool, excluded, requested, isFreeOnly } = request;
     const host = this.#host;
     const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
-    const asked = { excluded: near, requested, isFreeOnly };
-    const name = requestFileName(pool.name, asked);
+    const constraints = { excluded: near, requested, isFreeOnly };
+    const name = requestFileName(pool.name, constraints);
     // Create the ticket first, because the request makes the agent count tickets.
     const isNew = sinceMs !== undefined && this.#hold(`${ticketsPath(place)}/${name}@${sinceMs}`);
     const ticket = this.#held?.ticket;
     const nowMs = host.nowMs();
     let dueAtMs = this.#dueAtMs.get(name) ?? nowMs;
     if (isNew || nowMs >= dueAtMs) {
-      askForBlock(host.files, place, pool.name, asked);
+      askForBlock(host.files, place, pool.name, constraints);
       // The ADD can repeat its block request less often if the agent retries the request itself. The agent can do that
       // only for an ADD that has a ticket.
       const isRepeated = ticket && (!requested || request.isMoving);

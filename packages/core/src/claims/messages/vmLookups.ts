@@ -43,7 +43,7 @@ function directoryOf(place: RunPlace): string {
 }
 
 /** For the plugin: asks the agent where a VM runs. Safe to repeat. */
-export function askAboutVm(files: Files, place: RunPlace, { id, key, vm }: VmQuestion): void {
+export function writeVmQuery(files: Files, place: RunPlace, { id, key, vm }: VmQuestion): void {
   files.mkdir(directoryOf(place));
   files.symlink(`${key} ${vm}`, `${directoryOf(place)}/${id}`);
 }

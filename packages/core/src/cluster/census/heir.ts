@@ -28,7 +28,7 @@ import { endangeredDurable, isPublishing, publishProof } from '../guarding/index
 import { isInReach, isOwnSealed } from '../members/index.ts';
 import { noteConfirmation, reportEnd } from '../recovery/index.ts';
 import { trustAlone } from '../register/index.ts';
-import { askForDiff } from '../replication/index.ts';
+import { requestDiff } from '../replication/index.ts';
 import {
   type Census,
   estateOf,
@@ -55,7 +55,7 @@ import { onCensus, ownedHash } from './witness.ts';
 type ForceForgetInput = Extract<Input, { type: 'giveUp' }>;
 
 /** How many members a census polls at a time in a large cluster, where each poll needs a new connection. */
-const mostAsked = 64;
+const maxConcurrentPolls = 64;
 
 /** An operator force-forgets members: checks the conditions, and starts the census. */
 export function onForceForget(
@@ -159,7 +159,7 @@ export function censusDue(turn: Turn): void {
     const { owners, stuck, orders } = census;
     const question = { type: 'census', owners, stuck, orders } as const;
     const silent = counted.filter((member) => !census.answers.has(member));
-    for (const member of isLargeCluster(state) ? silent.slice(0, mostAsked) : silent) {
+    for (const member of isLargeCluster(state) ? silent.slice(0, maxConcurrentPolls) : silent) {
       if (member === state.member) answerOwn(turn, onCensus(turn, member, question));
       else send(turn, member, question);
     }
@@ -177,7 +177,7 @@ function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
   for (const [member, { owned }] of census.answers) {
     if (owned === mine) continue;
     census.answers.delete(member);
-    if (member !== state.member) askForDiff(turn, member);
+    if (member !== state.member) requestDiff(turn, member);
   }
   if (!counted.every((member) => census.answers.has(member))) return;
   if (publishAdditions(turn, census)) return startRound(census, census.stuck);

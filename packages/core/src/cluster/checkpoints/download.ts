@@ -41,7 +41,7 @@ export function downloadDue(turn: Turn): number {
   const [peer, { id, askAtMs }] = first;
   if (nowMs < askAtMs) return askAtMs;
   slice.download = { peer, id, parts: [], offset: 0, untilMs: 0 };
-  return askForPart(turn, slice.download);
+  return requestPart(turn, slice.download);
 }
 
 function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Report): boolean {
@@ -52,7 +52,7 @@ function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Report): b
   return generation >= (own?.generation ?? 1);
 }
 
-function askForPart(turn: Turn, download: Download): number {
+function requestPart(turn: Turn, download: Download): number {
   const { peer, id, offset } = download;
   send(turn, peer, { type: 'checkpointRequest', id, offset });
   download.untilMs = turn.env.nowMs + partTimeoutMs(turn);
@@ -93,7 +93,7 @@ export function onCheckpointPart(
     return endDownload(turn, download);
   download.parts.push(bytes);
   download.offset += bytes.length;
-  if (download.offset < total) return void askForPart(turn, download);
+  if (download.offset < total) return void requestPart(turn, download);
   endDownload(turn, download);
   consider(turn, id, concat(...download.parts));
 }

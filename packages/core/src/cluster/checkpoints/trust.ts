@@ -35,7 +35,7 @@ import { refuseIfUndone } from './undone.ts';
 const guardiansMs = 30_000;
 
 /** A downloaded checkpoint that stays unconfirmed for this many heartbeats raises an alarm. */
-const askAfterHeartbeats = 3;
+const alarmAfterHeartbeats = 3;
 
 /** How many independent members must confirm a checkpoint, so that one of them is honest even if another is faulty. */
 const leastWitnesses = 2;
@@ -165,7 +165,7 @@ export function offeredDue(turn: Turn): number {
   const waitMs = Math.min(guardiansMs, state.tuning.heartbeatMs);
   const atMs = (offered.unopposedSinceMs ?? Number.POSITIVE_INFINITY) + waitMs;
   if (verdict === 'confirmed' || env.nowMs >= atMs) take(turn, offered.checkpoint, false);
-  else if (env.nowMs - offered.sinceMs >= askAfterHeartbeats * state.tuning.heartbeatMs) {
+  else if (env.nowMs - offered.sinceMs >= alarmAfterHeartbeats * state.tuning.heartbeatMs) {
     const { id, generation, base } = offered.checkpoint;
     const cause = continues(env.replica, base) ? 'unconfirmed' : 'conflict';
     raiseOnly(turn, id, alarm('checkpoint', cause, { id, generation }));

@@ -4,7 +4,7 @@ import { TestCluster } from '../reducer/testCluster.ts';
 import { announced, granted, pool } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
-import { askForThis } from './certain.ts';
+import { requestSpecificBlock } from './certain.ts';
 
 const grant = { type: 'grant', counter: 1, record: granted('10.0.0.0/26', 'new') } as const;
 
@@ -28,7 +28,7 @@ function obstacleOf(node: TestNode): string | undefined {
 function requestsBlock(node: TestNode): boolean {
   const turn = node.turn();
   const piece = [...turn.env.replica.view.pieces(pool.name)].find(({ owner }) => owner === 'a');
-  askForThis(turn, pool, `${piece?.prefix.split('/')[0]}/${pool.blockLength}`);
+  requestSpecificBlock(turn, pool, `${piece?.prefix.split('/')[0]}/${pool.blockLength}`);
   return requests(textsOf(turn.effects)).length > 0;
 }
 

@@ -52,7 +52,7 @@ const maxRefillDonors = 3;
  * The limit on donors that a round of requests for space dials in a large cluster when a block is needed. Each costs a
  * connection, and their refusals point to larger owners. The next round asks others.
  */
-const maxAskedInCrowd = 32;
+const maxDialledDonors = 32;
 
 /**
  * A round of requests for space prefers unconnected donors with plenty of space only until it has asked this many
@@ -89,7 +89,7 @@ interface Need {
  * Starts a round of requests for space. Does nothing while a round or the pause after it lasts, or if this node could
  * accept no grant.
  */
-export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need): void {
+export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need): void {
   const { state, env } = turn;
   if (env.nowMs < (firstSyncDeadlineMs(state) ?? 0)) return;
   const demand = demandOf(state, pool.name);
@@ -114,7 +114,7 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
   };
   demand.round = round;
   demand.answers = new Map();
-  askNext(turn, pool, demand, round);
+  requestFromNextDonor(turn, pool, demand, round);
 }
 
 /**
@@ -136,7 +136,7 @@ function wantedLength(turn: Turn, pool: Pool): number {
   return isDraining(turn.state) ? enough : Math.min(enough, fair);
 }
 
-function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
+function requestFromNextDonor(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
   const { state, env } = turn;
   if (deferIfUnable(turn)) {
     demand.round = undefined;
@@ -191,7 +191,7 @@ function pickDonor(
   if (hinted !== undefined) return hinted;
   const near = (member: MemberId): boolean =>
     state.peers.get(member)?.connected === true && mayAsk(member) && mayOwn(member);
-  if (!isLargeCluster(state) || !round.needed || round.tried.size >= maxAskedInCrowd) {
+  if (!isLargeCluster(state) || !round.needed || round.tried.size >= maxDialledDonors) {
     return drawByShare(turn, pool, state.peers.keys(), near);
   }
   // Consider unconnected owners too, because in a large cluster the biggest owners may not be among the few connected
@@ -253,7 +253,7 @@ export function onRefusal(turn: Turn, from: MemberId, message: Refusal): void {
   if (message.block !== undefined) return;
   if (demand?.round === undefined || demand.round.asked !== from) return;
   learn(demand, from, message);
-  askNext(turn, pool as Pool, demand, demand.round);
+  requestFromNextDonor(turn, pool as Pool, demand, demand.round);
 }
 
 function learn(demand: Demand, from: MemberId, { hint, message, reason }: Refusal): void {
@@ -288,7 +288,7 @@ export function roundsDue(turn: Turn): void {
     const { round } = demand;
     if (round?.asked === undefined || env.nowMs < round.deadlineMs) continue;
     demand.answers.set(round.asked, { left: undefined, message: 'no answer', isDry: false });
-    askNext(turn, state.pools.get(name) as Pool, demand, round);
+    requestFromNextDonor(turn, state.pools.get(name) as Pool, demand, round);
   }
 }
 

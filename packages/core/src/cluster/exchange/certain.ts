@@ -42,7 +42,7 @@ import { graceMs } from './scarce.ts';
  * Requests a specific block from its owner. `isWaiting` means that a container waits for an address. `isRequested`
  * means that the container needs one particular address, so no other block would do.
  */
-export function askForThis(
+export function requestSpecificBlock(
   turn: Turn,
   pool: Pool,
   block: Cidr,

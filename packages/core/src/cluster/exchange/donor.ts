@@ -189,8 +189,8 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   const refuse = (why: Why): void => refuseRequest(turn, from, message, why);
   const { block } = message;
   const isWaiting = block !== undefined && message.isWaiting === true;
-  const asked = block === undefined ? message.length : pool.blockLength;
-  const length = withinQuota(turn, from, pool, asked, isWaiting);
+  const wantedLength = block === undefined ? message.length : pool.blockLength;
+  const length = withinQuota(turn, from, pool, wantedLength, isWaiting);
   if (length === undefined) return refuse(grantRefusal('quota', 'pool', {}));
   if (isWaiting && isContended(turn, from, pool.name, block))
     return refuse(grantRefusal('no-reserve', 'contended', {}));

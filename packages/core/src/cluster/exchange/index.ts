@@ -6,18 +6,18 @@
 export { deferIfUnable, endDeferral, whyNotAccepting } from './ability.ts';
 export { addWanted } from './addPool.ts';
 export {
-  askForSpace,
   endPause,
   forgetAnswers,
   onDonorDisconnected,
   onRefusal,
   postponeRefill,
+  requestSpace,
   resetPause,
   roundSucceeded,
   roundsDue,
 } from './asker.ts';
 export { isBatched, joinGrants, leastBatch, postponedUntilMs } from './batches.ts';
-export { askForThis } from './certain.ts';
+export { requestSpecificBlock } from './certain.ts';
 export { coalesceDue, mayCoalesce, pruneDue } from './compaction.ts';
 export {
   grantEarmarkedBlock,

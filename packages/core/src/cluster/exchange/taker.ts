@@ -24,7 +24,7 @@ import type { Update } from '../../replica/types.ts';
 import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
 import { mayAccept } from '../register/index.ts';
-import { askForDiff, isPublished, isSigned } from '../replication/index.ts';
+import { isPublished, isSigned, requestDiff } from '../replication/index.ts';
 import {
   blockKey,
   type Durable,
@@ -62,7 +62,7 @@ export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
   if (message.counter <= last && endsHandover(turn, from, message))
     renumber(turn, from, message, last + 1);
   else if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
-  else if (message.counter > last + 1) askForMissing(turn, from, last);
+  else if (message.counter > last + 1) requestMissingGrants(turn, from, last);
   else if (message.counter === last + 1) processNextGrant(turn, from, message);
   // The remaining grant counters need no action, because this node is already writing those grants' acceptance.
 }
@@ -98,7 +98,7 @@ function renumber(turn: Turn, from: MemberId, message: Grant, counter: number): 
  * that grant too, so this node asks at most once per `resendMs`. Otherwise the two would exchange messages endlessly
  * while a missing grant cannot be accepted.
  */
-function askForMissing(turn: Turn, from: MemberId, after: number): void {
+function requestMissingGrants(turn: Turn, from: MemberId, after: number): void {
   const { state, env } = turn;
   const partner = partnerOf(turn, from);
   if (env.nowMs - partner.askedAgainAtMs < state.tuning.resendMs) return;
@@ -137,7 +137,7 @@ function acknowledgeAgain(
   const known = isPublished(turn, record);
   const verdict = known ? 'active' : view.assess(record);
   // A pending record proves no rollback of the sender, because this node's replica may be behind. Sync first.
-  if (verdict === 'pending') return void askForDiff(turn, from);
+  if (verdict === 'pending') return void requestDiff(turn, from);
   if (verdict !== 'active') {
     const args = { member: from, prefix: record.body.prefix };
     raise(turn, from, alarm('rolled-back', 'counter-reused', args));
@@ -194,7 +194,7 @@ function processNextGrant(turn: Turn, from: MemberId, message: Grant): void {
       });
       return;
     case 'pending':
-      askForDiff(turn, from, !partner.waitingGrants.has(counter));
+      requestDiff(turn, from, !partner.waitingGrants.has(counter));
       return letWait(turn, from, message);
     default:
       partner.waitingGrants.delete(counter);

@@ -23,7 +23,7 @@ import {
   seedBallot,
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { askForDiff } from '../replication/index.ts';
+import { requestDiff } from '../replication/index.ts';
 import { deliver, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { sealsReachableOwner, withOwnerContact } from './endsHeard.ts';
 import { isOutOfPlace } from './othersChanges.ts';
@@ -84,23 +84,25 @@ export function currentAcceptor({ state, env }: Turn, owner: MemberId): Acceptor
 }
 
 /** Handles a proposer's request to this node as a guardian of a register. */
-export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): void {
-  const key = acceptorKey(ask.owner, ask.epoch);
+export function onProposerRequest(turn: Turn, from: MemberId, request: Ask<Estate, Change>): void {
+  const key = acceptorKey(request.owner, request.epoch);
   const acceptor = turn.state.acceptors.get(key);
   // Refuse a seed for an unknown epoch. Every guardian enlists before it is seeded, so this node has lost or deleted
   // its acceptor, and may already have voted in that epoch.
-  if (acceptor === undefined && ask.type === 'seed') return refuse(turn, from, ask, 'abstains');
-  if (acceptor === undefined && !enlist(turn, from, ask))
-    return refuse(turn, from, ask, 'unseeded');
-  if (acceptor && !isProposer(turn, from, ask, acceptor)) return refuse(turn, from, ask, 'invalid');
-  if (acceptor && isOutOfPlace(turn, from, ask, acceptor)) return;
-  if (acceptor && sealsReachableOwner(turn, from, ask, acceptor))
-    return refuse(turn, from, ask, 'heard');
-  feed(turn, key, { type: 'ask', from, ask });
-  if (from === ask.owner && from !== turn.state.member && 'ballot' in ask) {
-    feed(turn, key, { type: 'heard', bootNonce: ask.ballot.bootNonce });
+  if (acceptor === undefined && request.type === 'seed')
+    return refuse(turn, from, request, 'abstains');
+  if (acceptor === undefined && !enlist(turn, from, request))
+    return refuse(turn, from, request, 'unseeded');
+  if (acceptor && !isProposer(turn, from, request, acceptor))
+    return refuse(turn, from, request, 'invalid');
+  if (acceptor && isOutOfPlace(turn, from, request, acceptor)) return;
+  if (acceptor && sealsReachableOwner(turn, from, request, acceptor))
+    return refuse(turn, from, request, 'heard');
+  feed(turn, key, { type: 'ask', from, ask: request });
+  if (from === request.owner && from !== turn.state.member && 'ballot' in request) {
+    feed(turn, key, { type: 'heard', bootNonce: request.ballot.bootNonce });
   }
-  if (ask.type === 'seed' && acceptor) watchSeed(turn, acceptor.record, ask.seed);
+  if (request.type === 'seed' && acceptor) watchSeed(turn, acceptor.record, request.seed);
 }
 
 /**
@@ -110,10 +112,10 @@ export function onAsk(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): voi
 function isProposer(
   turn: Turn,
   from: MemberId,
-  ask: Ask<Estate, Change>,
+  request: Ask<Estate, Change>,
   acceptor: Acceptor,
 ): boolean {
-  if (!('ballot' in ask)) return true;
+  if (!('ballot' in request)) return true;
   const { owner, set, accepted } = acceptor.record;
   const latest = turn.env.replica.registers.latest(owner);
   return mayPropose(owner, [set, accepted?.cell.next, latest], from);
@@ -148,21 +150,21 @@ export function feedAll(turn: Turn, input: AcceptorInput<Estate, Change>, owner?
  * the request must come from it or one of those guardians, so that no peer can fill this disk with fictitious
  * registers.
  */
-function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
-  if (ask.type !== 'enlist') return false;
+function enlist(turn: Turn, from: MemberId, request: Ask<Estate, Change>): boolean {
+  if (request.type !== 'enlist') return false;
   const { state, env } = turn;
-  const { owner, set, previous } = ask;
+  const { owner, set, previous } = request;
   if (isBarredByCensus(state, owner) || !env.replica.admissions.wasAdmitted(owner)) return false;
   if (!mayPropose(owner, [previous], from)) return false;
   const guardian = { member: state.member, store: state.store };
-  if (!isGuardian(set, guardian) || set.epoch !== ask.epoch) return false;
+  if (!isGuardian(set, guardian) || set.epoch !== request.epoch) return false;
   if (set.epoch !== previous.epoch + 1) return false;
   if (mayBeDropped(turn, owner, set.epoch)) return false;
   const known = env.replica.registers.setOf(owner, previous.epoch);
   const storedSet = state.acceptors.get(acceptorKey(owner, previous.epoch))?.record.set;
   const isKnown = [known, storedSet].some((each) => each !== undefined && sameSet(each, previous));
   if (!isKnown && !(isInitialEpoch(owner, previous) && from === owner)) {
-    if (from === owner) letWait(turn, ask);
+    if (from === owner) letWait(turn, request);
     return false;
   }
   if (!takeAllowance({ state, env }, owner)) return false;
@@ -185,8 +187,8 @@ function mayBeDropped({ env }: Turn, owner: MemberId, epoch: number): boolean {
  * proof of that owner's guardians arrives.
  */
 export function answerEarly(turn: Turn, owner: MemberId): void {
-  const ask = takeEarly(turn, owner);
-  if (ask !== undefined) onAsk(turn, owner, ask);
+  const request = takeEarly(turn, owner);
+  if (request !== undefined) onProposerRequest(turn, owner, request);
 }
 
 /** True for a member that is force-forgotten, or is about to be. No member works on its register any more. */
@@ -209,18 +211,18 @@ function isInitialEpoch(owner: MemberId, { epoch, members }: GuardianSet): boole
 function refuse(
   turn: Turn,
   from: MemberId,
-  { owner, epoch, ...ask }: Ask<Estate, Change>,
+  { owner, epoch, ...request }: Ask<Estate, Change>,
   because: 'unseeded' | 'abstains' | 'heard' | 'invalid',
 ): void {
-  if (ask.type !== 'prepare' && ask.type !== 'accept' && ask.type !== 'seed') return;
+  if (request.type !== 'prepare' && request.type !== 'accept' && request.type !== 'seed') return;
   const { member, store } = turn.state;
   const answer: Answer<Estate> = {
     owner,
     epoch,
     guardian: { member, store },
     type: 'refused',
-    of: ask.type,
-    ballot: ask.type === 'seed' ? seedBallot : ask.ballot,
+    of: request.type,
+    ballot: request.type === 'seed' ? seedBallot : request.ballot,
     because,
     promised: seedBallot,
   };
@@ -241,16 +243,16 @@ function refuse(
 const mostEarly = 64;
 const enlistTimeoutMs = 5_000;
 
-type EarlyAsk = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
+type EnlistRequest = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
 
 /** Keeps an owner's latest `enlist` request until the proof of its current guardians arrives. */
-function letWait(turn: Turn, ask: EarlyAsk): void {
+function letWait(turn: Turn, ask: EnlistRequest): void {
   const { state, env } = turn;
   const { early } = sliceOf(state, 'guarding');
   const before = early.get(ask.owner);
   const isWaiting = before !== undefined && env.nowMs < before.untilMs;
   // Sync only once, or an owner could trigger a sync with every repeated request.
-  if (!isWaiting) askForDiff(turn, ask.owner, true);
+  if (!isWaiting) requestDiff(turn, ask.owner, true);
   early.delete(ask.owner);
   early.set(ask.owner, { ask, untilMs: isWaiting ? before.untilMs : env.nowMs + enlistTimeoutMs });
   if (early.size <= mostEarly) return;
@@ -259,7 +261,7 @@ function letWait(turn: Turn, ask: EarlyAsk): void {
 }
 
 /** Removes and returns the owner's waiting `enlist` request, unless it has expired. */
-function takeEarly({ state, env }: Turn, owner: MemberId): EarlyAsk | undefined {
+function takeEarly({ state, env }: Turn, owner: MemberId): EnlistRequest | undefined {
   const waiting = state.early.get(owner);
   if (waiting === undefined) return undefined;
   sliceOf(state, 'guarding').early.delete(owner);

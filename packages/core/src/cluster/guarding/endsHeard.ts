@@ -31,13 +31,14 @@ type Acceptor = AcceptorState<Estate, Change>;
 export function sealsReachableOwner(
   turn: Turn,
   from: MemberId,
-  ask: Ask<Estate, Change>,
+  request: Ask<Estate, Change>,
   acceptor: Acceptor,
 ): boolean {
-  if (ask.type !== 'accept' || from === ask.owner || !isEnd(ask.body)) return false;
-  if (turn.env.replica.registers.isGone(ask.owner)) return false;
+  if (request.type !== 'accept' || from === request.owner || !isEnd(request.body)) return false;
+  if (turn.env.replica.registers.isGone(request.owner)) return false;
   return (
-    acceptor.record.accepted?.cell.value.sealed !== true && isInContact(turn, ask.owner, acceptor)
+    acceptor.record.accepted?.cell.value.sealed !== true &&
+    isInContact(turn, request.owner, acceptor)
   );
 }
 

@@ -12,7 +12,7 @@ export {
   feedAll,
   isBarredByCensus,
   latestAcceptor,
-  onAsk,
+  onProposerRequest,
   takeUp,
 } from './acceptors.ts';
 export { isVacated, mayMoveForDrain } from './drained.ts';

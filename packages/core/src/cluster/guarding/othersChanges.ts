@@ -33,15 +33,15 @@ export const maxPartialReclaim = 32;
 export function isOutOfPlace(
   turn: Turn,
   from: MemberId,
-  ask: Ask<Estate, Change>,
+  request: Ask<Estate, Change>,
   acceptor: AcceptorState<Estate, Change>,
 ): boolean {
-  if (ask.type !== 'accept' || from === ask.owner) return false;
-  const next = ask.body.kind === 'keep' ? undefined : ask.body.step?.next;
+  if (request.type !== 'accept' || from === request.owner) return false;
+  const next = request.body.kind === 'keep' ? undefined : request.body.step?.next;
   if (next && !mayMove(turn, acceptor, next)) return true;
   // A record with an invalid signature can never be published, so the space that it transfers would be lost.
   const isLost = (record: SignedRecord): boolean => !isSigned(turn, record);
-  return changesOf(ask.body).some(
+  return changesOf(request.body).some(
     (change) => !isInPlace(turn, acceptor.record, change) || recordsOf(change).some(isLost),
   );
 }

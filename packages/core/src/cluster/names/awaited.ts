@@ -21,7 +21,7 @@ import { isFollowing, keyOf, refresh } from './table.ts';
  * at least once a second.
  */
 const awaitedMs = 1_500;
-const askAgainMs = 200;
+const retryIntervalMs = 200;
 const lastResortMs = 2_000;
 /**
  * How long this node waits for a last-resort sticky address before it tries another. It must be below `awaitedMs`, or
@@ -70,7 +70,7 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   if (isOfferPending(state, pool.name)) return;
   // Wait if a last-resort address was requested a moment ago, because it may still arrive.
   for (const each of names.awaited.values())
-    if (each.isLastResort && env.nowMs - each.sinceMs < askAgainMs) return;
+    if (each.isLastResort && env.nowMs - each.sinceMs < retryIntervalMs) return;
   if (fetching(turn, names, pool) >= backlogOf(state, pool.name, env.nowMs)) return;
   fetchLastResort(turn, names, pool, excluded);
 }
@@ -99,7 +99,7 @@ export function onStickyRefused(
   const [awaited, pool] = [names?.awaited.get(key), state.pools.get(name)];
   if (!names || !awaited || !pool || env.replica.view.lookup(name, prefix)?.owner !== from) return;
   if (cause !== 'in-use' && names.awaited.size <= fewAwaited)
-    awaited.askAtMs = Math.min(awaited.askAtMs, env.nowMs + askAgainMs);
+    awaited.askAtMs = Math.min(awaited.askAtMs, env.nowMs + retryIntervalMs);
   if (awaited.excluded === undefined || !lastingCauses.has(cause)) return;
   const isRepeated = names.refusedAtMs?.has(key);
   names.refusedAtMs?.set(key, env.nowMs);
@@ -201,7 +201,7 @@ export function awaitedDue(turn: Turn, names: Names): void {
       if (awaited.isLastResort) refresh(turn, names, false);
     } else if (env.nowMs >= awaited.askAtMs) {
       const pauseMs = names.awaited.size > fewAwaited ? 2 * lostMs : lostMs;
-      awaited.askAtMs = env.nowMs + (awaited.isLastResort ? askAgainMs : pauseMs);
+      awaited.askAtMs = env.nowMs + (awaited.isLastResort ? retryIntervalMs : pauseMs);
       seek(turn, pool, awaited.prefix, !awaited.isLastResort, true);
     }
   }

@@ -62,6 +62,6 @@ function lineOf(moment: Moment, binding: NameBinding): NameLine {
 function isUnreachable(moment: Moment, owner: MemberId, binding: NameBinding): boolean {
   const { state, env } = moment;
   if (owner === state.member) return false;
-  const askedMs = env.nowMs - (state.names?.awaited.get(keyOf(binding))?.sinceMs ?? env.nowMs);
-  return !seemsAlive(moment, owner) || Math.min(askedMs, silentMs(moment, owner)) >= answerMs;
+  const waitedMs = env.nowMs - (state.names?.awaited.get(keyOf(binding))?.sinceMs ?? env.nowMs);
+  return !seemsAlive(moment, owner) || Math.min(waitedMs, silentMs(moment, owner)) >= answerMs;
 }

@@ -31,7 +31,7 @@ import { compareNames, onNames } from './spread.ts';
  */
 const maxRounds = 8;
 /** The pause before the search for a VM's pods repeats its question to the peers that have not answered. */
-const askAgainMs = 250;
+const retryIntervalMs = 250;
 /**
  * For this long after its start, an agent that searches for a VM's pods also waits for members that are not connected
  * yet.
@@ -103,12 +103,12 @@ export function vmLookupsDue(turn: Turn, names: Names): void {
       ? isLate || silent.length === 0
       : isLate && !isConnecting(turn);
     if (isOver) finish(turn, names, lookup);
-    else if (isDue) ask(turn, lookup, silent);
+    else if (isDue) queryMembers(turn, lookup, silent);
   }
 }
 
-function ask(turn: Turn, lookup: VmLookup, members: readonly MemberId[]): void {
-  lookup.askAtMs = turn.env.nowMs + askAgainMs;
+function queryMembers(turn: Turn, lookup: VmLookup, members: readonly MemberId[]): void {
+  lookup.askAtMs = turn.env.nowMs + retryIntervalMs;
   lookup.rounds += 1;
   for (const member of members.filter((each) => seemsAlive(turn, each))) {
     send(turn, member, { type: 'findVm', ...lookup.question });

@@ -29,11 +29,11 @@ export function sendForwardedRequests(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
   for (const request of [...sliceOf(state, 'recovery').errands.values()]) {
-    if (env.nowMs >= request.nextAtMs) ask(turn, request);
+    if (env.nowMs >= request.nextAtMs) sendRequest(turn, request);
   }
 }
 
-function ask(turn: Turn, request: ForwardedRequest): void {
+function sendRequest(turn: Turn, request: ForwardedRequest): void {
   const { state, env } = turn;
   const { owner, kind, now, order, releaseDurable, tried } = request;
   const to = guardianFor(turn, request);

@@ -98,7 +98,7 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
   if (!isForget && !mayReclaim && !mayTakeFromDeleted(turn, recovery.owner)) return undefined;
   const problem = isForget ? sealProblem(turn, recovery) : undefined;
   if (problem !== undefined) return { kind: 'refused', reason: problem };
-  const first = isForget ? askAllFirst(turn, recovery) : undefined;
+  const first = isForget ? awaitContactReports(turn, recovery) : undefined;
   if (first !== undefined) return first;
   if (isForget && !hasValidOrder(turn, recovery))
     return { kind: 'refused', reason: unordered(turn, recovery.owner) };
@@ -134,7 +134,7 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
 function sealVacated(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
   const { state, env } = turn;
   if (!maySealVacated(turn, estate) || sealProblem(turn, recovery) !== undefined) return undefined;
-  const first = askAllFirst(turn, recovery);
+  const first = awaitContactReports(turn, recovery);
   if (first !== undefined) return first;
   const bodies = reclaimBodies(estate, state.network, state.member, 'seal');
   inheritHoldDown(turn, estate, bodies);
@@ -159,7 +159,7 @@ function canCarry({ state }: Turn, estate: Estate, seal: Change): boolean {
  * Waits until every reachable guardian has said whether it is in contact with the owner. After three heartbeats, the
  * rest count as hung.
  */
-function askAllFirst(turn: Turn, recovery: RecoveryCase): NextStep | undefined {
+function awaitContactReports(turn: Turn, recovery: RecoveryCase): NextStep | undefined {
   const { state, env } = turn;
   const missing = unanswered(turn, recovery);
   recovery.waitsSinceMs = missing.length > 0 ? (recovery.waitsSinceMs ?? env.nowMs) : undefined;

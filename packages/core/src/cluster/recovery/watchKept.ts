@@ -102,7 +102,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   if (!isLost) return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
   const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
-  for (const { to } of estate.outbox) askSilent(turn, to);
+  for (const { to } of estate.outbox) lookUpSilentMember(turn, to);
   // Read the register if its owner has departed but this guardian missed the seal. The other guardians may all be
   // quarantined or dead, and then only this one can deliver the transfers that the seal left in the outbox.
   const isBehind = hasDeparted && estate.sealed !== true && isDueAgain(turn, owner);
@@ -181,7 +181,7 @@ function endOwnGrants(turn: Turn, entries: Estate['outbox']): void {
     if (env.replica.registers.isGone(to)) {
       const change = settleGrant(turn, estate, entry, (record) => withOwnVotes(turn, record));
       if (change !== undefined) intend(turn, { kind: 'change', change });
-    } else askSilent(turn, to);
+    } else lookUpSilentMember(turn, to);
   }
 }
 
@@ -208,7 +208,7 @@ const maxReadDelays = 8;
  * Reads from the register of a silent member which grants it has accepted, once per reclaim delay. After a read has
  * succeeded, the pauses double: the answer changes only if the member runs where this node cannot reach it.
  */
-function askSilent(turn: Turn, member: MemberId): void {
+function lookUpSilentMember(turn: Turn, member: MemberId): void {
   if (turn.env.replica.registers.isGone(member)) return;
   const missed = missedMs(turn, member);
   const delays = Math.floor(missed / turn.state.tuning.reclaimMs);

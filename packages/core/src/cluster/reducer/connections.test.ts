@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { askForGreetings } from './connections.ts';
+import { requestHellos } from './connections.ts';
 import { announced, ended } from './testEntries.ts';
 import { running, TestNode } from './testNode.ts';
 import { atGeneration } from './testSets.ts';
@@ -24,7 +24,7 @@ it('an unconfirmed start stops repeating its hello once it is retired', () => {
   node.meets('a');
   const sent = (): readonly string[] => {
     const turn = node.turn();
-    askForGreetings(turn);
+    requestHellos(turn);
     return textsOf(turn.effects);
   };
   expect(sent()).toEqual(['a: hello']);

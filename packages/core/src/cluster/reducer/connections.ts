@@ -43,7 +43,7 @@ export function onConnected(turn: Turn, member: MemberId, roundTripMs?: number):
  * Requests `hello` again while this node needs a member to confirm its register. One can be lost on a live connection,
  * and peers repeat it only on request.
  */
-export function askForGreetings(turn: Turn): void {
+export function requestHellos(turn: Turn): void {
   const { booted, isInDoubt, needsConfirmation, register } = turn.state;
   const isStarting = !booted && !isInDoubt && needsConfirmation;
   if (isUnconfirmedCopy(turn.state) && !isInDoubt && !isStarting) greetAll(turn);

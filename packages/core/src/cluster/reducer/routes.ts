@@ -42,10 +42,10 @@ import { onMigration } from '../fences/index.ts';
 import {
   acceptorKey,
   feed,
-  onAsk,
   onDepartedContact,
   onHeartbeat,
   onHoldDown,
+  onProposerRequest,
   onStillUsed,
 } from '../guarding/index.ts';
 import { onHandover } from '../handover/index.ts';
@@ -208,7 +208,7 @@ export function workOff(turn: Turn): void {
 
 function onRegister(turn: Turn, from: MemberId, message: Local): void {
   if (message.type === 'register' && withholdsVote(turn, from, message.ask)) return;
-  if (message.type === 'register') return onAsk(turn, from, message.ask);
+  if (message.type === 'register') return onProposerRequest(turn, from, message.ask);
   if (message.answer.owner === turn.state.member) return onOwnAnswer(turn, from, message.answer);
   onRecoveryAnswer(turn, from, message.answer);
 }

@@ -45,7 +45,7 @@ import { dropPastDiffs, firstSyncDeadlineMs, unsentGossipAtMs } from '../replica
 import { requestsWakeMs } from '../requests/index.ts';
 import { estateOf, type State, type Turn } from '../state/index.ts';
 import { pinsWakeMs, searchesWakeMs } from '../supply/index.ts';
-import { askForGreetings } from './connections.ts';
+import { requestHellos } from './connections.ts';
 
 /** Runs the register timers that are due, and the work of each heartbeat. */
 export function registersDue(turn: Turn): void {
@@ -54,7 +54,7 @@ export function registersDue(turn: Turn): void {
   if (beatWhenDue(turn)) {
     doubtDue(turn);
     learnPublished(turn);
-    askForGreetings(turn);
+    requestHellos(turn);
     relieve(turn);
     membersChanged(turn);
     peersChanged(turn);

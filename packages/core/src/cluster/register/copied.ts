@@ -74,18 +74,18 @@ export function awaitedByCopy(node: Knowledge): readonly MemberId[] {
 }
 
 /** True if this node must not answer a proposer, because its state directory is an unconfirmed copy. */
-export function withholdsVote(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
+export function withholdsVote(turn: Turn, from: MemberId, request: Ask<Estate, Change>): boolean {
   const { copied, acceptors, member } = turn.state;
   if (copied === undefined) return false;
-  if (!('ballot' in ask)) return copied.needsOperator;
-  const key = acceptorKey(ask.owner, ask.epoch);
+  if (!('ballot' in request)) return copied.needsOperator;
+  const key = acceptorKey(request.owner, request.epoch);
   // A register that this node stores alone is confirmed by the counters in `hello`, which it must read first.
   if (acceptors.get(key)?.record.set.members.length === 1) return false;
   if (!copied.isGreeted) return true;
   const others = dependsOn(turn, key);
-  if (ask.type === 'accept' || others.length === 0) return false;
+  if (request.type === 'accept' || others.length === 0) return false;
   const isNeeded = others.some((each) => copied.greeted.get(each) === true);
-  return !(isNeeded && from === ask.owner && from !== member);
+  return !(isNeeded && from === request.owner && from !== member);
 }
 
 /** Counts a peer's `hello`. If the peer is a copied guardian of this node, plans the rewrite that makes it current. */

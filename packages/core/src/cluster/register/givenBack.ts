@@ -39,9 +39,10 @@ export function isStuck({ state, env }: Turn, owners: readonly MemberId[]): bool
   const { proposing } = state.register;
   if (proposing === undefined) return false;
   const { registers } = env.replica;
-  const asked = proposing.proposer.set;
-  const proven = registers.latest(state.member) ?? asked;
-  const set = proven.epoch > Math.max(asked.epoch, proposing.unseeded.epoch) ? proven : asked;
+  const proposerSet = proposing.proposer.set;
+  const proven = registers.latest(state.member) ?? proposerSet;
+  const set =
+    proven.epoch > Math.max(proposerSet.epoch, proposing.unseeded.epoch) ? proven : proposerSet;
   const isLost = ({ member, store }: Guardian): boolean =>
     owners.includes(member) ||
     registers.isGone(member) ||

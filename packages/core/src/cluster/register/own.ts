@@ -225,7 +225,7 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
   switch (outcome.kind) {
     case 'decided':
       if (register.writing === undefined && wereReplaced(turn, proposing))
-        return askSuccessors(turn, proposing);
+        return rereadFromLatest(turn, proposing);
       return adoptDecided(turn, outcome.value);
     case 'conflict':
     case 'uncertain': {
@@ -233,7 +233,7 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
       register.writing = undefined;
       putBack(turn, again);
       return wereReplaced(turn, proposing)
-        ? askSuccessors(turn, proposing)
+        ? rereadFromLatest(turn, proposing)
         : adoptRead(turn, outcome.value);
     }
     case 'unreachable':
@@ -251,7 +251,7 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
  * Rereads this node's register from the latest guardians, after former guardians answered as if they had never been
  * replaced. Example: a quorum of the former guardians was restored from day-old snapshots.
  */
-function askSuccessors(turn: Turn, proposing: Proposing): void {
+function rereadFromLatest(turn: Turn, proposing: Proposing): void {
   goToLatest(turn, proposing);
   sliceOf(turn.state, 'register').register.wantsRead = true;
 }

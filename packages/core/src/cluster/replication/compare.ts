@@ -31,7 +31,7 @@ const turnMs = 10_000;
  */
 export function compareWith(turn: Turn, peer: MemberId, hash: string): void {
   if (hash === turn.env.replica.mark()) return;
-  if (isFree(turn, peer)) ask(turn, peer);
+  if (isFree(turn, peer)) startSync(turn, peer);
   else sliceOf(turn.state, 'replication').differing.set(peer, hash);
 }
 
@@ -42,8 +42,8 @@ export function compareWith(turn: Turn, peer: MemberId, hash: string): void {
 export function compareBack(turn: Turn, peer: MemberId, hash: string): void {
   const { diffFrom } = turn.state;
   if (!isFree(turn, peer)) return void sliceOf(turn.state, 'replication').differing.set(peer, hash);
-  const isAsked = diffFrom?.peer === peer && !diffFrom.isWhole;
-  if (isAsked && turn.env.nowMs < diffFrom.untilMs) return;
+  const isSyncing = diffFrom?.peer === peer && !diffFrom.isWhole;
+  if (isSyncing && turn.env.nowMs < diffFrom.untilMs) return;
   waitFor(turn, peer);
   sendVector(turn, peer, false);
 }
@@ -97,7 +97,7 @@ export function compareDue(turn: Turn): void {
     sliceOf(state, 'replication').differing.delete(peer);
     if (hash === env.replica.mark()) continue;
     if (isLargeCluster(state)) compareAgain(turn, peer);
-    else ask(turn, peer);
+    else startSync(turn, peer);
   }
 }
 
@@ -116,8 +116,8 @@ function isFree({ state, env }: Turn, peer: MemberId): boolean {
   return diffFrom === undefined || diffFrom.peer === peer || env.nowMs >= diffFrom.untilMs;
 }
 
-function ask(turn: Turn, peer: MemberId): void {
-  if (askForDiff(turn, peer)) waitFor(turn, peer);
+function startSync(turn: Turn, peer: MemberId): void {
+  if (requestDiff(turn, peer)) waitFor(turn, peer);
 }
 
 function waitFor({ state, env }: Turn, peer: MemberId, isWhole: boolean = false): void {
@@ -135,7 +135,7 @@ const diffPauseMs = 500;
  * Asks a peer for the entries that this node lacks, and returns true if it sent the request. Unless `isUrgent` is set,
  * it asks each peer at most once per `diffPauseMs`.
  */
-export function askForDiff(turn: Turn, to: MemberId, isUrgent = false): boolean {
+export function requestDiff(turn: Turn, to: MemberId, isUrgent = false): boolean {
   const { env, state } = turn;
   meet(turn, to);
   if (state.peers.get(to)?.connected !== true) return false;

@@ -7,12 +7,12 @@
 
 export { GossipBatches } from './batches.ts';
 export {
-  askForDiff,
   compareDue,
   compareWith,
   dropPastDiffs,
   endNew,
   firstSyncDeadlineMs,
+  requestDiff,
 } from './compare.ts';
 export { isInSet, isPublished, isSigned, isWhole, unprovenReclaims } from './published.ts';
 export { absorb, receiveUpdate } from './receive.ts';

@@ -14,7 +14,7 @@ import type {
 } from '../../entries/types.ts';
 import type { Received, Sender, Update } from '../../replica/types.ts';
 import type { Turn } from '../state/index.ts';
-import { askForDiff } from './compare.ts';
+import { requestDiff } from './compare.ts';
 
 /** The member that a register proof or membership entry concerns. For a vote on authorities, the voter. */
 function subjectOf(entry: SignedRegister | MembershipEntry): MemberId {
@@ -87,6 +87,6 @@ export function receiveUpdate(
     turn.effects.push({ type: 'storeLater', update: received.update });
   }
   const code = received.refused?.code;
-  if (code === 'gap' || code === 'taken') askForDiff(turn, from);
+  if (code === 'gap' || code === 'taken') requestDiff(turn, from);
   return received;
 }

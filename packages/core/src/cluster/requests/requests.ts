@@ -38,7 +38,7 @@ import { isCrumbled, seek } from '../supply/index.ts';
  */
 const liveMs = 2_000;
 /** The least time between two requests for the block of a requested address. */
-const askAgainMs = 190;
+const retryIntervalMs = 190;
 /** The guardians are asked once a connected owner has left a request unanswered for this long. */
 const unansweredMs = 350;
 /**
@@ -58,7 +58,7 @@ export function onRequested(turn: Turn, name: string, address: Cidr): void {
   const owner = env.replica.view.lookup(name, block)?.owner;
   const known = requests.get(key);
   const isSame = known !== undefined && known.owner === owner && env.nowMs - known.atMs < liveMs;
-  if (isSame && env.nowMs - known.atMs < askAgainMs) return;
+  if (isSame && env.nowMs - known.atMs < retryIntervalMs) return;
   const request: AddressRequest = isSame
     ? known
     : { pool: name, block, owner, sinceMs: env.nowMs, atMs: env.nowMs };
@@ -66,11 +66,11 @@ export function onRequested(turn: Turn, name: string, address: Cidr): void {
   requests.set(key, request);
   // Request a sticky address only once from here, because the names module repeats that request.
   if (!isSame || !isAwaitedHere(state, name, block)) seek(turn, pool, block, true);
-  if (whyNotHere(turn, pool) === undefined) askGuardians(turn, pool, request);
+  if (whyNotHere(turn, pool) === undefined) requestFromGuardians(turn, pool, request);
   request.obstacle = obstacleOf(turn, pool, request);
 }
 
-function askGuardians(turn: Turn, pool: Pool, request: AddressRequest): void {
+function requestFromGuardians(turn: Turn, pool: Pool, request: AddressRequest): void {
   const { state, env } = turn;
   const { owner, block } = request;
   if (owner === undefined || owner === state.member) return;

@@ -12,7 +12,7 @@ import { isPinStatement, mostPins, signPins } from '../../membership/pins.ts';
 import type { Message, Piece } from '../contract/index.ts';
 import { isInReach, type Knowledge } from '../members/index.ts';
 import { guardiansOf } from '../register/index.ts';
-import { askForDiff } from '../replication/index.ts';
+import { requestDiff } from '../replication/index.ts';
 import {
   blockKey,
   isLargeCluster,
@@ -28,7 +28,7 @@ import { intend, isEntryOnItsWay } from '../writes/index.ts';
 /** The first pause between two rounds of the poll. It doubles up to one heartbeat. Milliseconds. */
 const firstPauseMs = 250;
 /** How many members one round asks in a large cluster, where each needs a new connection. */
-const mostAsked = 16;
+const maxConcurrentPolls = 16;
 
 const keyOf = ({ pool, prefix }: Piece): string => blockKey(pool, prefix);
 
@@ -94,10 +94,10 @@ export function pinsDue(turn: Turn): void {
     before?.id === id
       ? before
       : { id, storedBy: new Set(), isComplete: false, askAtMs: env.nowMs, pauseMs: firstPauseMs };
-  askDue(turn);
+  pollIfDue(turn);
 }
 
-function askDue(turn: Turn): void {
+function pollIfDue(turn: Turn): void {
   const { state, env } = turn;
   const poll = sliceOf(state, 'supply').pinPoll;
   if (poll === undefined || poll.isComplete || env.nowMs < poll.askAtMs) return;
@@ -107,7 +107,7 @@ function askDue(turn: Turn): void {
   poll.pauseMs = Math.min(2 * poll.pauseMs, state.tuning.heartbeatMs);
   const question = { type: 'pins', id: poll.id, members: hashOf(possibleHeirs(turn)) } as const;
   const reachable = awaited.filter((member) => isInReach(turn, member));
-  for (const member of isLargeCluster(state) ? reachable.slice(0, mostAsked) : reachable)
+  for (const member of isLargeCluster(state) ? reachable.slice(0, maxConcurrentPolls) : reachable)
     send(turn, member, question);
 }
 
@@ -150,7 +150,7 @@ export function onPins(
   { id, members }: Extract<Message, { type: 'pins' }>,
 ): void {
   const isKnown = turn.env.replica.pins?.of(from)?.id === id;
-  if (!isKnown || members !== hashOf(possibleHeirs(turn))) return void askForDiff(turn, from);
+  if (!isKnown || members !== hashOf(possibleHeirs(turn))) return void requestDiff(turn, from);
   const message = { type: 'pinsStored', id } as const;
   turn.effects.push({ type: 'send', to: from, message, isAfterStore: true });
 }

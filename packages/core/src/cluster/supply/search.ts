@@ -16,11 +16,11 @@ import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor, sharesIn } from '../blocks/index.ts';
 import { type Message, maxSurveyExcluded, type SurveyAnswer } from '../contract/index.ts';
 import {
-  askForThis,
   bounded,
   buildSurveyAnswer,
   deferIfUnable,
   leastBatch,
+  requestSpecificBlock,
   resetPause,
 } from '../exchange/index.ts';
 import { answerMs, isInReach, isReachable } from '../members/index.ts';
@@ -166,7 +166,7 @@ function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Pref
   const isGathered = unanswered === 0 || env.nowMs - survey.startedMs >= gatherMs;
   const isRequesting = isGathered && request(turn, pool, search, survey, excluded);
   if (isRequesting || survey.offers.length > 0) return;
-  if (askMore(turn, pool, survey, maxOutstanding - unanswered) || unanswered > 0) return;
+  if (queryMoreOwners(turn, pool, survey, maxOutstanding - unanswered) || unanswered > 0) return;
   search.survey = undefined;
   search.shortage = shortageOf(turn, pool, survey, excluded);
   if (
@@ -228,7 +228,7 @@ function watchSilence(turn: Turn, search: Search, { asked, answers }: Survey): n
     .length;
 }
 
-function askMore(turn: Turn, { name: pool }: Pool, survey: Survey, most: number): boolean {
+function queryMoreOwners(turn: Turn, { name: pool }: Pool, survey: Survey, most: number): boolean {
   const next = survey.unasked.splice(0, most);
   for (const member of next) {
     survey.asked.set(member, turn.env.nowMs);
@@ -277,7 +277,7 @@ function request(
   const lastBlocks = new Map(chosen.map(({ donor, block }) => [donor, block]));
   for (const { donor, block } of chosen) {
     const position = lastBlocks.get(donor) === block ? 'last' : 'more';
-    askForThis(turn, pool, block, true, false, isBatched ? position : undefined);
+    requestSpecificBlock(turn, pool, block, true, false, isBatched ? position : undefined);
   }
   return coming + chosen.length > 0;
 }
@@ -393,8 +393,9 @@ const waitingMs = 2_000;
  */
 function hasLastResort({ state, env }: Turn, pool: Pool, excluded: readonly Prefix[]): boolean {
   const { names } = state;
-  const askedMs = names?.shortages.get(pool.name)?.lastMs;
-  if (names === undefined || askedMs === undefined || env.nowMs - askedMs > waitingMs) return false;
+  const requestedAtMs = names?.shortages.get(pool.name)?.lastMs;
+  if (names === undefined || requestedAtMs === undefined || env.nowMs - requestedAtMs > waitingMs)
+    return false;
   return [
     ...[...names.kept.values()].filter(({ releasedAtMs }) => releasedAtMs !== undefined),
     ...[...names.awaited.values()].filter(({ isLastResort }) => isLastResort),

@@ -10,7 +10,7 @@ import { type Fence, minus, within } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor } from '../blocks/index.ts';
 import { mostHoldings } from '../contract/index.ts';
-import { askForThis } from '../exchange/index.ts';
+import { requestSpecificBlock } from '../exchange/index.ts';
 import {
   blockKey,
   estateOf,
@@ -57,7 +57,7 @@ export function seek(
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
   if (openThis(turn, pool, block) || state.quarantined) return;
   sliceOf(state, 'supply').sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
-  askForThis(turn, pool, block, isWaiting, isRequested);
+  requestSpecificBlock(turn, pool, block, isWaiting, isRequested);
 }
 
 /** Opens the requested blocks that have arrived, and drops expired requests. */

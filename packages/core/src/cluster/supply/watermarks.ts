@@ -29,12 +29,12 @@ import {
 } from '../blocks/index.ts';
 import type { Input } from '../contract/index.ts';
 import {
-  askForSpace,
   endPause,
   forgetAnswers,
   grantEarmarkedBlock,
   leastBatch,
   postponeRefill,
+  requestSpace,
 } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
 import {
@@ -99,7 +99,7 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   if (request === 'wait') return;
   if (request === 'none') return forgetAnswers(turn, pool.name);
   const needed = request === 'urgent';
-  askForSpace(turn, pool, { needed, isChoosy: needed && excluded.length > 0 });
+  requestSpace(turn, pool, { needed, isChoosy: needed && excluded.length > 0 });
 }
 
 /**

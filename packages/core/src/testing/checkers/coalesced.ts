@@ -21,7 +21,7 @@ export function coalesced(): Checker {
       return undefined;
     },
     stepped(node, input) {
-      if (isUpgraded(node) || !asksToCoalesce(input)) return undefined;
+      if (isUpgraded(node) || !isCoalesceRequest(input)) return undefined;
       return `${node.name} is asked to vote for a change that its version cannot read`;
     },
     settled({ nodes, nowMs }) {
@@ -40,7 +40,7 @@ function isUpgraded({ featureLevel = 0 }: Machine): boolean {
   return featureLevel >= coalesceLevel;
 }
 
-function asksToCoalesce(input: Input): boolean {
+function isCoalesceRequest(input: Input): boolean {
   if (input.type !== 'message' || input.message.type !== 'register') return false;
   const { ask } = input.message;
   if (ask.type !== 'accept' || ask.body.kind === 'keep') return false;

@@ -101,8 +101,8 @@ function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): numb
   if (state === undefined || cluster.equivocations.length === 0) return 0;
   const { heartbeatMs, registerMaxMs, roundPauseMaxMs } = state.tuning;
   const { in: taken } = state.register.value.estate;
-  const isAsking = [...state.demands.values()].some(({ answers }) => answers.size > 0);
-  const rounds = isAsking ? lastedMs / (roundPauseMaxMs * 0.75) : 0;
+  const isRequesting = [...state.demands.values()].some(({ answers }) => answers.size > 0);
+  const rounds = isRequesting ? lastedMs / (roundPauseMaxMs * 0.75) : 0;
   const retries = lastedMs / (registerMaxMs * 0.5);
   let most = 0;
   for (const other of cluster.registers.all()) {

@@ -20,15 +20,15 @@ const againMs = 200;
 export function waitForAddress(node: Machine, name: string, requested: Cidr): void {
   const { cluster } = node;
   const untilMs = cluster.nowMs + waitMs;
-  const ask = (): void => {
+  const sendRequest = (): void => {
     const pool = node.state?.pools.get(name);
     if (pool === undefined || cluster.nowMs >= untilMs) return;
     const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
     if (node.state?.blocks.get(blockKey(name, block))?.phase === 'open') return;
     node.take({ type: 'wanted', pool: name, requested });
-    cluster.after(againMs, ask);
+    cluster.after(againMs, sendRequest);
   };
-  ask();
+  sendRequest();
 }
 
 /** The runtime of one node starts some containers, with an ADD for each. */

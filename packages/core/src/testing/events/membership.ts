@@ -20,13 +20,13 @@ const joinTimeoutMs = 1_000;
 export const join: FaultEvent = fault('join', (cluster, [pick = 0, lost = 0, lateMs = 0]) => {
   const living = cluster.nodes.filter(({ isDead }) => !isDead).length;
   if (living >= mostLiving || cluster.nodes.length >= mostEver) return undefined;
-  ask(cluster, pick, lost, lateMs);
+  requestJoin(cluster, pick, lost, lateMs);
   return `somebody asks to join, ${lost} times in vain, and is answered after ${lateMs} ms`;
 });
 
-function ask(cluster: World, pick: number, lost: number, lateMs: number): void {
+function requestJoin(cluster: World, pick: number, lost: number, lateMs: number): void {
   const sponsor = nodeAt(cluster, pick);
-  const again = () => ask(cluster, pick + 1, Math.max(0, lost - 1), lateMs);
+  const again = () => requestJoin(cluster, pick + 1, Math.max(0, lost - 1), lateMs);
   if (lost > 0 || !mayAdmit(sponsor)) return cluster.after(joinTimeoutMs, again);
   cluster.after(lateMs, () => {
     if (!mayAdmit(sponsor)) return again();

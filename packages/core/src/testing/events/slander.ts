@@ -80,7 +80,7 @@ function forgedMemberMessages({ attacker, target, about }: Parties): readonly Fo
 }
 
 /** Register requests with invented ballots. */
-function asked({ attacker, target, about }: Parties): readonly ForgedMessage[] {
+function forgedRegisterRequests({ attacker, target, about }: Parties): readonly ForgedMessage[] {
   const owner = about.member;
   const { epoch } = about.disk.register.estate.guardians;
   const ballot = ballotOf(attacker);
@@ -178,7 +178,7 @@ function slanders(cluster: World, parties: Parties): readonly ForgedMessage[] {
   const { attacker, target } = parties;
   return [
     ...forgedMemberMessages(parties),
-    ...asked(parties),
+    ...forgedRegisterRequests(parties),
     ...counted(parties),
     ...(keeps(cluster, attacker, target) ? [] : forgedGuardianAnswers(parties)),
   ];

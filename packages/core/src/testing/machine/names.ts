@@ -9,9 +9,9 @@ export function syncStickyNames(node: Machine): void {
   if (names === undefined) return;
   const addresses = node.run.seenNames?.() ?? [];
   const questions = node.run.vmQuestions?.() ?? [];
-  const isAsked =
+  const questionsChanged =
     questions.map(({ id }) => id).join() !== [...(names.lookups?.keys() ?? [])].join();
-  if (isAsked || JSON.stringify(addresses) !== JSON.stringify(names.seen?.addresses))
+  if (questionsChanged || JSON.stringify(addresses) !== JSON.stringify(names.seen?.addresses))
     node.take({
       type: 'namesSeen',
       addresses,

@@ -24,7 +24,7 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
     cluster.alarmed(node, event.alarm);
     if (event.alarm.code === 'forgotten' && cluster.wronglyForgotten.has(node.member))
       switchOff(node, 'forgotten');
-    if (asksToConfirm(event.alarm)) confirmLater(node);
+    if (needsConfirmation(event.alarm)) confirmLater(node);
   }
   if (event.type === 'checkpoint') tookCheckpoint(node, event);
   if (event.type === 'pools' || event.type === 'fences') publishPools(node);
@@ -109,7 +109,7 @@ function tookCheckpoint(node: InnerMachine, taken: TakenCheckpoint): void {
 }
 
 /** True for an alarm whose runbook leads to `checkpoint take`. */
-function asksToConfirm({ code, cause }: Alarm): boolean {
+function needsConfirmation({ code, cause }: Alarm): boolean {
   return code === 'checkpoint' && (cause === 'unconfirmed' || cause === 'conflict');
 }
 
@@ -126,7 +126,7 @@ function confirmLater(node: InnerMachine): void {
     if (life !== node.life || state === undefined || replica === undefined) return;
     attended.delete(node);
     const { offered } = checkpointStatus(state, { replica });
-    if (offered === undefined || ![...state.alarms.values()].some(asksToConfirm)) return;
+    if (offered === undefined || ![...state.alarms.values()].some(needsConfirmation)) return;
     confirmLater(node);
     if (!cluster.checkpoints?.generations.has(offered.id)) return;
     cluster.checkpoints.confirmed += 1;

@@ -76,7 +76,7 @@ export class Cluster implements World<SimNode> {
   quiet: Quiet | undefined;
   healedAtMs: number | undefined;
   private readonly queue = new EventQueue<() => void>();
-  private readonly asked: Readonly<Record<Hook, readonly Checker[]>>;
+  private readonly checkersByHook: Readonly<Record<Hook, readonly Checker[]>>;
   private readonly options: ClusterOptions;
   private readonly byMember = new Map<string, SimNode[]>();
   private readonly random: Random;
@@ -100,7 +100,7 @@ export class Cluster implements World<SimNode> {
     this.genesis = genesisOf(seed, pools, Math.min(size, options.founders ?? 1));
     this.history = new History(options.isTraced ?? false);
     this.links = new SimLinks(this, listedFates([]), options);
-    this.asked = byHook(checkers);
+    this.checkersByHook = byHook(checkers);
     this.replicas = new SimReplicas(this.genesis, options);
     for (let index = 0; index < size; index += 1) this.addNode().start();
   }
@@ -226,29 +226,30 @@ export class Cluster implements World<SimNode> {
   /** @internal */ claimed(node: Machine, address: number, name?: string): void {
     this.history.add(this.nowMs, address, node.index);
     this.say(() => `${node.name} puts ${this.space.textOf(address)} on a container`);
-    for (const each of this.asked.claimed) this.verdict(each, each.claimed?.(node, address, name));
+    for (const each of this.checkersByHook.claimed)
+      this.verdict(each, each.claimed?.(node, address, name));
   }
 
   /** @internal */ freed(node: Machine, address: number): void {
     this.say(() => `${node.name} frees ${this.space.textOf(address)}`);
-    for (const each of this.asked.freed) each.freed?.(node, address);
+    for (const each of this.checkersByHook.freed) each.freed?.(node, address);
   }
 
   /** @internal */ answered(node: Machine, container: string, addresses: readonly number[]): void {
-    for (const each of this.asked.answered) {
+    for (const each of this.checkersByHook.answered) {
       this.verdict(each, each.answered?.(node, container, addresses));
     }
   }
 
   /** @internal */ registered(node: Machine, before: Estate | undefined, after: Estate): void {
     this.say(() => `${node.name} owns ${estateText(after)}`);
-    for (const each of this.asked.register) {
+    for (const each of this.checkersByHook.register) {
       this.verdict(each, each.register?.(node, before, after));
     }
   }
 
   /** @internal */ stored(node: Machine): void {
-    for (const each of this.asked.stored) this.verdict(each, each.stored?.(node));
+    for (const each of this.checkersByHook.stored) this.verdict(each, each.stored?.(node));
   }
 
   /** @internal */ stepping(node: Machine, what: string): void {
@@ -257,14 +258,14 @@ export class Cluster implements World<SimNode> {
   }
 
   /** @internal */ stepped(node: Machine, input: Input): void {
-    for (const each of this.asked.stepped) this.verdict(each, each.stepped?.(node, input));
+    for (const each of this.checkersByHook.stepped) this.verdict(each, each.stepped?.(node, input));
   }
 
   /** @internal */ alarmed(node: Machine, alarm: Alarm): void {
     node.alarms.push(alarm);
     this.history.add(this.nowMs, codeOf(alarm.code), node.index);
     this.say(() => `${node.name} raises ${alarm.code}: ${alarm.message}`);
-    for (const each of this.asked.alarm) this.verdict(each, each.alarm?.(node, alarm));
+    for (const each of this.checkersByHook.alarm) this.verdict(each, each.alarm?.(node, alarm));
   }
 
   /** @internal */ tookCheckpoint(node: Machine, taken: TakenCheckpoint): void {
@@ -273,11 +274,12 @@ export class Cluster implements World<SimNode> {
     this.checkpoints[how] += 1;
     if (!this.liars.has(node.member)) this.checkpoints.generations.set(id, generation);
     this.say(() => `${node.name} takes checkpoint ${generation} (${id.slice(0, 8)}), ${how}`);
-    for (const each of this.asked.checkpoint) this.verdict(each, each.checkpoint?.(node, taken));
+    for (const each of this.checkersByHook.checkpoint)
+      this.verdict(each, each.checkpoint?.(node, taken));
   }
 
   /** @internal */ settled(): void {
-    for (const each of this.asked.settled) this.verdict(each, each.settled?.(this));
+    for (const each of this.checkersByHook.settled) this.verdict(each, each.settled?.(this));
   }
 
   private verdict(checker: Checker, problem: string | undefined): void {

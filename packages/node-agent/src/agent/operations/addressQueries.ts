@@ -131,7 +131,7 @@ function mayAnswer(parts: QueryNeeds, member: MemberId): boolean {
 }
 
 /** The reply of a member, which may be this node, or why there is none. */
-export async function askMember<Type extends keyof Replies>(
+export async function queryMember<Type extends keyof Replies>(
   parts: QueryNeeds,
   member: MemberId,
   question: Question & { type: Type },

@@ -16,7 +16,7 @@ import { containerPools, durablePools } from '../runtime/poolKinds.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { knownMembers } from '../status/nodes.ts';
 import { namedIn } from '../status/peers.ts';
-import { askMember, decode, maxPages, type QueryNeeds } from './addressQueries.ts';
+import { decode, maxPages, type QueryNeeds, queryMember } from './addressQueries.ts';
 import { locate, showAddress } from './addressViews.ts';
 import { type Binding, checkExactly, stopped } from './guard.ts';
 import { createTotals } from './poolTotals.ts';
@@ -69,7 +69,7 @@ async function showOnOwner(parts: QueryNeeds, text: string): Promise<Result<Clus
   const { restLeftMs: _, ...known } = local.value;
   const { owner, holder, address } = known;
   if (owner === undefined || owner.isSelf || holder !== undefined) return local;
-  const reply = await askMember(parts, owner.member, { type: 'show', address });
+  const reply = await queryMember(parts, owner.member, { type: 'show', address });
   if (typeof reply === 'string' || !reply.isOwner) {
     const reason = typeof reply === 'string' ? reply : 'unconfirmed';
     return ok({ ...known, missing: { ...namedIn(parts.env, owner.member), reason } });
@@ -83,12 +83,12 @@ async function showOnOwner(parts: QueryNeeds, text: string): Promise<Result<Clus
 /** The page of a cluster whose pools are all `durable=only`. This node has every name, so a silent member is not missing. */
 async function onlyPage(parts: QueryNeeds, name: string): Promise<Result<AddressPage>> {
   if (name !== '') return sharedPage(parts, name);
-  const asked = knownMembers(parts).map(async (member) => {
-    const reply = await askMember(parts, member, { type: 'list', name });
+  const queries = knownMembers(parts).map(async (member) => {
+    const reply = await queryMember(parts, member, { type: 'list', name });
     if (typeof reply === 'string' || reply.unreachable === undefined) return [];
     return [{ member, unreachable: reply.unreachable }];
   });
-  const [page, reports] = await Promise.all([sharedPage(parts, name), Promise.all(asked)]);
+  const [page, reports] = await Promise.all([sharedPage(parts, name), Promise.all(queries)]);
   return page.ok ? ok({ ...page.value, reachability: reports.flat() }) : page;
 }
 
@@ -112,7 +112,7 @@ async function listPage(
   const reachability: { member: string; unreachable: readonly string[] }[] = [];
   async function list([member, pages, after]: Position): Promise<void> {
     const node = namedIn(parts.env, member);
-    const reply = await askMember(parts, member, { type: 'list', name, after });
+    const reply = await queryMember(parts, member, { type: 'list', name, after });
     if (typeof reply === 'string') return void missing.push({ ...node, reason: reply });
     if (pages >= maxPages) return void missing.push({ ...node, reason: 'invalid-reply' });
     if (reply.next !== undefined) open.push([member, pages + 1, reply.next]);
@@ -122,12 +122,12 @@ async function listPage(
       addresses.push({ ...row, node, ...(owner !== member && { unowned: true }) });
     });
   }
-  const asked: Promise<void>[] = [];
+  const queries: Promise<void>[] = [];
   for (const position of [...from.open, ...started.map((member): Position => [member, 0])]) {
-    asked.push(list(position));
-    await Promise.race([Promise.all(asked), sleep(staggerMs)]);
+    queries.push(list(position));
+    await Promise.race([Promise.all(queries), sleep(staggerMs)]);
   }
-  await Promise.all(asked);
+  await Promise.all(queries);
   if (open.length + waiting.length === 0)
     return ok({
       addresses,

@@ -11,7 +11,7 @@ import { probeNetwork, tunnelNetwork } from '../../support/holderNames.ts';
 import { nameOrId } from '../../support/text.ts';
 import { conflictsAmong, type Holder, mostDuplicates } from '../../wording/duplicates.ts';
 import { namedIn } from '../status/peers.ts';
-import { askMember, maxPages, type QueryNeeds } from './addressQueries.ts';
+import { maxPages, type QueryNeeds, queryMember } from './addressQueries.ts';
 
 /** How many members are listed at once. */
 const batch = 8;
@@ -42,11 +42,11 @@ export async function listAllocations(
 ): Promise<Listing> {
   const listing: Listing = { addresses: new Map(), dockerNames: new Map(), missing: [] };
   for (let at = 0; at < members.length; at += batch) {
-    const asked = members.slice(at, at + batch).map(async (member) => {
+    const queries = members.slice(at, at + batch).map(async (member) => {
       const reason = await listMember(parts, member, listing);
       if (reason !== undefined) listing.missing.push({ ...namedIn(parts.env, member), reason });
     });
-    await Promise.all(asked);
+    await Promise.all(queries);
   }
   return listing;
 }
@@ -60,7 +60,7 @@ async function listMember(
   const isDeparted = parts.env.replica.registers.isGone(member);
   let after: string | undefined;
   for (let pages = 0; pages < maxPages; pages++) {
-    const reply = await askMember(parts, member, { type: 'list', name: '', after });
+    const reply = await queryMember(parts, member, { type: 'list', name: '', after });
     if (typeof reply === 'string') return reply;
     for (const { address, pool, network, pod } of reply.rows) {
       // Skip what no operator needs to stop: a probe of `doctor`, and the tunnel of a removed host.
@@ -115,8 +115,8 @@ async function claimsOn(
   pool: string,
   address: string,
 ): Promise<readonly Claim[]> {
-  const asked = members.map(async (member): Promise<readonly Claim[]> => {
-    const reply = await askMember(parts, member, { type: 'show', address });
+  const queries = members.map(async (member): Promise<readonly Claim[]> => {
+    const reply = await queryMember(parts, member, { type: 'show', address });
     const holder = typeof reply === 'string' ? undefined : reply.holder;
     if (holder === undefined || holder.netnsState === 'gone') return [];
     const {
@@ -132,5 +132,5 @@ async function claimsOn(
     const isOwner = ownerOf(parts, pool, address) === member;
     return [{ member, claim, node, name, since, isDurable, isOwner }];
   });
-  return (await Promise.all(asked)).flat();
+  return (await Promise.all(queries)).flat();
 }

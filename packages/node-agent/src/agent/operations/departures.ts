@@ -175,7 +175,7 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
   const { env, shell, departures } = parts;
   const { view, registers } = env.replica;
   const end = departures.forgets.get(member);
-  const isAsked = departures.forgets.has(member);
+  const isRequested = departures.forgets.has(member);
   const answers = answeringMembers(parts).get(member)?.message;
   const waits = waitingOf(shell.state, env).find(
     (waiting) => waiting.code === 'forget' && waiting.member === member,
@@ -201,7 +201,7 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
     ...(durable > 0 && isDurableInheritable(env) && { keepsDurable: true }),
     ...(pins && { pinnedBlocks: pins.blocks.length }),
     restMs: shell.state.tuning.forgetRestMs,
-    state: outcome ?? (isAsked ? 'running' : 'none'),
+    state: outcome ?? (isRequested ? 'running' : 'none'),
     ...(message === undefined ? {} : { message: withNames(parts, message) }),
     ...(end?.heir === undefined ? {} : { heir: namedIn(env, end.heir) }),
   };

@@ -19,7 +19,7 @@ import { listed } from '../../support/text.ts';
 import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { decodeAnswer } from '../status/about.ts';
-import { askNode } from '../status/nodes.ts';
+import { queryNode } from '../status/nodes.ts';
 import { holdOrphans, isImporting } from './strays.ts';
 
 /** The feature level from which agents obey fences. */
@@ -64,7 +64,7 @@ export function tooOld(parts: Parts): readonly MemberId[] {
 }
 
 async function isUsing(parts: Parts, pool: string, member: MemberId): Promise<boolean> {
-  const reply = await askNode(parts, member);
+  const reply = await queryNode(parts, member);
   return reply?.pools.some((each) => each.pool === pool && each.used > 0) === true;
 }
 
@@ -108,10 +108,10 @@ export async function checkUnused(
       inRange(prefixOf(prefix)) ? [owner] : [],
     ),
   );
-  const asked = members().filter((member) => member !== self && owners.has(member));
+  const otherOwners = members().filter((member) => member !== self && owners.has(member));
   const findings = await Promise.all(
-    asked.map(async (member) => {
-      const reply = await askNode(parts, member);
+    otherOwners.map(async (member) => {
+      const reply = await queryNode(parts, member);
       if (reply === undefined) return [`${member} owns part of it and does not answer`];
       // Ignore a block that overlaps the range that the member's fence statement lists as its own. In such a block, the
       // member allocates only within its own range.
@@ -164,7 +164,7 @@ async function scanForOrphans(parts: Parts): Promise<Answer> {
   return [unseen.slice(0, maxUnseen), running];
 }
 
-async function ask(parts: Parts, member: MemberId): Promise<Answer | undefined> {
+async function requestScan(parts: Parts, member: MemberId): Promise<Answer | undefined> {
   if (member === parts.shell.state.member) return scanForOrphans(parts);
   const bytes = await parts.transport.requestScan(member);
   return bytes && decodeAnswer(shape, bytes);
@@ -173,15 +173,15 @@ async function ask(parts: Parts, member: MemberId): Promise<Answer | undefined> 
 /** Refuses to end a migration unless each member finds no orphaned address. Codes: `not-imported`, `blind`. */
 export async function checkEnd(
   parts: Parts,
-  asked: Extract<MigrationStep, { step: 'end' }>,
+  request: Extract<MigrationStep, { step: 'end' }>,
 ): Promise<Result<void>> {
-  const { pool, abandon = false, ignoreBlind = false } = asked;
+  const { pool, abandon = false, ignoreBlind = false } = request;
   const position = positionOf(parts.shell.state, parts.env, pool);
   const { fence } = position;
   // Skip this check for a step that is invalid anyway. Taking the step reports the reason.
-  if (fence?.state !== 'open' || !afterStep(position, asked).ok) return ok(undefined);
+  if (fence?.state !== 'open' || !afterStep(position, request).ok) return ok(undefined);
   const members = position.members();
-  const answers = await Promise.all(members.map((member) => ask(parts, member)));
+  const answers = await Promise.all(members.map((member) => requestScan(parts, member)));
   if (abandon) return ok(undefined);
   const running = members.filter((_, at) => answers[at]?.[1].includes(pool));
   if (running.length > 0) {

@@ -94,11 +94,11 @@ type Fencing = Extract<FenceStep, { range: unknown }>;
 /** See `Agent.migrate`. */
 async function migrate(
   parts: Parts,
-  asked: MigrationStep,
+  request: MigrationStep,
   stopped: AbortSignal,
 ): Promise<Result<MigrationReport>> {
   const { admissions } = parts.env.replica;
-  const step = readStep(asked, allPools(parts), admissions.mayOrder(parts.state.key.member));
+  const step = readStep(request, allPools(parts), admissions.mayOrder(parts.state.key.member));
   if (!step.ok) return step;
   const deadlineMs = performance.now() + stepTimeoutMs;
   const until: Until = async (condition) => {
@@ -106,17 +106,17 @@ async function migrate(
       await sleep(pollIntervalMs);
     return !stopped.aborted && condition();
   };
-  const { pool } = asked;
-  const checked = asked.step === 'end' ? await checkEnd(parts, asked) : ok(undefined);
+  const { pool } = request;
+  const checked = request.step === 'end' ? await checkEnd(parts, request) : ok(undefined);
   if (!checked.ok) return refuse(checked.error.code, withNames(parts, checked.error.message));
   const done =
     step.value.step === 'begin' || step.value.step === 'undo'
-      ? await fence(parts, asked, step.value, until)
+      ? await fence(parts, request, step.value, until)
       : await state(parts, pool, step.value, until);
   if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
-  if (asked.step === 'end') await untilSpread(parts, pool, until);
+  if (request.step === 'end') await untilSpread(parts, pool, until);
   // Scan the host again: the import has claimed the held addresses whose containers still run.
-  if (asked.step === 'imported') await parts.tasks.kernel.check();
+  if (request.step === 'imported') await parts.tasks.kernel.check();
   const report = migrationOf(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)
@@ -170,11 +170,11 @@ function notReady(): Result<never> {
 
 async function fence(
   parts: Parts,
-  asked: MigrationStep,
+  request: MigrationStep,
   step: Fencing,
   until: Until,
 ): Promise<Result<void>> {
-  const { pool } = asked;
+  const { pool } = request;
   const now = (): Position => positionIn(parts, pool);
   const isUndo = step.step === 'undo';
   const wasOwn = coversAll(now().fence?.own ?? [], step.range);
@@ -194,7 +194,7 @@ async function fence(
   if (isLifted()) return lifted(now());
   const missing = awaited(now(), isUndo);
   if (missing.length > 0) return unconfirmed(pool, missing, 'The fence stays in place meanwhile.');
-  const isChecked = asked.step === 'undo' && asked.force !== true && !wasOwn;
+  const isChecked = request.step === 'undo' && request.force !== true && !wasOwn;
   return isChecked ? checkUnused(parts, now(), step.range) : ok(undefined);
 }
 

@@ -10,7 +10,7 @@ import { inTurns, type Steps } from '../../support/turns.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { allPools } from '../runtime/poolKinds.ts';
 import { namedIn } from '../status/peers.ts';
-import { askMember, type Replies } from './addressQueries.ts';
+import { queryMember, type Replies } from './addressQueries.ts';
 import { noCounts, states } from './localTotals.ts';
 import { sharedTotals } from './sharedViews.ts';
 
@@ -34,7 +34,7 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
     const queue = [...owners].filter((member) => !known.has(member)).values();
     async function work(): Promise<void> {
       for (const member of queue) {
-        const reply = await askMember(parts, member, { type: 'totals' });
+        const reply = await queryMember(parts, member, { type: 'totals' });
         known.set(member, { atMs: performance.now(), reply });
       }
     }

@@ -339,10 +339,12 @@ function planAddition(parts: Needs, text: string, writer: MemberId): Result<Addi
   }
   const readable = checkSettings(parts, pool);
   if (!readable.ok) return readable;
-  const isAsked = pools.wanted.some(({ body }) => !body.grows && isSame(body.pool, pool, isSized));
+  const isRequested = pools.wanted.some(
+    ({ body }) => !body.grows && isSame(body.pool, pool, isSized),
+  );
   const { network } = parts.state.store.identity;
   const addition = { network, sequence: pools.nextSequence(pool), pool };
-  return ok({ addition, isAsked, waits: waitsFor(parts) });
+  return ok({ addition, isAsked: isRequested, waits: waitsFor(parts) });
 }
 
 function isWider(outer: Cidr, inner: Cidr): boolean {

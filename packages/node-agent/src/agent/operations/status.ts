@@ -3,9 +3,9 @@ import { takeAddNotes } from '../../rundir/index.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import { statusFor } from '../runtime/audience.ts';
 import { mapReport } from '../status/mapReport.ts';
-import { askHealth } from '../status/nodeHealth.ts';
-import { askRoutes } from '../status/nodeRoutes.ts';
-import { askAlarms, askNode, nodesOf } from '../status/nodes.ts';
+import { queryHealth } from '../status/nodeHealth.ts';
+import { queryRoutes } from '../status/nodeRoutes.ts';
+import { nodesOf, queryAlarms, queryNode } from '../status/nodes.ts';
 import { readinessOf } from '../status/readiness.ts';
 import { recoveryOf } from '../status/recovery.ts';
 import { countsOf, statusOf } from '../status/reports.ts';
@@ -28,10 +28,10 @@ export function statusMethods({ parts, ending }: Binding): StatusMethods {
       return statusFor(parts.options, whole);
     },
     nodes: () => nodesOf(parts),
-    askNode: (member) => askNode(parts, member),
-    askRoutes: (member) => askRoutes(parts, member),
-    askHealth: (member) => askHealth(parts, member),
-    askAlarms: (member) => askAlarms(parts, member),
+    askNode: (member) => queryNode(parts, member),
+    askRoutes: (member) => queryRoutes(parts, member),
+    askHealth: (member) => queryHealth(parts, member),
+    askAlarms: (member) => queryAlarms(parts, member),
     dnsNames: () => parts.tasks.dns.list(),
     map: (pool) => {
       const { view, members } = env.replica;

@@ -78,7 +78,7 @@ export async function openTransport(
         const input = { type: 'message', from, message } as const;
         const dispatch = (): void => {
           // Count free addresses now. The last count may be a second old, and miss a container that has just stopped.
-          const blocks = blocksAskedBy(message, parts());
+          const blocks = requestedBlockUsage(message, parts());
           shell.dispatch(blocks === undefined ? input : { ...input, blocks });
         };
         // Scan the host before answering a request for space, so that no block with a live address is granted.
@@ -113,10 +113,10 @@ function requestHandlers(
   requests: () => RequestHandlers | undefined,
 ): Partial<TransportOptions['handlers']> {
   return {
-    onAsked: () => requests()?.about(),
-    onAskedAlarms: () => requests()?.alarms(),
-    onAskedRoutes: () => requests()?.routes(),
-    onAskedHealth: async () => requests()?.health(),
+    onStatusQuery: () => requests()?.about(),
+    onAlarmsQuery: () => requests()?.alarms(),
+    onRoutesQuery: () => requests()?.routes(),
+    onHealthQuery: async () => requests()?.health(),
     onScanRequest: async () => requests()?.scan(),
     onQuery: async (question, from) => requests()?.query(question, from),
     onOrdered: (order) => requests()?.obey(order),
@@ -127,7 +127,7 @@ function requestHandlers(
  * Counts the free addresses in the blocks that a message asks about. Only a `survey`, or a `request` for a specific
  * address, needs these counts.
  */
-function blocksAskedBy(
+function requestedBlockUsage(
   message: Message,
   { shell, runDirectory: { countFree } }: Parts,
 ): ReturnType<RunDirectory['countFree']> | undefined {

@@ -76,7 +76,7 @@ export async function joinForKey(
   if (!able.ok) return able;
   const { stateDir, nowMs = Date.now(), signal } = options;
   // Import the transport on demand, so that a program that never connects to members does not load it.
-  const { askToJoin } = await import('../../transport/index.ts');
+  const { requestJoin } = await import('../../transport/index.ts');
   const unused = checkUnused(stateDir);
   if (!unused.ok) return unused;
   const token = decodeToken(options.token);
@@ -92,7 +92,7 @@ export async function joinForKey(
     return refuse('token-member', `${foreignText(invitation, member)}. Nothing was changed.`);
   }
   const undo = remember(stateDir);
-  const welcomed = await askToJoin({
+  const welcomed = await requestJoin({
     dial: [...new Set([...dial, ...peers])],
     psk,
     key: key.value,
@@ -104,7 +104,7 @@ export async function joinForKey(
     ...(signal === undefined ? {} : { signal }),
     // Store this node's key before asking to join, so that a retry after a crash has the same key. The sponsor counts
     // each new key as another use of the token.
-    beforeAsking: () => {
+    beforeRequest: () => {
       const keySaved = prepareKey(stateDir, key.value);
       return keySaved.ok ? ok(undefined) : keySaved;
     },

@@ -23,7 +23,7 @@ const shape = z.object({
   containers: addresses,
 });
 
-/** Encodes this node's reply to `askHealth`. It omits containers that do not answer their own host, because their silence proves nothing. */
+/** Encodes this node's reply to `queryHealth`. It omits containers that do not answer their own host, because their silence proves nothing. */
 export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
   const sampled = routeModeOf(parts.options).writesRoutes ? sampledContainers(parts) : [];
   const answers = await Promise.all(sampled.slice(0, maxItems).map((each) => answersTcp(each)));
@@ -41,11 +41,11 @@ export async function encodeOwnHealth(parts: Parts): Promise<Uint8Array> {
   return encode(health);
 }
 
-/** See `Agent.askHealth`. */
-export async function askHealth(parts: Parts, member: MemberId): Promise<NodeHealth | undefined> {
+/** See `Agent.queryHealth`. */
+export async function queryHealth(parts: Parts, member: MemberId): Promise<NodeHealth | undefined> {
   if (!parts.env.replica.members.has(member)) return undefined;
   const isSelf = member === parts.shell.state.member;
-  const answer = await (isSelf ? encodeOwnHealth(parts) : parts.transport.askHealth(member));
+  const answer = await (isSelf ? encodeOwnHealth(parts) : parts.transport.queryHealth(member));
   const reply = answer && decodeAnswer(shape, answer);
   if (reply === undefined) return undefined;
   const { tunnel, containers } = reply;

@@ -44,7 +44,7 @@ export function sampledContainers({ pools, shell, runDirectory }: Needs): readon
   return containers.map(formatAddress);
 }
 
-/** Encodes this node's reply to `askRoutes`. As probe targets it lists the tunnel's addresses, and some containers. */
+/** Encodes this node's reply to `queryRoutes`. As probe targets it lists the tunnel's addresses, and some containers. */
 export function encodeOwnRoutes(parts: Needs): Uint8Array {
   const { options, tunnel } = parts;
   const { port, addresses: own = [] } = tunnel?.status() ?? {};
@@ -57,14 +57,14 @@ export function encodeOwnRoutes(parts: Needs): Uint8Array {
   });
 }
 
-/** See `Agent.askRoutes`. */
-export async function askRoutes(
+/** See `Agent.queryRoutes`. */
+export async function queryRoutes(
   parts: Needs & Pick<Parts, 'env' | 'state' | 'transport'>,
   member: MemberId,
 ): Promise<NodeRoutes | undefined> {
   if (!parts.env.replica.members.has(member)) return undefined;
   const isSelf = member === parts.shell.state.member;
-  const answer = isSelf ? encodeOwnRoutes(parts) : await parts.transport.askRoutes(member);
+  const answer = isSelf ? encodeOwnRoutes(parts) : await parts.transport.queryRoutes(member);
   const reply = answer && decodeAnswer(shape, answer);
   return reply && { ...reply, addresses: ownedBy(parts, member, reply.addresses) };
 }

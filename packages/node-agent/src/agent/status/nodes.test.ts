@@ -1,7 +1,7 @@
 import { encode } from 'cborg';
 import { expect, it } from 'vitest';
 import type { Parts } from '../runtime/parts.ts';
-import { askNode } from './nodes.ts';
+import { queryNode } from './nodes.ts';
 
 const birch = [
   ['10.0.0.0/26', 1, 12, 62],
@@ -14,12 +14,14 @@ function parts(connected: boolean): Pick<Parts, 'transport' | 'shell' | 'env'> {
   return {
     shell: { state: { peers: new Map([['birch', { connected }]]) } },
     env: { replica: { view: { lookup: (_: string, at: string) => ({ owner: owner(at) }) } } },
-    transport: { ask: async () => encode(['1.2.3', 5, Date.now(), [['default', 76, 50, birch]]]) },
+    transport: {
+      queryStatus: async () => encode(['1.2.3', 5, Date.now(), [['default', 76, 50, birch]]]),
+    },
   } as unknown as Parts;
 }
 
 it('askNode drops the reported blocks that the member does not own', async () => {
-  const told = await askNode(parts(true), 'birch');
+  const told = await queryNode(parts(true), 'birch');
   expect(told?.pools).toEqual([
     {
       pool: 'default',
@@ -31,5 +33,5 @@ it('askNode drops the reported blocks that the member does not own', async () =>
 });
 
 it('askNode returns nothing for a member that is not connected', async () => {
-  expect(await askNode(parts(false), 'birch')).toBeUndefined();
+  expect(await queryNode(parts(false), 'birch')).toBeUndefined();
 });

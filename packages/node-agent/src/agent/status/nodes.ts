@@ -45,7 +45,9 @@ async function reportOf(parts: Parts, member: MemberId): Promise<NodeReport> {
   });
   const state = stateOf(parts, member);
   const isSelf = member === shell.state.member;
-  const summary = isSelf ? { ...ownSummary(parts), clockAheadMs: 0 } : await askNode(parts, member);
+  const summary = isSelf
+    ? { ...ownSummary(parts), clockAheadMs: 0 }
+    : await queryNode(parts, member);
   const known = { member, name, zone, state, dial, nodeAddresses, owned };
   return summary === undefined ? known : { ...known, told: summary };
 }
@@ -59,13 +61,13 @@ function stateOf(parts: Parts, member: MemberId): NodeReport['state'] {
 }
 
 /** Asks a connected member for its report. Drops the blocks that it does not own according to this node's view. */
-export async function askNode(
+export async function queryNode(
   { transport, shell, env }: Pick<Parts, 'transport' | 'shell' | 'env'>,
   member: MemberId,
 ): Promise<NodeTold | undefined> {
   if (shell.state.peers.get(member)?.connected !== true) return undefined;
-  const askedMs = Date.now();
-  const answer = await transport.ask(member);
+  const sentAtMs = Date.now();
+  const answer = await transport.queryStatus(member);
   const reply = answer && readAbout(answer);
   if (reply === undefined) return undefined;
   const { wallMs, pools, ...summary } = reply;
@@ -75,7 +77,7 @@ export async function askNode(
     blocks: blocks.filter(({ prefix }) => view.lookup(use.pool, prefix)?.owner === member),
   }));
   // Assume that the member read its clock halfway through the round trip.
-  return { ...summary, pools: own, clockAheadMs: Math.round(wallMs - (askedMs + Date.now()) / 2) };
+  return { ...summary, pools: own, clockAheadMs: Math.round(wallMs - (sentAtMs + Date.now()) / 2) };
 }
 
 // A node's alarms, as other members may ask for them: CBOR `[[code, message], ...]`. They are only for display.
@@ -104,12 +106,12 @@ export function readAlarms(bytes: Uint8Array): readonly NodeAlarm[] | undefined 
 }
 
 /** The alarms of a member; undefined if it is unknown, unreachable, or of a release that does not report them. */
-export async function askAlarms(
+export async function queryAlarms(
   parts: Parts,
   member: MemberId,
 ): Promise<readonly NodeAlarm[] | undefined> {
   if (member === parts.shell.state.member) return readAlarms(encodeOwnAlarms(parts));
   if (!parts.env.replica.members.has(member)) return undefined;
-  const answer = await parts.transport.askAlarms(member);
+  const answer = await parts.transport.queryAlarms(member);
   return answer && readAlarms(answer);
 }

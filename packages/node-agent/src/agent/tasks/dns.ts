@@ -84,7 +84,7 @@ class NameService {
   readonly #read = (): void => this.#readAfter(batchMs);
   readonly #write = (): void => this.#writeAfter(batchMs);
   readonly #refresh = every(refreshMs, () => {
-    this.#exchange.askNext();
+    this.#exchange.refreshNext();
     this.#read();
     this.#write();
   });
@@ -158,7 +158,7 @@ class NameService {
   }
 
   connected(member: MemberId): void {
-    detach(this.#exchange.ask(member));
+    detach(this.#exchange.refresh(member));
     this.#write();
   }
 
@@ -280,7 +280,7 @@ class NameService {
     const unproven = this.#copies()
       .flatMap(({ copies }) => copies)
       .filter(({ state, firstSeenIn }) => state === 'running' && firstSeenIn !== undefined);
-    for (const { member } of unproven) detach(this.#exchange.ask(member));
+    for (const { member } of unproven) detach(this.#exchange.refresh(member));
   }
 
   #copies(): readonly Copies[] {

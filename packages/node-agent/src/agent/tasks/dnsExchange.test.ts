@@ -31,7 +31,7 @@ async function alderWith(reply: unknown, claims: readonly NameClaim[] = []) {
   });
   onTestFinished(() => exchange.stop());
   exchange.setMembers(['alder', 'birch'], () => listOf([['stored', '10.0.1.1']]));
-  await exchange.ask('birch');
+  await exchange.refresh('birch');
   const served = (isReachable = true): string[] => {
     const all = new Map([...exchange.byMember()].map(([member, { records }]) => [member, records]));
     return [...servedRecords(all, (member) => isReachable || member === 'alder').values()]
@@ -89,7 +89,7 @@ it("a node fetches a member's whole name list again after a change notice, or in
   exchange.answer(json({ type: 'changed' }), 'birch');
   await expect.poll(() => served(), { timeout: 30_000 }).toEqual([]);
   birch.reply = [db];
-  exchange.askNext();
+  exchange.refreshNext();
   await expect.poll(() => served(), { timeout: 30_000 }).toEqual(['db,10.0.1.1']);
 });
 
@@ -120,7 +120,7 @@ it('nodes exchange Compose projects with their names, and accept a 0.3.0 reply w
     replies: expect.any(Number),
   });
   birch.reply = [db];
-  await exchange.ask('birch');
+  await exchange.refresh('birch');
   expect(exchange.byMember().get('birch')).toEqual({
     records: [['db', '10.0.1.1']],
     replies: expect.any(Number),

@@ -48,7 +48,7 @@ interface Source {
   replies: number;
   /** A cache of the DNS records in `list` whose addresses the member owns. */
   owned?: readonly NameRecord[] | undefined;
-  readonly ask: (flag: boolean) => Promise<void>;
+  readonly refresh: (flag: boolean) => Promise<void>;
   readonly rateLimit: TokenBucket;
   /** This counts the retries since the member last replied. */
   retries: number;
@@ -56,7 +56,7 @@ interface Source {
 }
 
 /** A node asks a member that keeps announcing changes only at this interval. */
-const askPauseMs = 250;
+const minQueryIntervalMs = 250;
 /** After a question without a reply, the pause before the next attempt doubles between these bounds. */
 const retryMs = { first: 2000, longest: 300_000 };
 
@@ -135,12 +135,12 @@ export class NameExchange {
       if (this.#sources.has(member)) continue;
       this.#sources.set(member, {
         list: stored(member),
-        ask: inSequence(() => this.#fetch(member)),
-        rateLimit: new TokenBucket(askPauseMs),
+        refresh: inSequence(() => this.#fetch(member)),
+        rateLimit: new TokenBucket(minQueryIntervalMs),
         retries: 0,
         replies: 0,
       });
-      detach(this.ask(member));
+      detach(this.refresh(member));
     }
   }
 
@@ -155,15 +155,15 @@ export class NameExchange {
   }
 
   /** Asks a member for its list of DNS names. Without a valid reply, this node keeps that member's previous list. */
-  async ask(member: MemberId): Promise<void> {
-    if (member !== this.#cluster.self) await this.#sources.get(member)?.ask(false);
+  async refresh(member: MemberId): Promise<void> {
+    if (member !== this.#cluster.self) await this.#sources.get(member)?.refresh(false);
   }
 
   /** Asks the next member in turn for its DNS names, in case its notice of a change was lost. */
-  askNext(): void {
+  refreshNext(): void {
     const others = this.#others();
     const member = others[this.#turn++ % others.length];
-    if (member !== undefined) detach(this.ask(member));
+    if (member !== undefined) detach(this.refresh(member));
   }
 
   /**
@@ -187,7 +187,7 @@ export class NameExchange {
         claims: claimsToSend(this.#cluster.claims(), Date.now(), freeBytes(own)),
       });
     }
-    detach(this.ask(from));
+    detach(this.refresh(from));
     return encode({});
   }
 
@@ -242,7 +242,7 @@ export class NameExchange {
       source.retryTimer = undefined;
       source.retries++;
       detach(this.#query(member, 'changed'));
-      detach(this.ask(member));
+      detach(this.refresh(member));
     }, delayMs).unref();
     // Report a possible change of the DNS records, because a failed dial may be the first sign that the member is
     // unreachable.

@@ -10,7 +10,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { writeDurably } from '../../support/disk.ts';
 
 /** The parts of a request that access control checks. */
-interface Asked {
+interface RequestInfo {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
   readonly host?: string | undefined;
@@ -40,19 +40,19 @@ export const headers: Readonly<Record<string, string>> = {
  * names are refused because an attacker's domain may resolve to this host (DNS rebinding), and a browser would treat
  * the map as part of that site.
  */
-export function admit(asked: Asked, token: string, names: readonly string[]): Admitted {
-  const host = hostOf(asked.host ?? '');
+export function admit(request: RequestInfo, token: string, names: readonly string[]): Admitted {
+  const host = hostOf(request.host ?? '');
   if (isIP(host) === 0 && host !== 'localhost' && !names.includes(host)) {
     const message = `This agent does not accept the host name "${host}". Use its IP address or localhost, also through a tunnel or a proxy.`;
     return { status: 421, message };
   }
-  const [, givenToken = '', inside] = /^\/([^/?]*)(\/.*)?/.exec(asked.url ?? '') ?? [];
+  const [, givenToken = '', inside] = /^\/([^/?]*)(\/.*)?/.exec(request.url ?? '') ?? [];
   if (!isEqual(givenToken, token)) {
     const message =
       'Open the full URL of the live map, including its token. The agent logs it at startup.';
     return { status: 403, message };
   }
-  if (asked.method !== 'GET') return { status: 405, message: 'The live map is read-only.' };
+  if (request.method !== 'GET') return { status: 405, message: 'The live map is read-only.' };
   if (inside !== undefined) return { url: inside };
   return { status: 308, message: 'The URL must end in a slash.', to: `/${token}/` };
 }

@@ -14,7 +14,7 @@ type Reader = (report: ReportedUsage) => void;
 
 /** The polling state of one member, with its last report. */
 interface Known {
-  readonly askedMs: number;
+  readonly polledAtMs: number;
   readonly missed: number;
   /** The block usage that the member last reported. */
   readonly pools: readonly PoolUse[];
@@ -27,7 +27,7 @@ export class Inquiry {
   readonly #reachableMembers: () => readonly MemberId[];
   readonly #readers = new Set<Reader>();
   readonly #known = new Map<MemberId, Known>();
-  #isAsking = false;
+  #isPolling = false;
 
   /** `reachable` returns the members that are reachable now. */
   constructor(agent: Pick<AgentHandle, 'askNode'>, reachable: () => readonly MemberId[]) {
@@ -41,23 +41,23 @@ export class Inquiry {
       if (pools.length > 0) reader({ member, ageMs: performance.now() - reportedAtMs, pools });
     }
     this.#readers.add(reader);
-    void this.#ask();
+    void this.#pollLoop();
     return () => {
       this.#readers.delete(reader);
     };
   }
 
   /** Polls members one at a time, as long as there is a reader. */
-  async #ask(): Promise<void> {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+  async #pollLoop(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
     while (this.#readers.size > 0) {
       const member = this.#next();
-      if (member !== undefined) await this.#askOne(member);
+      if (member !== undefined) await this.#pollMember(member);
       await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
     }
     this.#known.clear();
-    this.#isAsking = false;
+    this.#isPolling = false;
   }
 
   /** The member that was polled longest ago, if it is due. Also drops the reports of unreachable members. */
@@ -71,26 +71,26 @@ export class Inquiry {
     let next: MemberId | undefined;
     let earliestMs = performance.now() - everyMs;
     for (const member of reachable) {
-      const askedMs = this.#known.get(member)?.askedMs;
-      if (askedMs === undefined) return member;
-      if (askedMs > earliestMs) continue;
-      [next, earliestMs] = [member, askedMs];
+      const polledAtMs = this.#known.get(member)?.polledAtMs;
+      if (polledAtMs === undefined) return member;
+      if (polledAtMs > earliestMs) continue;
+      [next, earliestMs] = [member, polledAtMs];
     }
     return next;
   }
 
-  async #askOne(member: MemberId): Promise<void> {
-    const askedMs = performance.now();
+  async #pollMember(member: MemberId): Promise<void> {
+    const polledAtMs = performance.now();
     const answer = await this.#agent.askNode(member);
     if (answer !== undefined) {
       const { pools } = answer;
-      this.#known.set(member, { askedMs, missed: 0, pools, reportedAtMs: performance.now() });
+      this.#known.set(member, { polledAtMs, missed: 0, pools, reportedAtMs: performance.now() });
       return this.#notify({ member, ageMs: 0, pools });
     }
     const { missed = 0, pools = [], reportedAtMs = 0 } = this.#known.get(member) ?? {};
     const isOver = missed + 1 >= maxMissed;
     this.#known.set(member, {
-      askedMs,
+      polledAtMs,
       missed: missed + 1,
       pools: isOver ? [] : pools,
       reportedAtMs,

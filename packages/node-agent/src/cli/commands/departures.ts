@@ -406,10 +406,10 @@ async function leaveThere(context: CommandContext, text: string): Promise<Result
   const lost = await rightsLost(context, member);
   const meant = await confirmLeave(context, lost, member);
   if (!meant.ok) return meant;
-  const asked = await callAgent(run, 'POST /v1/members/leave', { member, ...order.value });
-  if (!asked.ok) return asked;
+  const response = await callAgent(run, 'POST /v1/members/leave', { member, ...order.value });
+  if (!response.ok) return response;
   if (lost !== undefined) context.io.err(`warning: ${lost}`);
-  return printResult(context, asked.value, ({ name }) => {
+  return printResult(context, response.value, ({ name }) => {
     const who = name || shortId(member);
     return `${who} was ordered to leave. It allocates no new addresses, hands over its blocks as its containers end, and then stops.`;
   });

@@ -60,8 +60,8 @@ export const poolAdd: CommandSpec = {
       pool: command.args[0] ?? '',
       writer: signer.value.member,
     };
-    const ask = () => callAgent(config.run, 'GET /v1/pools/addition', query);
-    const plan = await ask();
+    const fetchPlan = () => callAgent(config.run, 'GET /v1/pools/addition', query);
+    const plan = await fetchPlan();
     if (!plan.ok) return orUnchanged(context, plan);
     const { addition, isAsked } = plan.value;
     const { pool } = addition;
@@ -85,7 +85,7 @@ export const poolAdd: CommandSpec = {
       const published = await publish(config, [signAddition(signer.value, addition)]);
       if (!published.ok) return published;
     }
-    const last = await waitFor(ask, () => false, timeoutMs);
+    const last = await waitFor(fetchPlan, () => false, timeoutMs);
     if (last.ok) {
       return refuse(
         'timeout',
@@ -168,11 +168,11 @@ export async function grow(
   }
   const { name, prefix } = addition.pool;
   const query = { pool: name, prefix, writer: signer.member };
-  const ask = () => callAgent(config.run, 'GET /v1/pools/growth', query);
+  const fetchPlan = () => callAgent(config.run, 'GET /v1/pools/growth', query);
   const isReplaced = (plan: GrowthPlan): boolean =>
     !plan.isAsked &&
     (plan.before.prefix !== addition.grows || plan.addition.sequence > addition.sequence);
-  const last = await waitFor(ask, isReplaced, timeoutMs);
+  const last = await waitFor(fetchPlan, isReplaced, timeoutMs);
   if (!last.ok) return last.error.code === 'same' ? ok(undefined) : last;
   if (isReplaced(last.value)) {
     return refuse(

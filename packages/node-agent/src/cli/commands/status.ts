@@ -6,7 +6,7 @@ import type { JournalEntry } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { printable, printableJson } from '../../support/text.ts';
 import { printResult } from '../answer.ts';
-import { askWithNodes, badTimeout } from '../ask.ts';
+import { badTimeout, callWithNodes } from '../ask.ts';
 import { parseDuration } from '../config/index.ts';
 import { helmLines } from '../helmAdvice.ts';
 import { withRunbookPaths } from '../manual.ts';
@@ -54,7 +54,7 @@ export const status: CommandSpec = {
       wait === undefined ? ok(undefined) : await waitUntilReady(context.config.run, timeout);
     if (!waited.ok) return waited;
     if (watch) return watchStatus(context);
-    const report = await askWithNodes(context.config.run, 'GET /v1/status');
+    const report = await callWithNodes(context.config.run, 'GET /v1/status');
     if (!report.ok) return explained(context, report.error);
     const text = context.config.json ? '' : await textOf(context, report.value);
     return printResult(context, report.value, () => text);
@@ -86,7 +86,7 @@ async function watchStatus(context: CommandContext): Promise<Result<unknown>> {
   const ending = io.untilStopped();
   const draw = io.redraw ?? io.out;
   for (;;) {
-    const report = await askWithNodes(config.run, 'GET /v1/status');
+    const report = await callWithNodes(config.run, 'GET /v1/status');
     if (config.json) io.out(printableJson(report.ok ? report.value : report.error));
     else
       draw(report.ok ? await textOf(context, report.value) : `hedgerow: ${report.error.message}`);
@@ -105,7 +105,7 @@ export const map: CommandSpec = {
   async run(context) {
     const { config, command, io } = context;
     const { pool } = command.opts<{ pool?: string }>();
-    const report = await askWithNodes(config.run, 'GET /v1/map', { pool });
+    const report = await callWithNodes(config.run, 'GET /v1/map', { pool });
     return report.ok ? printResult(context, report.value, (drawn) => mapText(drawn, io)) : report;
   },
 };

@@ -107,15 +107,15 @@ const tokenCreate: CommandSpec = {
     if (!options.ok) return options;
     const { config, io, command } = context;
     const isByAuthority = command.opts<Flags>().authorityKey !== undefined;
-    const asked = isByAuthority
+    const request = isByAuthority
       ? await prepared(context, options.value)
-      : ok(asking(options.value));
-    if (!asked.ok) return asked;
-    const made = await callAgent(config.run, 'POST /v1/tokens', asked.value.body);
+      : ok(unsignedRequest(options.value));
+    if (!request.ok) return request;
+    const made = await callAgent(config.run, 'POST /v1/tokens', request.value.body);
     if (!made.ok) return made;
     const before = await existingMember(config, options.value.member);
     if (!before.ok) return before;
-    const admitted = await publish(config, asked.value.admissions);
+    const admitted = await publish(config, request.value.admissions);
     if (!admitted.ok) return admitted;
     if (before.value !== undefined)
       io.err(
@@ -239,12 +239,12 @@ function parseTokenOptions(
 }
 
 /** A request to create a token, and the admissions to publish once the agent has accepted that request. */
-interface Asked {
+interface PreparedRequest {
   readonly body: TokenRequest;
   readonly admissions: readonly SignedEntry[];
 }
 
-function asking({ ttlMs = 0, ...options }: TokenWish): Asked {
+function unsignedRequest({ ttlMs = 0, ...options }: TokenWish): PreparedRequest {
   return { body: { ...options, ttlSeconds: Math.floor(ttlMs / 1000) }, admissions: [] };
 }
 
@@ -252,7 +252,10 @@ function asking({ ttlMs = 0, ...options }: TokenWish): Asked {
  * Signs the invitation with the authority key. If it names a member, also signs that member's admission, so that the
  * token works even if no sponsor remains.
  */
-async function prepared(context: CommandContext, options: TokenWish): Promise<Result<Asked>> {
+async function prepared(
+  context: CommandContext,
+  options: TokenWish,
+): Promise<Result<PreparedRequest>> {
   const { config } = context;
   const signer = await countingAuthority(context);
   if (!signer.ok) return signer;

@@ -69,7 +69,7 @@ export async function gatherFacts(config: Config, places: CniPlaces, host: Host)
 }
 
 async function gatherNode(config: Config, places: CniPlaces, host: Host): Promise<Facts> {
-  const agent = await askAll(config, host);
+  const agent = await gatherAgent(config, host);
   const pools = poolsIn(config.run);
   const known: string[] = [];
   const state = aboutDirectory(config.state, () => {
@@ -139,7 +139,7 @@ function withoutAgent(run: string, host: Host, problem: string): AgentFacts {
   };
 }
 
-async function askAll(config: Config, host: Host): Promise<AgentFacts> {
+async function gatherAgent(config: Config, host: Host): Promise<AgentFacts> {
   const { run } = config;
   const status = await callAgent(run, 'GET /v1/status');
   if (!status.ok) {

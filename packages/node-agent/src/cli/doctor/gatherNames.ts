@@ -58,7 +58,7 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
   if (unnamed && !isLimited) return [{ outcome: 'unnamed', address: unnamed.allocation.address }];
   const samples = new Map<string, Promise<ContainerLookup>>();
   const clients = running
-    .filter(asksOutside)
+    .filter(usesExternalResolver)
     .sort((a, b) => Number(a.isInternal) - Number(b.isInternal));
   for (const container of clients) {
     const { allocation, servers, gateway, isInternal } = container;
@@ -72,7 +72,7 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
 }
 
 /** False for a container that has no name server, or runs its own. */
-function asksOutside({ servers: [first] }: RunningContainer): boolean {
+function usesExternalResolver({ servers: [first] }: RunningContainer): boolean {
   if (first === undefined) return false;
   return first === dockerServer || !/^(127\.|::1$)/.test(first);
 }

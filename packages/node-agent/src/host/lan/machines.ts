@@ -50,9 +50,9 @@ export function isMachineGone({ confirmFromMs, seenAtMs }: Machine, nowMs: numbe
 }
 
 /** True if it is time to probe this foreign machine again. */
-export function isDue(machine: Machine, askedAtMs: number, nowMs: number): boolean {
+export function isDue(machine: Machine, probedAtMs: number, nowMs: number): boolean {
   const everyMs = machine.confirmFromMs === undefined ? recheckMs : confirmMs;
-  return Math.abs(nowMs - Math.max(askedAtMs, machine.seenAtMs)) >= everyMs;
+  return Math.abs(nowMs - Math.max(probedAtMs, machine.seenAtMs)) >= everyMs;
 }
 
 const stored = z.array(

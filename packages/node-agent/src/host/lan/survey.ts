@@ -74,7 +74,7 @@ interface Question extends Target {
   readonly foreignMac?: string;
 }
 
-interface Asked extends Question {
+interface PendingProbe extends Question {
   readonly atMs: number;
   /**
    * False if the agent could not make the kernel repeat its ARP or NDP request. A cached neighbour entry then counts as
@@ -99,10 +99,10 @@ class HostSurvey implements Survey {
   readonly #ports: SurveyPorts;
   /** The known foreign machines, by address. */
   readonly #machines: Map<string, Machine>;
-  readonly #askedAtMs = new Map<string, number>();
+  readonly #probedAtMs = new Map<string, number>();
   /** The neighbour table as last read. This map and the next three are indexed by `keyOf`. */
   #entries: ReadonlyMap<string, Entry> = new Map();
-  readonly #asked = new Map<string, Asked>();
+  readonly #pendingProbes = new Map<string, PendingProbe>();
   readonly #toProbe = new Map<string, Question>();
   /**
    * For each allocated address, the MAC address from the neighbour table that was last checked against the container's
@@ -140,8 +140,8 @@ class HostSurvey implements Survey {
     if (this.#isUnused) this.#believeTable();
     const questions = [...(await this.#suspects()), ...this.#rechecks()];
     const probes = this.#probes(questions.length);
-    await this.#ask([...questions, ...probes], this.#controls(probes));
-    if (this.#asked.size > 0) {
+    await this.#sendProbes([...questions, ...probes], this.#controls(probes));
+    if (this.#pendingProbes.size > 0) {
       this.#setEntries(await this.#ports.kernel.table());
       this.#evaluateAnswers();
     }
@@ -155,7 +155,7 @@ class HostSurvey implements Survey {
     const arp = has(4) ? kernel.arp() : '';
     const isFull = isForced || Math.abs(nowMs() - this.#fullAtMs) >= fullScanIntervalMs;
     const isUnconfirmed = [...this.#machines.values()].some((each) => each.confirmFromMs);
-    const isBusy = this.#asked.size + this.#toProbe.size > 0 || isUnconfirmed;
+    const isBusy = this.#pendingProbes.size + this.#toProbe.size > 0 || isUnconfirmed;
     if (!isFull && !isBusy && arp === this.#arp) return false;
     this.#arp = arp;
     if (isFull) this.#fullAtMs = nowMs();
@@ -200,7 +200,7 @@ class HostSurvey implements Survey {
     const found: Question[] = [];
     for (const { standing, state, mac, ...question } of this.#ownEntries()) {
       const key = keyOf(question);
-      if (state === 'static' || this.#asked.has(key)) continue;
+      if (state === 'static' || this.#pendingProbes.has(key)) continue;
       if (this.#machines.get(question.text)?.mac === mac) continue;
       if (standing === 'free') {
         this.#compared.delete(key);
@@ -218,15 +218,15 @@ class HostSurvey implements Survey {
     const nowMs = this.#ports.nowMs();
     return [...this.#machines.values()].flatMap((machine) => {
       const { text, address, pool } = machine;
-      if (!isDue(machine, this.#askedAtMs.get(text) ?? 0, nowMs)) return [];
+      if (!isDue(machine, this.#probedAtMs.get(text) ?? 0, nowMs)) return [];
       // Find the link again: the address may have moved to another interface, or this host may have left the network.
       const links = this.#ports.links();
       const target = [machine, ...links]
         .map(({ device }) => targetOf(address, device))
         .find((each) => linkOf(links, each) !== undefined);
       if (target === undefined && isMachineGone(machine, nowMs)) this.#machines.delete(text);
-      if (target === undefined || this.#asked.has(keyOf(target))) return [];
-      this.#askedAtMs.set(text, nowMs);
+      if (target === undefined || this.#pendingProbes.has(keyOf(target))) return [];
+      this.#probedAtMs.set(text, nowMs);
       return [{ ...target, pool }];
     });
   }
@@ -236,9 +236,9 @@ class HostSurvey implements Survey {
     const standingOf = this.#ports.standings();
     const probes: Question[] = [];
     for (const [key, question] of this.#toProbe) {
-      if (this.#asked.size + others + probes.length >= maxProbes) break;
+      if (this.#pendingProbes.size + others + probes.length >= maxProbes) break;
       this.#toProbe.delete(key);
-      const isNew = !this.#entries.has(key) && !this.#asked.has(key);
+      const isNew = !this.#entries.has(key) && !this.#pendingProbes.has(key);
       if (isNew && standingOf(question.pool, question.address) === 'free') probes.push(question);
     }
     return probes;
@@ -262,7 +262,7 @@ class HostSurvey implements Survey {
     });
   }
 
-  async #ask(questions: readonly Question[], controls: readonly Target[]): Promise<void> {
+  async #sendProbes(questions: readonly Question[], controls: readonly Target[]): Promise<void> {
     if (questions.length + controls.length === 0) return;
     const { kernel, nowMs, sleep } = this.#ports;
     const isCached = (target: Target): boolean =>
@@ -271,23 +271,27 @@ class HostSurvey implements Survey {
     const isFresh = cached.length === 0 || (await kernel.reconfirm(cached));
     kernel.resolve([...questions.filter((each) => !isFresh || !isCached(each)), ...controls]);
     for (const each of questions)
-      this.#asked.set(keyOf(each), { ...each, atMs: nowMs(), isFresh: isFresh || !isCached(each) });
+      this.#pendingProbes.set(keyOf(each), {
+        ...each,
+        atMs: nowMs(),
+        isFresh: isFresh || !isCached(each),
+      });
     await sleep(answerMs);
   }
 
   #evaluateAnswers(): void {
     const [standingOf, nowMs] = [this.#ports.standings(), this.#ports.nowMs()];
-    for (const [key, asked] of this.#asked) {
-      const { text, pool, address, isFresh } = asked;
+    for (const [key, pending] of this.#pendingProbes) {
+      const { text, pool, address, isFresh } = pending;
       const entry = this.#entries.get(key);
       const isAnswer = entry !== undefined && (entry.state === 'reachable' || !isFresh);
-      if (!isAnswer && Math.abs(nowMs - asked.atMs) < silentMs) continue;
-      this.#asked.delete(key);
+      if (!isAnswer && Math.abs(nowMs - pending.atMs) < silentMs) continue;
+      this.#pendingProbes.delete(key);
       const known = this.#machines.get(text);
       const isForeign =
         isAnswer &&
         (standingOf(pool, address) === 'free' ||
-          [asked.foreignMac, known?.mac].includes(entry.mac));
+          [pending.foreignMac, known?.mac].includes(entry.mac));
       if (isForeign) {
         const afterMs = isFresh ? confirmMs : slowConfirmMs;
         this.#machines.set(text, answered(known, seen(entry, pool, nowMs), afterMs));
@@ -301,8 +305,8 @@ class HostSurvey implements Survey {
       if (isProxied(proxies, pool, mac) || standingOf(pool, address) === 'other')
         this.#machines.delete(text);
     }
-    for (const text of this.#askedAtMs.keys())
-      if (!this.#machines.has(text)) this.#askedAtMs.delete(text);
+    for (const text of this.#probedAtMs.keys())
+      if (!this.#machines.has(text)) this.#probedAtMs.delete(text);
     // A static neighbour entry counts as a foreign machine for as long as it exists, and is never stored.
     const written = this.#ownEntries()
       .filter(({ state, standing }) => state === 'static' && standing === 'free')

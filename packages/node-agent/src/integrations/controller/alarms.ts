@@ -15,7 +15,7 @@ const batch = 8;
  * also asks the next few members to which this node has no connection.
  */
 export function createAlarmPoll(
-  ask: (member: MemberId) => Promise<readonly NodeAlarm[] | undefined>,
+  queryAlarms: (member: MemberId) => Promise<readonly NodeAlarm[] | undefined>,
 ): (status: Pick<Status, 'name' | 'peers' | 'alarms'>) => Promise<AlarmsByNode> {
   let lastVisited = '';
   return async ({ name: self, peers: all, alarms: own }) => {
@@ -36,10 +36,10 @@ export function createAlarmPoll(
     const later = apart.filter(({ member }) => member > lastVisited);
     const visited = [...new Set([...later, ...apart])].slice(0, batch);
     lastVisited = visited.at(-1)?.member ?? '';
-    const asked = [...visited, ...askable.filter(({ connected }) => connected)];
-    for (let at = 0; at < asked.length; at += batch) {
-      const some = asked.slice(at, at + batch);
-      const answers = await Promise.all(some.map(({ member }) => ask(member)));
+    const targets = [...visited, ...askable.filter(({ connected }) => connected)];
+    for (let at = 0; at < targets.length; at += batch) {
+      const some = targets.slice(at, at + batch);
+      const answers = await Promise.all(some.map(({ member }) => queryAlarms(member)));
       for (const [index, { name }] of some.entries()) add(name, answers[index]);
     }
     return found;

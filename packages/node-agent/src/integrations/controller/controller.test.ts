@@ -34,7 +34,7 @@ function clientWithLeavingNode(name: string, signal: AbortSignal): KubernetesCli
   const nodes = { items: [node], metadata: { resourceVersion: '1' } };
   return {
     namespace: 'hedgerow',
-    ask: async <T>(_: string, path: string) => ok((path.includes('/nodes') ? nodes : {}) as T),
+    request: async <T>(_: string, path: string) => ok((path.includes('/nodes') ? nodes : {}) as T),
     async watch(_path, _read, onOpen) {
       onOpen();
       await once(signal, 'abort');

@@ -17,7 +17,7 @@ const minute = 60_000;
 function cluster(...names: readonly string[]) {
   const events = new Map<string, Stored>();
   const rejected = new Set<string>();
-  const ask = async (method: string, path: string, body: Stored) => {
+  const request = async (method: string, path: string, body: Stored) => {
     const [, selector] = decodeURIComponent(path).split('labelSelector=');
     if (selector !== undefined) {
       const [key = '', value] = selector.split('=');
@@ -30,7 +30,7 @@ function cluster(...names: readonly string[]) {
     if (method !== 'GET') events.set(name, body);
     return ok(events.get(name));
   };
-  const client = { namespace: 'hedgerow', ask } as unknown as KubernetesClient;
+  const client = { namespace: 'hedgerow', request } as unknown as KubernetesClient;
   const facts = { machineId: '', isDraining: false, isOut: false, isLeaving: false };
   const nodes = new Map(names.map((name) => [name, { ...facts, uid: `uid-${name}` }]));
   const start = () => {

@@ -84,7 +84,7 @@ const never = Number.MIN_SAFE_INTEGER;
 async function readRaised(client: KubernetesClient): Promise<Result<Map<string, Series>>> {
   const selector = encodeURIComponent(`${raisedLabel}=${client.namespace}`);
   const path = `${eventsPath}?labelSelector=${selector}`;
-  const list = await client.ask<{ readonly items?: readonly EventObject[] }>('GET', path);
+  const list = await client.request<{ readonly items?: readonly EventObject[] }>('GET', path);
   if (!list.ok) return list;
   const known = new Map<string, Series>();
   for (const { metadata, involvedObject } of list.value.items ?? []) {
@@ -187,10 +187,10 @@ async function write(
   });
   if (!cleared.ok) return cleared;
   const path = `${eventsPath}/${name}`;
-  const warning = await client.ask<EventObject>('GET', path);
+  const warning = await client.request<EventObject>('GET', path);
   if (!warning.ok) return warning.error.code === 'not-found' ? ok(undefined) : warning;
   const metadata = { ...warning.value.metadata, labels };
-  return client.ask('PUT', path, { ...warning.value, metadata });
+  return client.request('PUT', path, { ...warning.value, metadata });
 }
 
 /** Creates the Event, or counts one more occurrence of it. */
@@ -201,7 +201,7 @@ async function record(
   fields: object,
 ): Promise<Result<unknown>> {
   const path = `${eventsPath}/${name}`;
-  const read = await client.ask<EventObject>('GET', path);
+  const read = await client.request<EventObject>('GET', path);
   if (!read.ok && read.error.code !== 'not-found') return read;
   const before = read.ok ? read.value : {};
   const now = new Date().toISOString().replace(/\.\d+/, '');
@@ -216,5 +216,5 @@ async function record(
     firstTimestamp: before.firstTimestamp ?? now,
     lastTimestamp: now,
   };
-  return read.ok ? client.ask('PUT', path, event) : client.ask('POST', eventsPath, event);
+  return read.ok ? client.request('PUT', path, event) : client.request('POST', eventsPath, event);
 }

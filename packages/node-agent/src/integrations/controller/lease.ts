@@ -41,7 +41,7 @@ export function openLease(
   let unchanged = { text: '', sinceMs: 0 };
   return {
     async read() {
-      const read = await client.ask<LeaseObject>('GET', path);
+      const read = await client.request<LeaseObject>('GET', path);
       if (!read.ok) return read;
       seen = read.value;
       const { spec = {}, metadata = { name } } = seen;
@@ -62,7 +62,7 @@ export function openLease(
       // Pad the time to microseconds, as the Kubernetes API requires.
       const now = new Date().toISOString().replace('Z', '000Z');
       const isNew = spec.holderIdentity !== holder;
-      const written = await client.ask('PUT', path, {
+      const written = await client.request('PUT', path, {
         ...rest,
         metadata: { ...metadata, annotations },
         spec: {

@@ -93,15 +93,16 @@ async function eliminate(search: Search, { select, isOnNetwork }: Clues): Promis
   const names = select(stopped.map(nameOf));
   const wanted = stopped.filter((container) => names.has(nameOf(container)));
   if (wanted.length === 0) return finish('other');
-  const asked = new Set(wanted.map(({ Id }) => Id));
+  const inspectedIds = new Set(wanted.map(({ Id }) => Id));
   const last = await lastUnanswered(search, wanted);
   // If the caller is a new container, this pause lets Docker answer for the last wanted one, which ends the search.
-  if (stopped.some(({ Id, State }) => State === 'created' && !asked.has(Id))) await sleep(quietMs);
+  if (stopped.some(({ Id, State }) => State === 'created' && !inspectedIds.has(Id)))
+    await sleep(quietMs);
   if (!proceed()) return;
   // This round trip also gives Docker time to inspect that container, in case the caller is no container at all.
   const listed = (await get(engine, '/containers/json?all=1', signal)) as readonly Listed[];
   // Running containers must be ruled out too, because `docker network connect` requests an address for one.
-  const others = withoutAttached(listed, isOnNetwork).filter(({ Id }) => !asked.has(Id));
+  const others = withoutAttached(listed, isOnNetwork).filter(({ Id }) => !inspectedIds.has(Id));
   await inspectAll(search, others);
   finish({ name: nameOf(last) });
 }

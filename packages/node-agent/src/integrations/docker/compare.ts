@@ -47,7 +47,7 @@ function keyOf({ attachment, address }: Held): string {
 interface LeakCheckContext {
   readonly allocator: Allocator;
   readonly reservations: Reservations;
-  readonly ask: () => Promise<Result<Seen>>;
+  readonly readDocker: () => Promise<Result<Seen>>;
   /** Logs each released address, and each new reason why a check was skipped. */
   readonly log: (message: string) => void;
 }
@@ -56,7 +56,7 @@ interface LeakCheckContext {
 export function createLeakCheck({
   allocator,
   reservations,
-  ask,
+  readDocker,
   log,
 }: LeakCheckContext): () => Promise<void> {
   let missing: ReadonlySet<string> = new Set();
@@ -69,7 +69,7 @@ export function createLeakCheck({
   return async () => {
     const held = allocator.list();
     const named = reservations.entries();
-    const seen = await ask();
+    const seen = await readDocker();
     if (!held.ok) return logSkip(held.error.message);
     if (!seen.ok) return logSkip(seen.error.message);
     logSkip('');

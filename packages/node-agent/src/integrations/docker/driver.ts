@@ -95,7 +95,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   log.info({ socket: socket ?? 'passed by systemd' }, 'listening for requests from Docker');
   const checkLeaks = createLeakCheck({
     ...state,
-    ask: () => poll(engine, subnets, closed),
+    readDocker: () => poll(engine, subnets, closed),
     log: (message) => log.info({}, message),
   });
   const leakCheckLoop = repeat(checkLeaks, checkIntervalMs, end.signal);

@@ -45,14 +45,14 @@ export interface KubernetesClient {
    * Repeats a request that got 429, and a GET that got 5xx or no answer, for up to a minute. Codes: `kubernetes-down` (no answer),
    * `kubernetes-busy` (429), `forbidden`, `not-found`, `conflict`, `expired` (410), `no-pod`, and `kubernetes` for all other refusals.
    */
-  ask<T>(
+  request<T>(
     method: 'GET' | 'PUT' | 'POST' | 'PATCH',
     path: string,
     body?: unknown,
   ): Promise<Result<T>>;
   /**
    * Passes each event to `read` until the server ends the watch, and does not retry. `path` must include a query
-   * string. Codes: those of `ask`.
+   * string. Codes: those of `request`.
    */
   watch<T>(path: string, read: (event: T) => void, onOpen: () => void): Promise<Result<void>>;
 }
@@ -124,7 +124,7 @@ function createClient(
   };
   return {
     namespace,
-    async ask<T>(method: string, path: string, body?: unknown) {
+    async request<T>(method: string, path: string, body?: unknown) {
       const deadlineMs = performance.now() + patienceMs;
       for (let failures = 1; ; failures += 1) {
         const reply = await send({ method, path, body, totalMs });

@@ -180,7 +180,7 @@ async function listNodes(client: KubernetesClient): Promise<Result<Listed>> {
   const nodes = new Map<string, NodeFacts>();
   for (let next = ''; ; ) {
     const path = `/api/v1/nodes?limit=${pageSize}&continue=${encodeURIComponent(next)}`;
-    const page = await client.ask<NodeList>('GET', path);
+    const page = await client.request<NodeList>('GET', path);
     if (!page.ok) return page;
     const { items, metadata } = page.value;
     if (!metadata || !Array.isArray(items) || !items.every((each) => each?.metadata))

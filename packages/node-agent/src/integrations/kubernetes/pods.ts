@@ -72,7 +72,7 @@ const notPods = refuse('kubernetes', 'The Kubernetes response to /api/v1/pods is
 
 /**
  * Lists the addresses of all pods, except pods that have finished or use the host's network. Codes: those of
- * `KubernetesClient.ask`.
+ * `KubernetesClient.request`.
  */
 export async function readPodAddresses(
   client: KubernetesClient,
@@ -88,7 +88,7 @@ export async function readPods(client: KubernetesClient): Promise<Result<Pods>> 
   let next = '';
   do {
     const query = `limit=${pageSize}${next && `&continue=${encodeURIComponent(next)}`}`;
-    const page = await client.ask<PodList>('GET', `/api/v1/pods?${query}`);
+    const page = await client.request<PodList>('GET', `/api/v1/pods?${query}`);
     if (!page.ok) return page;
     if (!Array.isArray(page.value.items)) return notPods;
     for (const pod of page.value.items) {
@@ -120,11 +120,11 @@ function withPod(known: NodePods, pod: Pod, [first]: readonly PodAddress[]): Nod
 
 /**
  * Lists the nodes whose agent pod is running. These nodes are members, because the pod's init containers finish only on
- * a member. Codes: those of `KubernetesClient.ask`.
+ * a member. Codes: those of `KubernetesClient.request`.
  */
 export async function readAgentNodes(client: KubernetesClient): Promise<Result<readonly string[]>> {
   const selector = encodeURIComponent('app.kubernetes.io/name=hedgerow');
-  const list = await client.ask<PodList>('GET', `/api/v1/pods?labelSelector=${selector}`);
+  const list = await client.request<PodList>('GET', `/api/v1/pods?labelSelector=${selector}`);
   if (!list.ok) return list;
   if (!Array.isArray(list.value.items)) return notPods;
   const agents = list.value.items.filter(
@@ -139,7 +139,7 @@ export async function hasReadyManager(client: KubernetesClient): Promise<boolean
   const selector = encodeURIComponent(
     'app.kubernetes.io/name=hedgerow,app.kubernetes.io/component=manager',
   );
-  const list = await client.ask<Partial<PodList>>(
+  const list = await client.request<Partial<PodList>>(
     'GET',
     `/api/v1/namespaces/${client.namespace}/pods?labelSelector=${selector}`,
   );

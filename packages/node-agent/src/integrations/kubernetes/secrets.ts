@@ -19,7 +19,7 @@ export interface Secret {
 
 /** Reads a Secret in this pod's namespace. */
 export function readSecret(client: KubernetesClient, name: string): Promise<Result<Secret>> {
-  return client.ask('GET', pathOf(client, name));
+  return client.request('GET', pathOf(client, name));
 }
 
 /** The decoded value of a key. Undefined if it is missing or empty. */
@@ -36,7 +36,7 @@ export async function openSecret(client: KubernetesClient, name: string): Promis
   const read = await readSecret(client, name);
   if (read.ok || read.error.code !== 'not-found') return read;
   const empty = { apiVersion: 'v1', kind: 'Secret', metadata: { name } };
-  return client.ask('PATCH', `${pathOf(client, name)}?fieldManager=hedgerow`, empty);
+  return client.request('PATCH', `${pathOf(client, name)}?fieldManager=hedgerow`, empty);
 }
 
 /** Sets one key. Refused as `conflict` if the Secret has changed since it was read. */
@@ -64,7 +64,7 @@ export async function updateSecret(
   const holds = (edits: Edits = {}, now: Edits = {}): boolean =>
     Object.entries(edits).every(([key, value]) => now[key] === value);
   if (holds(data, secret.data) && holds(annotations, metadata.annotations)) return ok(secret);
-  return client.ask('PUT', pathOf(client, metadata.name), {
+  return client.request('PUT', pathOf(client, metadata.name), {
     ...secret,
     metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotations } },
     data: { ...secret.data, ...data },

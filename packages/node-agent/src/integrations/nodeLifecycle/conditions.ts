@@ -60,7 +60,7 @@ export async function writeConditions(
     const status = { conditions: [condition] };
     const node = { apiVersion: 'v1', kind: 'Node', metadata: { name }, status };
     const path = `/api/v1/nodes/${name}/status?fieldManager=hedgerow&force=true`;
-    const written = await client.ask('PATCH', path, node);
+    const written = await client.request('PATCH', path, node);
     if (!written.ok && written.error.code !== 'not-found') return written;
   }
   return ok(undefined);

@@ -40,8 +40,8 @@ test.each<[string, MemberReport[], NodeHealth | undefined, string]>([
     await api.close();
     rmSync(runDir, { recursive: true });
   });
-  const asked = new Map([['b', true]]);
-  const evidence = { asked, suspects: new Set<string>(), runtimes: new Map() };
+  const pollResults = new Map([['b', true]]);
+  const evidence = { pollResults, suspects: new Set<string>(), runtimes: new Map() };
   const view = viewOf(members, ['a', 'b'], threeNodes);
   expect(codesOf(await examine(examinerOn(runDir), view, evidence))).toEqual(['healthy', code]);
 });

@@ -22,7 +22,7 @@ export interface Examiner {
 /** What the manager has found out by other means. */
 export interface Evidence {
   /** The members that were just asked for their alarms, and whether each answered. */
-  readonly asked: ReadonlyMap<MemberId, boolean>;
+  readonly pollResults: ReadonlyMap<MemberId, boolean>;
   /** The Nodes that must be examined although their member was not asked. */
   readonly suspects: ReadonlySet<string>;
   readonly runtimes: ReadonlyMap<string, Finding>;
@@ -79,7 +79,7 @@ export async function examine(
   const members = membersByNode(view);
   const due = [...nodes.keys()].filter((name) => {
     const { member = '' } = members.get(name) ?? {};
-    return !apart.has(member) || evidence.asked.has(member) || evidence.suspects.has(name);
+    return !apart.has(member) || evidence.pollResults.has(member) || evidence.suspects.has(name);
   });
   const verdicts = new Map<string, Finding | 'healthy'>();
   const tested: Traffic[] = [];
@@ -88,7 +88,7 @@ export async function examine(
     if (member === undefined) return noMember(examiner, name);
     if (!connected && !apart.has(member)) return agentDown(examiner, name);
     const health = await callAgent(examiner.runDir, 'GET /v1/node/health', { member });
-    if (!health.ok) return evidence.asked.get(member) ? tooOld : agentDown(examiner, name);
+    if (!health.ok) return evidence.pollResults.get(member) ? tooOld : agentDown(examiner, name);
     const known = health.value.outages[0] ?? evidence.runtimes.get(name);
     if (known !== undefined || member === status.member) return known;
     const traffic = await testTraffic(health.value, portOf(view));

@@ -6,7 +6,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import type { View } from './view.ts';
 
-const mostAsked = 16;
+const maxQueried = 16;
 
 /** Returns the present members that are in `known`, or now report that they leave. A leave cannot be undone. */
 export async function findLeavingGuests(
@@ -21,7 +21,7 @@ export async function findLeavingGuests(
     .filter(({ member, connected }) => connected && !known.has(member));
   const leaving = new Set(present.map(({ member }) => member).filter((each) => known.has(each)));
   await Promise.all(
-    guests.slice(0, mostAsked).map(async ({ member }) => {
+    guests.slice(0, maxQueried).map(async ({ member }) => {
       const health = await callAgent(runDir, 'GET /v1/node/health', { member });
       if (health.ok && health.value.isLeaving) leaving.add(member);
     }),

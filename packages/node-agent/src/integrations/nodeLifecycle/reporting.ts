@@ -29,22 +29,22 @@ export function createReporting(
 ): (known: Known) => Promise<{ readonly events: Result<void>; readonly conditions: Result<void> }> {
   const report = createReporter(client, quietMs);
   const grace = createGrace();
-  const asked = new Map<MemberId, boolean>();
+  const pollResults = new Map<MemberId, boolean>();
   const poll = createAlarmPoll(async (member) => {
     if (signal.aborted) return undefined;
     const answer = await callAgent(examiner.runDir, 'GET /v1/node/alarms', { member });
-    asked.set(member, answer.ok);
+    pollResults.set(member, answer.ok);
     return answer.ok ? answer.value : undefined;
   });
   const verdictsOf = ({ nodes, view, pods }: Known): Promise<Verdicts> => {
     if (view === undefined) return examineBlind(examiner, nodes);
     const runtimes = unusedNetworks(pods, nodes, view.status.pools, Date.now(), examiner.commands);
-    asked.set(view.status.member, true);
-    return examine(examiner, view, { asked, suspects: grace.suspects(), runtimes });
+    pollResults.set(view.status.member, true);
+    return examine(examiner, view, { pollResults, suspects: grace.suspects(), runtimes });
   };
   return async (known) => {
     const { nodes, view, problems } = known;
-    asked.clear();
+    pollResults.clear();
     const alarms = new Map(view ? await poll(view.status) : []);
     const verdicts = grace.settle(await verdictsOf(known), nodes, performance.now());
     const add = (name: string, problem: NodeAlarm): unknown =>

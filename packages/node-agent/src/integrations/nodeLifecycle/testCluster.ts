@@ -70,7 +70,7 @@ export function clientOf(state: ApiState): KubernetesClient {
   };
   return {
     namespace: 'hedgerow',
-    ask: async <T>(_: string, path: string, body?: unknown) => answer(path, body) as Result<T>,
+    request: async <T>(_: string, path: string, body?: unknown) => answer(path, body) as Result<T>,
     watch: async () => ok(undefined),
   };
 }

@@ -20,8 +20,8 @@ const reuseMs = 60_000;
 export function pollService(self: Self): PollService {
   const { start, entries, notes, keys, options } = self;
   const invite = createInviter(self);
-  function answer(asked: unknown): Answer {
-    const { member, entry = '', wantsInvitation } = questionShape.parse(asked);
+  function answer(question: unknown): Answer {
+    const { member, entry = '', wantsInvitation } = questionShape.parse(question);
     const { running } = self;
     const own = { start, volume: self.member, entries };
     if (running === undefined) return { ...own, isEmpty: isEmpty(options.stateDir) };

@@ -1,6 +1,6 @@
 /** Asks the listed replicas what runs at their entries. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { askReplica } from '../../transport/replicaPoll.ts';
+import { pollReplica } from '../../transport/replicaPoll.ts';
 import { entryOf } from './decide.ts';
 import { addressOf } from './list.ts';
 import { type Answer, answerShape, type Poll, type Question } from './messages.ts';
@@ -21,23 +21,23 @@ export async function pollReplicas(
   { wantsInvitation = false }: Partial<Question> = {},
 ): Promise<Poll> {
   const question = { member: self.member, entry: self.notes.value.entry, wantsInvitation };
-  const asked = self.entries.map(
-    async (entry) => [entry, await ask(self, entry, question, signal)] as const,
+  const queries = self.entries.map(
+    async (entry) => [entry, await queryEntry(self, entry, question, signal)] as const,
   );
-  const poll = new Map(await Promise.all(asked));
+  const poll = new Map(await Promise.all(queries));
   const entry = entryOf(poll, self.start);
   // The next poll repeats a failed write.
   if (entry !== undefined) self.notes.update({ entry, list: self.entries });
   return poll;
 }
 
-async function ask(
+async function queryEntry(
   { keys }: Self,
   entry: string,
   question: Question,
   signal: AbortSignal,
 ): Promise<Result<Answer>> {
-  const reply = await askReplica(addressOf(entry), keys, question, AbortSignal.any([signal]));
+  const reply = await pollReplica(addressOf(entry), keys, question, AbortSignal.any([signal]));
   if (!reply.ok) return refuse(reply.error.code, failures[reply.error.code] ?? 'does not answer');
   const answer = answerShape.safeParse(reply.value);
   return answer.success ? ok(answer.data) : refuse('malformed', 'sent an unreadable answer');

@@ -21,7 +21,7 @@ interface Device {
   /** The call that the device repeats until it is confirmed. */
   verb?: Verb | undefined;
   /** The replica whose answer the device waits for. */
-  asked?: NameReplica | undefined;
+  awaitedReplica?: NameReplica | undefined;
 }
 
 /** All devices of one run. */
@@ -41,17 +41,17 @@ export class Devices {
   call(replica: NameReplica): void {
     const random = this.#random;
     const device = this.#devices[random.below(this.#devices.length)] as Device;
-    if (device.asked?.isRunning) return;
+    if (device.awaitedReplica?.isRunning) return;
     const verb = device.verb ?? (verbs[random.below(verbs.length)] as Verb);
     const { names, node } = replica;
     device.verb = verb;
-    device.asked = replica;
+    device.awaitedReplica = replica;
     if (verb === 'release') device.address = undefined;
     node.cluster.say(() => `${device.name} calls ${verb} on ${node.name}`);
     const timeout = { waitMs: random.scaled(200, 9_000) };
     replica.run(() =>
       names.submit(commandOf(verb, device), timeout, (outcome) => {
-        device.asked = undefined;
+        device.awaitedReplica = undefined;
         if (!outcome.ok && !noAddress.has(outcome.error.code)) return;
         const allocated = outcome.ok && verb === 'allocate' ? outcome.value[0] : undefined;
         const binding =

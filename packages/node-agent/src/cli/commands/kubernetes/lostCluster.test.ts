@@ -66,7 +66,7 @@ async function afterLoss(state: ApiState, recorded: Partial<Roster> = {}) {
   const restore = async () => {
     const { metadata, data } = must(await readSecret(client, 'join-roster'));
     const copy = { metadata: { ...metadata, uid: 'restored' }, data };
-    await client.ask('PUT', '/api/v1/namespaces/hedgerow/secrets/join-roster', copy);
+    await client.request('PUT', '/api/v1/namespaces/hedgerow/secrets/join-roster', copy);
   };
   const isRestored = async () => must(await checkRestored(managerOn('n', true), network));
   return { recover, annotate, joinWithOldToken, restore, isRestored };

@@ -244,8 +244,8 @@ async function add(
   if (signer === undefined) return needsKey(manager, `add pool ${pool.name}`);
   const { context, client, log } = manager;
   const query = { pool: spec, writer: signer.member };
-  const ask = () => callAgent(context.config.run, 'GET /v1/pools/addition', query);
-  const plan = await ask();
+  const fetchPlan = () => callAgent(context.config.run, 'GET /v1/pools/addition', query);
+  const plan = await fetchPlan();
   if (!plan.ok) return plan;
   if (!plan.value.isAsked) {
     const pods = ignoresLive(context.command) ? ok([]) : await readPodAddresses(client);
@@ -260,7 +260,7 @@ async function add(
     const published = await publish(context.config, [signAddition(signer, plan.value.addition)]);
     if (!published.ok) return published;
   }
-  const last = await waitFor(ask, () => false, additionMs);
+  const last = await waitFor(fetchPlan, () => false, additionMs);
   if (last.ok)
     return refuse('timeout', `Pool ${pool.name} is not added yet: it waits ${last.value.waits}.`);
   if (last.error.code === 'same') log.info({}, `added pool ${spec}`);

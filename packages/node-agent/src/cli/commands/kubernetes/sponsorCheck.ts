@@ -3,23 +3,23 @@ import { ok } from '@hedgerow/core';
 import { createKey } from '../../../identity/keys/index.ts';
 import type { ReadToken } from '../../../identity/token/index.ts';
 
-const mostAsked = 16;
+const maxProbes = 16;
 
 /** The first of these multiaddrs at which a member of the token's cluster answers. */
 export async function findAnswering(
   { psk, invitation: { network } }: ReadToken,
   places: readonly string[],
 ): Promise<string | undefined> {
-  const { askToJoin } = await import('../../../transport/index.ts');
+  const { requestJoin } = await import('../../../transport/index.ts');
   // Without an id, a member that has taken over the address counts too.
-  const asked = [...new Set(places.map((place) => place.replace(/\/p2p\/\w+$/, '')))];
+  const targets = [...new Set(places.map((place) => place.replace(/\/p2p\/\w+$/, '')))];
   const answers = await Promise.all(
-    asked.slice(0, mostAsked).map(async (place) => {
+    targets.slice(0, maxProbes).map(async (place) => {
       // A member refuses a request without an invitation, and stores nothing.
       const request = { dial: [place], psk, key: createKey(), question: { network } };
-      const answer = await askToJoin({ ...request, beforeAsking: () => ok(undefined) });
+      const answer = await requestJoin({ ...request, beforeRequest: () => ok(undefined) });
       return answer.ok || (!answer.error.isUnheard && answer.error.code !== 'other-network');
     }),
   );
-  return asked[answers.indexOf(true)];
+  return targets[answers.indexOf(true)];
 }

@@ -95,14 +95,14 @@ export async function gatherDownFacts(
   const attached = await attachedContainers(host, networks.runtimes);
   if (!attached.ok) return attached;
   const isIdle = containers.length === 0;
-  const mustAsk = isIdle && !force && !member.value?.end && (await host.node.isRunning());
+  const mustCheckLeave = isIdle && !force && !member.value?.end && (await host.node.isRunning());
   return ok({
     ...networks,
     member: member.value,
     hasLostState: member.value === undefined && hasLostState(host),
     containers: isIdle && force ? await liveAddresses(host) : containers,
     attached: attached.value,
-    canLeave: mustAsk ? await host.node.checkLeave() : undefined,
+    canLeave: mustCheckLeave ? await host.node.checkLeave() : undefined,
     durableCount: await host.node.durableCount(),
     keepsDurable: await host.node.keepsDurable(),
     peerCount: await host.node.peerCount(),

@@ -23,8 +23,8 @@ export async function answersInTunnel(device: string, address: string): Promise<
   const mac = gateway && (await entryOf(gateway))?.lladdr;
   if (!mac) return false;
   const entry = [address, 'dev', device, 'lladdr', mac];
-  const asked = await onHost.exec(['ip', 'neigh', 'replace', ...entry, 'nud', 'probe']);
-  if (!asked.ok) return false;
+  const probeStarted = await onHost.exec(['ip', 'neigh', 'replace', ...entry, 'nud', 'probe']);
+  if (!probeStarted.ok) return false;
   const reached = await waitFor(
     async () => ok((await entryOf(address))?.state?.includes('REACHABLE') === true),
     Boolean,

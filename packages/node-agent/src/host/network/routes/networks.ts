@@ -42,13 +42,13 @@ export async function hostNetworks(run: RunIp = readIp): Promise<readonly HostNe
 /** Like `hostNetworks`, but includes /32 and /128 addresses, such as those of keepalived. */
 export async function hostPlaces(run: RunIp = readIp): Promise<readonly HostNetwork[]> {
   // Avoid `-details`, which would show each link's kind: Ubuntu's `ip` then crashes or prints invalid JSON for VXLAN.
-  const addresses = await ask(run, ['-json', 'address', 'show', 'up']);
+  const addresses = await queryIp(run, ['-json', 'address', 'show', 'up']);
   return parsePlaces(addresses, await hostBridges(run));
 }
 
 /** Lists the names of all bridges. */
 export async function hostBridges(run: RunIp = readIp): Promise<readonly string[]> {
-  const rows = rowsOf<LinkRow>(await ask(run, ['-json', 'link', 'show', 'type', 'bridge']));
+  const rows = rowsOf<LinkRow>(await queryIp(run, ['-json', 'link', 'show', 'type', 'bridge']));
   return rows.flatMap(({ ifname }) => (typeof ifname === 'string' ? ifname : []));
 }
 
@@ -71,9 +71,9 @@ export async function hostRoutes(run: RunIp = readIp): Promise<readonly HostRout
 
 /** The JSON output of `ip route show` for each address family. */
 async function allRoutes(run: RunIp): Promise<readonly string[]> {
-  const four = await ask(run, ['-4', '-json', 'route', 'show']);
+  const four = await queryIp(run, ['-4', '-json', 'route', 'show']);
   // Ignore a failure for IPv6, which the kernel may lack.
-  return [four, await ask(run, ['-6', '-json', 'route', 'show']).catch(() => '')];
+  return [four, await queryIp(run, ['-6', '-json', 'route', 'show']).catch(() => '')];
 }
 
 /**
@@ -94,7 +94,7 @@ export async function defaultHops(run: RunIp = readIp): Promise<readonly Default
   return (await allRoutes(run)).flatMap(parseDefaultHops);
 }
 
-async function ask(run: RunIp, args: readonly string[]): Promise<string> {
+async function queryIp(run: RunIp, args: readonly string[]): Promise<string> {
   const { status, stdout, stderr } = await run(args, '');
   if (status !== 0) throw new Error(`ip ${args.join(' ')}: ${stderr.trim()}`);
   return stdout;

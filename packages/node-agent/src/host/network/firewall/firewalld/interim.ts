@@ -36,8 +36,8 @@ export async function planInterim(
   running: Running | undefined,
   { device, pools, waiting }: Interim,
 ): Promise<readonly Repair[]> {
-  const mustAsk = running !== undefined && (waiting.length > 0 || running.hasTrustedSources);
-  const zones = mustAsk ? await runningZones(kernel, running.rules) : [];
+  const needsZones = running !== undefined && (waiting.length > 0 || running.hasTrustedSources);
+  const zones = needsZones ? await runningZones(kernel, running.rules) : [];
   const zone = zones.find(({ name }) => name === trusted);
   const isOwn = (source: string): boolean => isOwnSource(source, pools);
   const present = zone?.sources.filter(isOwn) ?? [];
