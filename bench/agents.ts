@@ -58,7 +58,7 @@ export async function form(
 }
 
 /** As in "12 / 49". */
-export function medianAndMost(all: readonly number[]): string {
+export function formatMedianAndMax(all: readonly number[]): string {
   return `${median(all).toFixed(0)} / ${Math.max(...all).toFixed(0)}`;
 }
 

@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';
-import { atOnce, form, medianAndMost, medianSeconds } from './agents.ts';
+import { atOnce, form, formatMedianAndMax, medianSeconds } from './agents.ts';
 import { idleWrites, settle } from './idle.ts';
 import { circumstances, createSection, machine, median } from './page.ts';
 
@@ -36,7 +36,7 @@ async function measure(count: number): Promise<string> {
     cells.push((await idleWrites(pids, Number(values.idle))).toFixed(0));
     const statuses = await Promise.all(all.map(({ agent }) => agent.status()));
     const connected = statuses.map(({ peers }) => peers.filter((each) => each.connected).length);
-    return `| ${[...cells, medianAndMost(connected)].join(' | ')} |`;
+    return `| ${[...cells, formatMedianAndMax(connected)].join(' | ')} |`;
   } finally {
     await cleanup.run();
   }

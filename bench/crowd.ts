@@ -21,9 +21,9 @@ const { values } = parseArgs({
 const counts = values.nodes.split(',').map(Number);
 const lengths = values.links.split(',').map(Number);
 /** Beyond this many nodes nothing more is done to a cluster once all have joined. */
-const mostInTrouble = Number(values.troubles);
+const maxNodesWithFaults = Number(values.troubles);
 /** Beyond this many nodes there is one length of links. */
-const mostByLength = 300;
+const maxNodesForAllLatencies = 300;
 const colours = ['#0072b2', '#d55e00', '#009e73'];
 
 /** One cluster that formed. */
@@ -79,7 +79,7 @@ function join(count: number, linkMs: number): void {
   section.print(`| ${cells.join(' | ')} |`);
   if (linkMs !== lengths[0]) return;
   kinds.push(kindsOf(crowd));
-  if (count <= mostInTrouble) afterwards.add(crowd);
+  if (count <= maxNodesWithFaults) afterwards.add(crowd);
 }
 
 /** What one node sent until all knew everything, by what it was for. */
@@ -127,7 +127,7 @@ message ids once a second, which count as messages. A batch of updates is one me
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const linkMs of lengths) {
   for (const count of counts)
-    if (linkMs === lengths[0] || count <= mostByLength) join(count, linkMs);
+    if (linkMs === lengths[0] || count <= maxNodesForAllLatencies) join(count, linkMs);
 }
 section.print('');
 draw('crowd-time', 'Time until every node has an address', 'ms', ({ lastMs }) => lastMs);

@@ -93,11 +93,11 @@ async function measure(count: number, old: Build): Promise<readonly string[]> {
     await agent.stop();
     const founder = must(openState(first.place.stateDir));
     cleanup.add('founder', () => founder.store.close());
-    const least = builds
+    const maxProposerId = builds
       .map(([{ member }]) => member)
       .sort()
       .at(-1) as string;
-    const voters = createVoters(founder, count - 2, least);
+    const voters = createVoters(founder, count - 2, maxProposerId);
     const [now = {}, before = {}] = await Promise.all(
       builds.map((nodes) => measureBuild(nodes, voters)),
     );

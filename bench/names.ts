@@ -10,7 +10,7 @@ import { callPod } from '../tests/support/namedPods.ts';
 import { createNodes, formCluster } from '../tests/support/processCluster.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import type { TestNode } from '../tests/support/testNode.ts';
-import { medianAndMost, type Started, start } from './agents.ts';
+import { formatMedianAndMax, type Started, start } from './agents.ts';
 import { createSection, machine, median } from './page.ts';
 
 const moves = 20;
@@ -121,7 +121,7 @@ try {
   const section = createSection('An address follows its name');
   const row = (work: string, times: readonly number[]): void =>
     section.print(
-      `| ${work} | ${medianAndMost(times)} | ${(median(times) / blockMs).toFixed(1)} |`,
+      `| ${work} | ${formatMedianAndMax(times)} | ${(median(times) / blockMs).toFixed(1)} |`,
     );
   section.print(`A sticky name moves ${moves} times around three agents on loopback, with the default cooldown (\`npm run bench -- --only names\`). The time runs from
 the start of the DEL on one node to the end of the ADD on the next. ${machine(tmpdir())}

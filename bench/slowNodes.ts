@@ -6,7 +6,7 @@ import { type Programs, thisBuild } from '../tests/support/testNode.ts';
 import { circumstances, createSection, machine } from './page.ts';
 import { buildOfVersion } from './releases.ts';
 import { earlierWrites, syncMs, timeWrites } from './slow/guardian.ts';
-import { agentCount, countDials, longestStopMs, runMs, starvedMs } from './slow/starved.ts';
+import { agentCount, countDials, maxStopMs, runMs, starvedMs } from './slow/starved.ts';
 
 const release = await buildOfVersion('0.3.0');
 const section = createSection('Slow guardians and starved agents');
@@ -42,7 +42,7 @@ for (const pauseMs of [400, 0]) {
   await compare(labels, 1, (cleanup, programs) => timeWrites(cleanup, programs, pauseMs));
 }
 section.print(`
-Each of ${agentCount} agents runs for ${runMs} ms at a time, between random stops of up to ${longestStopMs / 1000} s. All their connections are cut once.
+Each of ${agentCount} agents runs for ${runMs} ms at a time, between random stops of up to ${maxStopMs / 1000} s. All their connections are cut once.
 
 ${head}`);
 await compare([`dials in ${starvedMs / 1000} s`, 'pairs connected in the end'], 0, countDials);

@@ -33,10 +33,10 @@ const style = `
 export function plot(title: string, groups: readonly Group[]): string {
   const times = groups.flatMap(({ rows }) => rows.flatMap(({ from, to }) => [from, to]));
   const powers = times.filter(Number.isFinite).map(Math.log10);
-  const least = Math.floor(Math.min(...powers));
-  const most = Math.max(least + 1, Math.ceil(Math.max(...powers)));
+  const minPower = Math.floor(Math.min(...powers));
+  const maxPower = Math.max(minPower + 1, Math.ceil(Math.max(...powers)));
   const x = (ms: number): number =>
-    Math.round(left + ((Math.log10(ms) - least) / (most - least)) * (right - left));
+    Math.round(left + ((Math.log10(ms) - minPower) / (maxPower - minPower)) * (right - left));
   let y = top - 10;
   const drawn = groups.flatMap((group) => {
     y += rowHeight + 6;
@@ -47,8 +47,8 @@ export function plot(title: string, groups: readonly Group[]): string {
     });
     return [heading, ...rows];
   });
-  const axis = Array.from({ length: most - least + 1 }, (_, at) => {
-    const ms = 10 ** (least + at);
+  const axis = Array.from({ length: maxPower - minPower + 1 }, (_, at) => {
+    const ms = 10 ** (minPower + at);
     const label = ms < 1000 ? `${count(ms)} ms` : `${count(ms / 1000)} s`;
     const line = `<line x1="${x(ms)}" y1="${top}" x2="${x(ms)}" y2="${y + 12}"/>`;
     return line + text(x(ms), y + 28, label, 'text-anchor="middle"');

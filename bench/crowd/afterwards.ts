@@ -7,7 +7,7 @@ import { changeOne, forgetOne, loseMany, loseSilently, partition } from './troub
 const settled = 30;
 
 /** The maximum number of nodes that fail one after the other. */
-const mostLost = 10;
+const maxLostNodes = 10;
 
 /** Measures the idle cost and the recovery times of formed clusters. */
 export class Afterwards {
@@ -29,7 +29,7 @@ export class Afterwards {
     progress(`it was forgotten after ${inSeconds(forgetMs)} s; ${count} nodes in two halves`);
     const healMs = partition(crowd);
     crowd.pass(60_000);
-    const lost = Math.min(mostLost, Math.max(1, Math.round(count / 100)));
+    const lost = Math.min(maxLostNodes, Math.max(1, Math.round(count / 100)));
     progress(`equal after ${inSeconds(healMs)} s; ${count} nodes, ${lost} of them gone`);
     const backMs = loseSilently(crowd, lost);
     progress(`${count} nodes, 30 % of them gone`);

@@ -103,11 +103,11 @@ export class Crowd {
   until(
     isSo: () => boolean,
     stepMs: number,
-    mostMs: number = defaultTimeoutMs,
+    timeoutMs: number = defaultTimeoutMs,
   ): number | undefined {
     const { nowMs } = this.cluster;
     while (!isSo()) {
-      if (this.cluster.nowMs - nowMs >= mostMs) return undefined;
+      if (this.cluster.nowMs - nowMs >= timeoutMs) return undefined;
       this.pass(stepMs);
     }
     return this.cluster.nowMs - nowMs;

@@ -56,13 +56,16 @@ export function plot(title: string, unit: string, lines: readonly Line[]): strin
 
 /** Places on an axis from the power of ten below the smallest to the one above the largest. */
 function scale(values: readonly number[], from: number, to: number) {
-  const least = Math.floor(Math.log10(Math.min(...values)));
-  const most = Math.max(least + 1, Math.ceil(Math.log10(Math.max(...values))));
+  const minPower = Math.floor(Math.log10(Math.min(...values)));
+  const maxPower = Math.max(minPower + 1, Math.ceil(Math.log10(Math.max(...values))));
   const at = (value: number): number => {
-    const share = (Math.log10(value) - least) / (most - least);
+    const share = (Math.log10(value) - minPower) / (maxPower - minPower);
     return Math.round((from + share * (to - from)) * 10) / 10;
   };
-  const decades = Array.from({ length: most - least + 1 }, (_, each) => 10 ** (least + each));
+  const decades = Array.from(
+    { length: maxPower - minPower + 1 },
+    (_, each) => 10 ** (minPower + each),
+  );
   return { at, decades };
 }
 

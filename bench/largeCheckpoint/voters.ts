@@ -27,15 +27,15 @@ export interface Voters {
   readonly updates: readonly Uint8Array[];
 }
 
-/** Creates `count` members. Their ids sort after `least`, so that their turns to propose come later. */
-export function createVoters(founder: State, count: number, least: string): Voters {
+/** Creates `count` members. Their ids sort after `idLowerBound`, so that their turns to propose come later. */
+export function createVoters(founder: State, count: number, idLowerBound: string): Voters {
   const { network } = founder.store.identity;
   const { estate } = must(founder.store.loadRegister());
   const members: MadeUp[] = [];
   while (members.length < count) {
     const signer = signerOf(keyFromSeed(randomBytes(32)));
     const store = randomBytes(founder.store.storeId.length / 2).toString('hex');
-    if (signer.member > least) members.push({ member: signer.member, store, signer });
+    if (signer.member > idLowerBound) members.push({ member: signer.member, store, signer });
   }
   const logs = members.map((member, at) => {
     const level = signLevel(member.signer, network, featureLevel);

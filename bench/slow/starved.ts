@@ -10,7 +10,7 @@ import { until } from '../../tests/support/until.ts';
 
 export const agentCount = 9;
 export const runMs = 100;
-export const longestStopMs = 6000;
+export const maxStopMs = 6000;
 export const starvedMs = 120_000;
 
 /** Resolves to the number of dials while the agents starved, and the number of pairs that were connected in the end. */
@@ -22,7 +22,7 @@ export async function countDials(cleanup: Cleanup, programs: Programs): Promise<
   const over = new AbortController();
   const starving = agents.map(({ pid }) => starve(pid, over.signal));
   try {
-    await sleep(longestStopMs);
+    await sleep(maxStopMs);
     for (const socket of dials.splice(0)) socket.destroy();
     await sleep(starvedMs);
     return [dials.length, await connectedPairs(agents)];
@@ -35,7 +35,7 @@ export async function countDials(cleanup: Cleanup, programs: Programs): Promise<
 async function starve(pid: number, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     process.kill(pid, 'SIGSTOP');
-    await sleep(Math.random() * longestStopMs);
+    await sleep(Math.random() * maxStopMs);
     process.kill(pid, 'SIGCONT');
     await sleep(runMs);
   }

@@ -18,7 +18,7 @@ const conf = '/etc/cni/net.d/old.conflist';
 /** Small ranges and no cooldown, so that an address that wrongly counts as free is soon allocated. */
 const pool = 'default=10.244.0.0/25,block=29,rest=0s';
 const sharedRange = '10.244.0.0/26';
-const mostContainers = 4;
+const maxContainers = 4;
 
 interface Container {
   readonly machine: Machine;
@@ -45,11 +45,11 @@ interface Run extends OldCluster {
 }
 
 /** Even seeds migrate from host-local, odd ones from whereabouts. */
-export async function migrateRandomly(seed: number, mostNodes = 5): Promise<Tally> {
+export async function migrateRandomly(seed: number, maxNodes = 5): Promise<Tally> {
   const cleanup = createCleanup();
   const random = new Random(seed);
   const source = seed % 2 === 0 ? 'host-local' : 'whereabouts';
-  const nodes = 2 + random.below(mostNodes - 1);
+  const nodes = 2 + random.below(maxNodes - 1);
   const log: string[] = [];
   try {
     const tally: Tally = { source, nodes, started: 0, kills: 0, undos: 0, repeats: 0 };
@@ -137,7 +137,7 @@ async function withChurn(run: Run, work: (isOver: () => boolean) => Promise<void
   const churn = async (machine: Machine, random: Random): Promise<void> => {
     while (!isOver) {
       const own = [...run.live].filter(([, each]) => each.machine === machine);
-      const ending = own[random.below(mostContainers)];
+      const ending = own[random.below(maxContainers)];
       await (ending === undefined ? start(run, machine) : stop(run, ...ending));
       await sleep(random.below(400));
     }

@@ -126,16 +126,16 @@ async function recordNameLogMessages({ tree }: ReleaseBuild): Promise<readonly s
   const { World } = await import(join(tree, 'tests/sim/nameLog/world.ts'));
   const { simulateNameLog } = await import(join(tree, 'tests/sim/nameLog/simulate.ts'));
   const { decodeMessage } = await import(join(tree, 'packages/core/src/nameLog/wire.ts'));
-  const longest = new Map<string, Uint8Array>();
+  const longestByKind = new Map<string, Uint8Array>();
   const { transmit } = World.prototype;
   World.prototype.transmit = function (from: unknown, to: string, bytes: Uint8Array) {
     const { type } = decodeMessage(bytes);
     const kind = `${type} ${Buffer.from(bytes).includes('"conditional"')}`;
-    if (bytes.length > (longest.get(kind)?.length ?? 0)) longest.set(kind, bytes);
+    if (bytes.length > (longestByKind.get(kind)?.length ?? 0)) longestByKind.set(kind, bytes);
     transmit.call(this, from, to, bytes);
   };
   for (const seed of [2, 4, 5]) simulateNameLog(seed);
-  return [...longest.values()].map((bytes) => Buffer.from(bytes).toString('base64'));
+  return [...longestByKind.values()].map((bytes) => Buffer.from(bytes).toString('base64'));
 }
 
 /** The pools that an operator added, by the number of the container that uses one. */

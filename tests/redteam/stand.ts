@@ -71,12 +71,12 @@ export function useOf({ agents }: Pick<Stand, 'agents'>): Use {
     logBytes: Buffer.byteLength(readFileSync(place.logFile, 'utf8').replaceAll(ownAdds, '')),
     files: readdirSync(`/proc/${pid}/fd`).length,
   }));
-  const most = (field: keyof Use): number => Math.max(...each.map((use) => use[field]));
+  const maxOf = (field: keyof Use): number => Math.max(...each.map((use) => use[field]));
   return {
-    residentMb: most('residentMb'),
-    cpuMs: most('cpuMs'),
-    logBytes: most('logBytes'),
-    files: most('files'),
+    residentMb: maxOf('residentMb'),
+    cpuMs: maxOf('cpuMs'),
+    logBytes: maxOf('logBytes'),
+    files: maxOf('files'),
   };
 }
 

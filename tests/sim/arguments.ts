@@ -121,13 +121,11 @@ function checkCombination(flags: readonly string[]): void {
   }
 }
 
-function numberOf(name: string, text: string, least: number): number {
+function numberOf(name: string, text: string, min: number): number {
   const isPart = name === 'hours';
   const shape = isPart ? /^\d*\.?\d+$/ : /^\d+$/;
-  if (shape.test(text) && Number(text) >= least) return Number(text);
-  throw new Error(
-    `--${name} ${text}: write a ${isPart ? '' : 'whole '}number of at least ${least}`,
-  );
+  if (shape.test(text) && Number(text) >= min) return Number(text);
+  throw new Error(`--${name} ${text}: write a ${isPart ? '' : 'whole '}number of at least ${min}`);
 }
 
 function faultsOf(text: string): Faults {

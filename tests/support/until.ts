@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
  * A poll that starts a program would occupy a core for the whole wait, so a test pauses for as long as its last poll took, up to this limit.
  * Benchmarks measure their waits, and do without that pause.
  */
-const longestPauseMs = process.env['VITEST'] === undefined ? 0 : 500;
+const maxPauseMs = process.env['VITEST'] === undefined ? 0 : 500;
 
 /**
  * The first value that is neither false nor undefined; an exception counts as not yet. Rejects after
@@ -33,6 +33,6 @@ export async function until<T>(
     // A check costs the agent under test CPU time, so a long wait checks less often.
     const pauseMs = Math.min(200, Math.max(15, waitedMs / 10));
     const checkDurationMs = performance.now() - checkStartMs;
-    await sleep(Math.max(pauseMs, Math.min(checkDurationMs, longestPauseMs)));
+    await sleep(Math.max(pauseMs, Math.min(checkDurationMs, maxPauseMs)));
   }
 }

@@ -1,16 +1,16 @@
 /** Caches for pure functions. */
 
 /**
- * Caches up to `most` results of `compute`. Results are shared, so callers must not mutate them. Undefined is not
+ * Caches up to `maxEntries` results of `compute`. Results are shared, so callers must not mutate them. Undefined is not
  * cached.
  */
-export function memoized<T>(most: number, compute: (text: string) => T): (text: string) => T {
+export function memoized<T>(maxEntries: number, compute: (text: string) => T): (text: string) => T {
   const known = new Map<string, T>();
   return (text) => {
     let result = known.get(text);
     if (result !== undefined) return result;
     result = compute(text);
-    if (known.size >= most) known.clear();
+    if (known.size >= maxEntries) known.clear();
     if (result !== undefined) known.set(text, result);
     return result;
   };

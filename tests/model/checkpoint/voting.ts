@@ -95,9 +95,9 @@ class Voting {
 
   #maySupport(state: State, member: Member, choice: number): boolean {
     if (!this.#rules.needsSupport || has(member.supports, choice)) return false;
-    const least =
+    const minRound =
       roundOf(lastOf(member.supports | member.votes)) + Number(this.#rules.supportsOnce);
-    return roundOf(choice) >= least && this.#isFree(state, member, baseOf(choice));
+    return roundOf(choice) >= minRound && this.#isFree(state, member, baseOf(choice));
   }
 
   #mayVote(state: State, member: Member, choice: number): boolean {

@@ -28,9 +28,9 @@ export function checkOutcome(
   const fork = (why: string) => ({ knowledge, violation: why });
   if (!comparable(reported, learned))
     return fork(`fork: "${reported}" and "${learned}" were both decided`);
-  const least = expected[life.actor] as string;
-  if (!reported.startsWith(least))
-    return fork(`stale: told "${reported}" after "${least}" was decided`);
+  const minHistory = expected[life.actor] as string;
+  if (!reported.startsWith(minHistory))
+    return fork(`stale: told "${reported}" after "${minHistory}" was decided`);
   const goal = model.actors[life.actor]?.lives[life.life]?.[life.done - 1];
   const letter = typeof goal === 'string' && goal !== 'read' ? goal : '';
   const times = reported.split(letter).length - 1;

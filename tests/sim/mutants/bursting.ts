@@ -33,9 +33,10 @@ function burstFromReserve(all: Testing): string | undefined {
   const opened = [...(node.state?.blocks ?? [])].filter(([key]) => !before.has(key));
   const writes = new Set(opened.map(([, { openedAtMs }]) => openedAtMs));
   const byWrite = [...writes].map((ms) => opened.filter(([, each]) => each.openedAtMs === ms));
-  const most = Math.max(...byWrite.map(({ length }) => length));
+  const maxPerWrite = Math.max(...byWrite.map(({ length }) => length));
   if (problem !== undefined) return problem;
-  if (most < 12) return `a write opened at most ${most} blocks in ${cluster.nowMs - startMs} ms`;
+  if (maxPerWrite < 12)
+    return `a write opened at most ${maxPerWrite} blocks in ${cluster.nowMs - startMs} ms`;
   return opened.length > 24 ? `${opened.length} blocks for 500 containers` : undefined;
 }
 

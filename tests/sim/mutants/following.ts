@@ -52,9 +52,9 @@ function reboot(node: SimNode): void {
 }
 
 /** Starts containers without a name until one gets no address, or so many run. */
-function fill(node: SimNode, most: number): readonly string[] {
+function fill(node: SimNode, maxCount: number): readonly string[] {
   const got: string[] = [];
-  while (got.length < most) {
+  while (got.length < maxCount) {
     const address = start(node) || start(node);
     if (address === '') break;
     got.push(address);

@@ -15,13 +15,13 @@ const { values } = parseArgs({
   options: { each: { type: 'string', default: '100000' }, seed: { type: 'string', default: '1' } },
 });
 const commit = sourceCommit();
-const least = Number(values.each);
+const minPerKind = Number(values.each);
 
 const counts = new Map<string, number>();
 const faultEvents = lyingEvents(counts);
 const violations: string[] = [];
 let [simulatedMs, seeds] = [0, 0];
-while (seeds === 0 || Math.min(...counts.values()) < least) {
+while (seeds === 0 || Math.min(...counts.values()) < minPerKind) {
   const seed = Number(values.seed) + seeds;
   const script = { seed, nodes: 8, lastsMs: 300_000, events: { faults: byzantineMix } };
   const outcome = simulate(script, { faultEvents });

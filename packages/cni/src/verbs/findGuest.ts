@@ -29,7 +29,7 @@ const answerMs = 3_000;
  * connecting to its peers, or short of CPU.
  */
 const busyAgentMs = 15_000;
-const longestPauseMs = 100;
+const maxPauseMs = 100;
 
 /**
  * Asks the agent where the VM of a KubeVirt launcher pod runs. Returns undefined if the ADD does not need to know.
@@ -70,7 +70,7 @@ export function findGuest(
 
 function poll<T>(port: Port, check: () => T | undefined, limitMs: number): T | undefined {
   const untilMs = port.nowMs() + limitMs;
-  for (let pauseMs = 2; ; pauseMs = Math.min(longestPauseMs, pauseMs * 1.5)) {
+  for (let pauseMs = 2; ; pauseMs = Math.min(maxPauseMs, pauseMs * 1.5)) {
     const found = check();
     if (found !== undefined || port.nowMs() >= untilMs) return found;
     port.sleepMs(pauseMs);

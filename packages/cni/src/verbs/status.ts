@@ -59,8 +59,8 @@ export const status: Verb = (request) => {
   if (!ipam.ok) return ipam;
   const choices = allChoices(config, ipam.value.pools);
   if (!choices.ok) return choices;
-  const most = Math.max(...choices.value.map(({ pools }) => pools.length));
-  const error = tryWriting(port.files, place, most);
+  const maxPools = Math.max(...choices.value.map(({ pools }) => pools.length));
+  const error = tryWriting(port.files, place, maxPools);
   if (error !== undefined)
     return cniError('notAvailable', 'this host cannot allocate addresses', unwritableText(error));
   const options = { ...ipam.value, notReadyWhenFull: notReadyWhenFull.value };

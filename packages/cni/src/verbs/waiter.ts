@@ -19,9 +19,9 @@ import {
 import type { Port, PortTicket } from '../port.ts';
 
 const firstPauseMs = 2;
-const longestPauseMs = 50;
+const maxPauseMs = 50;
 /** An ADD that the agent will wake searches again after this time, in case the agent has died. */
-const longestSleepMs = 5_000;
+const maxSleepMs = 5_000;
 /** This many waiting ADDs count as a burst, which can starve the agent of CPU for seconds. */
 const burstSize = 32;
 /** How long an ADD of a burst waits if the network sets no `waitMs`. */
@@ -57,9 +57,9 @@ export function waiter(
     if (!pause) return false;
     const { ticket, dueInMs, leftMs } = pause;
     isServed ??= agent?.wakesWaiters === true && isRunning(port, agent);
-    const sleepMs = isServed && !request.requested ? longestSleepMs : dueInMs;
+    const sleepMs = isServed && !request.requested ? maxSleepMs : dueInMs;
     if (leftMs > 0) (ticket ?? port).sleepMs(Math.min(ticket ? sleepMs : pauseMs, leftMs));
-    pauseMs = Math.min(longestPauseMs, pauseMs * 1.25);
+    pauseMs = Math.min(maxPauseMs, pauseMs * 1.25);
     if (budget.woke() >= waitMs && mayExtend) {
       mayExtend = false;
       if (isBurst(waiting, request, waitMs)) budget.waitMs = burstWaitMs;

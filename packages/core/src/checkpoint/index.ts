@@ -17,7 +17,7 @@ export {
   type Choice,
   checkpointQuorum,
   decidedBy,
-  leastVoters,
+  minVoters,
   type Proposal,
   Proposals,
   signCut,

@@ -30,7 +30,7 @@ const partBytes = 15_000;
 const maxParts = 128;
 
 /** A cluster with fewer living members makes no checkpoints. */
-export const leastVoters = 3;
+export const minVoters = 3;
 
 /** What members vote on: the id of a proposed base, in one round of one generation. */
 export interface Choice {
@@ -52,7 +52,7 @@ export interface Proposal extends Choice {
  * Byzantine or rolled-back member cannot cause two checkpoints to be decided.
  */
 export function checkpointQuorum(voters: number): number {
-  return voters <= leastVoters ? 2 : Math.floor((voters + 1) / 2) + 1;
+  return voters <= minVoters ? 2 : Math.floor((voters + 1) / 2) + 1;
 }
 
 type Part = readonly [index: number, count: number, bytes: Uint8Array];
@@ -124,8 +124,7 @@ export function* decidedBy(
       signers.push(member);
     yield 1;
   }
-  const isDecided =
-    voters.length >= leastVoters && signers.length >= checkpointQuorum(voters.length);
+  const isDecided = voters.length >= minVoters && signers.length >= checkpointQuorum(voters.length);
   return isDecided ? signers : undefined;
 }
 

@@ -22,14 +22,14 @@ export function sha256Hex(bytes: Uint8Array): string {
 
 const hexDigits = utf8ToBytes('0123456789abcdef');
 /** Bytes converted per call of `String.fromCharCode`, to stay below the limit on a call's arguments. */
-const mostAtOnce = 4_096;
+const maxBytesPerCall = 4_096;
 
 /**
  * Lower-case hex, two digits per byte. Built in one call, because a concatenated string keeps all its parts in memory.
  */
 export function toHex(bytes: Uint8Array): string {
-  if (bytes.length > mostAtOnce)
-    return toHex(bytes.subarray(0, mostAtOnce)) + toHex(bytes.subarray(mostAtOnce));
+  if (bytes.length > maxBytesPerCall)
+    return toHex(bytes.subarray(0, maxBytesPerCall)) + toHex(bytes.subarray(maxBytesPerCall));
   const codes: number[] = [];
   for (const byte of bytes)
     codes.push(hexDigits[byte >> 4] as number, hexDigits[byte & 15] as number);

@@ -32,9 +32,9 @@ export function isCount(value: unknown): boolean {
 
 export function isListOf(
   value: unknown,
-  most: number,
+  maxLength: number,
   each: (text: string) => boolean,
 ): value is readonly string[] {
-  if (!Array.isArray(value) || value.length > most) return false;
+  if (!Array.isArray(value) || value.length > maxLength) return false;
   return value.every((item: unknown) => typeof item === 'string' && each(item));
 }

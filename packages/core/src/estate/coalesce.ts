@@ -22,7 +22,7 @@ import type { Estate, Holding } from './types.ts';
  * A prefix with at most this many pieces is not coalesced. Coalescing two pieces would cost as many records as it can
  * save.
  */
-const mostPieces = 2;
+const maxUncoalescedPieces = 2;
 
 /**
  * Builds the records that would coalesce the estate's adjacent holdings. One record replaces at most 16 others
@@ -62,14 +62,14 @@ function* byAggregate(holdings: readonly Holding[]): Generator<Filled, void> {
  * predecessors of one new record.
  */
 function fragmented(prefix: Prefix, parts: readonly Holding[]): readonly Filled[] {
-  if (parts.length <= mostPieces) return [];
+  if (parts.length <= maxUncoalescedPieces) return [];
   const byRecord = groupBy(parts, ({ record }) => record);
   if (byRecord.size > maxPredecessors) {
     const within = (half: Prefix): Holding[] => parts.filter((part) => isInside(part, half));
     return (halves(prefix) ?? []).flatMap((half) => fragmented(half, within(half)));
   }
   const pieces = byRecord.size === 1 ? 1 : [...byRecord.values()].flatMap(mergedPrefixes).length;
-  return pieces > mostPieces ? [[prefix, parts]] : [];
+  return pieces > maxUncoalescedPieces ? [[prefix, parts]] : [];
 }
 
 /** Gives the holdings in a prefix their new record, which stays in the estate until it is published. */

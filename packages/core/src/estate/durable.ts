@@ -92,7 +92,7 @@ export function weightOf({ holdings, durableSerial }: Estate): number {
  * An estate of this size (see `weightOf`) stores no more durable names, so that `maxDurable` addresses still fit.
  * Guardians apply this limit too, so changing it or the weights needs a feature level.
  */
-export const mostWeightWithNames = 2048;
+export const maxWeightWithNames = 2048;
 
 /**
  * Adds or removes one durable binding, or stores the readable name beside its key. Codes: `nothing` if there is nothing
@@ -127,7 +127,7 @@ function changedHolding(
   const names = before.map((_, index) => stored[index] ?? '');
   if (kind === 'unbindDurable')
     return ok(withEntries(holding, before.toSpliced(at, 1), names.toSpliced(at, 1)));
-  const name = durableName && weightOf(estate) < mostWeightWithNames ? durableName : '';
+  const name = durableName && weightOf(estate) < maxWeightWithNames ? durableName : '';
   if (kind === 'nameDurable') {
     if (name === '' || names[at] === name) return refuse('nothing', 'there is no name to store');
     return ok(withEntries(holding, before, names.with(at, name)));

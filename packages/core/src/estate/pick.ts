@@ -69,8 +69,8 @@ export function pickGrant(
   const blocks = exactReserveBlocks(estate.holdings, pool.name, pool.blockLength);
   const spare = blocks - BigInt(keep);
   if (spare < 1n) return undefined;
-  const most = spare < blocks / 2n ? spare : blocks / 2n;
-  const half = pool.blockLength - floorLog2(most);
+  const maxBlocks = spare < blocks / 2n ? spare : blocks / 2n;
+  const half = pool.blockLength - floorLog2(maxBlocks);
   const wanted = Math.max(Math.min(length, pool.blockLength), half);
   const from = bestFit(aggregates(estate, pool.name), wanted);
   if (from === undefined) return undefined;

@@ -65,14 +65,14 @@ function reclaimBody(network: NetworkId, owner: MemberId, holding: Holding): Rec
  * The number of prefixes at which an estate allows no more partial reclaims. It is half of what a census answer can
  * list.
  */
-const mostPrefixes = 1024;
+const maxPrefixes = 1024;
 
 /**
  * True if the estate is too fragmented for another reclaim of only part of its reserve. Each such reclaim cuts a block
  * out of a larger prefix, which leaves one fragment for every prefix length between the two.
  */
 export function isTooSplit(estate: Estate): boolean {
-  return estate.holdings.length > mostPrefixes && heldPrefixes(estate).length > mostPrefixes;
+  return estate.holdings.length > maxPrefixes && heldPrefixes(estate).length > maxPrefixes;
 }
 
 /** Hands the parts of the reserve that the records name to an heir. */

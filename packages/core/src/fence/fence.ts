@@ -70,7 +70,7 @@ export function fenceOf(
   const trusted = all.flatMap(([member, each]) =>
     member === self || isOperator(member) ? [each] : [],
   );
-  const generation = trusted.reduce((most, each) => Math.max(most, each.generation), 1);
+  const generation = trusted.reduce((max, each) => Math.max(max, each.generation), 1);
   const isCurrent = (each: Statement): boolean => each.generation === generation;
   const orders = trusted.filter(isCurrent);
   const isEnded = orders.some((each) => each.isEnded && hasHolders(statements, each));

@@ -117,11 +117,11 @@ function unpack(bytes: Uint8Array): readonly Prefix[] | undefined {
 const count = z.int().min(1).max(maxVersion);
 const tag = z.string().max(10);
 
-function prefixList(most: number, fits: (prefix: Prefix) => boolean = () => true) {
+function prefixList(maxLength: number, fits: (prefix: Prefix) => boolean = () => true) {
   return bytesField
     .transform(unpack)
     .pipe(z.custom<readonly Prefix[]>(Array.isArray))
-    .refine((list) => list.length <= most && list.every(fits));
+    .refine((list) => list.length <= maxLength && list.every(fits));
 }
 
 /** Fields that a later version adds are ignored. */

@@ -1,6 +1,6 @@
 /** Durable addresses in the register, for the agent. */
 export { hasEnded, isVacating, isWritingDurable, knowsDurable } from '../cluster/blocks/index.ts';
-export { mostHoldings } from '../cluster/contract/index.ts';
+export { maxHoldings } from '../cluster/contract/index.ts';
 export { knownDurable } from '../cluster/guarding/index.ts';
 export { isDurableInheritable } from '../cluster/members/index.ts';
 export type { DurableBinding, DurableChange } from '../estate/changes.ts';
@@ -12,7 +12,7 @@ export {
   escapeName,
   isReleaseConfirmed,
   maxDurable,
-  mostWeightWithNames,
+  maxWeightWithNames,
   nameHashOf,
   namesOf,
   weightOf,

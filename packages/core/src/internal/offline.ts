@@ -13,4 +13,4 @@ export {
   pinnedBlocksOf,
   usableChosen,
 } from '../cluster/supply/index.ts';
-export { mostPins, signPins } from '../membership/pins.ts';
+export { maxPins, signPins } from '../membership/pins.ts';

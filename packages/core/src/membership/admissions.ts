@@ -118,8 +118,8 @@ export class Admissions {
 
   /** True if `writer` may admit a member with this role. */
   mayAdmit(writer: MemberId, role: Role = 'member'): boolean {
-    const most = this.#assignableRoles(writer);
-    return most === 'any role' || most === role;
+    const assignable = this.#assignableRoles(writer);
+    return assignable === 'any role' || assignable === role;
   }
 
   /**

@@ -134,10 +134,10 @@ export class Levels {
   readonly #checked = new Map<MemberId, number>();
   #needed: number;
 
-  /** `pools` are those of the genesis. `least` is a lower bound for `needed`. */
-  constructor(pools: readonly Pool[], verify: Verify, least = 0) {
+  /** `pools` are those of the genesis. `minLevel` is a lower bound for `needed`. */
+  constructor(pools: readonly Pool[], verify: Verify, minLevel = 0) {
     this.#verify = verify;
-    this.#needed = Math.max(least, ...pools.map(levelOfPool));
+    this.#needed = Math.max(minLevel, ...pools.map(levelOfPool));
   }
 
   /** The feature level that an agent needs to read the genesis and the whole replicated set. It never decreases. */

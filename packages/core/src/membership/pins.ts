@@ -18,7 +18,7 @@ import { isCanonicalPrefix } from '../pool/table.ts';
 import type { Admissions } from './admissions.ts';
 
 /** The most blocks in a statement, and the most prefixes in a confirmation. That many always fit into an entry. */
-export const mostPins = 128;
+export const maxPins = 128;
 
 /** One pinned block. */
 export interface Pin {
@@ -64,12 +64,12 @@ const confirmationCarrier = 'pins-ended';
 const prefix = z.string().refine(isCanonicalPrefix);
 const statementShape = z.tuple([
   z.int().min(1),
-  z.array(z.tuple([z.string(), prefix])).max(mostPins),
+  z.array(z.tuple([z.string(), prefix])).max(maxPins),
 ]);
 const confirmationShape = z.tuple([
   z.string(),
   z.tuple([z.string().regex(memberShape), bytesField]).nullable(),
-  z.array(z.tuple([prefix, z.string().min(16)])).max(mostPins),
+  z.array(z.tuple([prefix, z.string().min(16)])).max(maxPins),
 ]);
 
 function signingBytes(network: NetworkId, carrier: string, fields: readonly unknown[]): Uint8Array {
@@ -96,7 +96,7 @@ export function signPins(
   return sign(signer, network, statementCarrier, [(previous?.sequence ?? 0) + 1, pairs]);
 }
 
-/** Signs a confirmation with at most `mostPins` waivers. */
+/** Signs a confirmation with at most `maxPins` waivers. */
 export function signConfirmation(
   signer: Signer,
   network: NetworkId,

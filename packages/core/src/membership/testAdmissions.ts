@@ -71,7 +71,9 @@ export function roleByTheRules(
     );
   const direct = (who: MemberId) =>
     assignedRole(who, authorities) ??
-    (isFounder(who) ? 'operator' : most(founders.map((founder) => assignedRole(who, [founder]))));
+    (isFounder(who)
+      ? 'operator'
+      : highestRole(founders.map((founder) => assignedRole(who, [founder]))));
   const writers = [...new Set(entries.map(({ writer }) => writer))];
   const sponsors = writers.filter(
     (who) => !isRevoked(who) && (direct(who) ?? 'member') !== 'member',
@@ -81,7 +83,7 @@ export function roleByTheRules(
 }
 
 /** The most privileged of these roles. */
-function most(roles: readonly (Role | undefined)[]): Role | undefined {
+function highestRole(roles: readonly (Role | undefined)[]): Role | undefined {
   return (['operator', 'sponsor', 'member'] as const).find((role) => roles.includes(role));
 }
 

@@ -9,12 +9,12 @@ const largeBlockBits = 6;
 /** A smaller pool is cut into about this many blocks. */
 const wantedBlocks = 64;
 /** Up to this many usable addresses, a block is one address, so that no free address is stranded on another node. */
-const mostInSingles = 256;
+const maxSingleAddressBlocks = 256;
 /**
- * Replaces `mostInSingles` for a pool with a static area. Static addresses can move between nodes independently only in
+ * Replaces `maxSingleAddressBlocks` for a pool with a static area. Static addresses can move between nodes independently only in
  * single-address blocks.
  */
-const mostInSinglesWithStatic = 1024;
+const maxSingleBlocksWithStatic = 1024;
 
 /**
  * Returns the block length of a large pool: /26 or /122, or the whole pool if that is smaller. Earlier releases used
@@ -37,6 +37,7 @@ export function fittedBlockLength(pool: Pool): number {
   const withheld = spansOf([...(pool.static ?? []), ...exclude]);
   const usable = Number(countSpans(withoutSpans(spansOf(range), withheld)));
   const bits = bitsOf(prefixOf(prefix).family);
-  if (usable <= (pool.static === undefined ? mostInSingles : mostInSinglesWithStatic)) return bits;
+  if (usable <= (pool.static === undefined ? maxSingleAddressBlocks : maxSingleBlocksWithStatic))
+    return bits;
   return Math.max(large, bits - Math.round(Math.log2(usable / wantedBlocks)));
 }

@@ -66,10 +66,10 @@ export function piecesProblem(pool: Pool): string | undefined {
 export function ownable(pool: Pool): readonly Prefix[] {
   const { prefix, blockLength, exclude = [] } = pool;
   const ownsSmall = pool.ownsExcluded === true || pool.range !== undefined;
-  const longest = ownsSmall ? Math.min(blockLength, largeBlockLength(pool)) : blockLength;
+  const maxLength = ownsSmall ? Math.min(blockLength, largeBlockLength(pool)) : blockLength;
   return subtract(
     prefixOf(prefix),
-    exclude.map(prefixOf).filter(({ length }) => length <= longest),
+    exclude.map(prefixOf).filter(({ length }) => length <= maxLength),
   );
 }
 

@@ -105,10 +105,10 @@ const maxUnmerged = 512;
 
 function tooMany(key: string, count: number): Result<never> {
   if (key === 'zone') return refuse('bad-pool', `a pool can have at most ${maxZones} zones`);
-  const most = key === 'exclude' ? `${maxExcluded} prefixes` : `${maxRanges} items`;
+  const limitText = key === 'exclude' ? `${maxExcluded} prefixes` : `${maxRanges} items`;
   return refuse(
     'bad-pool',
-    `${key} has ${count} items, and a pool can have at most ${most} there; use fewer, larger ranges`,
+    `${key} has ${count} items, and a pool can have at most ${limitText} there; use fewer, larger ranges`,
   );
 }
 

@@ -298,10 +298,10 @@ type Numeric = Omit<Property<number>, 'help' | 'level' | 'listed'>;
 function whole(
   key: string,
   noun: string,
-  [least, most]: readonly [number, number],
+  [min, max]: readonly [number, number],
   show: (value: number) => string = String,
 ): Numeric {
-  const isInBounds = (value: unknown): boolean => isWhole(value, least, most);
+  const isInBounds = (value: unknown): boolean => isWhole(value, min, max);
   return {
     key,
     form: 'N',
@@ -312,19 +312,19 @@ function whole(
     problem(value) {
       if (isInBounds(value)) return undefined;
       const shown = Number.isInteger(value) ? show(value) : quote(value);
-      return `${key}=${shown} is out of range: ${noun} must be between ${show(least)} and ${show(most)}`;
+      return `${key}=${shown} is out of range: ${noun} must be between ${show(min)} and ${show(max)}`;
     },
   };
 }
 
-/** Defines a property whose value is a duration from 0 to `mostMs` milliseconds. */
-function duration(key: string, noun: string, mostMs: number): Numeric {
+/** Defines a property whose value is a duration from 0 to `maxMs` milliseconds. */
+function duration(key: string, noun: string, maxMs: number): Numeric {
   const show = (ms: number): string => {
     if (ms % 1000 !== 0) return `${ms}ms`;
     return ms === maxCooldownMs ? '24h' : durationText(ms);
   };
   return {
-    ...whole(key, noun, [0, mostMs], show),
+    ...whole(key, noun, [0, maxMs], show),
     form: 'TIME',
     parse(text) {
       const ms = isOff(text) ? 0 : parseDuration(text);

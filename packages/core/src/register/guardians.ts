@@ -98,11 +98,11 @@ function fill(
   size: number,
 ): readonly Candidate[] {
   const picked = [...staying];
-  for (let most = 1; most <= size; most += 1) {
+  for (let maxPerZone = 1; maxPerZone <= size; maxPerZone += 1) {
     for (const each of others) {
       if (picked.length >= size) return picked;
       const inZone = picked.filter(({ zone }) => zone === each.zone && zone !== '').length;
-      if (!picked.includes(each) && inZone < most) picked.push(each);
+      if (!picked.includes(each) && inZone < maxPerZone) picked.push(each);
     }
   }
   return picked;
@@ -117,13 +117,13 @@ function ranked(members: readonly Candidate[], seed: string): readonly Candidate
 
 /** Cache of weights by seed and member. The same ones are needed whenever a member joins or leaves. */
 const weights = new Map<string, Map<MemberId, string>>();
-const mostWeights = 1 << 16;
+const maxCachedWeights = 1 << 16;
 let weighed = 0;
 
 function weightOf(seed: string, member: MemberId): string {
   const known = weights.get(seed)?.get(member);
   if (known !== undefined) return known;
-  if (weighed >= mostWeights) {
+  if (weighed >= maxCachedWeights) {
     weights.clear();
     weighed = 0;
   }

@@ -78,7 +78,7 @@ class Unreadable extends Error {}
 /**
  * How many stored updates the read cache holds. Consecutive entries are often read together, from several logs in turn.
  */
-const mostRecent = 4;
+const maxCachedUpdates = 4;
 
 /** The entries of a stored update, by key. */
 interface CachedUpdate {
@@ -191,7 +191,7 @@ export class Bodies implements BodyStore {
     const cached = this.#recent.find((each) => each.stored === stored);
     const update = cached ?? { stored, values: this.#read(stored) };
     const others = this.#recent.filter((each) => each !== update);
-    this.#recent = [update, ...others].slice(0, mostRecent);
+    this.#recent = [update, ...others].slice(0, maxCachedUpdates);
     return update.values;
   }
 

@@ -23,7 +23,7 @@ import { EntrySet } from './set.ts';
 import type { Place, Portion, Received, Replica, Sender, Update, Vector, Volume } from './types.ts';
 
 /** Maximum number of this node's earlier log positions that are resent with an update. Anti-entropy fills larger gaps. */
-const mostBefore = 64;
+const maxResentPositions = 64;
 
 /** The base class of both replicas. Subclasses validate updates, and encode updates and vectors. */
 export abstract class CoreReplica implements Replica {
@@ -176,10 +176,10 @@ export abstract class CoreReplica implements Replica {
     return places.length === 0 ? undefined : this.write(places);
   }
 
-  /** The positions of this node's log from `since` to just before `first`. Empty if there are more than `mostBefore`. */
+  /** The positions of this node's log from `since` to just before `first`. Empty if there are more than `maxResentPositions`. */
   protected before(first: Pick<Place, 'client' | 'clock'> | undefined, since: number): Place[] {
     const { client, log } = this.core;
-    if (first?.client !== client || first.clock - since > mostBefore) return [];
+    if (first?.client !== client || first.clock - since > maxResentPositions) return [];
     // Return nothing if the log ends before `first`. That happens once a checkpoint has retired this node and removed
     // its log.
     if (log.next(client) < first.clock) return [];
@@ -253,12 +253,12 @@ export abstract class CoreReplica implements Replica {
 
   /** The leading positions that fit into one update. Always at least one, or a large entry could never be sent. */
   protected firstWithin(places: Iterable<Place>, maxBytes: number): Place[] {
-    const most = Math.min(maxBytes, maxUpdateBytes);
+    const byteLimit = Math.min(maxBytes, maxUpdateBytes);
     const first: Place[] = [];
     let bytes = 0;
     for (const place of places) {
       bytes += this.sizeOf(place);
-      if (first.length > 0 && (bytes > most || first.length === maxUpdateEntries)) break;
+      if (first.length > 0 && (bytes > byteLimit || first.length === maxUpdateEntries)) break;
       first.push(place);
     }
     return first;

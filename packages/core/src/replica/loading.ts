@@ -73,17 +73,17 @@ export class Loading {
   }
 }
 
-/** Splits `all` into batches within the limits of `most`. A single item that exceeds the size gets its own batch. */
+/** Splits `all` into batches within the limits of `limits`. A single item that exceeds the size gets its own batch. */
 export function* inParts<T>(
   all: Iterable<T>,
   sizeOf: (each: T) => number,
-  most: { readonly size: number; readonly count: number },
+  limits: { readonly size: number; readonly count: number },
 ): Generator<readonly T[]> {
   let part: T[] = [];
   let size = 0;
   for (const each of all) {
     size += sizeOf(each);
-    if (part.length > 0 && (size > most.size || part.length === most.count)) {
+    if (part.length > 0 && (size > limits.size || part.length === limits.count)) {
       yield part;
       [part, size] = [[], sizeOf(each)];
     }

@@ -243,8 +243,8 @@ export class YjsReplica extends CoreReplica {
 
   /** All logs, as updates of at most `maxBytes` each. A database can replace its stored updates with these. */
   *snapshot(maxBytes: number = maxUpdateBytes): Generator<Uint8Array> {
-    const most = { size: Math.min(maxBytes, maxUpdateBytes), count: maxUpdateEntries };
-    for (const places of inParts(this.core.log.missing(new Map()), this.sizeOf, most)) {
+    const limits = { size: Math.min(maxBytes, maxUpdateBytes), count: maxUpdateEntries };
+    for (const places of inParts(this.core.log.missing(new Map()), this.sizeOf, limits)) {
       yield encodeUpdate(places.map((place) => structOf(place, keyOf(place))));
     }
   }

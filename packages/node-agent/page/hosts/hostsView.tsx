@@ -11,7 +11,7 @@ import { nameOf } from '../words/names.ts';
 import { HolderList } from './holderList.tsx';
 import { type Holder, type Host, hostsOf, isDown } from './hosts.ts';
 import { type Listing, noListing } from './listing.ts';
-import { mostInTable, Reachability } from './reachability.tsx';
+import { maxHostsInTable, Reachability } from './reachability.tsx';
 
 interface Props {
   readonly snapshot: Snapshot;
@@ -29,7 +29,7 @@ export function HostsView(props: Props) {
     () => hostsOf(snapshot, listing),
     [snapshot.members, snapshot.durablePools, listing],
   );
-  const atFirst = hosts.length > mostInTable ? 4 : 12;
+  const atFirst = hosts.length > maxHostsInTable ? 4 : 12;
   return (
     <main class="hosts">
       <h2>{summaryOf(hosts, listing, isPast)}</h2>

@@ -8,7 +8,7 @@ interface Props {
 }
 
 /** The most hosts for which every pair is shown. */
-export const mostInTable = 8;
+export const maxHostsInTable = 8;
 
 const signs = { connected: '✓', unreachable: '✕', partial: '!', unknown: '?' } as const;
 type Link = keyof typeof signs;
@@ -27,7 +27,7 @@ export function Reachability(props: Props) {
   const isMesh = hosts.every(({ health }) => health !== 'apart');
   return (
     <section class="reachability" aria-label="Connections">
-      {isMesh && hosts.length <= mostInTable ? <Pairs hosts={hosts} /> : <Squares {...props} />}
+      {isMesh && hosts.length <= maxHostsInTable ? <Pairs hosts={hosts} /> : <Squares {...props} />}
       <p>
         Connections between the agents. <kbd>hedgerow doctor</kbd> tests the containers' packets.
       </p>

@@ -5,7 +5,7 @@ import { fetchJson } from '../feed/ask.ts';
 import { type Listing, listingOf, noListing } from './listing.ts';
 
 /** The pause between rounds grows with the cluster: on average, a page asks for at most 2 hosts and 200 rows a second. */
-const [leastPauseMs, pauseMsPerHost, pauseMsPerRow] = [5000, 500, 5];
+const [minPauseMs, pauseMsPerHost, pauseMsPerRow] = [5000, 500, 5];
 
 export function useListing(isShown: boolean): Listing {
   const [listing, setListing] = useState(noListing);
@@ -38,5 +38,5 @@ export function useListing(isShown: boolean): Listing {
 function pauseAfter(pages: readonly AddressPage[]): number {
   const { hosts } = listingOf(pages, noListing);
   const rows = pages.reduce((sum, { addresses }) => sum + addresses.length, 0);
-  return Math.max(leastPauseMs, hosts.size * pauseMsPerHost, rows * pauseMsPerRow);
+  return Math.max(minPauseMs, hosts.size * pauseMsPerHost, rows * pauseMsPerRow);
 }

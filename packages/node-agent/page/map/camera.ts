@@ -68,17 +68,17 @@ export function onMap(
   return { x: ((atX - x) / k - left) / unit, y: ((atY - y) / k - top) / unit };
 }
 
-/** The transform that centres `rect` and makes it fill the fraction `part` of the screen, up to the scale `most`. */
+/** The transform that centres `rect` and makes it fill the fraction `part` of the screen, up to the scale `maxZoom`. */
 export function closeUp(
   frame: Frame,
   size: Size,
   rect: Rect,
   part: number,
-  most: number,
+  maxZoom: number,
 ): Transform {
   const fits = Math.min(size.width / rect.width, size.height / rect.height) / frame.unit;
   const middle = { x: rect.x + rect.width / 2, y: rect.y + rect.height / 2 };
-  return centred(frame, size, middle, Math.min(Math.max(1, fits * part), most));
+  return centred(frame, size, middle, Math.min(Math.max(1, fits * part), maxZoom));
 }
 
 /** The transform of this scale that puts a point of the map in the middle. */

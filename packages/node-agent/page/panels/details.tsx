@@ -13,7 +13,7 @@ import { Swatch } from './swatch.tsx';
 type Props = Pick<MapProps, 'scene' | 'snapshot' | 'choice' | 'onChoose' | 'isPast'>;
 
 /** The most owners that the panel lists. */
-const most = 8;
+const maxOwners = 8;
 
 /** Explains why no usage is shown for a prefix. */
 function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast: boolean): string {
@@ -48,13 +48,13 @@ function PlaceDetails({
         <dt>Owner</dt>
         <dd>
           {owners.length === 0 && 'none'}
-          {owners.slice(0, most).map((owner) => (
+          {owners.slice(0, maxOwners).map((owner) => (
             <button key={owner} type="button" onClick={() => onChoose({ member: owner })}>
               <Swatch member={owner} />
               {nameOf(snapshot, owner)}
             </button>
           ))}
-          {owners.length > most && `and ${owners.length - most} more`}
+          {owners.length > maxOwners && `and ${owners.length - maxOwners} more`}
           {isDisputed && <strong class="disputed">disputed: granted twice</strong>}
         </dd>
         {block !== undefined && (

@@ -15,14 +15,14 @@ interface Props {
 }
 
 /** The most events that the list shows. */
-const most = 100;
+const maxEvents = 100;
 
 const signs: Readonly<Record<JournalEntry['level'], string>> = { info: '', warn: '▲', error: '■' };
 
 export function Events({ entries, untilMs = Number.POSITIVE_INFINITY, snapshot, onGo }: Props) {
   const shown = entries
     .filter(({ time }) => Date.parse(time) <= untilMs)
-    .slice(-most)
+    .slice(-maxEvents)
     .reverse();
   return (
     <section class="events">

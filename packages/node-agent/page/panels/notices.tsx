@@ -111,7 +111,7 @@ function withCommands(text: string) {
 }
 
 /** The most member names and connection errors that the notice shows. */
-const [mostNames, mostReasons] = [6, 2];
+const [maxNames, maxReasons] = [6, 2];
 
 interface UnreachableProps {
   readonly snapshot: Snapshot;
@@ -123,18 +123,18 @@ interface UnreachableProps {
 function UnreachableNotice({ snapshot, silent, reasons }: UnreachableProps) {
   const { members } = snapshot;
   const reachableCount = Object.values(members).filter(({ health }) => health === 'heard').length;
-  const names = silent.slice(0, mostNames).map((member) => {
+  const names = silent.slice(0, maxNames).map((member) => {
     const since = members[member]?.silentSince;
     const name = nameOf(snapshot, member);
     return since === undefined ? name : `${name} (last contact ${clockText(since)})`;
   });
-  if (silent.length > mostNames) names.push(`${silent.length - mostNames} more`);
+  if (silent.length > maxNames) names.push(`${silent.length - maxNames} more`);
   const count = `${plural(silent.length, 'host')} unreachable`;
   return (
     <article class="unheard">
       <h3>{reachableCount === 0 ? 'All other hosts are unreachable' : count}</h3>
       <p>Unreachable: {names.join(', ')}. Running containers keep their addresses.</p>
-      {reasons.slice(0, mostReasons).map((reason) => (
+      {reasons.slice(0, maxReasons).map((reason) => (
         <p key={reason} class="more">
           {withCommands(reason)}
         </p>

@@ -5,7 +5,7 @@ import { pinAdvice } from '../../src/wording/pins.ts';
 import { nameOf } from '../words/names.ts';
 
 /** The pins of more other hosts than this are folded away at first. */
-const mostUnfolded = 4;
+const maxExpandedPins = 4;
 
 export function Pins({ snapshot, pool }: { readonly snapshot: Snapshot; readonly pool: string }) {
   const pins = Object.values(snapshot.pins)
@@ -24,7 +24,7 @@ export function Pins({ snapshot, pool }: { readonly snapshot: Snapshot; readonly
           <Pin key={pin.member} pin={pin} />
         ))}
       {ofPeers.length > 0 && (
-        <details open={ofPeers.length <= mostUnfolded}>
+        <details open={ofPeers.length <= maxExpandedPins}>
           <summary>Pinned by {plural(ofPeers.length, 'other host')}</summary>
           {ofPeers.map((pin) => (
             <p key={pin.member}>

@@ -97,9 +97,9 @@ export class MapView {
     const { scene } = this.#shown ?? {};
     if (scene === undefined) return;
     const isAddress = place.length === bitsOf(place.family);
-    const most = maxScale(scene, this.#frame);
+    const maxZoom = maxScale(scene, this.#frame);
     const part = isAddress ? 0.12 : 0.7;
-    this.#move(closeUp(this.#frame, this.#size, rectOf(scene.pool, place), part, most));
+    this.#move(closeUp(this.#frame, this.#size, rectOf(scene.pool, place), part, maxZoom));
   }
 
   /** Zooms out to the whole pool. */

@@ -19,7 +19,7 @@ interface Searched extends Pick<Snapshot, 'members'> {
   readonly pools: Snapshot['durablePools'];
 }
 
-const most = 8;
+const maxResults = 8;
 
 /** Up to 8 results: an address or prefix, then members, then containers. `held`: allocations on any node. */
 export function find(
@@ -33,7 +33,7 @@ export function find(
     ...findPlace(query, snapshot),
     ...findMembers(query, snapshot),
     ...findHeld(query, held),
-  ].slice(0, most);
+  ].slice(0, maxResults);
 }
 
 function findPlace(query: string, { pools }: Searched): readonly Found[] {

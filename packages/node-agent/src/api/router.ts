@@ -249,13 +249,13 @@ export function addStream(
       if (!response.writableEnded) response.write(text);
     };
     write(':\n\n');
-    let most = Number.POSITIVE_INFINITY;
+    let maxBuffered = Number.POSITIVE_INFINITY;
     const stop = begin(query, (data, { name, id } = {}) => {
       const head = `${id === undefined ? '' : `id: ${id}\n`}${name === undefined ? '' : `event: ${name}\n`}`;
-      if (response.writableLength > most) response.destroy();
+      if (response.writableLength > maxBuffered) response.destroy();
       else write(`${head}data: ${JSON.stringify(data)}\n\n`);
     });
-    most = response.writableLength + maxUnread;
+    maxBuffered = response.writableLength + maxUnread;
     const pulse = setInterval(write, pulseMs, ':\n\n').unref();
     response.once('close', () => {
       clearInterval(pulse);

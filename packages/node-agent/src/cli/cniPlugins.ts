@@ -38,20 +38,20 @@ export function placeStandard(own: string, { binDir, root, needed }: Host): Resu
       const contents = readFileSync(join(dirname(own), name));
       return { name, contents, glibc: newestGlibc(contents) };
     });
-  const most = Math.max(0, ...lacking.map(({ glibc }) => glibc));
-  const has = most === 0 || root === undefined ? undefined : glibcIn(root);
-  const unfit = lacking.filter(({ glibc }) => glibc > (has ?? most)).map(({ name }) => name);
+  const neededGlibc = Math.max(0, ...lacking.map(({ glibc }) => glibc));
+  const has = neededGlibc === 0 || root === undefined ? undefined : glibcIn(root);
+  const unfit = lacking.filter(({ glibc }) => glibc > (has ?? neededGlibc)).map(({ name }) => name);
   const warnings = bundled.flatMap((name) => brokenLink(join(binDir, name), root) ?? []);
   if (unfit.length > 0) {
-    const why = `the bundled plugins ${unfit.join(', ')} need glibc 2.${most}, and this host has ${has ? `2.${has}` : 'no glibc'}`;
+    const why = `the bundled plugins ${unfit.join(', ')} need glibc 2.${neededGlibc}, and this host has ${has ? `2.${has}` : 'no glibc'}`;
     const todo =
       "Install the standard CNI plugins of your distribution, or the static ones of the containernetworking/plugins project, in the host's plugin directory";
     if (unfit.some((name) => needed.includes(name)))
       return refuse('install', `The network cannot work: ${why}. ${todo}. Nothing was changed.`);
     warnings.push(`${why}, so they were not installed. ${todo} if a runtime or network needs them`);
-  } else if (most > 0 && has === undefined) {
+  } else if (neededGlibc > 0 && has === undefined) {
     warnings.push(
-      `the bundled plugins need glibc 2.${most} on the host, whose files are not visible here. Pass a readable --host-root to check this`,
+      `the bundled plugins need glibc 2.${neededGlibc} on the host, whose files are not visible here. Pass a readable --host-root to check this`,
     );
   }
   const files: string[] = [];
@@ -97,7 +97,7 @@ function newestGlibc(file: Buffer): number {
 }
 
 /** The most symbolic links that Linux follows in one path. */
-const mostLinks = 40;
+const maxSymlinks = 40;
 
 /**
  * Resolves a path of the host from a container that sees the host's root directory at `root`. It follows links itself,
@@ -108,7 +108,7 @@ function hostPath(root: string, path: string): string {
   let [at, links] = ['/', 0];
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
     const next = resolve(at, name);
-    const target = next !== '/' && links < mostLinks ? linkAt(join(root, next)) : undefined;
+    const target = next !== '/' && links < maxSymlinks ? linkAt(join(root, next)) : undefined;
     if (target === undefined) at = next;
     else {
       links += 1;
@@ -178,9 +178,11 @@ export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
     supported.every((known) => known?.includes(version) ?? byAge(version, requested) <= 0);
   // Only a plugin list can have `cniVersions`.
   const isTooNew = Array.isArray(network.plugins) && byAge(requested, newestForAllRuntimes) > 0;
-  const most = isTooNew ? newestForAllRuntimes : requested;
-  const older = supported.flatMap((known) => known ?? []).filter((each) => byAge(each, most) < 0);
-  const version = newest([most, ...older].filter(works)) ?? requested;
+  const maxVersion = isTooNew ? newestForAllRuntimes : requested;
+  const older = supported
+    .flatMap((known) => known ?? [])
+    .filter((each) => byAge(each, maxVersion) < 0);
+  const version = newest([maxVersion, ...older].filter(works)) ?? requested;
   const offered = [...new Set([version, requested, ...listed])].filter(works).sort(byAge);
   if (version === requested && listed.every(works)) return { contents, warnings };
   const [wanted = requested, best = version] = [newest([requested, ...listed]), newest(offered)];

@@ -28,7 +28,7 @@ interface Place {
   readonly command?: Command | undefined;
 }
 
-const mostNamed = 8;
+const maxListed = 8;
 
 /** True if the operator has turned off the checks for live addresses of an earlier cluster. */
 export function ignoresLive(command: Command | undefined): boolean {
@@ -117,7 +117,7 @@ export function insidePools(
 /** The first few addresses with their holders, and the number of the others. */
 export function liveText(live: readonly LiveAddress[]): string {
   const named = live.map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
-  return listed(named, mostNamed);
+  return listed(named, maxListed);
 }
 
 /**

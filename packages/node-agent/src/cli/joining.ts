@@ -57,8 +57,8 @@ export async function untilJoined<T>(trying: Trying<T>): Promise<Result<T>> {
     if (joined.ok) return joined;
     const { code, message } = joined.error;
     const mayPass = passing.has(code) || (isFile && renewed.has(code));
-    const mostMs = busy.has(code) ? Math.max(waitMs, busyMs) : waitMs;
-    if (!mayPass || performance.now() + pauseMs > startedMs + mostMs) return joined;
+    const maxWaitMs = busy.has(code) ? Math.max(waitMs, busyMs) : waitMs;
+    if (!mayPass || performance.now() + pauseMs > startedMs + maxWaitMs) return joined;
     if (tries === 1) onFirstRetry(message);
     await sleep(pauseMs);
     const there = await known?.();

@@ -18,7 +18,7 @@ const graceMs = 15_000;
  * At least this many members must remain after a leave, or the register of an unreachable member cannot move to other
  * guardians.
  */
-const leastGuardians = 3;
+const minGuardians = 3;
 
 const alternatives: Readonly<Record<Command, string>> = {
   leave: 'To stop allocating now and leave once that is possible, run "hedgerow leave --force".',
@@ -75,7 +75,7 @@ export function checkLeave(roster: Roster, command: Command): Result<void> {
   const dependants = unreachable.filter((each) => dependsOn(each, status));
   // Refuse if unreachable members depend on this node. `leave` may go ahead if enough members stay, because it hands
   // over the space at once and finishes by itself later. `down` cannot wait that long.
-  if (dependants.length > 0 && (command === 'down' || staying.length < leastGuardians))
+  if (dependants.length > 0 && (command === 'down' || staying.length < minGuardians))
     return blockedBy('needed', dependants);
   const addresses = heldByMigration(status, status.member);
   if (addresses.length > 0) return refusal('cannot-leave', 'migration', { addresses });
@@ -99,7 +99,7 @@ export function checkLeaveOf(
     (each) => each !== leaver && each.name !== '' && !unreachable.includes(each),
   );
   const dependants = unreachable.filter((each) => each.guardians?.members.includes(member));
-  if (dependants.length > 0 && staying.length < leastGuardians)
+  if (dependants.length > 0 && staying.length < minGuardians)
     return refusal('cannot-leave', 'needed', { node, members: dependants.map(nameOrId) });
   const addresses = heldByMigration(status, member);
   if (addresses.length > 0) return refusal('cannot-leave', 'migration', { node, addresses });

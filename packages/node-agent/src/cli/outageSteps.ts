@@ -3,7 +3,7 @@ import { callAgent } from '../api/index.ts';
 import type { RemovalStep } from '../contract/departures.ts';
 import type { RecoveryStatus, Status } from '../contract/status.ts';
 import { isOutage, outageRoster, outageSteps, stepsIn } from '../wording/outageSteps.ts';
-import { advisedSteps, mostHosts, type Roster } from '../wording/removals.ts';
+import { advisedSteps, maxAdvisedHosts, type Roster } from '../wording/removals.ts';
 import type { Caller } from './commands/types.ts';
 import { forceKeyPath } from './forgetAdvice.ts';
 import { runbookPath } from './manual.ts';
@@ -39,7 +39,7 @@ export async function removalsOf(
   { unreachable }: Roster,
 ): Promise<readonly RemovalStep[]> {
   if (unreachable.length === 0) return [];
-  const lost = unreachable.slice(0, mostHosts).map(({ member }) => member);
+  const lost = unreachable.slice(0, maxAdvisedHosts).map(({ member }) => member);
   const plan = await callAgent(runDir, 'POST /v1/forget/plan', { lost });
   return plan.ok ? advisedSteps(plan.value) : [];
 }

@@ -72,13 +72,14 @@ export function crowdWarnings(
 export function strandingNotes(pools: readonly Pool[]): readonly string[] {
   return pools.flatMap((pool) => {
     const { addresses, blocks, size } = measure(pool);
-    const most = Math.min(size, addresses) - 1;
-    if (pool.durable || most < 1 || addresses >= smallPool || pool.subnet === 'block') return [];
+    const maxStranded = Math.min(size, addresses) - 1;
+    if (pool.durable || maxStranded < 1 || addresses >= smallPool || pool.subnet === 'block')
+      return [];
     const layoutText = `its ${addresses} usable addresses lie in ${blocks === 1 ? 'one block' : `${blocks} blocks`} of /${pool.blockLength}`;
     const nodes = blocks === 1 ? 'one host' : `${blocks} hosts`;
     const bits = bitsOf(bookPool(pool).prefix.family);
     return [
-      `pool ${pool.name}: ${layoutText}. At most ${nodes} can use it at a time, and each block in use can strand up to ${most} free addresses on its host. With block=${bits}, none is stranded`,
+      `pool ${pool.name}: ${layoutText}. At most ${nodes} can use it at a time, and each block in use can strand up to ${maxStranded} free addresses on its host. With block=${bits}, none is stranded`,
     ];
   });
 }

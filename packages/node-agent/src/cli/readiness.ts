@@ -6,7 +6,7 @@ import { badTimeout, type OnWait, waitFor } from './ask.ts';
 import { parseDuration } from './config/index.ts';
 
 /** The most reasons to print for a node that is not ready. There can be one for each peer. */
-const mostReasons = 3;
+const maxReasons = 3;
 
 interface WaitOptions {
   /**
@@ -58,8 +58,8 @@ export function removalOf({ alarms }: Status): string | undefined {
 
 function reasonOf({ state, waiting, alarms }: Status): string {
   const reasons = [...alarms, ...waiting].map(({ message }) => message.replace(/\.$/, ''));
-  const more = reasons.length - mostReasons;
+  const more = reasons.length - maxReasons;
   const moreText = more > 0 ? `; and ${more} more, which "hedgerow status" lists` : '';
-  const reasonsText = reasons.slice(0, mostReasons).join('; ');
+  const reasonsText = reasons.slice(0, maxReasons).join('; ');
   return `The host is ${state}${reasonsText === '' ? '' : `: ${reasonsText}${moreText}`}.`;
 }

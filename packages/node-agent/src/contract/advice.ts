@@ -6,10 +6,10 @@ export function forgetAfterProblem(
   afterMs: number | undefined,
   heartbeatMs: number,
 ): string | undefined {
-  const leastMs = silentHeartbeats * heartbeatMs;
-  if (afterMs === undefined || (afterMs >= leastMs && Number.isFinite(afterMs))) return undefined;
+  const minMs = silentHeartbeats * heartbeatMs;
+  if (afterMs === undefined || (afterMs >= minMs && Number.isFinite(afterMs))) return undefined;
   return (
-    `must be at least ${leastMs / 1000}s (${silentHeartbeats} heartbeats): a few lost messages would make a live host look dead. ` +
+    `must be at least ${minMs / 1000}s (${silentHeartbeats} heartbeats): a few lost messages would make a live host look dead. ` +
     'Choose a time that is longer than any reboot or network outage'
   );
 }

@@ -28,7 +28,7 @@ import {
   escapeName,
   isWritingDurable,
   knowsDurable,
-  mostWeightWithNames,
+  maxWeightWithNames,
   nameHashOf,
   namesOf,
   weightOf,
@@ -347,7 +347,7 @@ export class DurableAddresses {
    */
   #missingNames(): DurableChange[] {
     const { estate } = this.#context.state.register.value;
-    if (weightOf(estate) >= mostWeightWithNames) return [];
+    if (weightOf(estate) >= maxWeightWithNames) return [];
     const changes: DurableChange[] = [];
     for (const id of this.#unnamed) {
       const binding = this.#names.has(id) ? this.#bound.get(id) : undefined;

@@ -220,7 +220,7 @@ function dueSeconds({ quorumDeadline, forgetRestMs = 0 }: Limit, everySeconds: n
  * The minimum time that agent.json lets plugins allocate, so that the deadline cannot pass between two writes. A
  * running agent stops plugins on time by itself, and the deadline matters only if it dies.
  */
-const leastLeftMs = 4_000;
+const minLeftMs = 4_000;
 
 /**
  * Shortens the plugins' time limit, so that they stop allocating when the node has had no quorum for too long. The
@@ -237,7 +237,7 @@ function withDeadline(
   const leftMs = readiness.leftMs?.();
   if (leftMs === undefined) return limit;
   const sinceMs = (nowSeconds - limit.confirmedSeconds) * 1000;
-  const forgetRestMs = 2 * Math.floor(sinceMs + Math.max(leftMs, leastLeftMs));
+  const forgetRestMs = 2 * Math.floor(sinceMs + Math.max(leftMs, minLeftMs));
   const isSooner = forgetRestMs < ((limit.forgetRestMs ?? holdDownMs) || Number.POSITIVE_INFINITY);
   return isSooner ? { ...limit, forgetRestMs, quorumDeadline: 'ahead' } : limit;
 }

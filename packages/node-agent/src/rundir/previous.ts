@@ -52,7 +52,7 @@ interface Row {
 /** A shutdown stops the containers at most this long before the agent. */
 const shutdownMs = 300_000;
 /** The bounds on how many released addresses of a pool a node remembers. */
-const [leastReleased, mostReleased] = [16, 256];
+const [minReleased, maxReleased] = [16, 256];
 
 /**
  * How many released addresses of a pool a node remembers. It keeps blocks open for them, so all members together spend
@@ -60,8 +60,8 @@ const [leastReleased, mostReleased] = [16, 256];
  */
 function releasedLimit({ prefix }: Pick<Pool, 'prefix'>, members: number): number {
   const size = Number(sizeOf(prefixOf(prefix)));
-  const share = Math.max(leastReleased, size / 16 / Math.max(1, members));
-  return Math.floor(Math.min(share, mostReleased, size / 4));
+  const share = Math.max(minReleased, size / 16 / Math.max(1, members));
+  return Math.floor(Math.min(share, maxReleased, size / 4));
 }
 
 /** What `PreviousAddresses` needs. */

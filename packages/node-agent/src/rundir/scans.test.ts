@@ -37,9 +37,9 @@ function filled(count: number) {
 test('no scan of the run directory runs more than one slice in a turn of the event loop', async () => {
   const { counted, run, start } = filled(600);
   for (const scan of [run.listAddresses, run.podUse, () => start().collect(false)]) {
-    const { operations, mostInOneTurn } = await counted.cost(scan);
+    const { operations, maxInOneTurn } = await counted.cost(scan);
     expect(operations).toBeGreaterThan(mostPerTurn);
-    expect(mostInOneTurn).toBeLessThan(mostPerTurn);
+    expect(maxInOneTurn).toBeLessThan(mostPerTurn);
   }
 });
 

@@ -30,10 +30,10 @@ export interface UpkeepContext {
 
 /**
  * The budget for sweeps, which take two steps per allocated address and rarely find anything. After a sweep of more
- * steps than this, the next one waits for a proportional number of minutes, up to `mostMinutes`.
+ * steps than this, the next one waits for a proportional number of minutes, up to `maxSweepMinutes`.
  */
 const sweepStepsPerMinute = 2_500;
-const mostMinutes = 10;
+const maxSweepMinutes = 10;
 
 const nothing: Swept = { entries: 0, leftovers: 0 };
 
@@ -70,7 +70,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
   }
   function* sweep(): Steps<void> {
     const count = yield* untilStopped(sweepAll());
-    minutesToSweep = Math.min(Math.ceil(count / sweepStepsPerMinute), mostMinutes);
+    minutesToSweep = Math.min(Math.ceil(count / sweepStepsPerMinute), maxSweepMinutes);
   }
   function* repair(): Steps<void> {
     yield* untilStopped(putBackSteps(files, place));

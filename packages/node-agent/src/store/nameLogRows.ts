@@ -20,10 +20,10 @@ export function nameLogRows(
   );
   const drop = database.prepare('DELETE FROM name_log WHERE key = ?');
   return {
-    loadNameLog: (after, most) =>
+    loadNameLog: (after, limit) =>
       guarded(path, () =>
         page
-          .all(after, most)
+          .all(after, limit)
           .map(intact)
           .map((row) => [String(row['key']), String(row['value'])] as const),
       ),

@@ -16,7 +16,7 @@ import { blankHeader, logPages, logPath, pageBytes } from './writeAheadLog.ts';
 /** The size of the log, and of the free pages. */
 const preallocatedBytes = 1024 * 1024;
 /** Nothing is preallocated on a disk with less free space than this. */
-const leastFreeBytes = 8 * preallocatedBytes;
+const minFreeBytes = 8 * preallocatedBytes;
 
 const fillerNote = 'filler';
 
@@ -32,7 +32,7 @@ export function createPreallocation(
       const free = guarded(path, () => database.prepare('PRAGMA freelist_count').get());
       if (!free.ok) return free;
       const hasPages = Number(free.value?.['freelist_count']) * pageBytes >= preallocatedBytes / 2;
-      if ((hasPages && isLogPreallocated(path)) || freeBytes(path) < leastFreeBytes)
+      if ((hasPages && isLogPreallocated(path)) || freeBytes(path) < minFreeBytes)
         return ok(undefined);
       // Writing the filler grows both files, and deleting it shrinks neither.
       const filled = putNotes({ [fillerNote]: '-'.repeat(preallocatedBytes) }, 'boot');

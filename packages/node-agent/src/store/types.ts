@@ -73,10 +73,10 @@ export interface Store {
    */
   dropAcceptor(owner: MemberId, epoch: number): Stored<void>;
   /**
-   * Loads the stored updates of the replicated set, oldest first. With arguments, it loads at most `most` updates whose
+   * Loads the stored updates of the replicated set, oldest first. With arguments, it loads at most `limit` updates whose
    * numbers follow `after`.
    */
-  loadUpdates(after?: number, most?: number): Stored<readonly Uint8Array[]>;
+  loadUpdates(after?: number, limit?: number): Stored<readonly Uint8Array[]>;
   /** Returns the row number of an update that this store loaded or stored. The number is valid until `compact`. */
   numberOf(update: Uint8Array): number | undefined;
   /** The update of this number, if there is one. */
@@ -97,10 +97,10 @@ export interface Store {
    * The numbers of earlier updates are reused.
    */
   compact(whole: readonly Uint8Array[]): Stored<void>;
-  /** Up to `most` rows of the name log whose keys follow `after`, in order, each verified against its checksum. */
+  /** Up to `limit` rows of the name log whose keys follow `after`, in order, each verified against its checksum. */
   loadNameLog(
     after: string,
-    most: number,
+    limit: number,
   ): Stored<readonly (readonly [key: string, value: string])[]>;
   /**
    * Sets rows of the name log, or removes those that are undefined, in one transaction. It syncs on another thread,

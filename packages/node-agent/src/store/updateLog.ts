@@ -10,7 +10,7 @@ export const insertUpdate = 'INSERT INTO updates (bytes, sum) VALUES (:bytes, ro
 
 /** The table of updates. */
 interface UpdateLog {
-  load(after?: number, most?: number): Stored<readonly Uint8Array[]>;
+  load(after?: number, limit?: number): Stored<readonly Uint8Array[]>;
   numberOf(update: Uint8Array): number | undefined;
   read(number: number): Stored<Uint8Array | undefined>;
   /** Appends an update to the log. Call it inside a transaction. */
@@ -28,11 +28,11 @@ export function updateLog(database: DatabaseSync, path: string): UpdateLog {
   const select = database.prepare(`${selectChecked('bytes', 'updates')} WHERE id = ?`);
   return {
     append,
-    load: (after = 0, most = -1) =>
+    load: (after = 0, limit = -1) =>
       guarded(path, () =>
         database
           .prepare('SELECT id, bytes FROM updates WHERE id > ? ORDER BY id LIMIT ?')
-          .all(after, most)
+          .all(after, limit)
           .map((row) => {
             const update = row['bytes'] as Uint8Array;
             numbers.set(update, Number(row['id']));

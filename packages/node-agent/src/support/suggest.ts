@@ -5,6 +5,6 @@ import { closest, distance } from 'fastest-levenshtein';
 export function suggest(word: string, candidates: readonly string[]): string | undefined {
   const typed = word.toLowerCase();
   const guess = closest(typed, candidates);
-  const mostSlips = Math.max(1, Math.floor(typed.length / 3));
-  return distance(typed, guess) <= mostSlips ? guess : undefined;
+  const maxTypos = Math.max(1, Math.floor(typed.length / 3));
+  return distance(typed, guess) <= maxTypos ? guess : undefined;
 }

@@ -4,7 +4,7 @@ import type { Files } from '@hedgerow/core/claims';
 /** What a scan cost. */
 export interface Cost {
   readonly operations: number;
-  readonly mostInOneTurn: number;
+  readonly maxInOneTurn: number;
 }
 
 /** Files that count their operations, and a way to run a scan over them. */
@@ -28,9 +28,9 @@ export class CountedFiles {
   /** Runs a scan and counts its file operations. `between` runs once in each turn of the event loop meanwhile. */
   async cost(scan: () => Promise<unknown>, between: () => void = () => {}): Promise<Cost> {
     this.#operations = 0;
-    let [before, mostInOneTurn] = [0, 0];
+    let [before, maxInOneTurn] = [0, 0];
     const note = (): void => {
-      mostInOneTurn = Math.max(mostInOneTurn, this.#operations - before);
+      maxInOneTurn = Math.max(maxInOneTurn, this.#operations - before);
       before = this.#operations;
     };
     let next = setImmediate(function turn() {
@@ -44,6 +44,6 @@ export class CountedFiles {
       clearImmediate(next);
     }
     note();
-    return { operations: this.#operations, mostInOneTurn };
+    return { operations: this.#operations, maxInOneTurn };
   }
 }

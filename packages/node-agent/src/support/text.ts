@@ -92,8 +92,8 @@ export function nameOrId({ name, member }: { name: string; member: MemberId }): 
   return name || shortId(member);
 }
 
-/** Lists the first `most` items and counts the rest: "a, b and 3 more". */
-export function listed(items: readonly string[], most: number = 6): string {
-  const more = items.length - most;
-  return `${items.slice(0, most).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+/** Lists the first `maxItems` items and counts the rest: "a, b and 3 more". */
+export function listed(items: readonly string[], maxItems: number = 6): string {
+  const more = items.length - maxItems;
+  return `${items.slice(0, maxItems).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

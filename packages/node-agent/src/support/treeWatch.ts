@@ -6,7 +6,7 @@ const fallbackMs = 1000;
  * The most directories to watch, because all programs of a user share one limit on inotify watches. For further
  * directories, only their creation and removal are noticed.
  */
-const mostWatches = 2048;
+const maxWatches = 2048;
 
 /**
  * Watches a directory and `depth` levels of directories below it. `onChange` gets the changed path, if that is known. Of
@@ -37,7 +37,7 @@ export class TreeWatch {
     this.stop();
     let level = [this.#root];
     for (let depth = 0; depth <= this.#depth; depth++) {
-      const paths = level.slice(0, mostWatches - this.#watchers.length);
+      const paths = level.slice(0, maxWatches - this.#watchers.length);
       level = paths.flatMap((path) => this.#watch(path, depth));
     }
   }

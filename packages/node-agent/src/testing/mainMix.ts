@@ -248,11 +248,11 @@ function faultsOf(random: Random, often: Faults): Faults {
   const faults: Partial<Record<FaultName, number>> = {};
   for (const name of faultNames) {
     const { unit } = faultTable[name];
-    const most = highRates[name] ?? faultTable[name].most;
+    const maxRate = highRates[name] ?? faultTable[name].most;
     const rate =
       unit === 'share'
-        ? random.scaled(most / 100, most / 2)
-        : random.scaled(Math.max(1, most / 4), Math.max(6, most));
+        ? random.scaled(maxRate / 100, maxRate / 2)
+        : random.scaled(Math.max(1, maxRate / 4), Math.max(6, maxRate));
     if (random.chance(often[name] ?? density)) faults[name] = rate;
   }
   return faults;

@@ -16,16 +16,16 @@ export const slowHostScans: FaultEvent = {
   args: [node, { name: 'mostMs', says: 'the longest look', least: 50, most: 5_000 }],
   hourly: () => 0,
   draw: () => [],
-  play(cluster, [pick = 0, mostMs = 0]) {
+  play(cluster, [pick = 0, maxScanMs = 0]) {
     const machine = cluster.nodes[pick % cluster.nodes.length] as Machine;
     const { run } = machine;
     if (!(run instanceof ClaimsRunDir)) return undefined;
     const random = new Random(cluster.seed, 640_000 + pick);
     run.afterHostScan = (then) => {
       if (cluster.healedAtMs !== undefined) return then();
-      inThisLife(machine, random.next() * mostMs, then);
+      inThisLife(machine, random.next() * maxScanMs, then);
     };
-    return `each look of ${machine.name} at its host takes up to ${mostMs} ms`;
+    return `each look of ${machine.name} at its host takes up to ${maxScanMs} ms`;
   },
 };
 
@@ -80,9 +80,9 @@ export function slowScanActions(
   const random = new Random(seed, 116);
   if (!random.chance(0.2)) return [];
   return Array.from({ length: nodes }, (_, pick) => {
-    const mostMs = Math.round(random.scaled(50, 5_000));
-    const slow = { atMs: 0, name: slowHostScans.name, args: [pick, mostMs] };
-    const args = [pick, 1 + random.below(Math.max(1_000, mostMs))];
+    const maxScanMs = Math.round(random.scaled(50, 5_000));
+    const slow = { atMs: 0, name: slowHostScans.name, args: [pick, maxScanMs] };
+    const args = [pick, 1 + random.below(Math.max(1_000, maxScanMs))];
     const loss = { atMs: random.below(lastsMs), name: acceptLossAtStart.name, args };
     return random.chance(0.3) ? [slow, loss] : [slow];
   }).flat();

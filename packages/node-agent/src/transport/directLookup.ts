@@ -34,9 +34,9 @@ function searchedNames(host: string): readonly string[] {
   if (host.endsWith('.')) return [host];
   const lines = linesOf('/etc/resolv.conf');
   const [, ...domains] = lines.findLast(([key]) => key === 'search' || key === 'domain') ?? [];
-  const leastDots = Number(/\bndots:(\d+)/.exec(lines.join())?.[1] ?? 1);
+  const minDots = Number(/\bndots:(\d+)/.exec(lines.join())?.[1] ?? 1);
   const searched = domains.map((domain) => `${host}.${domain}`);
-  return host.split('.').length > leastDots ? [host, ...searched] : [...searched, host];
+  return host.split('.').length > minDots ? [host, ...searched] : [...searched, host];
 }
 
 /** The words of each line in lower case, without comments. */

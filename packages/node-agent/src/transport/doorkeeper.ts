@@ -118,9 +118,9 @@ export class Doorkeeper {
   }
 
   #dropSlowest(): void {
-    let most: ReadonlySet<MultiaddrConnection> = new Set();
-    for (const ofHost of this.#pending.values()) if (ofHost.size > most.size) most = ofHost;
-    const [slowest] = most;
+    let largest: ReadonlySet<MultiaddrConnection> = new Set();
+    for (const ofHost of this.#pending.values()) if (ofHost.size > largest.size) largest = ofHost;
+    const [slowest] = largest;
     if (slowest === undefined) return;
     this.#end(slowest);
     slowest.abort(new Error('too many pending handshakes'));

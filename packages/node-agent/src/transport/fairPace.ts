@@ -29,7 +29,7 @@ const syncsPerSecond = 100;
 /** A peer may use the allowance of this period at once. That is 10 s of CPU, about a full sync of a large cluster. */
 const burstMs = 50_000;
 /** The shortest pause that throttles a peer. Shorter pauses are postponed until they add up to this time. */
-const leastWaitMs = 20;
+const minWaitMs = 20;
 
 /** The budget of one peer. */
 export interface PeerBudget {
@@ -60,7 +60,7 @@ export class PeerThrottle {
     return {
       waitMs: () => {
         const waitMs = this.#owedMs(peer) - burstMs;
-        return waitMs < leastWaitMs ? 0 : waitMs;
+        return waitMs < minWaitMs ? 0 : waitMs;
       },
       charge: (work) => this.#charge(peer, work),
     };

@@ -37,11 +37,11 @@ export class MembershipCheck {
     this.isGuest = isGuest;
   }
 
-  /** Resolves to true as soon as the peer is known as a member, or to false after the adaptive timeout `mostMs`. */
-  async awaits(peer: MemberId, mostMs: number = proofTimeoutMs): Promise<boolean> {
+  /** Resolves to true as soon as the peer is known as a member, or to false after the adaptive timeout `timeoutMs`. */
+  async awaits(peer: MemberId, timeoutMs: number = proofTimeoutMs): Promise<boolean> {
     const begunMs = performance.now();
     while (!this.admits(peer)) {
-      if (performance.now() - begunMs > mostMs * stretch()) return false;
+      if (performance.now() - begunMs > timeoutMs * stretch()) return false;
       await sleep(pollIntervalMs, undefined, { ref: false });
     }
     return true;

@@ -125,7 +125,7 @@ const secondPauseMs = 1500;
 /** The limit on concurrent dials. A slow node divides it by its `stretch`, so that each handshake ends sooner. */
 const maxDials = 8;
 /** The limit never falls below this, so that one peer that hangs cannot hold up all dials. */
-const leastDials = 2;
+const minDials = 2;
 /** How soon an on-demand dial is retried while the limit of on-demand connections is reached. */
 const slotRetryDelayMs = 250;
 
@@ -342,7 +342,7 @@ export class Redialer {
     clearTimeout(this.#timer);
     if (!this.#running) return;
     const targets = this.#targets();
-    const limit = Math.max(leastDials, Math.floor(maxDials / stretch()));
+    const limit = Math.max(minDials, Math.floor(maxDials / stretch()));
     let freeSlots = limit - targets.filter(isUnderway).length;
     const open = targets.filter((target) => !isUnderway(target) && !this.#isConnected(target));
     const nowMs = performance.now();

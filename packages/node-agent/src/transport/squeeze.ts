@@ -9,13 +9,13 @@ import { encode } from 'cborg';
 const [plain, deflated] = [0, 1];
 
 /** The size in bytes below which a message is not worth compressing. */
-const leastBytes = 384;
+const minCompressBytes = 384;
 
 /**
  * The highest accepted compression ratio, so that a small frame cannot cost the receiver much memory and time. A
  * message that compresses better is sent uncompressed.
  */
-const mostGrowth = 64;
+const maxRatio = 64;
 
 /** zlib settings that use little memory, because allocating it takes most of the time for a short message. */
 const zlibOptions = { windowBits: 13, memLevel: 5, level: 4 } as const;
@@ -47,20 +47,20 @@ export class Squeezer {
 
   /** Returns the frame for a message, which is compressed if that is worthwhile. */
   compress(bytes: Uint8Array): Uint8Array {
-    if (bytes.length < leastBytes) return framed(plain, bytes);
+    if (bytes.length < minCompressBytes) return framed(plain, bytes);
     const dictionary = this.#dictionary;
     const options = { ...zlibOptions, dictionary, info: true, ...chunkOptions(bytes.length) };
     const small = detached(deflateRawSync(bytes, options)).buffer;
-    const isWorth = small.length < bytes.length && small.length * mostGrowth >= bytes.length;
+    const isWorth = small.length < bytes.length && small.length * maxRatio >= bytes.length;
     return isWorth ? framed(deflated, small) : framed(plain, bytes);
   }
 
-  /** The message in a frame. Undefined if the frame is malformed or the message exceeds `mostBytes`. */
-  unsqueeze(frame: Uint8Array, mostBytes: number): Uint8Array | undefined {
+  /** The message in a frame. Undefined if the frame is malformed or the message exceeds `maxBytes`. */
+  unsqueeze(frame: Uint8Array, maxBytes: number): Uint8Array | undefined {
     const bytes = frame.subarray(1);
-    if (frame[0] === plain) return bytes.length <= mostBytes ? bytes : undefined;
+    if (frame[0] === plain) return bytes.length <= maxBytes ? bytes : undefined;
     if (frame[0] !== deflated || bytes.length === 0) return undefined;
-    const maxOutputLength = Math.min(mostBytes, bytes.length * mostGrowth);
+    const maxOutputLength = Math.min(maxBytes, bytes.length * maxRatio);
     const dictionary = this.#dictionary;
     const options = { dictionary, maxOutputLength, info: true, ...chunkOptions(3 * bytes.length) };
     try {

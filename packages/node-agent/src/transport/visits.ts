@@ -16,8 +16,8 @@ import type { TransportOptions } from './types.ts';
 /** How long a message waits for its connection: enough to dial and to open a session. */
 const connectTimeoutMs = allowedMs(9);
 /** The limits on queued messages per member, and on members with queued messages. */
-const mostMessages = 32;
-const mostMembers = 256;
+const maxMessages = 32;
+const maxMembers = 256;
 
 interface Call {
   readonly messages: Message[];
@@ -44,9 +44,9 @@ export class Calls {
       this.#calls.delete(member);
     }
     const known = this.#calls.get(to);
-    if (known === undefined && this.#calls.size >= mostMembers) return false;
+    if (known === undefined && this.#calls.size >= maxMembers) return false;
     const messages = known?.messages ?? [];
-    if (messages.length >= mostMessages) return false;
+    if (messages.length >= maxMessages) return false;
     messages.push(message);
     // Reinsert the member, so that the map stays in order of expiry.
     this.#calls.delete(to);
@@ -152,9 +152,9 @@ export class OnDemandConnections {
     const quiet = visited
       .map((peer) => this.#idleMs(peer))
       .map((ms) => (Number.isFinite(ms) ? ms : 0));
-    const longest = Math.max(...quiet);
-    if (longest >= answerMs) this.#end(visited[quiet.indexOf(longest)] as MemberId);
-    return longest >= answerMs;
+    const maxIdleMs = Math.max(...quiet);
+    if (maxIdleMs >= answerMs) this.#end(visited[quiet.indexOf(maxIdleMs)] as MemberId);
+    return maxIdleMs >= answerMs;
   }
 
   /** The peers of the on-demand connections that this node dialled, and must therefore close. */

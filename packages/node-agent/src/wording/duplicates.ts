@@ -6,7 +6,7 @@ import type { Duplicate, DuplicateHolder } from '../contract/clusterView.ts';
 import { printable } from '../support/text.ts';
 
 /** A comparison ends after this many duplicated addresses. It finds the others once these are repaired. */
-export const mostDuplicates = 32;
+export const maxDuplicates = 32;
 
 /** A live holder of an address. */
 export interface Holder extends DuplicateHolder {

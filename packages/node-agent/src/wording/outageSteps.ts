@@ -10,7 +10,7 @@ import { listed, printable } from '../support/text.ts';
 import {
   commandOf,
   keyLostText,
-  mostHosts,
+  maxAdvisedHosts,
   namesakeNotes,
   type Roster,
   uniqueNameOrId,
@@ -76,7 +76,7 @@ export function outageRoster(status: Status, all: readonly MemberReport[]): Rost
   const members = printable(all).filter(({ isGone }) => !isGone);
   const targets = new Set(status.waiting.filter(isMissing).map(({ args }) => args?.['target']));
   const unreachable = members.filter(({ member }) => targets.has(member));
-  if (unreachable.length === 0 || unreachable.length > mostHosts) return undefined;
+  if (unreachable.length === 0 || unreachable.length > maxAdvisedHosts) return undefined;
   return { status, members, unreachable };
 }
 
@@ -126,7 +126,7 @@ function removalStep(
   }
   const condition = isOne
     ? `Only if ${subject} is permanently off, remove it.`
-    : `Only if all of ${listed(first.names, mostHosts)} are permanently off, remove them together.`;
+    : `Only if all of ${listed(first.names, maxAdvisedHosts)} are permanently off, remove them together.`;
   const key = isKeyStored ? '' : keyFile;
   const withoutKey = isOne && !isKeyStored ? ` ${keyLostText(locate)}` : '';
   return {

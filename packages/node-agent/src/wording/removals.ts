@@ -14,7 +14,7 @@ export interface Roster {
 }
 
 /** The most unreachable hosts that get a `forget` command. The agent's recovery plan covers a larger loss. */
-export const mostHosts = 8;
+export const maxAdvisedHosts = 8;
 
 /** The steps to advise for hosts that do not answer. */
 export function advisedSteps({ steps }: RemovalReport): readonly RemovalStep[] {

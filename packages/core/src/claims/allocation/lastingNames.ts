@@ -9,7 +9,7 @@ import type { Files } from '../types.ts';
 import { keepFor, keyOf, nameKey, readStickyAddress } from './kept.ts';
 
 /** Kubernetes cuts the prefix of a generated name to 58 characters, and adds five. */
-const longestGenerated = 63;
+const maxGeneratedLength = 63;
 
 /**
  * True for `namespace/pod` of a Deployment, a DaemonSet or a Job. Kubernetes generates the suffix, so the next pod has
@@ -19,8 +19,8 @@ const longestGenerated = 63;
 function hasGeneratedName(pod: string): boolean {
   const slash = pod.indexOf('/');
   const length = pod.length - slash - 1;
-  if (slash < 0 || length < 7 || length > longestGenerated) return false;
-  if (length < longestGenerated && pod.at(-6) !== '-') return false;
+  if (slash < 0 || length < 7 || length > maxGeneratedLength) return false;
+  if (length < maxGeneratedLength && pod.at(-6) !== '-') return false;
   return /^[bcdfghjklmnpqrstvwxz2456789]{5}$/.test(pod.slice(-5));
 }
 

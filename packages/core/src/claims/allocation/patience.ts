@@ -105,10 +105,10 @@ export class WaitBudget<T extends Ticket> {
     const fromMs = hasNextChoice ? step.atMs : this.#beganMs;
     // Leave half of the remaining time to the later choices.
     const shareMs = hasNextChoice ? (this.#beganMs + this.waitMs - fromMs) / 2 : this.waitMs;
-    const mostMs = lack.isPreference
+    const maxMs = lack.isPreference
       ? this.#preferenceMs(place, request)
       : this.#limitMs(agent, request, lack);
-    const limitMs = Math.min(shareMs, mostMs);
+    const limitMs = Math.min(shareMs, maxMs);
     const isOver = Math.max(0, this.#wokeMs - fromMs) >= limitMs;
     const pending = this.requester.request(place, request, isOver ? undefined : step.wallMs);
     const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());

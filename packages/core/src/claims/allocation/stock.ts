@@ -89,17 +89,17 @@ function cooldownsOf(
   blocks: readonly PublishedBlock[],
   wallMs: number,
 ): ReadonlyMap<bigint, number> {
-  const longest = new Map(
+  const maxByBlock = new Map(
     blocks.flatMap(({ block, used }) => (used > 0 ? [] : [[block.value, 0]])),
   );
-  const names = longest.size === 0 ? [] : files.readdir(`${poolPath(place, pool.name)}/resting`);
+  const names = maxByBlock.size === 0 ? [] : files.readdir(`${poolPath(place, pool.name)}/resting`);
   for (const name of typeof names === 'string' ? [] : names) {
     const address = parseAddressName(name);
     if (address === undefined) continue;
     const { value } = blockOf(pool, address);
-    const known = longest.get(value);
+    const known = maxByBlock.get(value);
     if (known !== undefined)
-      longest.set(value, Math.max(known, restLeft(files, place, pool, address, wallMs)));
+      maxByBlock.set(value, Math.max(known, restLeft(files, place, pool, address, wallMs)));
   }
-  return longest;
+  return maxByBlock;
 }

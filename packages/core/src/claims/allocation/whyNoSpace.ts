@@ -122,11 +122,11 @@ export function isLasting(shortage: string | undefined): boolean {
 }
 
 /** The most addresses of a block that no container can get: its network, gateway and broadcast addresses. */
-const mostReserved = 3n;
+const maxReserved = 3n;
 
 function hasUsable(pool: OpenPool, prefix: Prefix): boolean {
   const size = sizeOf(prefix);
-  if (size > mostReserved) return true;
+  if (size > maxReserved) return true;
   return Array.from({ length: Number(size) }, (_, at) => prefix.value + BigInt(at)).some(
     (value) => {
       const address = { family: prefix.family, value };

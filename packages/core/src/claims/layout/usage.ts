@@ -90,7 +90,7 @@ function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]):
 }
 
 /** The most reserved addresses in a block, exclusions aside: network, gateway, broadcast and a possible router. */
-const mostReserved = 4;
+const maxReserved = 4;
 
 /** Estimates from the allocation count alone whether a block is full. Cheap enough for every block in every search. */
 export function fullnessBy(
@@ -100,7 +100,7 @@ export function fullnessBy(
 ): 'free' | 'full' | 'unsure' {
   const size = sizeNumber(block);
   const isWhole = excluded.length === 0 && pool.excluded === undefined && !isRestricted(pool);
-  if (isWhole && taken < size - mostReserved) return 'free';
+  if (isWhole && taken < size - maxReserved) return 'free';
   const capacity = capacityOf(pool, block, excluded);
   if (taken < capacity) return 'free';
   const isPlain = capacity === size || (isWhole && pool.subnet === 'block');

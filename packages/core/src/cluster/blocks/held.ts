@@ -8,7 +8,7 @@ import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
 import { containing, reservedBlock } from '../../estate/index.ts';
-import { mostHoldings } from '../contract/index.ts';
+import { maxHoldings } from '../contract/index.ts';
 import { blockKey, estateOf, mayOpen, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { estateFor } from './estateFor.ts';
@@ -28,7 +28,7 @@ export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr
  * Once the estate has more holdings than this, the node stops opening blocks for held addresses, because each one
  * splits the reserve further. Such blocks then stay in reserve, but the node still does not grant them.
  */
-const mostPieces = mostHoldings / 2;
+const maxPieces = maxHoldings / 2;
 
 /**
  * Commits the reserve blocks that have held addresses. It commits one block at a time, so that it can check the
@@ -38,7 +38,7 @@ export function heldDue(turn: Turn): void {
   const { state, env } = turn;
   if (state.held.size === 0) return;
   const estate = estateOf(state);
-  if (!mayOpen(state) || state.isLeaving || estate.sealed || estate.holdings.length > mostPieces)
+  if (!mayOpen(state) || state.isLeaving || estate.sealed || estate.holdings.length > maxPieces)
     return;
   if (isChangeOnItsWay(state, 'commit')) return;
   for (const [key, { pool: name, prefix: block }] of state.held) {

@@ -17,7 +17,7 @@ type Node = { readonly state: NodeState; readonly env: Pick<Env, 'replica'> };
  * If pins would split a prefix into more parts than this, the whole prefix stays in hold-down, so that the register
  * stays small. An honest member's blocks are mostly adjacent, and never come close.
  */
-const mostParts = 1024;
+const maxParts = 1024;
 
 /** The blocks of a pool that other members pin, apart from the members in `except`. */
 export function pinsOfOthers(
@@ -52,7 +52,7 @@ export function whollyPinned(node: Node): (piece: Piece) => boolean {
 /** Queues the end of a prefix's hold-down, except for its pinned blocks. */
 export function endHoldDown(turn: Turn, { pool, prefix }: Piece): void {
   const parts = subtract(prefixOf(prefix), pinsOfOthers(turn, pool)).map(formatPrefix);
-  if (parts.length > mostParts) return;
+  if (parts.length > maxParts) return;
   for (const part of parts)
     intend(turn, { kind: 'change', change: { kind: 'rested', pool, prefix: part } });
 }

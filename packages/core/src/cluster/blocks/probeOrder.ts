@@ -8,7 +8,7 @@ import type { Piece } from '../contract/index.ts';
 import { type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
 
 /** The most requests of other nodes that are remembered. */
-const mostRequested = 64;
+const maxRequestedBlocks = 64;
 
 /** Remembers that a container on another node has requested an address of this block. */
 export function noteRequestedInHoldDown({ state }: Turn, block: Piece): void {
@@ -16,7 +16,7 @@ export function noteRequestedInHoldDown({ state }: Turn, block: Piece): void {
   const others = (own.requestedInHoldDown ?? []).filter(
     ({ pool, prefix }) => pool !== block.pool || prefix !== block.prefix,
   );
-  own.requestedInHoldDown = [block, ...others].slice(0, mostRequested);
+  own.requestedInHoldDown = [block, ...others].slice(0, maxRequestedBlocks);
 }
 
 /**

@@ -226,9 +226,9 @@ function continuesProbed(state: NodeState, nowMs: number, pool: string, prefix: 
  * If a hold-down probe would split a prefix into more parts than this, the whole prefix stays in hold-down, so that the
  * register stays small.
  */
-const mostParts = 64;
+const maxParts = 64;
 /** Likewise, the blocks that answer may split this node's hold-downs into at most this many holdings in all. */
-const mostHoldDowns = 256;
+const maxHoldDownHoldings = 256;
 
 /** The holdings whose hold-down has expired and that wait for a probe, the most overdue first. */
 export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Holding[] {
@@ -268,7 +268,7 @@ export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>)
     return address.ok ? [enclosingPrefix(address.value, blockLength)] : [];
   });
   const silent = subtract(prefixOf(prefix), live).map(formatPrefix);
-  if (silent.length > mostParts) return;
-  if (live.length > 0 && held.length + silent.length > mostHoldDowns) return;
+  if (silent.length > maxParts) return;
+  if (live.length > 0 && held.length + silent.length > maxHoldDownHoldings) return;
   for (const part of silent) endHoldDown(turn, { pool, prefix: part });
 }

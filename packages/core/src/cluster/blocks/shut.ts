@@ -95,9 +95,9 @@ export function withdrawIfEmpty(
 /**
  * A block stays open for at least this long, so that the container it was opened for can take an address. Milliseconds.
  */
-const leastOpenMs = 500;
+const minOpenMs = 500;
 /** A block stays open this long if its container may also need a block of another pool. Milliseconds. */
-const leastPairedMs = 1_500;
+const minDualStackOpenMs = 1_500;
 
 /**
  * True if this open block, provided that it is empty, may be closed and granted for a container on another node. Even
@@ -113,8 +113,8 @@ export function isClosableOnRequest({ state, env }: Turn, pool: string, prefix: 
   if (block?.phase !== 'open') return false;
   if (isSticky(state, pool, prefix) || isHeld(state, pool, prefix)) return false;
   const openMs = env.nowMs - block.openedAtMs;
-  if (openMs < leastOpenMs) return false;
-  return openMs >= leastPairedMs || !awaitsLaterPool(state, pool, env.nowMs);
+  if (openMs < minOpenMs) return false;
+  return openMs >= minDualStackOpenMs || !awaitsLaterPool(state, pool, env.nowMs);
 }
 
 /**
@@ -127,7 +127,7 @@ function awaitsLaterPool(
   nowMs: number,
 ): boolean {
   const arrived = [...blocks.values()].filter(
-    ({ isAwaited, openedAtMs }) => isAwaited && nowMs - openedAtMs < leastOpenMs,
+    ({ isAwaited, openedAtMs }) => isAwaited && nowMs - openedAtMs < minOpenMs,
   );
   return [...searches.values(), ...arrived].some((each) => each.pool > pool);
 }

@@ -17,7 +17,7 @@ import {
   mayLive,
   seemsAlive,
 } from '../members/index.ts';
-import { longestPauseMs } from '../recovery/index.ts';
+import { maxBackoffMs } from '../recovery/index.ts';
 import { isStuck } from '../register/index.ts';
 import { estateOf, mayBeOutdated, type NodeState, type Turn } from '../state/index.ts';
 
@@ -111,7 +111,7 @@ export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean 
   if (heir !== undefined) return registers.isGone(heir) || !seemsAlive(turn, heir);
   if (owesRetired(turn, member)) return true;
   const { pauseMs = 0 } = state.recoveries.get(member) ?? state.errands.get(member) ?? {};
-  const isStalled = pauseMs >= longestPauseMs(turn) || isTried(state, member);
+  const isStalled = pauseMs >= maxBackoffMs(turn) || isTried(state, member);
   return isStalled || !seemsToHaveQuorum(turn, member);
 }
 
@@ -179,15 +179,15 @@ export function orderFor(orders: readonly GiveUpOrder[], owner: MemberId): GiveU
 }
 
 /**
- * A census may take `eachMs` per member, and at least `leastMs`. The limit grows with the cluster, because the heir in
+ * A census may take `eachMs` per member, and at least `minTimeoutMs`. The limit grows with the cluster, because the heir in
  * a large cluster dials every member in each round.
  */
-const leastMs = 45_000;
+const minTimeoutMs = 45_000;
 const eachMs = 250;
 
 /** A census fails if a member has not answered after this many milliseconds. */
 export function censusTimeoutMs({ env }: Knowledge): number {
-  return Math.max(leastMs, eachMs * env.replica.present.size);
+  return Math.max(minTimeoutMs, eachMs * env.replica.present.size);
 }
 
 /**

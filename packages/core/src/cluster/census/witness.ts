@@ -180,11 +180,11 @@ function count(turn: Turn, of: CensusOf, isDone: boolean): CensusAnswer {
     to,
   }));
   const dealings = dealingsOf(state, of);
-  const most = Math.max(held.length, leaving.length, dealings.length);
-  if (most > maxCounted) {
+  const longestList = Math.max(held.length, leaving.length, dealings.length);
+  if (longestList > maxCounted) {
     return {
       ...refusal(of),
-      problem: `${state.member} has ${most} prefixes to report, and the limit of a census reply is ${maxCounted}`,
+      problem: `${state.member} has ${longestList} prefixes to report, and the limit of a census reply is ${maxCounted}`,
     };
   }
   const owned = ownedHash(turn, of);

@@ -1,6 +1,6 @@
 /** Whether a checkpoint is due, and what it waits for. Changes nothing. */
 
-import { leastVoters } from '../../checkpoint/index.ts';
+import { minVoters } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
 import { entriesAfterCut } from '../../replica/checkpoints.ts';
@@ -41,7 +41,7 @@ function dueAt({ state, env }: Knowledge): number {
 /** True if the cluster is large enough for checkpoints, and the logs are long enough for the next one. */
 export function isDue(known: Knowledge): boolean {
   if (entriesAfterCut(known.env.replica) < dueAt(known)) return false;
-  return livingMembers(known).length >= leastVoters;
+  return livingMembers(known).length >= minVoters;
 }
 
 /**

@@ -38,7 +38,7 @@ const guardiansMs = 30_000;
 const alarmAfterHeartbeats = 3;
 
 /** How many independent members must confirm a checkpoint, so that one of them is honest even if another is faulty. */
-const leastWitnesses = 2;
+const minWitnesses = 2;
 
 /**
  * How far this node trusts a downloaded checkpoint. It may take a `witnessed` checkpoint once its guardians have had
@@ -111,7 +111,7 @@ function verdictOn(turn: Turn, offered: Offered): Verdict {
   if (epoch === 1) return suitsJoining(turn, offered) ? 'confirmed' : 'unconfirmed';
   const witnesses = knownWitnesses(turn, offered);
   const guardians = members.filter((member) => member !== state.member);
-  const needed = Math.max(leastWitnesses, Math.min(quorum, guardians.length));
+  const needed = Math.max(minWitnesses, Math.min(quorum, guardians.length));
   if (guardians.filter((member) => witnesses.includes(member)).length >= needed) return 'confirmed';
   const opposed = guardians.filter((member) => hasAnother(turn, member, offered));
   return opposed.length < needed && isWitnessed(turn, offered) ? 'witnessed' : 'unconfirmed';
@@ -122,7 +122,7 @@ function verdictOn(turn: Turn, offered: Offered): Verdict {
  * independent voters suffice, or its own sponsor alone.
  */
 function suitsJoining({ state, env }: Turn, offered: Offered): boolean {
-  if (offered.independent >= leastWitnesses) return true;
+  if (offered.independent >= minWitnesses) return true;
   const sponsor = env.replica.admissions.standing(state.member)?.by;
   return sponsor !== undefined && witnessesOf(state, offered).has(sponsor);
 }
@@ -134,7 +134,7 @@ function knownWitnesses(turn: Turn, offered: Offered): readonly MemberId[] {
 
 function isWitnessed(turn: Turn, offered: Offered): boolean {
   const witnesses = knownWitnesses(turn, offered);
-  return countIndependent(turn.env.replica.admissions, witnesses) >= leastWitnesses;
+  return countIndependent(turn.env.replica.admissions, witnesses) >= minWitnesses;
 }
 
 /** True if an honest member has a checkpoint that this node has not taken yet. */
@@ -189,10 +189,10 @@ function dropObsolete(turn: Turn): void {
 function isWithdrawn(turn: Turn): boolean {
   const { reports, undone } = checkpointsOf(turn);
   const own = turn.env.replica.checkpoint;
-  const least = own?.generation ?? 1;
-  for (const [peer, { id, generation = least }] of reports) {
+  const minGeneration = own?.generation ?? 1;
+  for (const [peer, { id, generation = minGeneration }] of reports) {
     if (isForceForgotten(turn, peer) || undone.has(id)) continue;
-    if (id !== (own?.id ?? '') && generation >= least) return false;
+    if (id !== (own?.id ?? '') && generation >= minGeneration) return false;
   }
   return true;
 }

@@ -17,9 +17,9 @@ export {
   maxCounted,
   maxDisowned,
   maxHoldDowns,
+  maxHoldings,
   maxOffers,
   maxSurveyExcluded,
-  mostHoldings,
   type Piece,
   type SurveyAnswer,
 } from './messages.ts';

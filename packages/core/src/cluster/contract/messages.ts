@@ -473,7 +473,7 @@ export const maxHoldDowns = 1024;
  * A member with this many holdings accepts no more grants. Together with the most counters that it can have, they still
  * fit the guardians' size limit for a register.
  */
-export const mostHoldings = 3584;
+export const maxHoldings = 3584;
 
 /** One member's answer to a census. Everything that it reports is already stored. */
 export interface CensusAnswer extends CensusOf {

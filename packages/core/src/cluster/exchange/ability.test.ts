@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { mostHoldings } from '../contract/index.ts';
+import { maxHoldings } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { announced, granted, pool } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
@@ -82,7 +82,7 @@ it('a node requests nothing while its register is full', () => {
   node.meets('a');
   node.receive('a', grant);
   expect(requestsBlock(node)).toBe(true);
-  Object.assign(node.estate, { holdings: new Array(mostHoldings).fill(node.estate.holdings[0]) });
+  Object.assign(node.estate, { holdings: new Array(maxHoldings).fill(node.estate.holdings[0]) });
   expect(requestsBlock(node)).toBe(false);
 });
 

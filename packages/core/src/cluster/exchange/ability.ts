@@ -4,7 +4,7 @@
  */
 import { weightOf } from '../../estate/durable.ts';
 import { type Estate, heldPrefixes } from '../../estate/index.ts';
-import { maxCounted, mostHoldings } from '../contract/index.ts';
+import { maxCounted, maxHoldings } from '../contract/index.ts';
 import { canTake, mayAccept } from '../register/index.ts';
 import { alarmOf, estateOf, sliceOf, type Turn } from '../state/index.ts';
 import { isOnItsWay } from '../writes/index.ts';
@@ -16,7 +16,7 @@ import { isOnItsWay } from '../writes/index.ts';
 export function isFull(estate: Estate): boolean {
   const { length } = estate.holdings;
   return (
-    weightOf(estate) >= mostHoldings ||
+    weightOf(estate) >= maxHoldings ||
     (length >= maxCounted && heldPrefixes(estate).length >= maxCounted)
   );
 }

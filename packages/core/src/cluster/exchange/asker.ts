@@ -64,7 +64,7 @@ const maxFarFirst = 2;
  * How many consecutive grants may arrive for a waiting ADD whose network excludes addresses before request rounds back
  * off.
  */
-const mostInVain = 16;
+const maxUnhelpfulGrants = 16;
 
 /** The request state of a pool. It is created on first use, because pools can be added later. */
 function demandOf(state: NodeState, pool: string): Demand {
@@ -274,7 +274,7 @@ export function roundSucceeded(turn: Turn, pool: string): void {
   const { round } = demand;
   demand.answers = new Map();
   demand.inVain = round?.isChoosy ? demand.inVain + 1 : 0;
-  if (round !== undefined && demand.inVain > mostInVain) return pause(turn, demand, round);
+  if (round !== undefined && demand.inVain > maxUnhelpfulGrants) return pause(turn, demand, round);
   demand.round = undefined;
   demand.pauseMs = 0;
   demand.pausedUntilMs = 0;

@@ -20,7 +20,7 @@ type Request = Extract<Message, { type: 'request' }>;
 type BlockGrant = Extract<Intent, { kind: 'grant' }> & { readonly prefix: Cidr };
 
 /** A node that needs at least this many blocks at once requests them in batches. */
-export const leastBatch = 4;
+export const minBatchSize = 4;
 
 /** How long a donor waits for the rest of a batch, and for its open blocks to close. Milliseconds. */
 const grantWaitMs = 400;

@@ -186,7 +186,7 @@ function checkOpenBlock(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockSt
 function whyNoFragment({ state }: Turn, pool: Pool): Diagnostic<'no-reserve'> | undefined {
   const estate = estateOf(state);
   const depth = pool.blockLength - prefixOf(pool.prefix).length;
-  const most = (maxCounted * 3) / 4 - depth;
-  const isCrumbled = estate.holdings.length > most && heldPrefixes(estate).length > most;
+  const maxPieces = (maxCounted * 3) / 4 - depth;
+  const isCrumbled = estate.holdings.length > maxPieces && heldPrefixes(estate).length > maxPieces;
   return isCrumbled ? grantRefusal('no-reserve', 'fragmented', {}) : undefined;
 }

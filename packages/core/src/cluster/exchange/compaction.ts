@@ -18,7 +18,7 @@ import { intend, isChangeOnItsWay } from '../writes/index.ts';
 /**
  * The most `coalesce` records that this node writes per heartbeat. Each stays in the register until it is published.
  */
-const mostCoalesced = 16;
+const maxCoalesceRecords = 16;
 
 /**
  * Caches the lists of holdings that have nothing to coalesce. They are immutable, and seldom change between heartbeats.
@@ -37,7 +37,7 @@ export function coalesceDue(turn: Turn): void {
   const bodies = coalesceBodies({ ...estate, holdings }, state.network);
   if (bodies.length === 0 && holdings.length === estate.holdings.length)
     compact.add(estate.holdings);
-  for (const body of bodies.slice(0, mostCoalesced)) {
+  for (const body of bodies.slice(0, maxCoalesceRecords)) {
     const record = signRecord(env.signer, body);
     intend(turn, { kind: 'change', change: { kind: 'coalesce', record } });
   }
@@ -70,7 +70,7 @@ function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
 // until a checkpoint has retired the member, because until then a grant may still be in flight.
 
 /** Departed members' grant counters are dropped in batches of this size, because each batch costs a register write. */
-const mostPruned = 64;
+const pruneBatchSize = 64;
 
 /**
  * How many retired donors keep their grant counters in this node's register. The floor does not rise above their
@@ -98,7 +98,7 @@ function pruneDonors(turn: Turn): void {
   // Cap the floor at the current generation: a Byzantine donor may have claimed any, and a floor in the future would
   // lock out all new donors.
   const floor = Math.min(retired.at(-retiredCountersToKeep)?.last ?? 0, checkpoint.generation);
-  for (const { member } of retired.filter(({ last }) => last < floor).slice(0, mostPruned)) {
+  for (const { member } of retired.filter(({ last }) => last < floor).slice(0, pruneBatchSize)) {
     intend(turn, { kind: 'change', change: { kind: 'dropCounter', member } });
   }
 }
@@ -108,8 +108,8 @@ function pruneRecipients(turn: Turn): void {
   const { out } = estateOf(state);
   if (isChangeOnItsWay(state, 'prune')) return;
   const departed = Object.keys(out).filter((member) => isSettled(turn, member));
-  if (departed.length < mostPruned) return;
-  for (const member of departed.slice(0, mostPruned)) {
+  if (departed.length < pruneBatchSize) return;
+  for (const member of departed.slice(0, pruneBatchSize)) {
     intend(turn, { kind: 'change', change: { kind: 'prune', member } });
   }
 }

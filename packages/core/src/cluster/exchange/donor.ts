@@ -430,6 +430,6 @@ export function withinQuota(
   const owned = Number(usableShares(env.replica.view, pool).get(member) ?? 0n);
   const left = blocks * 2 ** (bits - pool.blockLength) * quota - owned;
   if (left <= 0) return undefined;
-  const most = bits - Math.floor(Math.log2(left));
-  return Math.min(pool.blockLength, Math.max(length, most));
+  const minLength = bits - Math.floor(Math.log2(left));
+  return Math.min(pool.blockLength, Math.max(length, minLength));
 }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { SignedRecord } from '../../entries/types.ts';
-import { applyDurable, durableKey, mostWeightWithNames } from '../../estate/durable.ts';
+import { applyDurable, durableKey, maxWeightWithNames } from '../../estate/durable.ts';
 import type { Estate, Holding } from '../../estate/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { mostHoldings } from '../contract/index.ts';
+import { maxHoldings } from '../contract/index.ts';
 import { fitted, validBindings } from './durable.ts';
 
 const key = durableKey('laptop');
@@ -32,12 +32,12 @@ function estateWith(others: number, other: Partial<Holding> = {}): Estate {
 
 it('a filling register first stores durable bindings with their names, then without, and then refuses them', () => {
   expect(fitted(estateWith(1), bound)).toEqual(bound);
-  expect(fitted(estateWith(mostWeightWithNames), bound)).toEqual({ ...bound, durableNames: '' });
-  expect(fitted(estateWith(mostHoldings), bound)).toBe(undefined);
+  expect(fitted(estateWith(maxWeightWithNames), bound)).toEqual({ ...bound, durableNames: '' });
+  expect(fitted(estateWith(maxHoldings), bound)).toBe(undefined);
 });
 
 it('a large register stores a durable binding by its key, without the name', () => {
-  const changed = applyDurable(estateWith(mostWeightWithNames), bind);
+  const changed = applyDurable(estateWith(maxWeightWithNames), bind);
   expect(changed.ok && changed.value.holdings[0]).toEqual({ ...open, durableKeys: `${key}:5` });
 });
 

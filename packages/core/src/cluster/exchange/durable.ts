@@ -4,20 +4,20 @@ import {
   bindingsOf,
   countIn,
   maxDurable,
-  mostWeightWithNames,
+  maxWeightWithNames,
   weightIn,
   weightOf,
 } from '../../estate/durable.ts';
 import { boundOf } from '../../estate/durableTransfer.ts';
 import type { Bound, Estate, OutboxEntry } from '../../estate/types.ts';
-import { mostHoldings } from '../contract/index.ts';
+import { maxHoldings } from '../contract/index.ts';
 import type { NodeState } from '../state/index.ts';
 
 /** True if the estate has capacity for these blocks and their durable addresses, not counting the names. */
 export function hasCapacityFor(estate: Estate, blocks: readonly Bound[]): boolean {
   if (countIn(blocks) === 0) return true;
   const unnamed = blocks.map((block) => ({ ...block, durableNames: '' }));
-  return weightOf(estate) + weightIn(unnamed) <= mostHoldings;
+  return weightOf(estate) + weightIn(unnamed) <= maxHoldings;
 }
 
 /**
@@ -27,7 +27,7 @@ export function hasCapacityFor(estate: Estate, blocks: readonly Bound[]): boolea
 export function fitted<T extends Bound>(estate: Estate, accept: T): T | undefined {
   if (accept.durableKeys === undefined) return accept;
   if (!hasCapacityFor(estate, [accept])) return undefined;
-  return weightOf(estate) + weightIn([accept]) <= mostWeightWithNames
+  return weightOf(estate) + weightIn([accept]) <= maxWeightWithNames
     ? accept
     : { ...accept, durableNames: '' };
 }

@@ -16,7 +16,7 @@ export {
   roundSucceeded,
   roundsDue,
 } from './asker.ts';
-export { isBatched, joinGrants, leastBatch, postponedUntilMs } from './batches.ts';
+export { isBatched, joinGrants, minBatchSize, postponedUntilMs } from './batches.ts';
 export { requestSpecificBlock } from './certain.ts';
 export { coalesceDue, mayCoalesce, pruneDue } from './compaction.ts';
 export {

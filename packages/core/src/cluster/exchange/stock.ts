@@ -116,17 +116,17 @@ export function bounded(count: bigint): number {
   return Math.min(Number(count), Number.MAX_SAFE_INTEGER);
 }
 
-/** Up to `most` blocks of the reserve that have an address outside `excluded`, from the smallest prefixes first. */
+/** Up to `limit` blocks of the reserve that have an address outside `excluded`, from the smallest prefixes first. */
 export function blocksFor(
   estate: Estate,
   pool: Pool,
   excluded: readonly Prefix[],
-  most: number,
+  limit: number,
 ): readonly Cidr[] {
   const book = bookPool(pool);
   const blocks: Cidr[] = [];
   let left = { ...estate, holdings: ofUse(estate.holdings, pool.name, 'reserve') };
-  while (blocks.length < most) {
+  while (blocks.length < limit) {
     const block = pickOutside(left, pool, excluded, (at) => usableCount(book, at, excluded) > 0);
     if (block === undefined) break;
     blocks.push(block);

@@ -5,7 +5,7 @@ import type { Ask } from '../../register/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { announced, guarded } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
-import { mostBegun } from './acceptors.ts';
+import { maxEpochBurst } from './acceptors.ts';
 
 type AskOf<T> = Extract<Ask<Estate, Change>, { type: T }>;
 
@@ -97,13 +97,15 @@ describe('a guardian', () => {
   });
 
   it('limits the epochs that one owner can start, and allows another after the reclaim delay', () => {
-    for (let epoch = 2; epoch < 3 * mostBegun; epoch += 1) {
+    for (let epoch = 2; epoch < 3 * maxEpochBurst; epoch += 1) {
       asked(node, enlist(setOf(epoch, 'g', 'x'), setOf(epoch - 1, ...(epoch > 2 ? 'gx' : 'x'))));
     }
     const { acceptors, tuning } = node.turn().state;
-    expect(acceptors.size).toBe(mostBegun);
+    expect(acceptors.size).toBe(maxEpochBurst);
     node.waits(tuning.reclaimMs);
-    const [last, next] = [mostBegun + 1, mostBegun + 2].map((epoch) => setOf(epoch, 'g', 'x'));
+    const [last, next] = [maxEpochBurst + 1, maxEpochBurst + 2].map((epoch) =>
+      setOf(epoch, 'g', 'x'),
+    );
     if (last === undefined || next === undefined) throw new Error('no sets');
     expect(asked(node, enlist(next, last))).toContain('x: ready');
   });

@@ -240,7 +240,7 @@ function refuse(
 // before the two connected.
 
 /** The most owners whose `enlist` request may wait here for the proof of their current guardians. */
-const mostEarly = 64;
+const maxDeferredEnlists = 64;
 const enlistTimeoutMs = 5_000;
 
 type EnlistRequest = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
@@ -255,7 +255,7 @@ function letWait(turn: Turn, ask: EnlistRequest): void {
   if (!isWaiting) requestDiff(turn, ask.owner, true);
   early.delete(ask.owner);
   early.set(ask.owner, { ask, untilMs: isWaiting ? before.untilMs : env.nowMs + enlistTimeoutMs });
-  if (early.size <= mostEarly) return;
+  if (early.size <= maxDeferredEnlists) return;
   const [oldest] = early.keys();
   if (oldest !== undefined) early.delete(oldest);
 }
@@ -272,13 +272,13 @@ function takeEarly({ state, env }: Turn, owner: MemberId): EnlistRequest | undef
 // megabyte, and a Byzantine owner can change its guardians as often as it likes.
 
 /** How many new epochs one owner may start on this node in a burst. The allowance refills by one per reclaim delay. */
-export const mostBegun = 32;
+export const maxEpochBurst = 32;
 
 /** Charges one new epoch to the owner's allowance. False if that is used up; the owner then retries later. */
 function takeAllowance({ state, env }: Pick<Turn, 'state' | 'env'>, owner: MemberId): boolean {
   const { begun } = sliceOf(state, 'guarding');
-  const { left = mostBegun, atMs = env.nowMs } = begun.get(owner) ?? {};
-  const now = Math.min(mostBegun, left + (env.nowMs - atMs) / state.tuning.reclaimMs);
+  const { left = maxEpochBurst, atMs = env.nowMs } = begun.get(owner) ?? {};
+  const now = Math.min(maxEpochBurst, left + (env.nowMs - atMs) / state.tuning.reclaimMs);
   if (now < 1) return false;
   begun.set(owner, { left: now - 1, atMs: env.nowMs });
   return true;
@@ -303,7 +303,7 @@ export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId)
 /** Stops tracking the owners whose allowance of new epochs on this node has refilled completely. */
 export function dropRefilled({ state, env }: Pick<Turn, 'state' | 'env'>): void {
   for (const [owner, { left, atMs }] of state.begun) {
-    const isWhole = env.nowMs - atMs >= (mostBegun - left) * state.tuning.reclaimMs;
+    const isWhole = env.nowMs - atMs >= (maxEpochBurst - left) * state.tuning.reclaimMs;
     if (isWhole) sliceOf(state, 'guarding').begun.delete(owner);
   }
 }

@@ -6,8 +6,8 @@ import { TestCluster } from '../reducer/testCluster.ts';
 import { announced, founder, network, restoreProof } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { atGeneration } from '../reducer/testSets.ts';
-import { mostBegun } from './acceptors.ts';
-import { endedDelays, mostEnded } from './over.ts';
+import { maxEpochBurst } from './acceptors.ts';
+import { departedRegistersToKeep, endedDelays } from './over.ts';
 
 const [own, second, third, fourth] = [
   setOf(1, 'x'),
@@ -94,7 +94,7 @@ it("a node drops its own register's past epochs, so it can change its guardians 
   const cluster = new TestCluster([founder, 'm0', 'm1']);
   const epochs = (): readonly number[] =>
     cluster.of(founder).turn().state.keptEpochs.get(founder) ?? [];
-  const rounds = mostBegun / 2 + 4;
+  const rounds = maxEpochBurst / 2 + 4;
   for (let at = 0; at < rounds; at += 1) {
     cluster.join(`m${at + 2}`);
     cluster.pass(60_000);
@@ -105,13 +105,13 @@ it("a node drops its own register's past epochs, so it can change its guardians 
     cluster.pass(60_000);
     cluster.down(leaver);
   }
-  expect(epochs()[0]).toBeGreaterThan(mostBegun);
+  expect(epochs()[0]).toBeGreaterThan(maxEpochBurst);
   expect(epochs().length).toBeLessThanOrEqual(4);
   expect(epochs()).toContain(1);
 });
 
 describe('the registers of departed members', () => {
-  const owners = Array.from({ length: mostEnded + 2 }, (_, at) => `m${at}`);
+  const owners = Array.from({ length: departedRegistersToKeep + 2 }, (_, at) => `m${at}`);
   const hourMs = 3_600_000;
   const setsOf = (owner: string) => ({ previous: setOf(1, owner), set: setOf(2, 'g', 'h', 'i') });
   const enlist = (node: TestNode, owner: string): readonly string[] =>

@@ -16,10 +16,10 @@ import { currentAcceptor, dropRefilled, refundAllowance } from './acceptors.ts';
 /** The most acceptors that one call of `dropOver` deletes, because each deletion is a separate write. */
 const atOnce = 16;
 /** The registers of this many most recently departed members are kept regardless of age, until they are retired. */
-export const mostEnded = 16;
+export const departedRegistersToKeep = 16;
 /**
  * A guardian keeps a departed member's register for this many reclaim delays (a day by default), or longer if the
- * member is among the `mostEnded` latest to depart.
+ * member is among the `departedRegistersToKeep` latest to depart.
  */
 export const endedDelays = 24;
 
@@ -71,7 +71,9 @@ function pastOwners(turn: Turn): ReadonlySet<MemberId> {
     else if (!endedAtMs.has(owner)) endedAtMs.set(owner, env.nowMs);
   }
   const sinceMs = env.nowMs - endedDelays * state.tuning.reclaimMs;
-  const old = [...endedAtMs].slice(0, -mostEnded).filter(([, atMs]) => atMs <= sinceMs);
+  const old = [...endedAtMs]
+    .slice(0, -departedRegistersToKeep)
+    .filter(([, atMs]) => atMs <= sinceMs);
   const retired = [...state.keptEpochs.keys()].filter((owner) => isRetired(env.replica, owner));
   return new Set([...old.map(([owner]) => owner), ...retired]);
 }

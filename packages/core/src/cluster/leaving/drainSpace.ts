@@ -26,7 +26,7 @@ import { keepsReserve } from './cordon.ts';
 import { grantToOneOf } from './recipient.ts';
 
 /** A block that has not been used yet stays open for this long, because a container may have requested it. Milliseconds. */
-const leastOpenMs = 1_000;
+const minOpenMs = 1_000;
 /** How long to wait for the answers of possible recipients to a test message. Milliseconds. */
 const answerMs = 50;
 /** The most grants in one register write. */
@@ -52,7 +52,7 @@ function withdrawEmpty(turn: Turn): void {
     if (phase !== 'open' || emptySinceMs === undefined || hasDurable(state, block)) continue;
     if (isOfflineBlock(state, pool, prefix) || isAwaitedHere(state, pool, prefix)) continue;
     const wasUsed = emptySinceMs > openedAtMs;
-    const dueMs = wasUsed ? emptySinceMs : openedAtMs + (block.isAwaited ? graceMs : leastOpenMs);
+    const dueMs = wasUsed ? emptySinceMs : openedAtMs + (block.isAwaited ? graceMs : minOpenMs);
     if (env.nowMs < dueMs) retryAt(turn, dueMs);
     else closeBlock(turn, 'moved', pool, prefix);
   }

@@ -1,7 +1,7 @@
 /** A leaving node grants each block with durable addresses to an heir, once the block has left the run directory. */
 import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { countIn, mostWeightWithNames, weightIn } from '../../estate/durable.ts';
+import { countIn, maxWeightWithNames, weightIn } from '../../estate/durable.ts';
 import type { Holding } from '../../estate/index.ts';
 import { estateFor, knowsDurable } from '../blocks/index.ts';
 import { knownDurable } from '../guarding/index.ts';
@@ -13,7 +13,7 @@ import { intend } from '../writes/index.ts';
  * At most this many grants of blocks with durable addresses may be unacknowledged, because a grant takes more space in
  * the register than its holding.
  */
-const mostInFlight = 64;
+const maxGrantsInFlight = 64;
 
 /**
  * Queues the grants by which a leaving node passes on its withdrawn blocks with durable addresses. Call it only while
@@ -26,7 +26,7 @@ export function passOnDurable(
   const { state, env } = turn;
   const { durableSerial, outbox } = estateOf(state);
   if (durableSerial === undefined || !knowsDurable(state)) return;
-  const freeSlots = mostInFlight - outbox.filter((entry) => entry.durableKeys).length;
+  const freeSlots = maxGrantsInFlight - outbox.filter((entry) => entry.durableKeys).length;
   const due = estateFor(turn, 'transfer').holdings.filter((each) => isWithdrawn(state, each));
   for (const { pool, prefix, durableKeys } of due.slice(0, Math.max(0, freeSlots))) {
     if (durableKeys === undefined) {
@@ -57,7 +57,7 @@ function chooseHeir({ state, env }: Turn, heirs: readonly MemberId[]): MemberId 
   const { holdings, outbox } = estateOf(state);
   const blocks = [...holdings, ...outbox].filter((each) => each.durableKeys);
   const count = countIn(blocks);
-  const capacity = (count * mostWeightWithNames) / weightIn(blocks);
+  const capacity = (count * maxWeightWithNames) / weightIn(blocks);
   const load = (heir: MemberId): number => knownDurable(state, env, heir);
   const sorted = heirs.toSorted();
   return (

@@ -2,7 +2,13 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { endCall, longestPause, type NodeState, sliceOf, type Turn } from '../state/index.ts';
+import {
+  dialExpiryHeartbeats,
+  endCall,
+  type NodeState,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { type Moment, redialMs } from './heard.ts';
 
 /** Adds a member to the table of peers, if it is not there yet. */
@@ -107,7 +113,7 @@ function peerOf({ state }: Turn, member: MemberId) {
 export function dropPastPeers(turn: Turn): void {
   const { state, env } = turn;
   const { reclaimMs, heartbeatMs } = state.tuning;
-  const sinceMs = env.nowMs - Math.max(reclaimMs, longestPause * heartbeatMs);
+  const sinceMs = env.nowMs - Math.max(reclaimMs, dialExpiryHeartbeats * heartbeatMs);
   for (const [member, { lastMs }] of state.called) {
     if (lastMs < sinceMs) endCall(turn, member);
   }

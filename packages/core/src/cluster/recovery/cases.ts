@@ -188,14 +188,14 @@ export type NextStep =
   | { readonly kind: 'done'; readonly heir?: MemberId };
 
 /** The longest pause before a register is read again, in heartbeats. */
-const longestPause = 8;
+const maxBackoffHeartbeats = 8;
 
 /**
  * The limit of the backoff in the recovery of a register. What the recovery waits for may never happen, and each read
  * costs a round trip to all guardians.
  */
-export function longestPauseMs({ state: { tuning } }: Pick<Knowledge, 'state'>): number {
-  return Math.max(tuning.registerMaxMs, longestPause * tuning.heartbeatMs);
+export function maxBackoffMs({ state: { tuning } }: Pick<Knowledge, 'state'>): number {
+  return Math.max(tuning.registerMaxMs, maxBackoffHeartbeats * tuning.heartbeatMs);
 }
 
 // This node drops its recovery state for a member once a checkpoint retires that member, because no node can verify

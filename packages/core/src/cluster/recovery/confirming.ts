@@ -9,7 +9,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { recordId } from '../../entries/names.ts';
 import type { Order } from '../../entries/order.ts';
 import type { RecordKind } from '../../entries/types.ts';
-import { mostPins, type Pin, signConfirmation, type Waiver } from '../../membership/pins.ts';
+import { maxPins, type Pin, signConfirmation, type Waiver } from '../../membership/pins.ts';
 import { decodeProof } from '../../register/index.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
@@ -46,9 +46,9 @@ export function confirmationsDue(turn: Turn): void {
     confirming.delete(member);
     const pins = env.replica.pins?.inForce().find((each) => each.member === member)?.blocks ?? [];
     const waivers = hadDeparted ? [...pinnedSpace(turn, pins), ...reclaimedFrom(turn, member)] : [];
-    const count = Math.max(Math.sign(pins.length), Math.ceil(waivers.length / mostPins));
+    const count = Math.max(Math.sign(pins.length), Math.ceil(waivers.length / maxPins));
     const entries = Array.from({ length: count }, (_, at) => {
-      const some = waivers.slice(at * mostPins, (at + 1) * mostPins);
+      const some = waivers.slice(at * maxPins, (at + 1) * maxPins);
       return signConfirmation(env.signer, state.network, { member, order, waivers: some });
     });
     if (count > 0) intend(turn, { kind: 'publish', entries });

@@ -13,7 +13,7 @@ import type { ErrandResult, Message } from '../contract/index.ts';
 import { rulesOf } from '../guarding/index.ts';
 import { isInReach } from '../members/index.ts';
 import { estateOf, type ForwardedRequest, send, sliceOf, type Turn } from '../state/index.ts';
-import { guardiansKnown, isSelfGuardian, longestPauseMs, startRecovery } from './cases.ts';
+import { guardiansKnown, isSelfGuardian, maxBackoffMs, startRecovery } from './cases.ts';
 import type { ForgetRefusal } from './forgetProblems.ts';
 import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
 import { reportForgetResult } from './serving.ts';
@@ -159,7 +159,7 @@ function goOn(turn: Turn, request: ForwardedRequest, read: Read): void {
   if (step === undefined) return close(turn, request, undefined);
   request.failures = 0;
   request.askedAtMs = env.nowMs;
-  request.pauseMs = Math.min(request.pauseMs * 2, longestPauseMs(turn));
+  request.pauseMs = Math.min(request.pauseMs * 2, maxBackoffMs(turn));
   // The next request asks the guardian to remove the accepted grants from the outbox. Back off if the register is
   // unchanged, because the guardian may be unable to write, for example while the owner is in quarantine.
   const { digest } = read.decided;

@@ -5,7 +5,7 @@
  * Never: take space without a decision of its owner's guardians.
  */
 export { watchAway } from './away.ts';
-export { dropRecovery, dropRetired, guardiansKnown, longestPauseMs } from './cases.ts';
+export { dropRecovery, dropRetired, guardiansKnown, maxBackoffMs } from './cases.ts';
 export { confirmationsDue, heldDownFor, noteConfirmation } from './confirming.ts';
 export { publishedTakeBacks } from './endGrants.ts';
 export { onForwardedResult, sendForwardedRequests } from './errands.ts';

@@ -5,7 +5,7 @@ import type { Holding, OutboxEntry } from '../../estate/index.ts';
 import { inheritanceLevel } from '../../membership/levels.ts';
 import { setOf } from '../../register/fixtures.ts';
 import { silentHeartbeats } from '../../register/index.ts';
-import { mostHoldings } from '../contract/index.ts';
+import { maxHoldings } from '../contract/index.ts';
 import { announced, ended, granted, guarded, pieceOf, root } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { estateOf, type RecoveryCase, sliceOf } from '../state/index.ts';
@@ -276,6 +276,6 @@ it('a guardian refuses to seal if the durable addresses do not fit the register 
   const holdings = [{ ...committed, durableKeys: `${durableKey('laptop')}:5` }];
   const decided = decidedCell({ holdings, durableSerial: 1 });
   expect(nextFor(turn, 'forget', decided)).toBe('write seal');
-  Object.assign(estateOf(turn.state), { holdings: new Array(mostHoldings - 1).fill(reserve) });
+  Object.assign(estateOf(turn.state), { holdings: new Array(maxHoldings - 1).fill(reserve) });
   expect(nextFor(turn, 'forget', decided)).toMatch(/^refused: .* do not fit on /);
 });

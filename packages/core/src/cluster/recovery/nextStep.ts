@@ -26,7 +26,7 @@ import { isDurableInheritable, isOwnSealed, isSilent } from '../members/index.ts
 import { canTake, replacement, substitution } from '../register/index.ts';
 import { estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
 import { maySealVacated, mayTakeFromDeleted } from './away.ts';
-import { longestPauseMs, type NextStep } from './cases.ts';
+import { maxBackoffMs, type NextStep } from './cases.ts';
 import { endGrants } from './endGrants.ts';
 import {
   forgetRefusal,
@@ -63,7 +63,7 @@ export function nextStep(
     if (move !== undefined) return move;
     // Stop waiting for unfinished grants once the backoff has reached its limit. This node may never learn whether
     // their recipients accepted them, and must still replace guardians that want to leave.
-    const isHopeless = ending?.kind === 'wait' && recovery.pauseMs >= longestPauseMs(turn);
+    const isHopeless = ending?.kind === 'wait' && recovery.pauseMs >= maxBackoffMs(turn);
     return ending !== undefined && !isHopeless ? ending : (replace(turn, recovery) ?? ending);
   };
   const next = isBack(turn, recovery.owner) ? undefined : others();

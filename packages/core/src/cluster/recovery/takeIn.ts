@@ -54,7 +54,7 @@ function whyNotYet(turn: Turn, owner: MemberId, entry: OutboxEntry): string | un
  * The limit on certified records that a register holds until they are published. The whole value is sent when its
  * guardians change.
  */
-const mostUnpublished = 64;
+const maxUnpublished = 64;
 
 /**
  * Accepts these outbox entries in order. Returns a description of what it still waits for, or undefined when all are
@@ -69,7 +69,7 @@ export function collect(
   const { state, env } = turn;
   const accepted = estateOf(state).in[owner] ?? 0;
   let next = accepted + 1;
-  let freeSlots = mostUnpublished - (estateOf(state).unpublished?.length ?? 0);
+  let freeSlots = maxUnpublished - (estateOf(state).unpublished?.length ?? 0);
   let waiting: string | undefined;
   for (const entry of entries) {
     const { counter, record: bare, rest, generation } = entry;

@@ -25,7 +25,7 @@ import {
   wereReplaced,
 } from '../proposing/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
-import { beginAnew, isSelfGuardian, longestPauseMs, startRecovery } from './cases.ts';
+import { beginAnew, isSelfGuardian, maxBackoffMs, startRecovery } from './cases.ts';
 import {
   type ForgetRefusal,
   forgetRefusal,
@@ -48,7 +48,7 @@ const maxFailedLookups = 1;
 /**
  * For how many registers this node caches the last value that it saw. It exceeds what one guardian works on at a time.
  */
-const mostSeen = 1000;
+const maxCachedRegisters = 1000;
 
 /** Handles a guardian's answer about another member's register. */
 export function onRecoveryAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
@@ -124,7 +124,7 @@ function remember(
   seen.delete(owner);
   seen.set(owner, last);
   const [oldest] = seen.keys();
-  if (seen.size > mostSeen && oldest !== undefined) seen.delete(oldest);
+  if (seen.size > maxCachedRegisters && oldest !== undefined) seen.delete(oldest);
 }
 
 /** Continues a recovery case after its read or write has succeeded or failed. */
@@ -183,7 +183,7 @@ function goOn(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Estate>):
   const step = serve(turn, recovery, read) ?? nextStep(turn, recovery, decided);
   switch (step.kind) {
     case 'wait':
-      recovery.pauseMs = Math.min(recovery.pauseMs * 2, longestPauseMs(turn));
+      recovery.pauseMs = Math.min(recovery.pauseMs * 2, maxBackoffMs(turn));
       return tryLater(turn, recovery, step.reason, recovery.pauseMs);
     case 'write': {
       const changes: readonly Change[] = step.changes;
@@ -213,8 +213,8 @@ function tryLater(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: 
     recovery.waitsSinceMs = undefined;
     if (recovery.kind === 'forget') sliceOf(state, 'recovery').failedForgets.add(recovery.owner);
   }
-  const most = recovery.kind === 'lookUp' ? maxFailedLookups : maxFailures;
-  if (recovery.failures > most) return closeCase(turn, recovery, { message: reason });
+  const failureLimit = recovery.kind === 'lookUp' ? maxFailedLookups : maxFailures;
+  if (recovery.failures > failureLimit) return closeCase(turn, recovery, { message: reason });
   const waitMs = pauseMs ?? state.tuning.registerMs * patience;
   recovery.nextAtMs = env.nowMs + waitMs * (0.5 + env.random());
 }

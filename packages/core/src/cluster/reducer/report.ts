@@ -419,7 +419,7 @@ export function freeOf(state: NodeState, name: string): { committed: number; res
 }
 
 /** The most addresses that one waiting code about hold-downs lists. */
-const mostNamed = 16;
+const maxListedAddresses = 16;
 
 /**
  * Returns the holdings that are due for a hold-down probe. Returns none without a quorum, because an unanswered probe
@@ -436,7 +436,7 @@ export function waitingForHoldDowns(state: NodeState): readonly Waiting[] {
   return [...pools.keys()].flatMap((pool) => {
     const all = [...extended].flatMap(([key, each]) => (key.startsWith(`${pool} `) ? [each] : []));
     const live = [...new Set(all.flatMap((each) => ('addresses' in each ? each.addresses : [])))];
-    const answers = { pool, addresses: live.slice(0, mostNamed), count: live.length };
+    const answers = { pool, addresses: live.slice(0, maxListedAddresses), count: live.length };
     const detail = all.find((each) => each.cause === 'probe-failed')?.detail;
     const isInContact = all.some(({ cause }) => cause === 'contact');
     return [

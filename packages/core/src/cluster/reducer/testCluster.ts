@@ -9,7 +9,7 @@ import { TestNode } from './testNode.ts';
 import { textsOf } from './testTexts.ts';
 
 /** If one input causes more messages than this, the nodes are taken to be in an endless exchange. */
-const mostMessages = 10_000;
+const maxMessages = 10_000;
 
 /** A small cluster in one process. */
 export class TestCluster {
@@ -50,7 +50,7 @@ export class TestCluster {
     const inputs = [{ to: member, input }];
     let count = 0;
     for (let next = inputs.shift(); next !== undefined; next = inputs.shift()) {
-      if (++count > mostMessages) throw new Error(`no end of messages: ${done.slice(-5).join()}`);
+      if (++count > maxMessages) throw new Error(`no end of messages: ${done.slice(-5).join()}`);
       if (this.#down.has(next.to)) continue;
       const { to } = next;
       const effects = this.of(to).take(next.input);

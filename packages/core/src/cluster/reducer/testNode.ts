@@ -33,7 +33,7 @@ import { textsOf } from './testTexts.ts';
 type Start = Extract<Input, { type: 'start' }>;
 
 /** If one input causes more effects than this, the node is taken to be in an endless loop of writes. */
-const mostEffects = 10_000;
+const maxEffects = 10_000;
 
 /** How a test node differs from a founder that starts for the first time. */
 export interface Situation {
@@ -95,7 +95,7 @@ export class TestNode {
     for (let next = inputs.shift(); next !== undefined; next = inputs.shift()) {
       const { effects } = step(this.#state, next, this.#env());
       all.push(...effects);
-      if (all.length > mostEffects) throw new Error(`no end: ${textsOf(all.slice(-5)).join()}`);
+      if (all.length > maxEffects) throw new Error(`no end: ${textsOf(all.slice(-5)).join()}`);
       inputs.push(...effects.flatMap((effect) => this.#answersTo(effect)));
     }
     return all;

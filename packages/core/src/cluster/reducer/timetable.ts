@@ -111,9 +111,9 @@ function registersWakeMs(state: State, nowMs: number): number {
  */
 export function nextWakeMs(state: State, env: Env): number {
   if (state.retryAtMs !== undefined) return state.retryAtMs;
-  const least = env.nowMs + 1;
+  const earliestMs = env.nowMs + 1;
   const registersMs = registersWakeMs(state, env.nowMs);
-  if (!state.booted) return Math.max(least, Math.min(registersMs, startingWakeMs(state, env)));
+  if (!state.booted) return Math.max(earliestMs, Math.min(registersMs, startingWakeMs(state, env)));
   let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
   atMs = Math.min(atMs, requestsWakeMs(state), pinsWakeMs(state));
@@ -135,7 +135,7 @@ export function nextWakeMs(state: State, env: Env): number {
     else if (pausedUntilMs > env.nowMs) atMs = Math.min(atMs, pausedUntilMs);
   }
   if (state.isLeaving && !state.hasLeft) atMs = Math.min(atMs, leavingWakeMs(state, env));
-  return Math.max(Math.min(atMs, blocksWakeMs(state, env)), least);
+  return Math.max(Math.min(atMs, blocksWakeMs(state, env)), earliestMs);
 }
 
 /** The next tick of a node that has not booted. It boots as soon as it has finished listening for peers. */

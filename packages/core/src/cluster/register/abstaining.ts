@@ -55,18 +55,18 @@ export function noteUnready(
 
 /**
  * Returns the candidates for guardian, without those that refused to enlist or recently did not answer. If fewer than
- * `least` remain, it leaves out only those that refused.
+ * `minCount` remain, it leaves out only those that refused.
  */
 export function willing<G extends Guardian>(
   { state, env }: Turn,
   candidates: readonly G[],
-  least: number,
+  minCount: number,
 ): readonly G[] {
   const { declined } = state.register;
   const at = (ms: number): readonly G[] =>
     candidates.filter((each) => (declined.get(guardianKey(each)) ?? 0) <= ms);
   const all = at(env.nowMs);
-  return all.length < least ? at(Number.MAX_VALUE) : all;
+  return all.length < minCount ? at(Number.MAX_VALUE) : all;
 }
 
 /**

@@ -66,17 +66,17 @@ export function noteReplaced(
 }
 
 /**
- * Filters out candidates that were repeatedly replaced as unreachable guardians, unless fewer than `least` would
+ * Filters out candidates that were repeatedly replaced as unreachable guardians, unless fewer than `minCount` would
  * remain. The exclusion lasts for one reclaim delay.
  */
 export function notFlapping<G extends Guardian>(
   { state, env }: Turn,
   candidates: readonly G[],
-  least: number,
+  minCount: number,
 ): readonly G[] {
   const steady = candidates.filter(({ member }) => {
     const last = state.register.replaced?.get(member);
     return last?.isRepeated !== true || env.nowMs - last.atMs >= state.tuning.reclaimMs;
   });
-  return steady.length >= least ? steady : candidates;
+  return steady.length >= minCount ? steady : candidates;
 }

@@ -21,7 +21,7 @@ import {
 import type { Turn } from '../state/index.ts';
 
 /** The size of the smallest set of guardians that survives the loss of one. */
-const leastSeats = 3;
+const minGuardians = 3;
 
 /** A member still counts as answering for this long, so that the restart of an agent shrinks no set. Milliseconds. */
 const restartMs = 3_000;
@@ -44,7 +44,7 @@ export function amongFewStaying(
   const answering = draining.filter(({ member }) => answers(turn, member));
   const cordoned = answering.filter(({ member }) => isCordoned(state, member));
   const keepsThree =
-    staying.length + answering.length >= leastSeats && staying.length + cordoned.length >= 2;
+    staying.length + answering.length >= minGuardians && staying.length + cordoned.length >= 2;
   if (isOneStaying(state) && !keepsThree) return only(staying);
   const mayLast = (candidate: Candidate): number => Number(cordoned.includes(candidate));
   const isUsable = ({ member }: Candidate): number => Number(isReachable(state, member));
@@ -53,8 +53,8 @@ export function amongFewStaying(
   const spare = draining.toSorted(
     (a, b) => mayLast(b) - mayLast(a) || isUsable(b) - isUsable(a) || isSeated(b) - isSeated(a),
   );
-  const filled = [...staying, ...spare].slice(0, leastSeats);
-  if (filled.length === leastSeats) return only(filled);
+  const filled = [...staying, ...spare].slice(0, minGuardians);
+  if (filled.length === minGuardians) return only(filled);
   if (staying.length < activeMembers(turn).length) return [];
   return only(
     isOutgoing(state, owner) ? staying : staying.filter(({ member }) => member === owner),

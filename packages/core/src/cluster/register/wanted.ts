@@ -23,7 +23,7 @@ import {
   silentMs,
   wasCutOff,
 } from '../members/index.ts';
-import { isLargeCluster, longestPause, send, sliceOf, type Turn } from '../state/index.ts';
+import { dialExpiryHeartbeats, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { willing } from './abstaining.ts';
 import { isLongLost, isLongMissed, isUnreachable, notFlapping } from './lost.ts';
 import { amongFewStaying } from './staying.ts';
@@ -93,8 +93,8 @@ export function wantedGuardians(
  * Filters the candidates for this node's guardians. If enough others remain, it leaves out members that guard too many
  * registers, were repeatedly unreachable, or did not enlist.
  */
-function fitForOwn(turn: Turn, all: readonly Candidate[], least: number): readonly Candidate[] {
-  return notFlapping(turn, willing(turn, notRelieved(turn, all, smallSet), least), smallSet);
+function fitForOwn(turn: Turn, all: readonly Candidate[], minCount: number): readonly Candidate[] {
+  return notFlapping(turn, willing(turn, notRelieved(turn, all, smallSet), minCount), smallSet);
 }
 
 /** A member with its store and its zone; undefined until it has announced itself. */
@@ -110,7 +110,7 @@ function mayAnswer(turn: Turn, member: MemberId): boolean {
   if (state.stayConnectedTo === undefined) return false;
   if (missedMs(turn, member) < comeMs) return true;
   const calledMs = state.called.get(member)?.lastMs ?? env.nowMs;
-  const isOver = env.nowMs - calledMs > longestPause * state.tuning.heartbeatMs;
+  const isOver = env.nowMs - calledMs > dialExpiryHeartbeats * state.tuning.heartbeatMs;
   return isOver && !state.stayConnectedTo.has(member);
 }
 
@@ -210,14 +210,14 @@ function notOverloaded(
   return hasDrains(turn.state) && light.length <= largeSet ? all : light;
 }
 
-/** The candidates without the overloaded guardian that `relieve` picked, if at least `least` remain. */
+/** The candidates without the overloaded guardian that `relieve` picked, if at least `minCount` remain. */
 function notRelieved(
   { state }: Turn,
   candidates: readonly Candidate[],
-  least: number,
+  minCount: number,
 ): readonly Candidate[] {
   const others = candidates.filter(({ member }) => member !== state.register.relieved);
-  return others.length >= least ? others : candidates;
+  return others.length >= minCount ? others : candidates;
 }
 
 // This section lets a guardian choose the next guardians for an owner that is silent or has departed.
@@ -290,7 +290,7 @@ export function replacement(
     member !== turn.state.member && isLongLost(turn, member);
   if (!set.members.some(isLost) && !mayMoveForDrain(turn, owner, set)) return undefined;
   const members = wantedGuardians(turn, owner, set.members);
-  const least = hasDrains(turn.state) ? 1 : guardedFrom;
-  if (members.length < least || sameSet({ ...set, members }, set)) return undefined;
+  const minCount = hasDrains(turn.state) ? 1 : guardedFrom;
+  if (members.length < minCount || sameSet({ ...set, members }, set)) return undefined;
   return areConnected(turn, members) ? members : undefined;
 }

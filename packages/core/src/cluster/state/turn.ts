@@ -50,7 +50,7 @@ export function deliver(turn: Turn, to: string, message: Local): void {
 }
 
 /** An unanswered on-demand dial is forgotten after this many heartbeats without another message. */
-export const longestPause = 10;
+export const dialExpiryHeartbeats = 10;
 /**
  * After this long without a message, a member that did not connect gets another attempt, since it may be back.
  * Milliseconds.
@@ -67,7 +67,7 @@ export function send(turn: Turn, to: string, message: Message): void {
   if (isLargeCluster(state) && state.peers.get(to)?.connected !== true) {
     const lastMs = env.nowMs;
     const before = state.called.get(to) ?? { sinceMs: lastMs, triedMs: lastMs, lastMs };
-    const isOver = lastMs - before.lastMs > longestPause * state.tuning.heartbeatMs;
+    const isOver = lastMs - before.lastMs > dialExpiryHeartbeats * state.tuning.heartbeatMs;
     const sinceMs = isOver ? lastMs : before.sinceMs;
     const triedMs = isOver || isCallDue(turn, to) ? lastMs : before.triedMs;
     sliceOf(state, 'state').called.set(to, { sinceMs, triedMs, lastMs });

@@ -1,7 +1,7 @@
 /** The order in which a node requests the blocks that their owners offered in a survey. */
 import { comparePrefix, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { leastBatch } from '../exchange/index.ts';
+import { minBatchSize } from '../exchange/index.ts';
 import type { Search, Survey } from '../state/index.ts';
 
 type Offer = Survey['offers'][number];
@@ -16,7 +16,7 @@ type Offer = Survey['offers'][number];
 export function sortOffers(offers: Offer[], slow: Search['slow'], count: number): void {
   const cost = ({ donor, rank }: Offer): number => rank + (slow.has(donor) ? 2 : 0);
   offers.sort((a, b) => cost(b) - cost(a));
-  if (count < leastBatch) return;
+  if (count < minBatchSize) return;
   const reserve = offers.filter((each) => cost(each) < 1);
   const preferred = reserve.length >= count ? reserve : offers.filter((each) => cost(each) < 2);
   // Weigh the donors by their offers. The ranks of offers have a random fraction, so nodes that search at the same time

@@ -33,7 +33,7 @@ import { offlineCount } from './offlineCount.ts';
 import { pinnable } from './pinning.ts';
 
 /** The most static offline blocks of one pool. It leaves room for other blocks in a pin statement. */
-const mostStatic = 32;
+const maxStaticBlocks = 32;
 
 /**
  * How often the timestamps in the stored record of offline blocks are renewed: every 5 minutes, or 20 times per
@@ -198,7 +198,7 @@ function chooseStatic(turn: Turn, recorded: readonly Piece[]): readonly Piece[] 
   // Skip sticky pools, because a VM's address must be able to move while it is in use.
   return [...state.pools.values()]
     .filter(({ name, disabled, stickyMs }) => !disabled && !stickyMs && !isOutsideZone(state, name))
-    .flatMap(({ name }) => blocks.filter(({ pool }) => pool === name).slice(0, mostStatic));
+    .flatMap(({ name }) => blocks.filter(({ pool }) => pool === name).slice(0, maxStaticBlocks));
 }
 
 /** True if the block is yielded, or all of its addresses are excluded or fenced. */

@@ -8,7 +8,7 @@
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { pinLevel } from '../../membership/levels.ts';
-import { isPinStatement, mostPins, signPins } from '../../membership/pins.ts';
+import { isPinStatement, maxPins, signPins } from '../../membership/pins.ts';
 import type { Message, Piece } from '../contract/index.ts';
 import { isInReach, type Knowledge } from '../members/index.ts';
 import { guardiansOf } from '../register/index.ts';
@@ -57,7 +57,7 @@ function blocksToState({ offline }: NodeState): readonly Piece[] {
   const { stored, writing, pins } = offline ?? {};
   const wanted = pins ? (stored?.blocks ?? []) : [];
   const all = [...(stored?.pinned ?? []), ...(writing?.pinned ?? []), ...wanted];
-  return [...new Map(all.map((block) => [keyOf(block), block])).values()].slice(0, mostPins);
+  return [...new Map(all.map((block) => [keyOf(block), block])).values()].slice(0, maxPins);
 }
 
 function isWithin(some: readonly Piece[], all: readonly Piece[]): boolean {

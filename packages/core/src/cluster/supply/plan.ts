@@ -135,10 +135,10 @@ function batchFrom(
   const isExhausted = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
   // In a small pool, open one spare block at a time, because the wanted number of free addresses falls as this node
   // learns of more members.
-  const most = state.small.has(pool.name) ? 1 : maxBlocksAtOnce;
+  const maxBlocks = state.small.has(pool.name) ? 1 : maxBlocksAtOnce;
   const count = isExhausted
     ? batchOf(state, pool, nowMs)
-    : Math.min(most, blocksWith(pool, need.lacking));
+    : Math.min(maxBlocks, blocksWith(pool, need.lacking));
   if (count <= 1) return [first];
   const unusable = [...excluded, ...fencedIn(state, pool.name)];
   return [...new Set([first, ...blocksFor(spare, pool, unusable, count)])];

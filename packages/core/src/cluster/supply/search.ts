@@ -19,7 +19,7 @@ import {
   bounded,
   buildSurveyAnswer,
   deferIfUnable,
-  leastBatch,
+  minBatchSize,
   requestSpecificBlock,
   resetPause,
 } from '../exchange/index.ts';
@@ -186,8 +186,8 @@ function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Pref
  * granted until a cooldown ends.
  */
 function pauseAfter({ shortage }: Search, { asked }: Survey): number {
-  const leastMs = gatherMs + 5 * asked.size;
-  return Math.max(leastMs, Math.min(shortage?.cooldownMs ?? 0, liveMs / 2));
+  const minDelayMs = gatherMs + 5 * asked.size;
+  return Math.max(minDelayMs, Math.min(shortage?.cooldownMs ?? 0, liveMs / 2));
 }
 
 function newSurvey(turn: Turn, pool: Pool, search: Search, excluded: readonly Prefix[]): Survey {
@@ -228,8 +228,8 @@ function watchSilence(turn: Turn, search: Search, { asked, answers }: Survey): n
     .length;
 }
 
-function queryMoreOwners(turn: Turn, { name: pool }: Pool, survey: Survey, most: number): boolean {
-  const next = survey.unasked.splice(0, most);
+function queryMoreOwners(turn: Turn, { name: pool }: Pool, survey: Survey, limit: number): boolean {
+  const next = survey.unasked.splice(0, limit);
   for (const member of next) {
     survey.asked.set(member, turn.env.nowMs);
     send(turn, member, { type: 'survey', pool, id: survey.id, excluded: survey.excluded });
@@ -257,7 +257,7 @@ function request(
     else slow.set(donor, 'no answer');
   }
   const count = batchOf(state, pool, env.nowMs) - coming;
-  const isBatched = count >= leastBatch;
+  const isBatched = count >= minBatchSize;
   // Drop the offers of blocks that another node has taken meanwhile. A request would go to that node, and the search
   // would wait for the donor's answer until it times out.
   survey.offers = survey.offers.filter(({ donor, block }) =>

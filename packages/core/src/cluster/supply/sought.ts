@@ -9,7 +9,7 @@ import { type Estate, reservedBlock } from '../../estate/index.ts';
 import { type Fence, minus, within } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor } from '../blocks/index.ts';
-import { mostHoldings } from '../contract/index.ts';
+import { maxHoldings } from '../contract/index.ts';
 import { requestSpecificBlock } from '../exchange/index.ts';
 import {
   blockKey,
@@ -33,11 +33,11 @@ const soughtMs = 2_000;
  * fragment per prefix length between itself and the pool, about fifty in a /64. With a third more the node would accept
  * no grants, and at about ten thousand its guardians would refuse every write.
  */
-const mostPieces = (mostHoldings * 3) / 4;
+const maxPieces = (maxHoldings * 3) / 4;
 
 /** True if opening another block for a requested address might leave the estate too fragmented. */
 export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boolean {
-  return estate.holdings.length + blockLength - prefixOf(prefix).length > mostPieces;
+  return estate.holdings.length + blockLength - prefixOf(prefix).length > maxPieces;
 }
 
 /**

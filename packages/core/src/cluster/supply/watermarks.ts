@@ -32,7 +32,7 @@ import {
   endPause,
   forgetAnswers,
   grantEarmarkedBlock,
-  leastBatch,
+  minBatchSize,
   postponeRefill,
   requestSpace,
 } from '../exchange/index.ts';
@@ -127,7 +127,7 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   if (!state.wanted.has(pool.name)) endPause(turn, pool.name);
   sliceOf(state, 'supply').wanted.add(pool.name);
   recordBlockRequest(state, pool.name, excluded, env.nowMs);
-  const isBurst = backlogOf(state, pool.name, env.nowMs) >= leastBatch;
+  const isBurst = backlogOf(state, pool.name, env.nowMs) >= minBatchSize;
   if (isBurst && state.small.has(pool.name)) postponeRefill(turn, pool.name);
   beginSearch(turn, pool, excluded);
   ensureSpace(turn, pool);
@@ -175,7 +175,7 @@ export function withdrawDue(turn: Turn): void {
     let free = freeCommitted(state, pool);
     const watermarks = watermarksOf(state, pool);
     const threshold = lowWatermark(allocationRate(state, pool.name), watermarks, env.nowMs);
-    const least = Math.max(watermarks.highFree, threshold);
+    const minFree = Math.max(watermarks.highFree, threshold);
     for (const block of state.blocks.values()) {
       if (block.pool !== pool.name || block.phase !== 'open') continue;
       if (block.emptySinceMs === undefined) continue;
@@ -185,7 +185,7 @@ export function withdrawDue(turn: Turn): void {
       if (isSticky(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const freeAfter = free - block.usable;
-      if (freeAfter < least && helps(pool, block.prefix, [])) continue;
+      if (freeAfter < minFree && helps(pool, block.prefix, [])) continue;
       free = freeAfter;
       closeBlock(turn, 'spare', pool.name, block.prefix);
     }

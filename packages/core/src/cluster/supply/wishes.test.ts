@@ -6,7 +6,7 @@ import { firstEstate } from '../../estate/index.ts';
 import { genesisHoldings, genesisRecords, networkIdOf } from '../../membership/genesis.ts';
 import type { Genesis } from '../../membership/types.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
-import { type Input, mostHoldings } from '../contract/index.ts';
+import { type Input, maxHoldings } from '../contract/index.ts';
 import { step, waitingOf } from '../reducer/index.ts';
 import { createNode, estateOf } from '../state/index.ts';
 
@@ -98,7 +98,7 @@ test('scattered fixed addresses get blocks until the estate is too fragmented, w
     formatPrefix({ family, value: value + BigInt((at + 1) * 1021) * 2n ** 32n + 5n, length: 128 });
   const given = Array.from({ length: 90 }, (_, at) => wish({ requested: far(at) }).length);
   expect([given[0], given.at(-1)]).toEqual([1, 0]);
-  expect(estateOf(state).holdings.length).toBeLessThan(mostHoldings);
+  expect(estateOf(state).holdings.length).toBeLessThan(maxHoldings);
   const env = { nowMs: 0, replica: founderOf('fd00::/64', 120).replica };
   expect(waitingOf(state, env)).toMatchObject([{ code: 'pieces', pool: 'p' }]);
   expect(wish({ excluded: ['fd00::/120'] })).toHaveLength(1);

@@ -147,10 +147,10 @@ const burstMs = 1_000;
  * just came into use. With single-address blocks that number doubles while a burst lasts.
  */
 export function batchOf(state: State, pool: Pool, nowMs: number): number {
-  const most = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
+  const maxBlocks = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
   let taken = 0;
   for (const { pool: name, used, openedAtMs } of state.blocks.values())
     if (name === pool.name && used > 0 && nowMs - openedAtMs < burstMs) taken += 1;
   const backlog = Math.min(maxBlocksAtOnce, backlogOf(state, pool.name, nowMs));
-  return Math.max(backlog, Math.min(most, taken));
+  return Math.max(backlog, Math.min(maxBlocks, taken));
 }

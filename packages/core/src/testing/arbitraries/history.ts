@@ -40,12 +40,12 @@ const network: NetworkId = `sha256:${'0'.repeat(64)}`;
 
 /** Draws a history that includes forged and conflicting records, because views must converge on any input. */
 export function history(options: HistoryOptions = {}): fc.Arbitrary<History> {
-  const { pools = tiny, members = ['ann', 'bob', 'cid'], records: most = 14 } = options;
+  const { pools = tiny, members = ['ann', 'bob', 'cid'], records: maxRecords = 14 } = options;
   const roots = Object.entries(pools).map(([pool, prefix], at): RecordBody => {
     const owner = members[at % members.length] as MemberId;
     return { network, pool, prefix, version: 1, owner, predecessors: [], kind: 'genesis' };
   });
-  return fc.array(step(members), { minLength: 1, maxLength: most }).map((steps) => {
+  return fc.array(step(members), { minLength: 1, maxLength: maxRecords }).map((steps) => {
     const records: SignedRecord[] = [];
     for (const each of steps) {
       records.push(written(each, pools, [...roots, ...records.map(({ body }) => body)]));

@@ -86,12 +86,12 @@ function actionList(options: ScriptOptions): fc.Arbitrary<readonly Action[]> {
 }
 
 /** The most containers in one action of the workload. Containers that wait in a full pool make a run slow. */
-const mostContainers = 8;
+const maxContainers = 8;
 
 function withSmallCount({ args = [], ...event }: FaultEvent): FaultEvent {
   return {
     ...event,
-    args: args.map((arg) => (arg.name === 'count' ? { ...arg, most: mostContainers } : arg)),
+    args: args.map((arg) => (arg.name === 'count' ? { ...arg, most: maxContainers } : arg)),
   };
 }
 

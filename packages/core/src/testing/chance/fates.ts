@@ -13,7 +13,7 @@ const kinds: readonly NetFaultKind[] = [
   'delayHours',
   'staleReplay',
 ];
-const mostMs: Readonly<Record<NetFaultKind, number>> = {
+const maxDelayMs: Readonly<Record<NetFaultKind, number>> = {
   lose: 0,
   duplicate: 10_000,
   reorder: 5_000,
@@ -37,7 +37,7 @@ export function randomFates(seed: number, faults: Faults): Fates {
       if (draw >= sum) return undefined;
       const kind = kinds[bounds.findIndex((bound) => draw < bound)] as NetFaultKind;
       const size = mixed(seed + 1, from, to, n) / 0x1_0000_0000;
-      return { from, to, n, kind, byMs: Math.ceil(mostMs[kind] ** size) };
+      return { from, to, n, kind, byMs: Math.ceil(maxDelayMs[kind] ** size) };
     },
   };
 }

@@ -7,14 +7,14 @@
  */
 import type { Chance, FaultName, FaultShape, Faults } from '../contract/index.ts';
 
-const share = (most: number, description: string): FaultShape => ({
+const share = (max: number, description: string): FaultShape => ({
   unit: 'share',
-  most,
+  most: max,
   says: description,
 });
-const hourly = (most: number, description: string): FaultShape => ({
+const hourly = (max: number, description: string): FaultShape => ({
   unit: 'hourly',
-  most,
+  most: max,
   says: description,
 });
 const special = (shape: FaultShape): FaultShape => ({ ...shape, special: true });
@@ -199,15 +199,15 @@ export function isSpecial(name: string): boolean {
 /** Validates fault rates. Throws on an unknown name or a rate out of bounds. `highest` overrides the bounds in the table. */
 export function checkFaults(
   faults: Faults,
-  highest: (shape: FaultShape) => number = ({ most }) => most,
+  highest: (shape: FaultShape) => number = ({ most: max }) => max,
 ): Faults {
   for (const [name, rate] of Object.entries(faults)) {
     const shape = faultTable[name as FaultName] as FaultShape | undefined;
     if (shape === undefined) throw new Error(`no fault is named ${name}: ${faultNames.join(', ')}`);
-    const most = highest(shape);
-    if (!(rate >= 0 && rate <= most)) {
+    const max = highest(shape);
+    if (!(rate >= 0 && rate <= max)) {
       throw new Error(
-        `the rate of ${name} is ${rate}, but must be between 0 and ${most} (${shape.unit})`,
+        `the rate of ${name} is ${rate}, but must be between 0 and ${max} (${shape.unit})`,
       );
     }
   }
@@ -227,8 +227,8 @@ export function mixFaults(random: Chance, also: readonly FaultName[] = []): Faul
   const faults: Partial<Record<FaultName, number>> = {};
   for (const name of [...faultNames.filter((each) => !isSpecial(each)), ...also]) {
     if (!random.chance(density)) continue;
-    const { most } = faultTable[name];
-    faults[name] = random.scaled(most / 300, most);
+    const { most: max } = faultTable[name];
+    faults[name] = random.scaled(max / 300, max);
   }
   return faults;
 }

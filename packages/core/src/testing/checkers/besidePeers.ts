@@ -7,7 +7,7 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { isEntitled } from './offline.ts';
 
 /** A start must boot or open its offline blocks within this many ticks, or this many milliseconds if that is longer. */
-const [mostTicks, mostMs] = [30, 60_000];
+const [maxTicks, maxWaitMs] = [30, 60_000];
 
 function reportsRival(input: Input): boolean {
   if (input.type !== 'message') return false;
@@ -48,7 +48,7 @@ export function servedBesidePeers(): Checker {
       if (!start.isGreeted || !isHindered(node)) Object.assign(start, { ticks: 0, sinceMs: nowMs });
       start.isGreeted ||= isGreeting(node, input);
       if (input.type === 'tick') start.ticks += 1;
-      if (start.ticks < mostTicks || nowMs - start.sinceMs < mostMs) return undefined;
+      if (start.ticks < maxTicks || nowMs - start.sinceMs < maxWaitMs) return undefined;
       return `${node.name} gets no confirmation from its peers, and does not open its offline blocks`;
     },
   };

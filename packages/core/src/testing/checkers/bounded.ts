@@ -2,7 +2,7 @@
  * Checks invariant L11: how much a node stores depends on the living members and on how fast members are replaced, not
  * on the cluster's age.
  */
-import { type Base, checkpointQuorum, leastVoters } from '../../checkpoint/index.ts';
+import { type Base, checkpointQuorum, minVoters } from '../../checkpoint/index.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import { isStatement } from '../../fence/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
@@ -100,12 +100,12 @@ function tooLarge({ admissions }: Replica, base: Base, bytes: number): string | 
   if (length > entriesPerMember * listed.size)
     return `keeps ${length} entries about ${listed.size} members`;
   const pieces = base.records.reduce((sum, { owns }) => sum + owns.length, base.fallen.length);
-  const most =
+  const maxBytes =
     all.length * entryBytes +
     pieces * pieceBytes +
     listed.size * memberBytes +
     base.tombstones.size * tombstoneBytes;
-  return bytes > most ? `has ${bytes} bytes; the limit is ${most}` : undefined;
+  return bytes > maxBytes ? `has ${bytes} bytes; the limit is ${maxBytes}` : undefined;
 }
 
 /**
@@ -120,14 +120,15 @@ function uncut(node: Machine): string | undefined {
   // Exempt a retired node: members send it only their checkpoint, and accept none of its entries.
   if (isRetired(replica, node.member)) return undefined;
   const members = replica.present.size;
-  const most = Math.max(entries + members, 4 * members);
+  const maxEntries = Math.max(entries + members, 4 * members);
   const held = entriesAfterCut(replica);
-  if (held >= most && awaitsDeadVoters(node))
+  if (held >= maxEntries && awaitsDeadVoters(node))
     return void cluster.excuse('L11', 'a base with votes waits for dead voters');
-  if (held >= most) return `has ${held} entries after its checkpoint; the next was due at ${most}`;
+  if (held >= maxEntries)
+    return `has ${held} entries after its checkpoint; the next was due at ${maxEntries}`;
   // Each stored update has at least one entry, so the limit on entries also applies to updates.
   const stored = disk.updates.length;
-  return stored > most ? `stores ${stored} updates for ${held} entries` : undefined;
+  return stored > maxEntries ? `stores ${stored} updates for ${held} entries` : undefined;
 }
 
 /**
@@ -146,7 +147,7 @@ function canDecide(cluster: World, { present, admissions, view, checkpoint }: Re
   return (
     (2 * remaining <= previous.length || 2 * (remaining - missed.length) > previous.length) &&
     (missed.length === 0 || 2 * missed.length < previous.length) &&
-    living.length >= leastVoters &&
+    living.length >= minVoters &&
     voting.length >= checkpointQuorum(living.length) &&
     machines.flat().every(({ featureLevel = 0 }) => featureLevel >= checkpointLevel) &&
     view.disputes().length === 0

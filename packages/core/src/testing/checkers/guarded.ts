@@ -6,7 +6,7 @@ import { hasNoQuorum, isFenced, isRemoved, isStopped } from '../truth/index.ts';
  * The most heartbeats until a dead guardian is replaced. It allows for a dead owner, whose guardians must first notice
  * its silence and then dial each other.
  */
-const mostHeartbeats = 12;
+const maxHeartbeats = 12;
 /** Extra milliseconds for reconnections and retries, whose delays do not depend on the heartbeat interval. */
 const slackMs = 120_000;
 
@@ -43,7 +43,7 @@ export function guarded(): Checker {
           );
           const sinceMs = Math.max(before.get(what) ?? nowMs, ...contactTimesMs);
           since.set(what, sinceMs);
-          const isLate = nowMs - sinceMs > mostHeartbeats * heartbeatMs + slackMs;
+          const isLate = nowMs - sinceMs > maxHeartbeats * heartbeatMs + slackMs;
           if (isLate && !hasNoQuorum(cluster, owner.member))
             return `${what} after ${Math.round((nowMs - sinceMs) / 1000)} seconds`;
         }

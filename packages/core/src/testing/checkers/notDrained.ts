@@ -8,7 +8,7 @@ const batchMs = 10_000;
  * The most batches of grants that may follow an unaccepted grant. Several are allowed, because a donor that lacked a
  * quorum decides its proposed and queued grants late.
  */
-const mostBatches = 3;
+const maxBatches = 3;
 
 /**
  * Counts how many batches of grants a donor sends after an unaccepted one, once faults have stopped. Grants that answer
@@ -30,7 +30,7 @@ export function notDrained(): Checker {
         const key = `${member} ${to} ${oldest}`;
         const { batches = 0, atMs = Number.NEGATIVE_INFINITY } = behind.get(key) ?? {};
         if (cluster.nowMs - atMs < batchMs) continue;
-        if (batches === mostBatches)
+        if (batches === maxBatches)
           return `${name} makes grant ${counter} to ${to}, which has not accepted grant ${oldest}`;
         behind.set(key, { batches: batches + 1, atMs: cluster.nowMs });
       }

@@ -77,7 +77,7 @@ export function offlineBounded(): Checker {
 // L7: a node gets its offline blocks, and opens them after a reboot without reaching any member.
 
 /** An agent that starts without contact must open its offline blocks within this many one-second ticks. */
-const mostTicks = 30;
+const maxTicks = 30;
 
 /** Checks starts on an empty run directory, and each node's offline blocks at the end of the run. */
 export function offlineServed(): Checker {
@@ -95,13 +95,13 @@ export function offlineServed(): Checker {
       // Restart the count while the disk is full. It is a documented limit that a node opens no block while it cannot
       // write.
       ticks.set(node, node.disk.isFull ? 0 : count + 1);
-      if (count < mostTicks - 1) return undefined;
+      if (count < maxTicks - 1) return undefined;
       if (!isEntitled(node, state)) {
         // A node that becomes entitled later, as when its clock is set, needs one tick to publish the blocks.
-        ticks.set(node, node.disk.isFull ? 0 : mostTicks - 1);
+        ticks.set(node, node.disk.isFull ? 0 : maxTicks - 1);
         return undefined;
       }
-      if (count < mostTicks || phaseOf(state, 2) === 'isolated') return undefined;
+      if (count < maxTicks || phaseOf(state, 2) === 'isolated') return undefined;
       return `${node.name} is cut off after a reboot, and does not open its offline blocks`;
     },
     settled({ nodes }) {

@@ -96,8 +96,13 @@ class OwnerCounts {
       if (counter === last) continue;
       for (const donorEstate of node.cluster.registers.of(from)) {
         for (const entry of donorEstate.outbox) {
-          const [least, most] = counter > last ? [last, counter] : [counter, last];
-          if (entry.to !== node.member || entry.counter <= least || entry.counter > most) continue;
+          const [lowCounter, highCounter] = counter > last ? [last, counter] : [counter, last];
+          if (
+            entry.to !== node.member ||
+            entry.counter <= lowCounter ||
+            entry.counter > highCounter
+          )
+            continue;
           // Exempt the blocks of a Byzantine donor. A forged grant may have used this counter, and then the real one is
           // never accepted.
           if (node.cluster.liars.has(from)) taint(node.cluster, entry.record.body);

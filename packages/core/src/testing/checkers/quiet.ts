@@ -3,7 +3,7 @@ import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum, isSealed } from '../truth/index.ts';
 
 /** The writes allowed per node in the quiet period: recently opened, unused blocks may still return to reserve. */
-const mostQuietWrites = 4;
+const maxQuietWrites = 4;
 
 /**
  * Bounds the traffic of an idle cluster. Each node may:
@@ -20,28 +20,29 @@ export function quiet(): Checker {
     stored({ cluster }) {
       if (cluster.quiet === undefined) return undefined;
       writes += 1;
-      const mostWritten = mostQuietWrites * cluster.nodes.length;
-      if (writes <= mostWritten || isForcedToRevote(cluster)) return undefined;
+      const maxTotalWrites = maxQuietWrites * cluster.nodes.length;
+      if (writes <= maxTotalWrites || isForcedToRevote(cluster)) return undefined;
       return `${writes} writes in an idle cluster: a loop does not terminate`;
     },
     settled(cluster) {
       const { quiet: since, links, nodes, steps, nowMs } = cluster;
       if (since === undefined) return undefined;
-      if (writes > mostQuietWrites * nodes.length && isForcedToRevote(cluster))
+      if (writes > maxQuietWrites * nodes.length && isForcedToRevote(cluster))
         return void cluster.excuse('L4', 'a Byzantine member keeps opening rounds of a checkpoint');
       const lastedMs = nowMs - since.sinceMs;
-      let most = 16 * nodes.length;
+      let maxMessages = 16 * nodes.length;
       for (const node of nodes) {
-        most += idleOf(node, lastedMs) + ofDisputes(node, lastedMs) + ofWaits(node, lastedMs);
+        maxMessages +=
+          idleOf(node, lastedMs) + ofDisputes(node, lastedMs) + ofWaits(node, lastedMs);
       }
       const sent = links.sent - since.sent;
-      if (sent > most) {
-        return `${sent} messages in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(most)}`;
+      if (sent > maxMessages) {
+        return `${sent} messages in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(maxMessages)}`;
       }
       const stepped = steps - since.steps;
-      const mostSteps = 3 * most + nodes.length * (lastedMs / 1_000);
-      if (stepped <= mostSteps) return undefined;
-      return `${stepped} steps in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(mostSteps)}`;
+      const maxSteps = 3 * maxMessages + nodes.length * (lastedMs / 1_000);
+      if (stepped <= maxSteps) return undefined;
+      return `${stepped} steps in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(maxSteps)}`;
     },
   };
 }
@@ -61,27 +62,27 @@ function isForcedToRevote({ checkpoints, nodes }: World): boolean {
 function idleOf({ state, replica, cluster }: Machine, lastedMs: number): number {
   if (state === undefined) return 0;
   const { nodes } = cluster;
-  let most = (lastedMs / (state.tuning.syncMs * 0.75)) * 4;
+  let maxMessages = (lastedMs / (state.tuning.syncMs * 0.75)) * 4;
   const guardians = state.register.proposing?.proposer.set.members.length ?? 0;
   const beats = Math.ceil(lastedMs / (state.tuning.heartbeatMs * 0.9));
-  most += guardians * (beats + 2 * mostQuietWrites);
+  maxMessages += guardians * (beats + 2 * maxQuietWrites);
   // An heir sends a hold-down report with each heartbeat. Allow for those even if its hold-down has ended by now.
   const isHeir = Object.keys(state.register.value.estate.in).some((from) =>
     replica?.registers.isGone(from),
   );
-  if (isHeir || state.rests.size > 0) most += guardians * beats;
+  if (isHeir || state.rests.size > 0) maxMessages += guardians * beats;
   const connected = [...state.peers].flatMap(([peer, each]) => (each.connected ? [peer] : []));
   const connectedDeparted = connected.filter(
     (peer) => state.keptEpochs.has(peer) && replica?.registers.isGone(peer),
   );
-  most += connectedDeparted.length * connected.length * (beats + 1);
+  maxMessages += connectedDeparted.length * connected.length * (beats + 1);
   const rounds = lastedMs / (state.tuning.roundPauseMaxMs * 0.75);
   for (const { answers, pausesAll } of state.demands.values()) {
-    if (answers.size > 0) most += rounds * 2 * (pausesAll ? nodes.length - 1 : 3);
+    if (answers.size > 0) maxMessages += rounds * 2 * (pausesAll ? nodes.length - 1 : 3);
   }
   const resends = lastedMs / (state.tuning.resendMaxMs * 0.75);
   const waiting = state.register.value.estate.outbox.filter(({ to }) => isDeaf(cluster, to));
-  return most + waiting.length * resends * 2;
+  return maxMessages + waiting.length * resends * 2;
 }
 
 /** True for a running member that accepts no grants, because it is quarantined or sealed. Donors keep resending. */
@@ -104,18 +105,18 @@ function ofDisputes({ state, member, cluster }: Machine, lastedMs: number): numb
   const isRequesting = [...state.demands.values()].some(({ answers }) => answers.size > 0);
   const rounds = isRequesting ? lastedMs / (roundPauseMaxMs * 0.75) : 0;
   const retries = lastedMs / (registerMaxMs * 0.5);
-  let most = 0;
+  let maxMessages = 0;
   for (const other of cluster.registers.all()) {
     const guardians = other.guardians.members.length;
     const isWaiting = other.outbox.some(
       ({ to, record: { body } }) => to === member && cluster.isTainted(body.pool, body.prefix),
     );
-    if (isWaiting) most += guardians * (lastedMs / (heartbeatMs * 0.9) + 2 * retries);
+    if (isWaiting) maxMessages += guardians * (lastedMs / (heartbeatMs * 0.9) + 2 * retries);
     if ((taken[other.member] ?? 0) > (other.out[member] ?? 0)) {
-      most += rounds * state.demands.size * 2 * guardians;
+      maxMessages += rounds * state.demands.size * 2 * guardians;
     }
   }
-  return most;
+  return maxMessages;
 }
 
 /** The round trips of one stuck recovery attempt: read the register, read the proof, try the next step. */
@@ -129,7 +130,7 @@ const roundTripsPerRetry = 3;
 function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number {
   if (state === undefined) return 0;
   const { heartbeatMs, registerMaxMs } = state.tuning;
-  let most = 0;
+  let maxMessages = 0;
   for (const { member: owner, outbox } of cluster.registers.all()) {
     const sets = cluster.registers.setsOf(owner);
     const guardians = Math.max(0, ...sets.map((set) => set.members.length));
@@ -137,15 +138,16 @@ function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number 
     const messagesPerRetry = 2 * roundTripsPerRetry * guardians;
     const isConcerned = owner === member || keepers.includes(member);
     if (isConcerned && hasNoQuorum(cluster, owner))
-      most += messagesPerRetry * (lastedMs / (registerMaxMs * 0.5));
+      maxMessages += messagesPerRetry * (lastedMs / (registerMaxMs * 0.5));
     const isOffered = outbox.some(({ to }) => to === member) && isDeaf(cluster, owner);
-    if (isOffered) most += guardians * (1 + messagesPerRetry) * (lastedMs / (heartbeatMs * 0.9));
+    if (isOffered)
+      maxMessages += guardians * (1 + messagesPerRetry) * (lastedMs / (heartbeatMs * 0.9));
   }
-  return most;
+  return maxMessages;
 }
 
 /** The most durable writes allowed per node and virtual minute. Normal operation stays far below it. */
-const mostWrites = 600;
+const maxWritesPerMinute = 600;
 
 /** Counts writes by node and minute. */
 export function noStorm(): Checker {
@@ -161,7 +163,7 @@ export function noStorm(): Checker {
         minutes.set(node, count);
       }
       count.writes += 1;
-      if (count.writes <= mostWrites) return undefined;
+      if (count.writes <= maxWritesPerMinute) return undefined;
       return `${node.name} stored ${count.writes} times in one minute: a storm of writes`;
     },
   };

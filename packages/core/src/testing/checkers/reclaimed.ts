@@ -43,8 +43,10 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
   // space, since only they notice its silence.
   const heirs = living.filter((node) => isEnded || guardians.has(node.member));
   if (heirs.every((node) => takesNothing(cluster, node.member))) return undefined;
-  const mostMs = Math.max(...living.map(({ state }) => delays * (state?.tuning.reclaimMs ?? 0)));
-  const isDue = cluster.nowMs - (cluster.healedAtMs ?? cluster.nowMs) >= mostMs;
+  const reclaimTimeoutMs = Math.max(
+    ...living.map(({ state }) => delays * (state?.tuning.reclaimMs ?? 0)),
+  );
+  const isDue = cluster.nowMs - (cluster.healedAtMs ?? cluster.nowMs) >= reclaimTimeoutMs;
   if (!isEnded && !isDue) return undefined;
   for (const { holdings, outbox } of cluster.registers.of(member)) {
     const left = holdings.find(({ use, pool, prefix }) => {

@@ -9,14 +9,14 @@ import type { Checker, Machine, World } from '../contract/index.ts';
  * The fewest simulation steps between two checks. The interval grows with the number of entries, so that checking takes
  * a constant share of a run's time.
  */
-const leastSteps = 16_384;
+const minStepsBetweenChecks = 16_384;
 const stepsPerEntry = 256;
 /** The most updates that a sample copies from one replica. */
 const maxUpdates = 64;
 
 /** Merges copies of two nodes' sets now and then, both ways round, and once more at the end. */
 export function unionLaws(): Checker {
-  let due = leastSteps;
+  let due = minStepsBetweenChecks;
   return {
     invariant: 'S6',
     says: 'joining sets is a union, in any order, any number of times',
@@ -25,7 +25,7 @@ export function unionLaws(): Checker {
       if (steps < due) return undefined;
       const other = nodes[(steps >> 4) % nodes.length] as Machine;
       const entries = (node.replica?.size ?? 0) + (other.replica?.size ?? 0);
-      due = steps + Math.max(leastSteps, stepsPerEntry * entries);
+      due = steps + Math.max(minStepsBetweenChecks, stepsPerEntry * entries);
       return brokenLaw(node, other);
     },
     settled({ nodes }) {

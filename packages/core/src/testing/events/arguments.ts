@@ -13,24 +13,24 @@ export interface DrawnArgument extends Argument {
 /** Defines an argument of an event. By default, all its values are equally likely. */
 function arg(
   name: string,
-  least: number,
-  most: number,
+  min: number,
+  max: number,
   description: string,
-  draw = (random: Chance): number => least + random.below(most - least + 1),
+  draw = (random: Chance): number => min + random.below(max - min + 1),
 ): DrawnArgument {
-  return { name, says: description, least, most, draw };
+  return { name, says: description, least: min, most: max, draw };
 }
 
 /** Defines an argument for which all orders of magnitude are equally likely. */
-function scaled(name: string, least: number, most: number, description: string): DrawnArgument {
-  return arg(name, least, most, description, (random) => Math.round(random.scaled(least, most)));
+function scaled(name: string, min: number, max: number, description: string): DrawnArgument {
+  return arg(name, min, max, description, (random) => Math.round(random.scaled(min, max)));
 }
 
 const minute = 60_000;
 const hour = 60 * minute;
 
 /** A placeholder that keeps the later arguments in their positions. */
-const unused = (most: number): DrawnArgument => arg('', 0, most, '');
+const unused = (max: number): DrawnArgument => arg('', 0, max, '');
 
 const node = arg('node', 0, 1023, 'the node');
 const byzantineNodeArg = arg('node', 0, 1023, 'the Byzantine member');
@@ -38,18 +38,15 @@ const other = arg('other', 0, 1023, 'the other node');
 const container = arg('container', 0, 1023, 'one of its containers');
 const kind = arg('kind', 0, 1023, 'which variant');
 const now = arg('now', 0, 1, '1: skip the hold-down');
-const down = (most = 2 * minute, least = 10): DrawnArgument =>
-  scaled('downMs', least, most, 'how long it is down');
-const lasts = (least: number, most: number): DrawnArgument =>
-  scaled('lastsMs', least, most, 'how long');
-const writes = (most: number): DrawnArgument => arg('writes', 1, most, 'how many are lost');
+const down = (max = 2 * minute, min = 10): DrawnArgument =>
+  scaled('downMs', min, max, 'how long it is down');
+const lasts = (min: number, max: number): DrawnArgument => scaled('lastsMs', min, max, 'how long');
+const writes = (max: number): DrawnArgument => arg('writes', 1, max, 'how many are lost');
 
-const fewWrites = (most: number): DrawnArgument => scaled('writes', 1, most, 'how many are lost');
-/** The argument for a number of containers. It is usually 1, and with probability `share` it is drawn up to `most`. */
-const burst = (most: number, share: number): DrawnArgument =>
-  arg('count', 1, most, 'how many', (random) =>
-    random.chance(share) ? 1 + random.below(most) : 1,
-  );
+const fewWrites = (max: number): DrawnArgument => scaled('writes', 1, max, 'how many are lost');
+/** The argument for a number of containers. It is usually 1, and with probability `share` it is drawn up to `max`. */
+const burst = (max: number, share: number): DrawnArgument =>
+  arg('count', 1, max, 'how many', (random) => (random.chance(share) ? 1 + random.below(max) : 1));
 const loses = arg('losesUnflushed', 0, 1, '1: unflushed entries are lost too');
 const killed = [node, unused(2), down(), loses];
 const killedInWrite = [

@@ -5,11 +5,11 @@ import { die } from './ends.ts';
 import { nodeAt } from './pick.ts';
 
 /** The most nodes in one run, including dead ones. */
-const mostEver = 96;
+const maxTotalNodes = 96;
 
 /** An autoscaler replaces a machine without `leave` or `forget`. */
 export const churn: FaultEvent = fault('churn', (cluster, args) => {
-  const died = cluster.nodes.length < mostEver ? die.play(cluster, args) : undefined;
+  const died = cluster.nodes.length < maxTotalNodes ? die.play(cluster, args) : undefined;
   if (died === undefined) return undefined;
   cluster.tried.add('die');
   const joiningNode = cluster.addNode();

@@ -7,7 +7,7 @@ import {
   type Base,
   baseId,
   checkpointOf,
-  leastVoters,
+  minVoters,
   signCut,
   signSupport,
   signVote,
@@ -164,7 +164,7 @@ function nextRound({ replica }: Machine): number {
 export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick, , kind = 0]) => {
   const attacker = pickAttacker(cluster, pick);
   const base = nextBase(attacker);
-  if (base === undefined || base.voters.length < leastVoters) return undefined;
+  if (base === undefined || base.voters.length < minVoters) return undefined;
   const targets = cluster.links.peersOf(attacker);
   propose(attacker, targets, falsified(base, attacker, kind), { round: nextRound(attacker) });
   return `${attacker.name} proposes a false base for checkpoint ${base.generation}`;
@@ -177,7 +177,7 @@ export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick,
 export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides = 0]) => {
   const attacker = pickAttacker(cluster, pick);
   const one = nextBase(attacker);
-  if (one === undefined || one.voters.length <= leastVoters) return undefined;
+  if (one === undefined || one.voters.length <= minVoters) return undefined;
   // Stay below the limit on logs per publisher, or peers would reject the filler entry below. The margin covers logs
   // that the attacker has not received itself.
   if (one.logs.filter(({ publisher }) => publisher === attacker.member).length >= maxLogs - 8)
@@ -209,7 +209,7 @@ function couldDeceive({ member, cluster }: Machine, { state, replica }: Machine)
   if (state === undefined || replica === undefined) return false;
   const isFounder = cluster.genesis.founders.some((each) => each.member === member);
   if (!isFounder && replica.admissions.standing(state.member)?.by !== member) return false;
-  return guardiansOf(state).epoch === 1 || replica.present.size <= leastVoters;
+  return guardiansOf(state).epoch === 1 || replica.present.size <= minVoters;
 }
 
 /** A member offers a false checkpoint that it has signed with two keys of its own. It prefers a node that is behind or joining. */

@@ -7,9 +7,9 @@ import { fault } from './define.ts';
 import { fewest } from './ends.ts';
 import { nodeAt } from './pick.ts';
 
-/** Joins stop at this many living nodes, or at `mostEver` nodes including dead ones. */
-const mostLiving = 24;
-const mostEver = 96;
+/** Joins stop at this many living nodes, or at `maxTotalNodes` nodes including dead ones. */
+const maxLivingNodes = 24;
+const maxTotalNodes = 96;
 
 /** How long a joining node waits for an answer before it asks the next member. Milliseconds. */
 const joinTimeoutMs = 1_000;
@@ -19,7 +19,7 @@ const joinTimeoutMs = 1_000;
  */
 export const join: FaultEvent = fault('join', (cluster, [pick = 0, lost = 0, lateMs = 0]) => {
   const living = cluster.nodes.filter(({ isDead }) => !isDead).length;
-  if (living >= mostLiving || cluster.nodes.length >= mostEver) return undefined;
+  if (living >= maxLivingNodes || cluster.nodes.length >= maxTotalNodes) return undefined;
   requestJoin(cluster, pick, lost, lateMs);
   return `somebody asks to join, ${lost} times in vain, and is answered after ${lateMs} ms`;
 });

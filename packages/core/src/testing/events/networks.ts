@@ -75,12 +75,13 @@ export const refuseDials: FaultEvent = fault('refuseDials', (cluster, [pick, las
 /** A node reaches its connection limit. Like a real agent, it still accepts its permanent peers. */
 export const connectionLimit: FaultEvent = fault(
   'connectionLimit',
-  (cluster, [pick, lastsMs = 0, most = 0]) => {
+  (cluster, [pick, lastsMs = 0, maxConnections = 0]) => {
     const { links } = cluster;
     const node = nodeAt(cluster, pick);
     const isRefused = ({ member }: Machine): boolean =>
-      links.peersOf(node).length >= most && node.state?.stayConnectedTo?.has(member) === false;
+      links.peersOf(node).length >= maxConnections &&
+      node.state?.stayConnectedTo?.has(member) === false;
     cluster.after(lastsMs, links.refuseDials(node, isRefused));
-    return `${node.name} has room for ${most} connections for ${lastsMs} ms`;
+    return `${node.name} has room for ${maxConnections} connections for ${lastsMs} ms`;
   },
 );

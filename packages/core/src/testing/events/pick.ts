@@ -29,11 +29,11 @@ export function grantsUnderWay(cluster: World): readonly GrantUnderWay[] {
 }
 
 /** How many nodes fit into a bit mask that is a safe integer. */
-const mostListed = 52;
+const maxMaskNodes = 52;
 
 /** Encodes node indexes as a bit mask. Throws unless each is between 0 and 51. */
 export function listNodes(numbers: readonly number[]): number {
-  const wrong = numbers.find((each) => !Number.isInteger(each) || each < 0 || each >= mostListed);
+  const wrong = numbers.find((each) => !Number.isInteger(each) || each < 0 || each >= maxMaskNodes);
   if (wrong !== undefined) throw new Error(`${wrong} is not the number of a node: 0 to 51`);
   return [...new Set(numbers)].reduce((sum, each) => sum + 2 ** each, 0);
 }
@@ -45,6 +45,6 @@ export function isListed(list: number, index: number): boolean {
 
 /** Formats a bit mask of nodes as the list that `action` accepts, such as `[0,2]`. */
 export function listText(list: number): string {
-  const all = Array.from({ length: mostListed }, (_, index) => index);
+  const all = Array.from({ length: maxMaskNodes }, (_, index) => index);
   return `[${all.filter((index) => isListed(list, index))}]`;
 }

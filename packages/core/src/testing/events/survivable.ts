@@ -12,7 +12,7 @@ import { backTo, goBackGuarded } from './disks.ts';
 import { nodeAt } from './pick.ts';
 
 /** The most machines that are alive at one time. */
-const mostLiving = 16;
+const maxLivingNodes = 16;
 
 /**
  * A node restarts with any earlier state of its database in which it knew other members, even one from before it had
@@ -70,7 +70,7 @@ const wipe: FaultEvent = fault('wipe', (cluster, [pick, stopsMs = 0]) => {
   cluster.after(stopsMs, () => {
     node.containers.reboot();
     node.isDead = true;
-    if (livingIn(cluster) < mostLiving) cluster.addNode().start();
+    if (livingIn(cluster) < maxLivingNodes) cluster.addNode().start();
   });
   return `${node.name} has lost its database and does not start again`;
 });
@@ -90,7 +90,7 @@ const clone: FaultEvent = fault('clone', (cluster, [pick, lastsMs = 0]) => {
   const isSecond = others.some(({ member }) => cluster.nodesOf(member).length > 1);
   const isGuarded = cluster.registers.setsOf(node.member).length > 0;
   if (node.isGone || node.isLeaving || isCopied || isSecond || !isGuarded) return undefined;
-  if (node.pendingLeave || cluster.nodes.length >= mostNodes) return undefined;
+  if (node.pendingLeave || cluster.nodes.length >= maxTotalNodes) return undefined;
   if (!allowCopy(cluster, node)) return undefined;
   const copy = cluster.place(node.signer, node.disk.copy());
   // Half of the clones are copies of files, which the agent recognizes. The others are disk images.
@@ -115,7 +115,7 @@ function hasDisowned({ disk }: Machine, other: Machine): boolean {
 }
 
 /** The most nodes in one run, including clones and dead ones. */
-const mostNodes = 100;
+const maxTotalNodes = 100;
 
 const bounded: ReadonlyMap<string, FaultEvent> = new Map(
   [

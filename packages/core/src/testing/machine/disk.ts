@@ -13,7 +13,7 @@ import type { Disk, Snapshot } from '../contract/index.ts';
 export const notesNumber = 'block notes';
 
 /** How many start ids are remembered, as in the real agent. */
-const mostNonces = 1000;
+const maxNonces = 1000;
 
 /** The delay until updates from `storeLater` are flushed in one batch, as in the real agent. Milliseconds. */
 const lateMs = 200;
@@ -53,7 +53,7 @@ export class SimDisk implements Disk {
 
   attempt(bootNonce: string): readonly string[] {
     const nonces = [this.register.estate.bootNonce, ...this.attempted];
-    this.attempted = [...this.attempted.slice(-mostNonces), bootNonce];
+    this.attempted = [...this.attempted.slice(-maxNonces), bootNonce];
     return nonces;
   }
 

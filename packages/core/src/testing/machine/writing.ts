@@ -8,10 +8,15 @@ type Persist = Extract<Effect, { type: 'persist' }>;
 type PersistCheckpoint = Extract<Effect, { type: 'persistCheckpoint' }>;
 type Keep = Extract<Effect, { type: 'persistAcceptor' }>;
 
-/** Calls back after a disk latency of up to `mostMs`, unless the agent is killed first. */
-function afterLatency(node: InnerMachine, mostMs: number, random: Random, then: () => void): void {
+/** Calls back after a disk latency of up to `maxLatencyMs`, unless the agent is killed first. */
+function afterLatency(
+  node: InnerMachine,
+  maxLatencyMs: number,
+  random: Random,
+  then: () => void,
+): void {
   const { life } = node;
-  node.cluster.after(0.1 + random.next() * mostMs, () => {
+  node.cluster.after(0.1 + random.next() * maxLatencyMs, () => {
     if (life === node.life && node.isUp) then();
   });
 }

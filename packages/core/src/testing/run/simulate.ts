@@ -148,25 +148,25 @@ function withdrawalMs({ nodes }: Cluster): number {
 /**
  * Ends a run: stops the faults, lets the cluster recover, requests a block on each node, and observes a quiet period.
  */
-function finish(cluster: Cluster, most: number, { operator, fillsPools }: RunOptions): void {
+function finish(cluster: Cluster, maxSteps: number, { operator, fillsPools }: RunOptions): void {
   cluster.heal();
   for (const node of cluster.nodes) confirmMove(node);
   overrideCopies(cluster);
-  if (operator === 'early') followAdvice(cluster, most);
-  if (!cluster.runUntil(cluster.nowMs + reclaimDueMs(cluster) + settleMs, most)) return;
+  if (operator === 'early') followAdvice(cluster, maxSteps);
+  if (!cluster.runUntil(cluster.nowMs + reclaimDueMs(cluster) + settleMs, maxSteps)) return;
   for (const node of cluster.nodes) {
     node.containers.lookAtAll();
     for (const pool of cluster.poolNames) node.take({ type: 'wanted', pool });
   }
-  if (!cluster.runUntil(cluster.nowMs + withdrawalMs(cluster) + settleMs / 2, most)) return;
+  if (!cluster.runUntil(cluster.nowMs + withdrawalMs(cluster) + settleMs / 2, maxSteps)) return;
   cluster.quiet = { sent: cluster.links.sent, steps: cluster.steps, sinceMs: cluster.nowMs };
-  if (!cluster.runUntil(cluster.nowMs + settleMs / 2, most)) return;
+  if (!cluster.runUntil(cluster.nowMs + settleMs / 2, maxSteps)) return;
   cluster.settled();
   if (operator !== 'late' && fillsPools !== true) return;
   // End the quiet period, because it forbids the writes that the operator's commands and new containers cause.
   cluster.quiet = undefined;
-  if (operator === 'late') followAdvice(cluster, most);
-  if (fillsPools === true) fillPools(cluster, most);
+  if (operator === 'late') followAdvice(cluster, maxSteps);
+  if (fillsPools === true) fillPools(cluster, maxSteps);
 }
 
 /** The events of a random script: fault rates, and any additional scripted actions. */

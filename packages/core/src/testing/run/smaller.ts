@@ -10,7 +10,7 @@ export function withSmallNumbers(
   faultEvents: readonly FaultEvent[],
   fails: Fails,
 ): Listed {
-  const leastOf = new Map(faultEvents.map(({ name, args }) => [name, args] as const));
+  const argsByEvent = new Map(faultEvents.map(({ name, args }) => [name, args] as const));
   let best = script;
   const attempt = (next: Listed): boolean => {
     if (!fails(next)) return false;
@@ -20,20 +20,20 @@ export function withSmallNumbers(
   for (const at of script.events.actions.keys()) {
     const { name, args } = script.events.actions[at] as Action;
     for (const [place, value] of args.entries()) {
-      const least = leastOf.get(name)?.[place]?.least ?? 0;
+      const min = argsByEvent.get(name)?.[place]?.least ?? 0;
       // Most arguments select a node modulo the node count, so try that remainder early.
       const known = value % script.nodes;
-      smallest({ value, least, known }, (to) =>
+      smallest({ value, min, known }, (to) =>
         attempt(withAction(best, at, (each) => ({ ...each, args: each.args.with(place, to) }))),
       );
     }
     const before = best.events.actions[at - 1]?.atMs ?? 0;
-    smallest({ value: (best.events.actions[at] as Action).atMs, least: before }, (atMs) =>
+    smallest({ value: (best.events.actions[at] as Action).atMs, min: before }, (atMs) =>
       attempt(withAction(best, at, (each) => ({ ...each, atMs }))),
     );
   }
   for (const [at, fault] of script.events.net.entries()) {
-    smallest({ value: fault.byMs, least: 0 }, (byMs) => {
+    smallest({ value: fault.byMs, min: 0 }, (byMs) => {
       const net = best.events.net.with(at, { ...fault, byMs });
       return attempt({ ...best, events: { ...best.events, net } });
     });
@@ -47,18 +47,14 @@ function withAction(script: Listed, at: number, change: (action: Action) => Acti
   return { ...script, events: { ...script.events, actions: changed } };
 }
 
-/** Finds a small value that satisfies `isEnough`: tries `least`, then `known`, then a binary search. */
+/** Finds a small value that satisfies `isEnough`: tries `min`, then `known`, then a binary search. */
 function smallest(
-  {
-    value,
-    least,
-    known,
-  }: { readonly value: number; readonly least: number; readonly known?: number },
+  { value, min, known }: { readonly value: number; readonly min: number; readonly known?: number },
   isEnough: (value: number) => boolean,
 ): void {
-  if (value <= least || isEnough(least)) return;
-  if (known !== undefined && known > least && known < value && isEnough(known)) return;
-  let [low, high] = [least, value];
+  if (value <= min || isEnough(min)) return;
+  if (known !== undefined && known > min && known < value && isEnough(known)) return;
+  let [low, high] = [min, value];
   while (high - low > Math.max(1, high / closeness)) {
     const middle = Math.floor((low + high) / 2);
     if (isEnough(middle)) high = middle;

@@ -8,7 +8,7 @@ import { type Outcome, simulate } from './simulate.ts';
 import { isListed } from './smaller.ts';
 
 /** How many events and history lines the report prints. `script` has all events. */
-const mostShown = 20;
+const maxShownLines = 20;
 
 /** Thrown when a run violates an invariant. The message contains the full report. */
 export class ViolationError extends Error {
@@ -43,7 +43,7 @@ export function violationError(
     `${invariant} is broken${checker === undefined ? '' : `: ${checker.says}`}`,
     `${message}\n(after ${(atMs / 1_000).toFixed(1)} s of virtual time; seed ${found.seed}, run ${runs})`,
     ...eventsText(script, short, options),
-    `The end of the history:\n${cluster.history.lines.slice(-mostShown).join('\n')}`,
+    `The end of the history:\n${cluster.history.lines.slice(-maxShownLines).join('\n')}`,
     `To reproduce, with the same other options: check({ script: ${JSON.stringify(script)} })`,
   ];
   return new ViolationError(parts.join('\n\n'), violation, script);
@@ -71,9 +71,9 @@ function eventsText(
     ),
     ...(writeErrors === 0 ? [] : [`${writeErrors} of all writes fail`]),
   ];
-  const more = lines.length > mostShown ? [`and ${lines.length - mostShown} more`] : [];
+  const more = lines.length > maxShownLines ? [`and ${lines.length - maxShownLines} more`] : [];
   const head = short === undefined ? 'What happens' : `Shortened in ${short.runs} runs to`;
-  const shown = [...lines.slice(0, mostShown), ...more].map((line) => `  ${line}`);
+  const shown = [...lines.slice(0, maxShownLines), ...more].map((line) => `  ${line}`);
   const what = lines.length === 0 ? ' no events after the nodes start' : `\n${shown.join('\n')}`;
   return [`${head}, on ${script.nodes} nodes:${what}`];
 }

@@ -24,7 +24,7 @@ type Sums = readonly [number, number];
 /** Up to this many new entries are added in place to a copy of the replicated set, if no other node shares it. */
 const few = 64;
 /** The most log entries kept in unused copies: about 100 copies for 1,000 nodes, or 20 for 5,000. */
-const mostFree = 500_000;
+const maxUnusedEntries = 500_000;
 
 const keep = (place: Place): Place => place;
 const ignore = (): void => {};
@@ -75,7 +75,7 @@ export class Shelf {
     if (copy.readers > 0) return;
     this.free.add(copy);
     this.freePlaces += copy.size;
-    while (this.freePlaces > mostFree && this.free.size > 1) {
+    while (this.freePlaces > maxUnusedEntries && this.free.size > 1) {
       this.take([...this.free].reduce((one, other) => (one.size <= other.size ? one : other)));
     }
   }

@@ -64,9 +64,9 @@ export function genesisOf(seed: number, pools: readonly Pool[], founders: number
   const parts = founders > 1 ? 2 ** Math.ceil(Math.log2(founders)) : 1;
   const prefixes: { pool: string; prefix: string }[][] = Array.from({ length: founders }, () => []);
   for (const { name, prefix, blockLength } of pools) {
-    const most = 2 ** (blockLength - prefixOf(prefix).length);
+    const blockCount = 2 ** (blockLength - prefixOf(prefix).length);
     let pieces = [prefixOf(prefix)];
-    while (pieces.length < Math.min(parts, most))
+    while (pieces.length < Math.min(parts, blockCount))
       pieces = pieces.flatMap((each) => halves(each) ?? [each]);
     for (const [at, piece] of pieces.entries()) {
       prefixes[at % founders]?.push({ pool: name, prefix: formatPrefix(piece) });

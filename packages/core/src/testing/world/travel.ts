@@ -23,10 +23,10 @@ export class Travel {
     return this.linkMs === undefined ? 0.5 + share : this.linkMs * (0.95 + share / 20);
   }
 
-  /** The time to connect two machines. Without `linkMs`, it is random up to `most`. */
-  dialMs(from: Machine, to: Machine, purpose: number, most: number): number {
+  /** The time to connect two machines. Without `linkMs`, it is random up to `maxMs`. */
+  dialMs(from: Machine, to: Machine, purpose: number, maxMs: number): number {
     const share = this.draw(from, to, purpose);
-    return this.linkMs === undefined ? 1 + share * most : this.linkMs * travelsToConnect + share;
+    return this.linkMs === undefined ? 1 + share * maxMs : this.linkMs * travelsToConnect + share;
   }
 
   /** Uniform in [0, 1), and fixed for a pair of machines, a `purpose`, and one start of the first machine's agent. */

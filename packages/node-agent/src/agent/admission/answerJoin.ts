@@ -38,7 +38,7 @@ export interface Entrance {
  * The most joins with a token that has no use limit, not counting retired members. Each admission is an entry that the sponsor publishes,
  * so a stolen token could otherwise exhaust the sponsor's publishing limit.
  */
-const mostByOne = 1024;
+const maxJoinsPerToken = 1024;
 
 /** A refusal names at most this many members. */
 const maxNamed = 8;
@@ -110,14 +110,14 @@ function use(
   const known = tokens.value.find((token) => token.id === id);
   if (known?.isRevoked === true) return revoked(id);
   const members = known?.members ?? [];
-  const { most } = uses ?? { most: mostByOne };
-  if (members.includes(member) || members.length < most) {
+  const { max } = uses ?? { max: maxJoinsPerToken };
+  if (members.includes(member) || members.length < max) {
     return state.store.noteToken({ id, invitation: signed }, member);
   }
   const who = members.length > maxNamed ? 'as many' : members.join(', ');
   return refuse(
     'token-used',
-    `The token was valid for ${most} ${most === 1 ? 'member' : 'members'}, and ${who} joined with it. Create a new one on a founder or a ` +
+    `The token was valid for ${max} ${max === 1 ? 'member' : 'members'}, and ${who} joined with it. Create a new one on a founder or a ` +
       'sponsor with: hedgerow token create',
   );
 }

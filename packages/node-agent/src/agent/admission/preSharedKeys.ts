@@ -24,7 +24,7 @@ const renewedNote = 'pre-shared key of a token';
  * The most key changes that a member may have missed. Without this bound, a Byzantine operator could use up the
  * generation numbers and so prevent any further rotation.
  */
-const mostMissed = 1024;
+const maxMissedRotations = 1024;
 
 type Parts = Pick<Entrance, 'state' | 'env' | 'log'>;
 
@@ -89,7 +89,7 @@ export class PreSharedKeys {
     if (read === undefined) return false;
     const { ring, by } = read;
     const generation = this.#signed?.ring.generation ?? 0;
-    if (ring.generation < generation + mostMissed)
+    if (ring.generation < generation + maxMissedRotations)
       this.#highestGeneration = Math.max(this.#highestGeneration, ring.generation);
     // Identical keys count as a confirmation, even if their signer has since been revoked.
     if (this.encodedRing !== undefined && compareBytes(encodedRing, this.encodedRing) === 0) {
@@ -166,7 +166,7 @@ export class PreSharedKeys {
   /** True if these keys supersede this node's. Their bytes break a tie, so all nodes choose the same rotation. */
   #isLater({ generation }: KeyRing, encodedRing: Uint8Array): boolean {
     const missed = generation - (this.#signed?.ring.generation ?? 0);
-    if (missed !== 0) return missed > 0 && missed <= mostMissed;
+    if (missed !== 0) return missed > 0 && missed <= maxMissedRotations;
     return this.encodedRing !== undefined && compareBytes(encodedRing, this.encodedRing) > 0;
   }
 

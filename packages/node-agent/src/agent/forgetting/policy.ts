@@ -56,9 +56,9 @@ interface Verdict {
 const silentMs = 180_000;
 export const hourSeconds = 3_600;
 /** The share of members that may be forgotten in an hour; at least one. */
-const mostPercent = 10;
+const maxHourlyPercent = 10;
 /** The highest percentage of members that may be forgotten in an hour, while new members are joining. */
-const mostPercentReplaced = 25;
+const maxPercentWithJoins = 25;
 /** The percentage of members that each concurrent caller may forget at once. One member is always allowed. */
 const concurrentPercent = 1;
 /** The last this many characters of a member's id are enough to identify it. */
@@ -76,7 +76,7 @@ export function dueToForget(
     ([key, ago]) => [key, ago + seen.passedMs / 1000] as const,
   );
   const forgotten = Object.fromEntries(aged.filter(([, ago]) => ago < hourSeconds));
-  const most = mostBooked(seen, memberCount, Object.keys(forgotten).length);
+  const limit = forgetLimit(seen, memberCount, Object.keys(forgotten).length);
   const forget: PeerStatus[] = [];
   const due = tracked
     .filter(({ isDue, peer }) => isDue && !peer.durable)
@@ -84,7 +84,7 @@ export function dueToForget(
       seen.isConcurrent ? (a.key < b.key ? -1 : 1) : b.absentSeconds - a.absentSeconds,
     );
   for (const { peer, key } of due) {
-    if (forgotten[key] === undefined && Object.keys(forgotten).length >= most) continue;
+    if (forgotten[key] === undefined && Object.keys(forgotten).length >= limit) continue;
     forgotten[key] ??= 0;
     forget.push(peer);
   }
@@ -112,9 +112,9 @@ function durableProblem({ isDue, peer: { name, durable } }: TrackedMember): read
 }
 
 /** Returns the limit on members forgotten within the last hour. `booked` is their number before this observation. */
-function mostBooked(seen: Observation, memberCount: number, booked: number): number {
+function forgetLimit(seen: Observation, memberCount: number, booked: number): number {
   const share = (percent: number): number => Math.max(1, Math.floor((memberCount * percent) / 100));
-  const hourly = Math.min(share(mostPercent) + (seen.joined ?? 0), share(mostPercentReplaced));
+  const hourly = Math.min(share(maxHourlyPercent) + (seen.joined ?? 0), share(maxPercentWithJoins));
   return seen.isConcurrent ? Math.min(hourly, booked + share(concurrentPercent)) : hourly;
 }
 

@@ -49,7 +49,7 @@ export interface Orders {
 }
 
 /** Each observation dials at most this many members in rotation, and as many again that have not answered. */
-const mostDials = 16;
+const maxDials = 16;
 
 /** Returns the interval between checks for members to forget: an eighth of `--forget-after`, and at most 15 s. */
 export function observeEveryMs(afterMs: number): number {
@@ -86,7 +86,7 @@ export function unattendedOrders(before: Watch, seen: Contacts): Orders {
     isRecent(member) ? 0 : secondsOf(member),
   ]);
   const dialed = inTurn.at(-1) ?? before.dialed;
-  const longest = apart
+  const longestAbsent = apart
     .filter((member) => wasTracked(memory, member))
     .sort((a, b) => secondsOf(b) - secondsOf(a));
   const forget = verdict.forget.map(({ member }) => member);
@@ -99,7 +99,7 @@ export function unattendedOrders(before: Watch, seen: Contacts): Orders {
       ...(dialed === undefined ? {} : { dialed }),
     },
     forget,
-    dial: [...new Set([...inTurn, ...longest.slice(0, mostDials)])],
+    dial: [...new Set([...inTurn, ...longestAbsent.slice(0, maxDials)])],
     isCutOff,
   };
 }
@@ -135,7 +135,7 @@ function nextInTurn(
   const wanted = Math.ceil((2 * apart.length * observeEveryMs(afterMs)) / togetherMs(afterMs));
   const next = apart.findIndex((member) => last === undefined || member > last);
   const from = Math.max(0, next);
-  return [...apart.slice(from), ...apart.slice(0, from)].slice(0, Math.min(wanted, mostDials));
+  return [...apart.slice(from), ...apart.slice(0, from)].slice(0, Math.min(wanted, maxDials));
 }
 
 /**

@@ -102,11 +102,11 @@ const replies: { [Type in keyof Replies]: z.ZodType<Replies[Type]> } = {
 };
 
 /**
- * Returns the schema of a list with at most `most` items. The schema checks the length first, because validating a long
+ * Returns the schema of a list with at most `maxItems` items. The schema checks the length first, because validating a long
  * list of malformed items would stall the agent.
  */
-export function boundedList<T>(item: z.ZodType<T>, most: number = pageRows): z.ZodType<T[]> {
-  return z.custom((list) => Array.isArray(list) && list.length <= most).pipe(z.array(item));
+export function boundedList<T>(item: z.ZodType<T>, maxItems: number = pageRows): z.ZodType<T[]> {
+  return z.custom((list) => Array.isArray(list) && list.length <= maxItems).pipe(z.array(item));
 }
 
 function encode(value: unknown): Uint8Array {

@@ -9,7 +9,7 @@ import type { Duplicate, DuplicateHolder, MissingMember } from '../../contract/c
 import { withLength } from '../../support/addresses.ts';
 import { probeNetwork, tunnelNetwork } from '../../support/holderNames.ts';
 import { nameOrId } from '../../support/text.ts';
-import { conflictsAmong, type Holder, mostDuplicates } from '../../wording/duplicates.ts';
+import { conflictsAmong, type Holder, maxDuplicates } from '../../wording/duplicates.ts';
 import { namedIn } from '../status/peers.ts';
 import { maxPages, type QueryNeeds, queryMember } from './addressQueries.ts';
 
@@ -103,7 +103,7 @@ export async function confirmDuplicates(
       members: [keep.member, stop.member],
     }));
     if (confirmed.length > 0) found.push(confirmed);
-    if (found.length === mostDuplicates) break;
+    if (found.length === maxDuplicates) break;
   }
   return found.flat();
 }

@@ -9,7 +9,7 @@ import {
   isDurableInheritable,
   knowsDurable,
   maxDurable,
-  mostHoldings,
+  maxHoldings,
   weightOf,
 } from '@hedgerow/core/internal/durable';
 import {
@@ -51,7 +51,7 @@ interface Call {
   readonly parts: Needs;
   readonly tasks: Callees;
   readonly signal: AbortSignal;
-  until(condition: () => boolean, leastMs?: number): Promise<boolean>;
+  until(condition: () => boolean, minWaitMs?: number): Promise<boolean>;
 }
 
 /** A name's allocation in one pool. */
@@ -97,8 +97,8 @@ export function durableMethods({ parts, ending }: Binding, tasks: Callees): Dura
   ): Outcome {
     if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
     const signal = AbortSignal.any([own, ending]);
-    const until: Call['until'] = (condition, leastMs = 0) =>
-      tasks.durable.until(condition, Math.max(waitMs, leastMs), signal);
+    const until: Call['until'] = (condition, minWaitMs = 0) =>
+      tasks.durable.until(condition, Math.max(waitMs, minWaitMs), signal);
     const outcome = await work({ parts, tasks, signal, until });
     if (outcome.ok || !signal.aborted) return outcome;
     if (ending.aborted) return stopped();
@@ -309,7 +309,7 @@ function checkCapacity(parts: Needs, more: number): Result<void> {
   if (departures.own !== 'no')
     return refuse('leaving', 'This host is leaving the cluster. Allocate on another host.');
   const count = durable.bound.size + durable.pending.size;
-  if (count + more > maxDurable || weightOf(shell.state.register.value.estate) >= mostHoldings)
+  if (count + more > maxDurable || weightOf(shell.state.register.value.estate) >= maxHoldings)
     return refuse(
       'limit',
       `This host has reached its limit, with ${count} durable addresses. Release some, or allocate on another host.`,

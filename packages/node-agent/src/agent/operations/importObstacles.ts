@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
 import { containing } from '@hedgerow/core/estate';
-import { durableKey, maxDurable, mostHoldings } from '@hedgerow/core/internal/durable';
+import { durableKey, maxDurable, maxHoldings } from '@hedgerow/core/internal/durable';
 import { durableId } from '@hedgerow/core/internal/durableClaims';
 import { maxNames } from '@hedgerow/core/internal/nameLog';
 import { servesZone } from '@hedgerow/core/internal/zones';
@@ -78,10 +78,10 @@ async function checkCapacity(parts: Parts, additions: readonly Addition[]): Prom
     blocks.add(formatPrefix(placeIn(pool, parsed).block)),
   );
   const total = parts.durable.bound.size + own.length;
-  if (own.length > 0 && (total > maxDurable || blocks.size >= mostHoldings))
+  if (own.length > 0 && (total > maxDurable || blocks.size >= maxHoldings))
     return refuse(
       'limit',
-      `This host would have ${total} durable addresses in ${blocks.size} blocks, and the limits are ${maxDurable} and ${mostHoldings}. Nothing was changed. Use a pool with durable=only, which holds more.`,
+      `This host would have ${total} durable addresses in ${blocks.size} blocks, and the limits are ${maxDurable} and ${maxHoldings}. Nothing was changed. Use a pool with durable=only, which holds more.`,
     );
   return ok(undefined);
 }

@@ -141,7 +141,7 @@ const maxUnseen = 1_000;
 const shape = z.tuple([z.string().max(maxUnseen), z.array(z.string().max(63)).max(256)]);
 type Answer = z.infer<typeof shape>;
 
-const mostNamed = 5;
+const maxNamedMembers = 5;
 const noAnswer = 'it does not answer, or its agent is too old to check';
 
 /**
@@ -198,6 +198,6 @@ export async function checkEnd(
   if (blind.length === 0 || ignoreBlind) return ok(undefined);
   return refuse(
     'blind',
-    `Cannot check for containers of the old allocator of pool ${pool} on ${listed(blind, mostNamed)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those hosts yourself, add \`ignoreBlind\`. The migration stays open.`,
+    `Cannot check for containers of the old allocator of pool ${pool} on ${listed(blind, maxNamedMembers)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those hosts yourself, add \`ignoreBlind\`. The migration stays open.`,
   );
 }

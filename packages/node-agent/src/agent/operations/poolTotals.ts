@@ -54,7 +54,7 @@ export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]>
   };
 }
 
-const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+const minBigInt = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
 function* addUp({ env }: Parts, pool: Pool, known: Known): Steps<PoolTotals> {
   const book = bookPool(pool);
@@ -70,10 +70,13 @@ function* addUp({ env }: Parts, pool: Pool, known: Known): Steps<PoolTotals> {
     const reply = known.get(member)?.reply ?? 'pending';
     const isMissing = typeof reply === 'string';
     const counts = (!isMissing && reply.find((each) => each.pool === pool.name)) || noCounts();
-    sum.disallowed += least(counts.disallowed, (shares.get(member) ?? allocatable) - allocatable);
+    sum.disallowed += minBigInt(
+      counts.disallowed,
+      (shares.get(member) ?? allocatable) - allocatable,
+    );
     let left = allocatable;
     for (const state of states) {
-      const count = least(counts[state], left);
+      const count = minBigInt(counts[state], left);
       sum[state] += count;
       left -= count;
     }

@@ -21,7 +21,7 @@ interface Tally {
   readonly capacity: bigint;
 }
 
-const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+const minBigInt = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
 /** Counts the unallocated addresses of a pool that has these bindings. */
 export async function tallyShared(
@@ -38,13 +38,13 @@ export async function tallyShared(
     if (!inSpans(book.statics, address)) unused.automatic -= 1n;
   });
   const limit = pool.disabled ? 0 : maxNames;
-  const available = least(unused.all, BigInt(Math.max(0, limit - bindings.length)));
-  const free = least(unused.automatic, available);
+  const available = minBigInt(unused.all, BigInt(Math.max(0, limit - bindings.length)));
+  const free = minBigInt(unused.automatic, available);
   return {
     free,
     static: available - free,
     withheld: unused.all - available,
-    capacity: least(automatic, BigInt(limit)),
+    capacity: minBigInt(automatic, BigInt(limit)),
   };
 }
 

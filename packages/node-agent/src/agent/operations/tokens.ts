@@ -59,7 +59,7 @@ export function createToken(
 }
 
 /** A token names at most this many other sponsors. */
-const mostOthers = 3;
+const maxOtherSponsors = 3;
 
 /** The addresses of some other connected sponsors, so that the token works while this node is off. */
 function placesOfOthers(parts: Parts, role: Role | undefined): readonly string[] {
@@ -71,7 +71,7 @@ function placesOfOthers(parts: Parts, role: Role | undefined): readonly string[]
     const [place] = env.replica.members.get(member)?.dial ?? [];
     return place === undefined ? [] : [withMember(place, member)];
   });
-  return places.slice(0, mostOthers);
+  return places.slice(0, maxOtherSponsors);
 }
 
 /** The current members that may admit a node in this role. */
@@ -216,7 +216,7 @@ function reportOf(
   const isVoid =
     !admissions.mayAdmit(read.issuer, role) ||
     (member !== undefined && admissions.isRevoked(member));
-  const isUsedUp = uses !== undefined && members.length >= uses.most;
+  const isUsedUp = uses !== undefined && members.length >= uses.max;
   const ended = nowMs > expiresAtMs ? 'expired' : isUsedUp ? 'used' : 'open';
   return [
     {
@@ -224,7 +224,7 @@ function reportOf(
       role,
       expiresAt: timeText(expiresAtMs),
       state: isRevoked || admissions.isRevoked(id) ? 'revoked' : isVoid ? 'void' : ended,
-      ...(uses === undefined ? {} : { uses: uses.most }),
+      ...(uses === undefined ? {} : { uses: uses.max }),
       ...(member === undefined ? {} : { member }),
       joined: members.map((each) => namedIn(parts.env, each)),
       acceptedBy: uses === undefined ? sponsorsOf(parts, role) : [uses.counter],

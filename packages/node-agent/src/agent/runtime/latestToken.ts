@@ -7,7 +7,7 @@ import type { Store } from '../../store/index.ts';
 
 const tokenNote = 'latest token';
 /** This is enough for the addresses of two tokens. */
-const mostAddresses = 64;
+const maxAddresses = 64;
 
 /** Where members were when a token was created. */
 export interface TokenContacts {
@@ -63,7 +63,7 @@ export function contactsAfter(
 }
 
 function union(first: readonly string[], second: readonly string[]): readonly string[] {
-  return [...new Set([...first, ...second])].slice(-mostAddresses);
+  return [...new Set([...first, ...second])].slice(-maxAddresses);
 }
 
 /** Stores the contacts for later starts. Codes: `storage-...`. */

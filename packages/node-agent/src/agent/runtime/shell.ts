@@ -60,7 +60,7 @@ export interface ShellPorts extends StoragePorts {
  */
 const slowWriteMs = 20;
 /** After a slow write, the node reads messages for a tenth of that write's duration, up to this limit. */
-const longestReadMs = 100;
+const maxReadPauseMs = 100;
 
 /** Runs the reducer of a live node, and queues its inputs. It processes none until `connect` is called. */
 export class Shell {
@@ -189,7 +189,7 @@ export class Shell {
     const result = persistAcceptor(record, ports);
     const tookMs = waitedMs() - beforeMs;
     if (tookMs < slowWriteMs || record.owner === this.state.member) this.#answers.push(result);
-    else setTimeout(() => this.dispatch(result), Math.min(tookMs / 10, longestReadMs));
+    else setTimeout(() => this.dispatch(result), Math.min(tookMs / 10, maxReadPauseMs));
   }
 
   #wake(atMs: number): void {

@@ -39,7 +39,7 @@ interface Ended extends Born {
 }
 
 /** A refusal names at most this many containers. */
-const mostNamed = 8;
+const maxNamedContainers = 8;
 
 /**
  * Returns the member that the state directory belongs to. Returns undefined if there is none, or if `joinAnew` may
@@ -131,7 +131,7 @@ function inUseText(end: End, living: readonly string[]): string {
     end === 'damaged'
       ? "This host's database is damaged, and its containers still use addresses that a new member would not own"
       : `This host ${what}, and its containers still use addresses that other hosts now own`;
-  return `${why}: ${listed(living, mostNamed)}. Stop them, then repeat this command. Nothing was changed.`;
+  return `${why}: ${listed(living, maxNamedContainers)}. Stop them, then repeat this command. Nothing was changed.`;
 }
 
 /** Where the run directory is. */

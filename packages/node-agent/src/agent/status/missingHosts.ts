@@ -7,7 +7,7 @@ import { listed, printable } from '../../support/text.ts';
 import { commandLineName } from './recovery.ts';
 
 /** The most hosts to name. `agent.json` limits the length of a reason. */
-const mostHosts = 3;
+const maxNamedHosts = 3;
 
 /** True for a waiting entry that ends when the missing hosts answer. */
 export function waitsForHosts(state: Status['state'], entry: Status['waiting'][number]): boolean {
@@ -34,7 +34,7 @@ export function missingHostsText(
     const { name, dial } = members.get(member) ?? {};
     return printable(hostText(shellSafeName(name, member), dial));
   });
-  const cause = `this host cannot reach ${listed(hosts, mostHosts)}`;
+  const cause = `this host cannot reach ${listed(hosts, maxNamedHosts)}`;
   const whom = missing.length > 1 ? 'them' : commandLineName(members, first);
   return `${cause}. Start ${whom}. ${adviseRemoval(missing)}`;
 }

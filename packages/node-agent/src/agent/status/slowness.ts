@@ -18,13 +18,13 @@ export function slowWarnings(
 ): readonly Condition[] {
   const slowSyncs = syncs.within(disk.windowMs).filter((ms) => ms >= slowMs);
   if (slowSyncs.length >= disk.count)
-    return [warning('slow', 'disk', { path: stateDir, longestMs: longest(slowSyncs) })];
+    return [warning('slow', 'disk', { path: stateDir, longestMs: maxDurationMs(slowSyncs) })];
   const stalls = delays.within(loop.windowMs).filter((ms) => ms >= slowMs);
   const totalMs = stalls.reduce((sum, ms) => sum + ms, 0);
   if (stalls.length < loop.count || totalMs < loop.totalMs) return [];
-  return [warning('slow', 'event-loop', { longestMs: longest(stalls) })];
+  return [warning('slow', 'event-loop', { longestMs: maxDurationMs(stalls) })];
 }
 
-function longest(durations: readonly number[]): number {
+function maxDurationMs(durations: readonly number[]): number {
   return Math.round(Math.max(...durations));
 }

@@ -126,18 +126,18 @@ function addressesOfHost({ env, pools, ranges }: Needs): readonly string[] {
 }
 
 /** The rate limit of announcements: the size of a burst, and the interval after it in milliseconds. */
-const [mostAtOnce, oneInMs] = [30, 1_800_000];
+const [maxBurst, oneInMs] = [30, 1_800_000];
 
 /**
  * Limits the rate of announcements, which every member stores until a checkpoint. Without checkpoints, an address that
  * flaps twice a minute would exhaust this node's publishing limit within weeks.
  */
 function createAllowance(): () => boolean {
-  let left = mostAtOnce;
+  let left = maxBurst;
   let atMs = performance.now();
   return () => {
     const nowMs = performance.now();
-    left = Math.min(mostAtOnce, left + (nowMs - atMs) / oneInMs);
+    left = Math.min(maxBurst, left + (nowMs - atMs) / oneInMs);
     atMs = nowMs;
     if (left < 1) return false;
     left -= 1;

@@ -12,7 +12,7 @@ import type { Tasks } from '../runtime/tasks.ts';
 /** A roster counts for this long, because the manager that sent it may have moved to another node. */
 const rosterMs = 300_000;
 /** The most members of the roster to dial. One is enough to learn of all others, and the manager names no member that has answered. */
-const mostDialled = 8;
+const maxRosterDials = 8;
 
 type Needs = Pick<Parts, 'env' | 'events' | 'reports' | 'state' | 'transport'>;
 
@@ -34,7 +34,7 @@ export function keepContacts({ env, events, reports, state, transport }: Needs):
     const ofRoster = currentRoster()
       .filter(({ member }) => !hasEnded(env, member))
       .flatMap(({ member, address }) => (address ? withMember(address, member) : []));
-    transport.setContacts([...ofToken, ...ofRoster.slice(-mostDialled)]);
+    transport.setContacts([...ofToken, ...ofRoster.slice(-maxRosterDials)]);
   }
   return {
     start() {

@@ -8,7 +8,7 @@ import type { Ambiguity } from '../../host/dns/plainNames.ts';
 import type { Fallback } from '../../host/dns/podmanClients.ts';
 
 /** The most warnings of one kind. `hedgerow names` shows all withheld names. */
-const mostWarnings = 8;
+const maxWarnings = 8;
 
 type Rivals = ReadonlyMap<string, readonly NameClaim[]>;
 
@@ -24,7 +24,7 @@ export function conflictWarnings(
       // The order matters only for a name that has passed from the first project to the second.
       return JSON.stringify(cause === 'passed' ? projects : projects.sort());
     });
-    return [...groups.values()].slice(0, mostWarnings).map((group) => {
+    return [...groups.values()].slice(0, maxWarnings).map((group) => {
       const claims = group.flat();
       const byProject = Map.groupBy(claims, ({ project }) => project);
       const fullNames = new Set(claims.map(({ name, project }) => `${name}.${project}`));
@@ -73,7 +73,7 @@ export function ambiguityWarnings(
     unreported.filter((each) => !isOwnService(each)).map((each) => [each.name, each]),
   );
   const reported = [...unreported.filter(isOwnService), ...others.values()];
-  return reported.slice(0, mostWarnings).map(({ client, name, meant, other }) => {
+  return reported.slice(0, maxWarnings).map(({ client, name, meant, other }) => {
     const args = { name, client: client.name, container: meant.name };
     if (other === 'domain') return warning('dns-conflict', 'hidden', args);
     const link = name === meant.service ? name : `${meant.service}:${name}`;
@@ -91,7 +91,7 @@ function isOwnService({ client, meant }: Pick<Ambiguity, 'client' | 'meant'>): b
 
 /** Warns of the plain names that lead a Podman container to another project while its own service is stopped. */
 export function fallbackWarnings(fallbacks: readonly Fallback[]): readonly Condition[] {
-  return fallbacks.slice(0, mostWarnings).map((each) => warning('dns-conflict', 'hidden', each));
+  return fallbacks.slice(0, maxWarnings).map((each) => warning('dns-conflict', 'hidden', each));
 }
 
 /** Returns one warning for each stateful service that has a running copy other than the one that this host serves. */
@@ -114,5 +114,5 @@ export function copyWarnings(
     const args = { name, hosts, chosen: hostOf(chosen), container, runtime, containers };
     byContainer.set(key, warning('dns-copies', state === 'running' ? 'volume' : state, args));
   }
-  return [...byContainer.values()].slice(0, mostWarnings);
+  return [...byContainer.values()].slice(0, maxWarnings);
 }

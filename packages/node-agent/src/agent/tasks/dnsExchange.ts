@@ -16,8 +16,8 @@ import {
   type Project,
   recordsOf,
 } from '../../host/dns/names.ts';
-import { claimsToSend, mostSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
-import { mostSentCopies, type SentCopy } from '../../host/dns/sentCopies.ts';
+import { claimsToSend, maxSentClaims, receivedClaims } from '../../host/dns/sentClaims.ts';
+import { maxSentCopies, type SentCopy } from '../../host/dns/sentCopies.ts';
 import { detach } from '../../support/bugs.ts';
 import { TokenBucket } from '../../support/pace.ts';
 import type { Transport } from '../../transport/index.ts';
@@ -98,8 +98,8 @@ const replies = z.union([
   z.object({
     names: entries,
     projects: boundedList(project, 2 * dnsLimits.names).optional(),
-    claims: boundedList(claim, mostSentClaims).default([]),
-    copies: boundedList(copy, mostSentCopies).optional(),
+    claims: boundedList(claim, maxSentClaims).default([]),
+    copies: boundedList(copy, maxSentCopies).optional(),
   }),
   entries.transform((names) => ({ names, projects: undefined, claims: [], copies: undefined })),
 ]);

@@ -65,7 +65,7 @@ interface Named extends Partial<Traits> {
 }
 
 /** The most projects, and the most names of stopped containers, that a list has beyond those of running containers. */
-const mostStopped = 300;
+const maxStoppedNames = 300;
 
 /** Returns the DNS names of these allocations for other members. */
 export function localNames(
@@ -176,11 +176,11 @@ function projectsOf(
   // Containers outside Compose come last, because a host may have any number of stopped ones.
   const known = ofDocker
     .toSorted((a, b) => Number(a.name === noProject) - Number(b.name === noProject))
-    .slice(0, mostStopped);
+    .slice(0, maxStoppedNames);
   const stopped = known
     .flatMap(({ name, stopped }) => stopped.map((each) => [name, each.toLowerCase()] as const))
     .filter(([, name]) => isDnsName(name))
-    .slice(0, mostStopped);
+    .slice(0, maxStoppedNames);
   const stoppedOf = Map.groupBy(stopped, ([project]) => project);
   const runningOf = Map.groupBy(running, ({ project }) => project);
   return [...new Set([...runningOf.keys(), ...known.map(({ name }) => name)])]

@@ -28,7 +28,7 @@ import { every } from './schedule.ts';
 const limitNote = 'forgotten within the hour';
 const limitShape = z.record(z.string(), z.number());
 /** A pause between observations counts as at most this many intervals, because a suspended agent observed nothing. */
-const mostIntervals = 3;
+const maxCountedIntervals = 3;
 
 const notOperator =
   'this host is not an operator, so `forgetAfterMs` only stops it from allocating after that long without a quorum. To forget hosts, also set it on an operator host ("hedgerow member ls" lists them)';
@@ -62,7 +62,7 @@ export function watchUnreachable(parts: DepartureNeeds): Tasks['unreachable'] {
   const check = (): void => {
     const nowMs = performance.now();
     lastMs ??= nowMs;
-    const paused = observe(run, Math.min(nowMs - lastMs, mostIntervals * everyMs));
+    const paused = observe(run, Math.min(nowMs - lastMs, maxCountedIntervals * everyMs));
     if (paused !== undefined && paused.cause !== parts.reports.forgetPaused?.cause)
       parts.log.warn({ code: paused.code }, warningText(paused));
     parts.reports.forgetPaused = paused;

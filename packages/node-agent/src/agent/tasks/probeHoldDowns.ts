@@ -396,7 +396,7 @@ const shape = z.record(z.string(), z.array(z.array(z.string())));
  * The most former owners of one block that the hold-down probe tries. A block has several if its heir was forgotten
  * during the hold-down.
  */
-const mostOwners = 4;
+const maxFormerOwners = 4;
 
 /**
  * Maps each record in hold-down to its former owners, latest first. Each owner is a list of its node addresses,
@@ -470,7 +470,7 @@ function hostsOf(
 ): FormerHosts[RecordId] {
   const hosts: (readonly string[])[] = [];
   let entry = transfers?.get(record);
-  while (entry !== undefined && hosts.length < mostOwners) {
+  while (entry !== undefined && hosts.length < maxFormerOwners) {
     const proof = entry.certificate && decodeProof(entry.certificate);
     const owner = proof?.ok ? replica.members.get(proof.value.owner) : undefined;
     if (owner !== undefined) hosts.push(hostOf(owner, tunnel));

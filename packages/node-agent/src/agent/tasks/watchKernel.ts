@@ -30,10 +30,10 @@ const scanIntervalMs = 3_000;
  */
 const settleMs = 100;
 /**
- * Scans that follow each other closely reuse one reading of the network namespaces, for up to `mostReuseMs`. The
+ * Scans that follow each other closely reuse one reading of the network namespaces, for up to `maxReuseMs`. The
  * reading also expires if it goes unused for `pauseFactor` times as long as it took.
  */
-const [pauseFactor, mostReuseMs] = [4, 1_000];
+const [pauseFactor, maxReuseMs] = [4, 1_000];
 /** The most addresses to hold. Any process with its own network namespace can give itself any number of them. */
 const maxHeld = 1_024;
 
@@ -88,7 +88,7 @@ function reusing(read: () => Promise<AddressesSeen>): Read {
   let [readMs, usedMs, tookMs] = [0, 0, 0];
   return async (isFresh) => {
     const nowMs = performance.now();
-    const isBurst = nowMs - usedMs < pauseFactor * tookMs && nowMs - readMs < mostReuseMs;
+    const isBurst = nowMs - usedMs < pauseFactor * tookMs && nowMs - readMs < maxReuseMs;
     if (seen === undefined || isFresh || !isBurst) {
       seen = await read();
       readMs = performance.now();

@@ -9,13 +9,13 @@ import type { AgentFacts, DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, fault, fine, reported, skipped } from './findings.ts';
 
 /** `doctor` reports a disk with fewer free bytes than this, because a busy node would fill it within hours. */
-const leastBytes = 100 * 1024 * 1024;
-const leastFiles = 10_000;
+const minFreeBytes = 100 * 1024 * 1024;
+const minFreeFiles = 10_000;
 /** A small file system, such as /run on a host with 1 GB, needs only this share of its size free. */
-const leastShare = 0.1;
+const minFreeShare = 0.1;
 
 /** The tolerated clock difference. Tokens last minutes or longer, and expire by the sponsor's clock. */
-const mostSkewMs = 30_000;
+const maxSkewMs = 30_000;
 
 /** Waiting codes that other checks report. */
 const elsewhere: ReadonlySet<string> = new Set([
@@ -88,10 +88,10 @@ function aboutDirectory(
 ): readonly Finding[] {
   if (trouble !== undefined) return [fault('directory', 'unusable', { detail: trouble })];
   if (!isThere) return [skipped(`the ${what} ${path} does not exist yet: ${maker} will create it`)];
-  const { freeBytes = leastBytes, freeFiles = leastFiles } = disk ?? {};
+  const { freeBytes = minFreeBytes, freeFiles = minFreeFiles } = disk ?? {};
   const { totalBytes = Infinity, totalFiles = Infinity } = disk ?? {};
-  const lacksBytes = freeBytes < Math.min(leastBytes, leastShare * totalBytes);
-  const lacksFiles = freeFiles < Math.min(leastFiles, leastShare * totalFiles);
+  const lacksBytes = freeBytes < Math.min(minFreeBytes, minFreeShare * totalBytes);
+  const lacksFiles = freeFiles < Math.min(minFreeFiles, minFreeShare * totalFiles);
   if (!lacksBytes && !lacksFiles) return [fine(`${what} ${path}`)];
   const left = lacksFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
   const cause = freeBytes === 0 || freeFiles === 0 ? 'full' : 'nearly-full';
@@ -148,7 +148,7 @@ function refusalOf({ status, nodes = [] }: Facts['agent'], name: string): string
 export function checkClocks({ agent }: Facts): readonly Finding[] {
   const reporting = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
   if (reporting.length === 0) return [skipped('no other host has reported its time')];
-  const wrong = reporting.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > mostSkewMs);
+  const wrong = reporting.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > maxSkewMs);
   if (wrong.length === 0)
     return [fine(`the clock agrees with that of ${plural(reporting.length, 'other host')}`)];
   const offsets = wrong.map(({ name, told }) => {

@@ -15,7 +15,7 @@ export interface RunningContainer {
   readonly isInternal: boolean;
 }
 
-const mostBytes = 65_536;
+const maxFileBytes = 65_536;
 
 function statOf(path: string): Stats | undefined {
   try {
@@ -29,7 +29,7 @@ function statOf(path: string): Stats | undefined {
 function read(path: string): string {
   const stat = statOf(path);
   try {
-    return stat?.isFile() && stat.size <= mostBytes ? readFileSync(path, 'utf8') : '';
+    return stat?.isFile() && stat.size <= maxFileBytes ? readFileSync(path, 'utf8') : '';
   } catch {
     return '';
   }

@@ -12,7 +12,7 @@ import { lookUp } from './packets/lookup.ts';
 import { onHost } from './packets/namespace.ts';
 
 /** The most containers to look up from. Containers with the same name servers and gateway count once. */
-const mostLookups = 8;
+const maxLookups = 8;
 /** A container that has just started gets its name within this many attempts, a second apart. */
 const attempts = 6;
 /** Docker's own DNS server, which forwards to the host's name servers. */
@@ -65,7 +65,7 @@ async function lookUpContainers(facts: Facts, host: Host): Promise<readonly Cont
     const own = namesOf.get(allocation.address)?.find(({ state }) => state === 'served');
     // On an internal network the result depends on each container's `--dns`, which Docker's own server hides.
     const key = isInternal ? allocation.address : `${gateway} ${servers}`;
-    if (own !== undefined && !samples.has(key) && samples.size < mostLookups)
+    if (own !== undefined && !samples.has(key) && samples.size < maxLookups)
       samples.set(key, lookUpInContainer(container, [own.name, own.address], host));
   }
   return Promise.all(samples.values());

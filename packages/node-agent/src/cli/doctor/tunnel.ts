@@ -4,7 +4,7 @@ import type { Facts } from './facts.ts';
 import { type Finding, fault, fine } from './findings.ts';
 
 /** The most endpoints that `doctor` prints. */
-const mostListed = 8;
+const maxListed = 8;
 
 /** Reports where the tunnel sends, and why its packets may not arrive. It needs a running agent that has a tunnel. */
 export function checkTunnel({
@@ -43,12 +43,12 @@ export function checkTunnel({
   }
   if (peers.length === 0) return findings;
   const listed = peers
-    .slice(0, mostListed)
+    .slice(0, maxListed)
     .map(
       ({ name, address, inVpn }) =>
         `${name} at ${address}${vpn.length > 0 && !inVpn ? ' (outside the VPN)' : ''}`,
     );
-  if (peers.length > mostListed) listed.push('and the others in "hedgerow status --json"');
+  if (peers.length > maxListed) listed.push('and the others in "hedgerow status --json"');
   return [
     ...findings,
     fine(`the ${encrypted ? 'encrypted ' : ''}tunnel sends to ${listed.join(', ')}`),

@@ -98,10 +98,10 @@ function alarmLines(status: Status): readonly string[] {
   });
 }
 
-/** Formats what the node is waiting for, with at most `most` entries for each cause, followed by their runbooks. */
-function waitingLines(waiting: Status['waiting'], most: number): readonly string[] {
+/** Formats what the node is waiting for, with at most `limit` entries for each cause, followed by their runbooks. */
+function waitingLines(waiting: Status['waiting'], limit: number): readonly string[] {
   const groups = Map.groupBy(waiting, ({ code, cause }) => `${code} ${cause}`);
-  const shown = [...groups.values()].flatMap((alike) => alike.slice(0, most));
+  const shown = [...groups.values()].flatMap((alike) => alike.slice(0, limit));
   const left = waiting.length - shown.length;
   return [
     ...shown.flatMap((each) => [`  - ${waitingText(each)}`, ...riskLines(riskOf('waiting', each))]),

@@ -71,8 +71,8 @@ function poolText(pool: PoolMap, report: Drawn, badges: Badges, screen: Screen):
   const late = addressAt(prefix, (sizeOf(prefix) * 3n) / 4n);
   const availableWidth = width - (late === undefined ? 0 : formatAddress(late).length) - 4;
   const columns = Math.max(step, Math.floor(availableWidth / step) * step);
-  const most = 2 ** Math.floor(Math.log2(columns * maxRows));
-  const cells = cellsOf(pool, Math.min(blocksOf(pool), most), report.nodes);
+  const maxCells = 2 ** Math.floor(Math.log2(columns * maxRows));
+  const cells = cellsOf(pool, Math.min(blocksOf(pool), maxCells), report.nodes);
   const states = new Map(report.nodes?.map(({ member, state }) => [member, state]));
   const uses = cells.map((cell) => useSign(cell, states));
   const rows: string[][] = [];
@@ -231,8 +231,8 @@ function ownerOf(
     const part = (end < to ? end : to) - (start > from ? start : from);
     amounts.set(what.owner, (amounts.get(what.owner) ?? 0n) + part);
   }
-  const [most] = [...amounts].sort(([, a], [, b]) => (a > b ? -1 : a < b ? 1 : 0));
-  return { owner: most?.[0], disputed: pieces.some(({ what }) => what.disputed) };
+  const [largest] = [...amounts].sort(([, a], [, b]) => (a > b ? -1 : a < b ? 1 : 0));
+  return { owner: largest?.[0], disputed: pieces.some(({ what }) => what.disputed) };
 }
 
 function useOf(blocks: readonly Placed<BlockUse>[]): Omit<Cell, 'owner' | 'disputed'> {

@@ -214,8 +214,8 @@ function summaryOf(use: HoldingStatus['use'], all: readonly HoldingStatus[]): re
     return [`${all.length} prefixes`, use, `${inUse}${some}; hedgerow status --json lists all`];
   }
   const lengths = [...new Set(all.map(({ prefix }) => Number(prefix.split('/')[1])))];
-  const [least, most] = [Math.min(...lengths), Math.max(...lengths)];
-  const sizes = least === most ? `/${least}` : `/${least} to /${most}`;
+  const [minLength, maxLength] = [Math.min(...lengths), Math.max(...lengths)];
+  const sizes = minLength === maxLength ? `/${minLength}` : `/${minLength} to /${maxLength}`;
   return [`${all.length} prefixes`, use === 'resting' ? 'hold-down' : use, sizes];
 }
 

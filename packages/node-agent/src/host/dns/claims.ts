@@ -53,7 +53,7 @@ export const claimMs: Readonly<Record<'least' | 'withClients' | 'remembered', nu
 };
 
 /** The most claims to remember. Those that have ended go first. */
-const mostClaims = 20_000;
+const maxClaims = 20_000;
 
 /** Another member's end of a claim counts only if it is this much later, so that delays in transit never add up. */
 const toleranceMs = 60_000;
@@ -108,7 +108,7 @@ export function settleClaims(
         claims.push(claim === served ? { ...claim, wasServed: true } : claim);
   }
   claims.sort((a, b) => ageOf(a, present) - ageOf(b, present));
-  return { claims: claims.slice(0, mostClaims), withheld, passed };
+  return { claims: claims.slice(0, maxClaims), withheld, passed };
 }
 
 function keyOf({ name, project }: Pick<NameClaim, 'name' | 'project'>): string {

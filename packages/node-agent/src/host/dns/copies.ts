@@ -7,7 +7,7 @@
 import type { MemberFacts } from './claims.ts';
 import { type Copy, copyOn, type Holder, type PresenceFacts } from './copyState.ts';
 import { type NameRecord, noProject, projectsByAddress } from './names.ts';
-import { mostSentCopies, type SentCopy, type Service } from './sentCopies.ts';
+import { maxSentCopies, type SentCopy, type Service } from './sentCopies.ts';
 
 /** The copies of one name of a project. */
 export interface Copies extends Service {
@@ -59,7 +59,7 @@ export function copiesToSend(all: readonly Copies[], self: string): readonly Sen
         .filter((copy) => copy.member === self || isAwaited(copy))
         .map(({ member, container, runtime }) => ({ name, project, member, container, runtime })),
     )
-    .slice(0, mostSentCopies);
+    .slice(0, maxSentCopies);
 }
 
 /** True for a copy that does not run, and keeps its clients. */

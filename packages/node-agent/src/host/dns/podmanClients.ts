@@ -33,7 +33,7 @@ export interface PodmanClient extends Attached {
 type Network = readonly (readonly string[])[];
 
 /** The most names to remember for one client, beside which any number of containers may come and go. */
-const mostRemembered = 1_000;
+const maxRememberedNames = 1_000;
 
 /** Reads the clients from Podman's run directory. Podman lists no stopped neighbours, so those are kept from `previous`. */
 export function readPodmanClients(
@@ -50,7 +50,7 @@ export function readPodmanClients(
     const known = previous.find(({ id }) => id === client.id);
     if (known === undefined && (visible.length === 0 || !searchesDomain(root, client.id)))
       return [];
-    const neighbours = new Map([...(known?.neighbours ?? [])].slice(-mostRemembered));
+    const neighbours = new Map([...(known?.neighbours ?? [])].slice(-maxRememberedNames));
     for (const names of visible) {
       const [container = ''] = names;
       if (container === client.name) continue;

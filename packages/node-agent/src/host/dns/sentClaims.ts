@@ -7,7 +7,7 @@ import { fitting, isDnsName } from './names.ts';
 export type SentClaim = Omit<NameClaim, 'goneAt'> & { readonly goneMs?: number | undefined };
 
 /** The most claims in one reply. */
-export const mostSentClaims = 500;
+export const maxSentClaims = 500;
 
 /** Selects the claims that fit in `maxBytes`: first those on contested names, then those that have ended. */
 export function claimsToSend(
@@ -24,7 +24,7 @@ export function claimsToSend(
   const dated = claims.filter(({ goneAt = nowMs }) => goneAt <= nowMs);
   const sent = dated
     .sort((a, b) => rankOf(a) - rankOf(b))
-    .slice(0, mostSentClaims)
+    .slice(0, maxSentClaims)
     .map(({ goneAt, ...claim }) =>
       goneAt === undefined ? claim : { ...claim, goneMs: nowMs - goneAt },
     );

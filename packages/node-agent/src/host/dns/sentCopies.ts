@@ -24,4 +24,4 @@ export interface SentCopy extends Service, Omit<Container, 'id'> {
 }
 
 /** The most copies in one reply. */
-export const mostSentCopies = 500;
+export const maxSentCopies = 500;

@@ -18,7 +18,7 @@ const controlCount = 8n;
  * A MAC address counts as an ARP proxy if it answers for this many of a link's `controls`. It need not answer for all,
  * because real machines may answer first for some.
  */
-const leastProxied = 3;
+const minProxyAnswers = 3;
 
 /** The links that the pools share with other machines. Bridges that serve only this host's containers do not count. */
 export function linksOf(pools: readonly Pool[], near: Neighbourhood): readonly Link[] {
@@ -71,6 +71,6 @@ export function proxiesOn(link: Link, entries: ReadonlyMap<string, Entry>): read
   const macs = link.controls.flatMap((control) => entries.get(keyOf(control))?.mac ?? []);
   if (macs.length < link.controls.length) return [];
   return [...new Set(macs)]
-    .filter((mac) => macs.filter((each) => each === mac).length >= leastProxied)
+    .filter((mac) => macs.filter((each) => each === mac).length >= minProxyAnswers)
     .map((mac) => ({ pool: link.pool, device: link.device, mac }));
 }

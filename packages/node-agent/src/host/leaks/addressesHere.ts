@@ -49,8 +49,8 @@ interface Found {
  * The most attempts to read a namespace before it is reported as `unseen`. It may end, or its name be reused,
  * meanwhile.
  */
-const mostTries = 3;
-const mostNamed = 3;
+const maxAttempts = 3;
+const maxNamedProblems = 3;
 
 /** Lists the addresses in all network namespaces of this machine, except that of this process. */
 export async function addressesSeen(): Promise<AddressesSeen> {
@@ -70,8 +70,9 @@ export async function addressesSeen(): Promise<AddressesSeen> {
   }
   const { addresses, problems } = found;
   if (problems.length === 0) return { addresses };
-  const more = problems.length > mostNamed ? [`and ${problems.length - mostNamed} more`] : [];
-  return { addresses, unseen: [...problems.slice(0, mostNamed), ...more].join('; ') };
+  const more =
+    problems.length > maxNamedProblems ? [`and ${problems.length - maxNamedProblems} more`] : [];
+  return { addresses, unseen: [...problems.slice(0, maxNamedProblems), ...more].join('; ') };
 }
 
 /** Maps each live address to its namespace's path, or to ''. Refuses with `blind` if a namespace could not be read. */
@@ -169,7 +170,7 @@ async function readPaths(all: readonly (readonly [string, string])[], found: Fou
       const reading = readings[at] ?? [];
       if (!('problem' in reading)) found.addresses.push(...inUse(reading, '', path));
       else if (inodeOrProblem(path) !== inode) return false;
-      else if (tries < mostTries) return true;
+      else if (tries < maxAttempts) return true;
       else found.problems.push(`${path} has no process and cannot be read (${reading.problem})`);
       return false;
     });

@@ -47,7 +47,7 @@ test("the leak collector's work is linear in the number of claims, and runs in b
   const [few, many] = [await costOfRelease(50), await costOfRelease(500)];
   expect(many.reads).toBeLessThan(11 * few.reads);
   expect(many.operations).toBeLessThan(12 * few.operations);
-  expect(many.mostInOneTurn).toBeLessThan(20 * stepsPerTurn);
+  expect(many.maxInOneTurn).toBeLessThan(20 * stepsPerTurn);
 });
 
 test("containers that restart between the leak collector's slices keep their addresses", async () => {

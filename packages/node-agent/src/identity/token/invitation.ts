@@ -22,9 +22,9 @@ export interface Invitation {
   readonly madeAtMs: number;
   readonly expiresAtMs: number;
   /**
-   * At most `most` members may join with the token. Only the sponsor `counter` admits them, so that it can count them.
+   * At most `max` members may join with the token. Only the sponsor `counter` admits them, so that it can count them.
    */
-  readonly uses?: { readonly most: number; readonly counter: MemberId };
+  readonly uses?: { readonly max: number; readonly counter: MemberId };
   /** The only member that may use the invitation. */
   readonly member?: MemberId;
 }
@@ -66,8 +66,8 @@ function fieldsOf(invitation: Invitation): z.infer<typeof shape>[0] {
   const { network, id, role, madeAtMs, expiresAtMs, uses, member } = invitation;
   const made = Math.floor(madeAtMs / 1000);
   const expires = Math.floor(expiresAtMs / 1000);
-  const { most = null, counter = null } = uses ?? {};
-  return [network, id, role, made, expires, most, counter, member ?? null];
+  const { max = null, counter = null } = uses ?? {};
+  return [network, id, role, made, expires, max, counter, member ?? null];
 }
 
 function signedBytes(invitation: Invitation): Uint8Array {
@@ -86,7 +86,7 @@ export function decodeInvitation(bytes: Uint8Array): SignedInvitation | undefine
   try {
     const parsed = shape.safeParse(decode(bytes, { strict: true }));
     if (!parsed.success) return undefined;
-    const [[network, name, role, made, expires, most, counter, member], issuer, signature] =
+    const [[network, name, role, made, expires, maxUses, counter, member], issuer, signature] =
       parsed.data;
     const invitation: Invitation = {
       network,
@@ -94,7 +94,7 @@ export function decodeInvitation(bytes: Uint8Array): SignedInvitation | undefine
       role,
       madeAtMs: made * 1000,
       expiresAtMs: expires * 1000,
-      ...(most === null || counter === null ? {} : { uses: { most, counter } }),
+      ...(maxUses === null || counter === null ? {} : { uses: { max: maxUses, counter } }),
       ...(member === null ? {} : { member }),
     };
     return { invitation, issuer, signature };

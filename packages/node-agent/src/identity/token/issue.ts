@@ -32,7 +32,7 @@ export function invite(
     role,
     madeAtMs: nowMs,
     expiresAtMs: nowMs + ttlMs,
-    ...(uses === undefined ? {} : { uses: { most: uses, counter } }),
+    ...(uses === undefined ? {} : { uses: { max: uses, counter } }),
     ...(member === undefined ? {} : { member }),
   };
   return signInvitation(signer, invitation);

@@ -47,7 +47,7 @@ describe('a token', () => {
       role: 'sponsor',
       madeAtMs: nowMs,
       expiresAtMs: nowMs + 60_000,
-      uses: { most: 3, counter: founder.member },
+      uses: { max: 3, counter: founder.member },
       member,
     });
     expect(must(decodeToken(text)).bearer).toBeUndefined();

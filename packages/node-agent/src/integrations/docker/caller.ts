@@ -17,7 +17,7 @@ import { get, readContainer } from './engine.ts';
 /** The search ends when Docker has answered nothing for this long: several containers are locked, or Docker is starting. */
 const stallMs = 1_000;
 /** How many containers are inspected at a time. */
-const mostAtOnce = 8;
+const maxParallelInspections = 8;
 /** If this many wanted containers are locked, Docker is starting them together. */
 const crowd = 4;
 /** A pause in which Docker normally answers an inspection. */
@@ -138,7 +138,7 @@ async function inspectAll(
       onAnswer?.(next);
     }
   }
-  await Promise.all(Array.from({ length: mostAtOnce }, inspectNext));
+  await Promise.all(Array.from({ length: maxParallelInspections }, inspectNext));
 }
 
 /**

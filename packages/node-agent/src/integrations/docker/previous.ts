@@ -17,7 +17,7 @@ import type { PoolId } from './poolId.ts';
  */
 const burstGapMs = 1_000;
 /** The pause before the driver looks for the names of new endpoints grows while one is missing. Milliseconds. */
-const [firstPauseMs, pauseStepMs, longestPauseMs] = [100, 400, 60_000];
+const [firstPauseMs, pauseStepMs, maxPauseMs] = [100, 400, 60_000];
 
 interface Options {
   readonly allocator: Allocator;
@@ -95,7 +95,7 @@ export class UnnamedContainers {
       this.#previous.record(address, [withoutTaskId(name), mac]);
       this.#unnamed.delete(address);
     }
-    this.#learnAfter(Math.min(this.#pauseMs + pauseStepMs, longestPauseMs));
+    this.#learnAfter(Math.min(this.#pauseMs + pauseStepMs, maxPauseMs));
   }
 
   /** The MAC address of the Docker container to which the address is allocated, by any network or by `network`. */

@@ -6,7 +6,7 @@ import { ok, type Result } from '@hedgerow/core';
 import { contains, formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
 import type { Duplicate } from '../../contract/clusterView.ts';
 import type { NodeAlarm, PoolStatus } from '../../contract/status.ts';
-import { conflictsAmong, duplicateAlarm, mostDuplicates } from '../../wording/duplicates.ts';
+import { conflictsAmong, duplicateAlarm, maxDuplicates } from '../../wording/duplicates.ts';
 import {
   type KubernetesClient,
   type Nodes,
@@ -76,7 +76,7 @@ async function pairsAmong(
       }));
       const conflicts = conflictsAmong(holders).filter(({ keep, stop }) => keep.node !== stop.node);
       pairs.push(...conflicts.map((conflict) => ({ address, pool, ...conflict })));
-      if (pairs.length >= mostDuplicates) return pairs;
+      if (pairs.length >= maxDuplicates) return pairs;
     }
   }
   return pairs;

@@ -8,7 +8,7 @@ import { advisedSteps } from '../../wording/removals.ts';
 import { silentIn, type View } from './view.ts';
 
 /** An Event has no room for a command that names more members. */
-export const mostNamed = 30;
+export const maxMembersPerCommand = 30;
 
 /** Writes the command of a step. */
 export type ForgetCommand = (step: RemovalStep) => string;
@@ -57,7 +57,7 @@ export function lossProblems(
 
 /** Joins the plain `forget` steps into one command. Undefined if there are none. */
 function asOneForget(steps: readonly RemovalStep[]): RemovalStep | undefined {
-  const plain = steps.filter(({ action }) => action === 'forget').slice(0, mostNamed);
+  const plain = steps.filter(({ action }) => action === 'forget').slice(0, maxMembersPerCommand);
   const [first] = plain;
   const members = plain.flatMap((step) => step.members);
   return first && { ...first, members, names: plain.flatMap(({ names }) => names) };

@@ -11,7 +11,7 @@ import type { RosterMember } from '../../contract/tokens.ts';
 import { type Observation, type Roster, unlistedIn } from './roster.ts';
 
 /** More members would not fit into one request. */
-const mostSent = 256;
+const maxMembersPerRequest = 256;
 
 /** Returns the roster's members that still have their Node, and that the agent does not know. Codes: those of the agent. */
 export async function findUnknown(
@@ -21,9 +21,9 @@ export async function findUnknown(
 ): Promise<Result<readonly MemberId[]>> {
   // All agents listen on one port.
   const port = /\/tcp\/(\d+)/.exec(seen.status.listen.join())?.[1];
-  const unlisted = unlistedIn(stored, seen).slice(-mostSent);
+  const unlisted = unlistedIn(stored, seen).slice(-maxMembersPerRequest);
   const members = [...unlisted, ...shuffled(movedIn(seen))]
-    .slice(0, mostSent)
+    .slice(0, maxMembersPerRequest)
     .map(({ member, name }): RosterMember => {
       const host = seen.nodes.get(name)?.address;
       return host && port

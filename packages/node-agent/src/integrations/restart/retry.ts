@@ -20,7 +20,7 @@ export function supplyOf(runDir: string): Supply {
 /** The interval between calls of `Retry.tick`, in milliseconds. */
 export const tickMs = 1_000;
 /** The pause after a failed attempt doubles up to this many ticks. */
-const longestPause = 30;
+const maxPauseTicks = 30;
 
 /** Repeats an attempt until it succeeds. The first attempt runs without a call of `request`. */
 export class Retry {
@@ -53,11 +53,11 @@ export class Retry {
     this.#lastSupply = supply;
     this.#waited += 1;
     // Try occasionally even if the supply is `none`, because a node that is not ready may have blocks of some pools.
-    if (this.#waited < (supply === 'none' ? longestPause : this.#pause)) return;
+    if (this.#waited < (supply === 'none' ? maxPauseTicks : this.#pause)) return;
     this.#waited = 0;
     this.#isPending = false;
     const isDone = await this.#attempt();
-    this.#pause = isDone ? 1 : Math.min(longestPause, 2 * this.#pause);
+    this.#pause = isDone ? 1 : Math.min(maxPauseTicks, 2 * this.#pause);
     if (!isDone) this.request();
   }
 }

@@ -9,7 +9,7 @@ import { overwriteDurably, writeDurably } from '../../support/disk.ts';
 
 const fileName = 'podman-running';
 /** Room for 800 containers. */
-const leastBytes = 64 * 1024;
+const minFileBytes = 64 * 1024;
 
 /**
  * Reads the list of container runs that the last shutdown interrupted. A missing file reads as an empty list. Code:
@@ -40,7 +40,7 @@ export function writeRecord(stateDir: string, runs: readonly string[]): Result<u
 
 function replace(path: string, text: string): void {
   try {
-    writeDurably(path, text.padEnd(leastBytes, '\n'), 0o600);
+    writeDurably(path, text.padEnd(minFileBytes, '\n'), 0o600);
   } catch (error) {
     if (!existsSync(path)) throw error;
     // If a power cut interrupts this, a torn line matches no run, and an old line only a run that has not resumed yet.

@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   eligibleBlock,
   ineligibleBlocks,
-  mostPins,
+  maxPins,
   type Piece,
 } from '@hedgerow/core/internal/offline';
 import { stateOf } from '@hedgerow/core/internal/state';
@@ -35,8 +35,8 @@ export async function requestRanges(
   return until(peer, { waitMs, signal }, () => {
     const pools = servedPools(peer, names);
     if (!pools.ok) return pools;
-    if (ranges.chosen.length + pools.value.length > mostPins)
-      return refuse('limit', `A peer has at most ${mostPins} ranges. Call returnRange() first.`);
+    if (ranges.chosen.length + pools.value.length > maxPins)
+      return refuse('limit', `A peer has at most ${maxPins} ranges. Call returnRange() first.`);
     const blocks = pools.value.flatMap((pool) => eligibleBlock(shell.state, pool) ?? []);
     const lacking = pools.value.filter(({ name }) => !blocks.some(({ pool }) => pool === name));
     if (lacking.length === 0) return add(blocks);

@@ -5,7 +5,7 @@ import type { NameReplica } from './replica.ts';
 import { hasDeparted } from './safety.ts';
 
 /** A serving log confirms a call at least this often, in virtual milliseconds. */
-const mostSilenceMs = 600_000;
+const maxSilenceMs = 600_000;
 
 /** Returns how a settled cluster violates L15. `confirmedMs` is the time of the latest confirmed call. */
 export function whyNotServed(
@@ -24,7 +24,7 @@ export function whyNotServed(
     const problem = problemOf(replica);
     if (problem) return `${replica.node.name} ${problem}: ${JSON.stringify(statusOf(replica))}`;
   }
-  return cluster.nowMs - confirmedMs > mostSilenceMs ? 'the name log confirms no call' : undefined;
+  return cluster.nowMs - confirmedMs > maxSilenceMs ? 'the name log confirms no call' : undefined;
 }
 
 function statusOf({ names }: NameReplica): NameLogStatus {

@@ -36,7 +36,7 @@ import { findAnswering } from './sponsorCheck.ts';
 
 /** The annotation on the join Secret with which an operator confirms that nothing is left of the cluster that it names. */
 const destroyedKey = 'hedgerow.dev/destroyed';
-const mostSponsors = 4;
+const maxSponsors = 4;
 
 /**
  * Does nothing unless this node has no member. Returns true if it has created a new cluster. Codes: `cluster-lost`,
@@ -146,7 +146,7 @@ async function redirectToken(
     return remaining.some(({ member, name }) => member === id && nodes.get(name)?.address === host);
   });
   if (isUsable || hosts.length === 0) return ok(undefined);
-  return pointToken(manager, secret, token, placesAt(token.dial, hosts.slice(0, mostSponsors)));
+  return pointToken(manager, secret, token, placesAt(token.dial, hosts.slice(0, maxSponsors)));
 }
 
 async function pointToken(

@@ -8,7 +8,7 @@ import type { NodeAlarm } from '../../../contract/status.ts';
 import { openKubernetes } from '../../../integrations/kubernetes/index.ts';
 import {
   followNodes,
-  mostNamed,
+  maxMembersPerCommand,
   rosterSecretOf,
 } from '../../../integrations/nodeLifecycle/index.ts';
 import { shortId } from '../../../support/text.ts';
@@ -80,14 +80,14 @@ export async function runNodeDuties(
 }
 
 /** An Event has no room for more ids at their full length. */
-const mostInFull = 6;
+const maxFullIds = 6;
 
 /** It names ids, because a new member can take a name before the operator reads the Event. */
 function forgetCommand({ action, members }: RemovalStep): string {
-  if (members.length > mostNamed) return 'hedgerow doctor';
+  if (members.length > maxMembersPerCommand) return 'hedgerow doctor';
   const key = `--authority-key ${mountedKeyFile}`;
   if (action === 'revoke') return `hedgerow member revoke ${members[0]} --yes ${key}`;
   const force = action === 'force-forget' ? ` --unsafe ${key}` : '';
-  const ids = members.length > mostInFull ? members.map(shortId) : members;
+  const ids = members.length > maxFullIds ? members.map(shortId) : members;
   return `hedgerow forget ${ids.join(' ')} --now --wait --yes${force}`;
 }

@@ -14,7 +14,7 @@ interface Token {
 
 const hourMs = 3_600_000;
 /** A new token names this many sponsors beside the node that creates it. */
-const mostNamed = 3;
+const maxOtherSponsors = 3;
 
 /**
  * True if the token is an hour old or past half its lifetime, or if a new token would name more reachable sponsors.
@@ -32,7 +32,7 @@ export function isRenewalDue(
     ({ role, connected, isGone, name }) => role !== 'member' && connected && !isGone && name !== '',
   );
   const named = sponsors.filter(({ member }) => dial.some((address) => address.endsWith(member)));
-  return named.length < Math.min(mostNamed, sponsors.length);
+  return named.length < Math.min(maxOtherSponsors, sponsors.length);
 }
 
 /** True if every sponsor in the token is unreachable, as when this node is the last one left. */

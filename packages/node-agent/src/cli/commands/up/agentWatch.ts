@@ -8,7 +8,7 @@ const quietMs = 10_000;
 /** The interval between two questions to systemd. */
 const checkMs = 2_000;
 /** One restart may follow a kill. This many during one wait show that the agent fails to start. */
-const mostRestarts = 2;
+const maxRestarts = 2;
 
 /** Returns the observer of one wait. It fails with `agent-down` once the service has stopped or keeps failing. */
 export function watchAgent(host: Host, nowMs = (): number => performance.now()): OnWait {
@@ -25,7 +25,7 @@ export function watchAgent(host: Host, nowMs = (): number => performance.now()):
     checkedMs = nowMs();
     const { isStopped, restarts } = await serviceState(host);
     firstRestarts ??= restarts;
-    return isStopped || restarts - firstRestarts >= mostRestarts ? stopped(host) : ok(undefined);
+    return isStopped || restarts - firstRestarts >= maxRestarts ? stopped(host) : ok(undefined);
   };
 }
 

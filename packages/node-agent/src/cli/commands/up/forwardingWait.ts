@@ -13,7 +13,7 @@ import { waitFor } from '../../ask.ts';
  * The shortest wait, whatever `--timeout` says. It exceeds the interval at which the agent checks the kernel, because
  * some hosts deliver no kernel events.
  */
-export const leastWaitMs = 40_000;
+export const minWaitMs = 40_000;
 
 const forwardingParts: readonly PartName[] = [
   'IPv4 firewall rules',
@@ -31,7 +31,7 @@ export async function waitForForwarding(
   timeoutMs: number,
   kernel: KernelAccess = thisKernel,
 ): Promise<Result<void>> {
-  const waitMs = Math.max(timeoutMs, leastWaitMs);
+  const waitMs = Math.max(timeoutMs, minWaitMs);
   const checked = await waitFor(
     async () => ok(await checkForwarding(runDir, kernel, `${Math.round(waitMs / 1000)} s`)),
     (result) => result.ok,

@@ -13,7 +13,7 @@ import type { Config } from '../../config/index.ts';
 import type { TokenTerms } from './nextHost.ts';
 
 /** A token with less time left is not printed again: 12 hours, half of its lifetime. */
-const leastLifetimeMs = 12 * 3_600_000;
+const minLifetimeMs = 12 * 3_600_000;
 
 interface OpenToken extends ReadToken {
   /** How many more hosts may join with it. Undefined if it has no use limit. */
@@ -58,7 +58,7 @@ function readOpenTokens(stateDir: string, reports: readonly TokenReport[]): read
 
 function fits({ invitation, usesLeft }: OpenToken, terms: TokenTerms, nowMs: number): boolean {
   const { role, madeAtMs, expiresAtMs } = invitation;
-  const isFresh = madeAtMs <= nowMs && nowMs + leastLifetimeMs <= expiresAtMs;
+  const isFresh = madeAtMs <= nowMs && nowMs + minLifetimeMs <= expiresAtMs;
   return isFresh && role === terms.role && usesLeft === terms.uses;
 }
 

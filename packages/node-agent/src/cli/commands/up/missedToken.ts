@@ -5,7 +5,7 @@ import type { Io } from '../../io.ts';
 type Read = (path: string) => string;
 
 /** How many parent processes to search for sudo. A few shells may stand between it and this process. */
-const mostAncestors = 4;
+const maxAncestors = 4;
 
 /**
  * Explains how a token that was meant for `up` got lost. Undefined if nothing suggests that the user wanted to join.
@@ -25,7 +25,7 @@ export function missedToken(env: Io['env'], read: Read = textOrEmpty): string | 
  */
 function isDroppedBySudo(read: Read): boolean {
   let pid = 'self';
-  for (let depth = 0; depth < mostAncestors; depth++) {
+  for (let depth = 0; depth < maxAncestors; depth++) {
     pid = /^PPid:\s*(\d+)/m.exec(read(`/proc/${pid}/status`))?.[1] ?? '0';
     if (read(`/proc/${pid}/comm`).trim() !== 'sudo') continue;
     return read(`/proc/${pid}/environ`)

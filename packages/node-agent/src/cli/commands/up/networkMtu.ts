@@ -5,7 +5,7 @@ import { publishedState, thisKernel } from '../../../host/network/index.ts';
 import { showRows } from '../../../host/network/kernel/access.ts';
 import { defaultMtu, type LinkRow, mtuOf } from '../../../host/network/tunnel/device.ts';
 import { waitFor } from '../../ask.ts';
-import { leastWaitMs } from './forwardingWait.ts';
+import { minWaitMs } from './forwardingWait.ts';
 
 /** Returns the MTU of the agent's tunnel, or undefined if there is none or the runtimes' default fits. Code: `install`. */
 export async function networkMtu(
@@ -19,7 +19,7 @@ export async function networkMtu(
   const published = await waitFor(
     async () => ok(publishedState(runDir)),
     Boolean,
-    Math.max(timeoutMs, leastWaitMs),
+    Math.max(timeoutMs, minWaitMs),
   );
   const device = published.ok ? published.value?.state.tunnel?.device : undefined;
   if (device === undefined)

@@ -58,7 +58,7 @@ export async function nextToken(
 function passedOn({ ownJoinToken = '', isForScript }: TokenChoice): NextHost {
   const read = decodeToken(ownJoinToken);
   if (!read.ok || read.value.invitation.role !== 'operator') return {};
-  const usesLeft = (read.value.invitation.uses?.most ?? Infinity) - 1;
+  const usesLeft = (read.value.invitation.uses?.max ?? Infinity) - 1;
   const fits = isForScript ? usesLeft > 0 : usesLeft === 1;
   return fits ? { token: ownJoinToken, admitsOperator: true } : {};
 }

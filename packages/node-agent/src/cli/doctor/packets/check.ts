@@ -76,10 +76,10 @@ function checkMemberPath(facts: Facts, { network, pool }: Sender, path: MemberPa
 const overheads = { plain: 50, encrypted: 130 } as const;
 
 function mtuRemedy({ agent, runtimes }: Facts, device: string, mtu: number): string {
-  const [least] = routingLimits.tunnelMtu;
+  const [minMtu] = routingLimits.tunnelMtu;
   const tunnelOverhead = overheads[agent.status?.tunnel?.encrypted ? 'encrypted' : 'plain'];
-  if (mtu < least && device === agent.status?.tunnel?.device)
-    return `the tunnel needs an MTU of ${least}, so let both hosts fragment its packets: set the MTU of their uplinks to ${mtu + tunnelOverhead}`;
+  if (mtu < minMtu && device === agent.status?.tunnel?.device)
+    return `the tunnel needs an MTU of ${minMtu}, so let both hosts fragment its packets: set the MTU of their uplinks to ${mtu + tunnelOverhead}`;
   if (device !== agent.status?.tunnel?.device)
     return `lower the MTU on both hosts, now and at each boot: ip link set ${device} mtu ${mtu}`;
   return runtimes === undefined

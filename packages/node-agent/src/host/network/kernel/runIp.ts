@@ -26,7 +26,7 @@ export async function runIp(args: readonly string[], input: string): Promise<IpO
  * How long the output of `ip` stays cached. A change that /proc omits, such as a route's protocol, can go unnoticed for
  * this long.
  */
-const mostMs = 600_000;
+const maxCacheAgeMs = 600_000;
 
 /**
  * Returns a function that runs read-only `ip` commands and caches their output, because starting programs is an idle
@@ -41,7 +41,7 @@ export function createReadIp(
   let sinceMs = 0;
   return (args, input) => {
     const now = readFingerprint();
-    if (now === undefined || now !== seen || performance.now() - sinceMs > mostMs) {
+    if (now === undefined || now !== seen || performance.now() - sinceMs > maxCacheAgeMs) {
       answers.clear();
       seen = now;
       sinceMs = performance.now();
