@@ -5,13 +5,13 @@ import type { AgentProcess } from '../tests/support/agentProcess.ts';
 import type { Cleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createNode, type TestNode } from '../tests/support/testNode.ts';
-import { median, progress } from './page.ts';
+import { logProgress, median } from './page.ts';
 
 /** How many nodes join at a time. More would only wait for the CPUs. */
-export const atOnce = 4;
+export const joinConcurrency = 4;
 
 /** An agent, and what it took from the start of its process until it gave addresses. */
-export interface Started {
+export interface StartedAgent {
   readonly node: TestNode;
   readonly agent: AgentProcess;
   readonly afterMs: number;
@@ -20,14 +20,14 @@ export interface Started {
 }
 
 /** Starts one, and reads in its log when it is ready: to ask it again and again would be a part of what is measured. */
-export async function start(node: TestNode): Promise<Started> {
+export async function startAndMeasure(node: TestNode): Promise<StartedAgent> {
   const log = (): string => readFileSync(node.place.logFile, { encoding: 'utf8', flag: 'a+' });
-  const before = log().length;
+  const logOffset = log().length;
   const agent = node.start();
   const beganMs = performance.now();
   for (let waitedMs = 0; waitedMs < 300_000; waitedMs = performance.now() - beganMs) {
     await sleep(Math.max(20, waitedMs / 50));
-    const [line] = /^.*"ready to allocate addresses"}$/m.exec(log().slice(before)) ?? [];
+    const [line] = /^.*"ready to allocate addresses"}$/m.exec(log().slice(logOffset)) ?? [];
     if (line === undefined) continue;
     const { afterMs, messages } = JSON.parse(line);
     return { node, agent, afterMs, messages: messages.sent, cpuMs: usageOf(agent.pid).cpuMs };
@@ -36,24 +36,24 @@ export async function start(node: TestNode): Promise<Started> {
 }
 
 /** Forms a cluster of `count` agents. The first is the founder. */
-export async function form(
+export async function formTimedCluster(
   cleanup: Cleanup,
   home: string,
   count: number,
-): Promise<readonly Started[]> {
+): Promise<readonly StartedAgent[]> {
   const first = await createNode(cleanup, home, 'n0');
   const token = await first.init('default=10.0.0.0/8');
-  const all = [await start(first)];
+  const all = [await startAndMeasure(first)];
   let next = 1;
-  const work = async (): Promise<void> => {
+  const joinNodes = async (): Promise<void> => {
     while (next < count) {
       const node = await createNode(cleanup, home, `n${next++}`);
       await node.join(token);
-      all.push(await start(node));
-      progress(`${all.length} of ${count}`);
+      all.push(await startAndMeasure(node));
+      logProgress(`${all.length} of ${count}`);
     }
   };
-  await Promise.all(Array.from({ length: atOnce }, work));
+  await Promise.all(Array.from({ length: joinConcurrency }, joinNodes));
   return all;
 }
 

@@ -13,8 +13,8 @@ members add nothing. A seed carries the whole value, and is sent when the guardi
 `);
 section.print('| members traded with | value | write | reply | stored | seed |');
 section.print('| ---: | ---: | ---: | ---: | ---: | ---: |');
-for (const traded of [0, 10, 100, 1000]) {
-  const { value, ask, answer, row, seed } = registerBytes(blocks, traded);
-  section.print(`| ${[traded, value, ask, answer, row, seed].join(' | ')} |`);
+for (const grantPartners of [0, 10, 100, 1000]) {
+  const { value, ask, answer, row, seed } = registerBytes(blocks, grantPartners);
+  section.print(`| ${[grantPartners, value, ask, answer, row, seed].join(' | ')} |`);
 }
 if (options.write) section.write();

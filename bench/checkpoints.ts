@@ -11,10 +11,16 @@ import {
   type Disk,
   type Machine,
 } from '../packages/core/src/testing/index.ts';
-import { sharingBases } from './churn/sharedBases.ts';
-import { checkpointOnWire, stateSize, storedSize, unshared, updateOnWire } from './churn/sizes.ts';
+import { createBaseSharer } from './churn/sharedBases.ts';
+import {
+  checkpointWireSize,
+  cloneUpdate,
+  stateSize,
+  storedSize,
+  updateWireSize,
+} from './churn/sizes.ts';
 import { countPieces, dayMs, Turnover } from './churn/turnover.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -25,7 +31,7 @@ const { values } = parseArgs({
   },
 });
 const [nodes, days, entries] = [Number(values.nodes), Number(values.days), Number(values.entries)];
-const perDay = Math.round(nodes / 2);
+const replacementsPerDay = Math.round(nodes / 2);
 const periodDays = Math.ceil(days / 12);
 /** The last period is compared with the peak of these first days. */
 const earlyDays = 30;
@@ -35,26 +41,31 @@ let received = { updates: [] as Update[], checkpointBytes: 0 };
 
 function countDownload({ index, cluster }: Machine, input: Input): undefined {
   if (index !== cluster.nodes.length - 1) return;
-  const sent = input.type === 'message' ? input.message : input;
-  if (sent.type === 'checkpointPart') received.checkpointBytes += sent.bytes.length;
-  if (sent.type === 'syncUpdate' || sent.type === 'gossip') received.updates.push(sent.update);
+  const payload = input.type === 'message' ? input.message : input;
+  if (payload.type === 'checkpointPart') received.checkpointBytes += payload.bytes.length;
+  if (payload.type === 'syncUpdate' || payload.type === 'gossip')
+    received.updates.push(payload.update);
 }
 
-const downloads: Checker = { invariant: 'none', says: 'counts downloads', stepped: countDownload };
+const downloadCounter: Checker = {
+  invariant: 'none',
+  says: 'counts downloads',
+  stepped: countDownload,
+};
 /** Those that compare whole replicas would take most of the time. */
-const watched = new Set(['S1', 'S2', 'S3', 'S4', 'S8', 'S17', 'L11']);
+const checkedInvariants = new Set(['S1', 'S2', 'S3', 'S4', 'S8', 'S17', 'L11']);
 const turnover = new Turnover({
   nodes,
-  perDay,
+  perDay: replacementsPerDay,
   cluster: {
     areReplicasShared: false,
     isGossipPaced: false,
     featureLevels: [featureLevel],
     checkpoints: { entries, everyMs: dayMs / 4 },
     checkers: () => [
-      ...allCheckers().filter(({ invariant }) => watched.has(invariant)),
-      downloads,
-      sharingBases(),
+      ...allCheckers().filter(({ invariant }) => checkedInvariants.has(invariant)),
+      downloadCounter,
+      createBaseSharer(),
     ],
   },
 });
@@ -66,9 +77,9 @@ type Sample = Record<(typeof columns)[number], number>;
 
 function downloadSize(): number {
   const { checkpoint } = founder.disk;
-  const scale = checkpoint ? checkpointOnWire(checkpoint) / checkpoint.length : 0;
+  const scale = checkpoint ? checkpointWireSize(checkpoint) / checkpoint.length : 0;
   return received.updates.reduce(
-    (sum, each) => sum + updateOnWire(each),
+    (sum, each) => sum + updateWireSize(each),
     received.checkpointBytes * scale,
   );
 }
@@ -99,11 +110,11 @@ function heapUsed(): number {
 }
 
 /** The memory of a replica that is loaded from this disk. It shares no objects with the cluster. Several are loaded, against noise. */
-function heapOf(disk: Disk): number {
+function replicaHeapBytes(disk: Disk): number {
   const before = heapUsed();
   const replicas = Array.from({ length: 4 }, () => {
     const copy = disk.copy();
-    copy.updates = disk.updates.map(unshared);
+    copy.updates = disk.updates.map(cloneUpdate);
     return cluster.replicas.load(founder.signer, copy);
   });
   const size = (heapUsed() - before) / replicas.length;
@@ -111,55 +122,57 @@ function heapOf(disk: Disk): number {
   return size;
 }
 
-const peakOf = (samples: readonly Partial<Sample>[]): Sample =>
+const peakSample = (samples: readonly Partial<Sample>[]): Sample =>
   Object.fromEntries(
     columns.map((name) => [name, Math.max(...samples.map((each) => each[name] ?? 0))]),
   ) as Sample;
 
 /** The peaks of some days. The heap is measured once, where the founder had the most entries. */
-function passPeriod(from: number, to: number): Sample {
+function simulatePeriod(from: number, to: number): Sample {
   const samples: Partial<Sample>[] = [];
   let fullest = { entries: 0, disk: founder.disk };
   for (let day = from; day <= to; day += 1) {
-    for (let count = 0; count < perDay; count += 1) {
+    for (let count = 0; count < replacementsPerDay; count += 1) {
       const next = sample();
       samples.push(next);
       if (next.entries > fullest.entries) fullest = { ...next, disk: founder.disk.copy() };
     }
     const seconds = (process.cpuUsage().user / 1e6).toFixed(0);
-    progress(
-      `day ${day}, ${seconds} CPU seconds: ${JSON.stringify(peakOf(samples.slice(-perDay)))}`,
+    logProgress(
+      `day ${day}, ${seconds} CPU seconds: ${JSON.stringify(peakSample(samples.slice(-replacementsPerDay)))}`,
     );
   }
-  return peakOf([...samples, { heap: heapOf(fullest.disk) }]);
+  return peakSample([...samples, { heap: replicaHeapBytes(fullest.disk) }]);
 }
 
 const section = createSection(`Checkpoints in a cluster of ${nodes}, simulated`);
-section.print(`Each day, ${perDay} of ${nodes} nodes are replaced, alternately by \`leave\` and by death and \`forget\`. A day is compressed into an hour of virtual time, and so are
+section.print(`Each day, ${replacementsPerDay} of ${nodes} nodes are replaced, alternately by \`leave\` and by death and \`forget\`. A day is compressed into an hour of virtual time, and so are
 the hold-down and the 6 h between checkpoints. Heartbeats run every minute, and a checkpoint is due at ${entries} entries (default: 1024). The checkers of
-${[...watched].join(', ')} are on. The proposer and the founder compute each base; to save time, the other nodes get the proposer's result.
+${[...checkedInvariants].join(', ')} are on. The proposer and the founder compute each base; to save time, the other nodes get the proposer's result.
 
 The founder, which is never replaced, is measured after each replacement, and a row shows the peaks of its days. Sizes are in kB. Encoded sizes use member ids of
 their real length. "Replica" is the heap of the simulator's replica when loaded from the founder's disk. "State" is the rest of the reducer's state, serialized.
 "Stored" is the checkpoint, later entries and all registers, without SQLite's overhead. "Download" is what a joining node receives of checkpoints and
 entries before the next replacement, compressed as on the wire; every third one is measured. All sizes include the tombstones.
 
-Machine: ${machine(tmpdir())};
-${circumstances()}.
+Machine: ${describeMachine(tmpdir())};
+${describeDateAndLoad()}.
 
 | days | generation | pieces | entries | replica | state | stored | download | tombstones |
 | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
-const early: Sample[] = [];
-let last = peakOf([{}]);
+const earlyPeaks: Sample[] = [];
+let last = peakSample([{}]);
 for (let from = 1; from <= days; from += periodDays) {
   const to = Math.min(days, from + periodDays - 1);
-  last = passPeriod(from, to);
-  if (to <= earlyDays) early.push(last);
+  last = simulatePeriod(from, to);
+  if (to <= earlyDays) earlyPeaks.push(last);
   const cells = columns.map((name, at) => Math.round(last[name] / (at < 2 ? 1 : 1000)));
   const generation = turnover.replica.checkpoint?.generation ?? 0;
   section.print(`| ${[`${from} to ${to}`, generation, ...cells].join(' | ')} |`);
 }
-const ratios = columns.slice(0, -1).map((name) => (last[name] / peakOf(early)[name]).toFixed(2));
+const ratios = columns
+  .slice(0, -1)
+  .map((name) => (last[name] / peakSample(earlyPeaks)[name]).toFixed(2));
 if (days > earlyDays)
   section.print(`| last row ÷ peak of the first ${earlyDays} days | | ${ratios.join(' | ')} | |`);
 section.print(`

@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { estateBytes } from '../packages/core/src/register/estateBytes.ts';
 import type { SimNode } from '../packages/core/src/testing/index.ts';
 import { countEntries, countPieces, Turnover } from './churn/turnover.ts';
-import { createSection, median, progress } from './page.ts';
+import { createSection, logProgress, median } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -22,16 +22,18 @@ const cluster = { areReplicasShared: !values['own-replicas'] };
 const turnover = new Turnover({ nodes, perDay, cluster });
 const { crowd } = turnover;
 
-const both = (of: (node: SimNode) => number): string => {
-  const all = crowd.living.map(of);
+const formatMedianAndMax = (measure: (node: SimNode) => number): string => {
+  const all = crowd.living.map(measure);
   return `${median(all)} / ${Math.max(...all)}`;
 };
-const serving = (): number => {
+const allocatingShare = (): number => {
   const staying = crowd.living.filter(({ isLeaving }) => !isLeaving);
   const before = new Map(staying.map((node) => [node, node.containers.running.length]));
   for (const node of staying) node.containers.add();
   crowd.pass(5_000);
-  const served = [...before].filter(([node, had]) => node.containers.running.length > had);
+  const served = [...before].filter(
+    ([node, countBefore]) => node.containers.running.length > countBefore,
+  );
   return served.length / before.size;
 };
 const row = (cells: readonly unknown[]): string => `| ${cells.join(' | ')} |`;
@@ -41,29 +43,35 @@ const kinds = ['grant', 'reclaim', 'coalesce', 'proof'];
 let last = { replaced: 0, size: 0, counts: countEntries(turnover.replica) };
 
 /** The size of the set and the view, and the entries per replacement since the last row. */
-function setCells(): readonly unknown[] {
+function replicatedSetCells(): readonly unknown[] {
   const { replica, replaced } = turnover;
   const now = { replaced, size: replica.size, counts: countEntries(replica) };
-  const each = (added: number): string =>
+  const perReplacement = (added: number): string =>
     replaced === 0 ? '' : (added / (replaced - last.replaced)).toFixed(1);
   const added = kinds.map((kind) => (now.counts.get(kind) ?? 0) - (last.counts.get(kind) ?? 0));
   const all = now.size - last.size;
   const others = all - added.reduce((sum, count) => sum + count);
   const { pieces, prefixes } = countPieces(replica);
-  const cells = [replaced, pieces, prefixes, now.size, ...[all, ...added, others].map(each)];
+  const cells = [
+    replaced,
+    pieces,
+    prefixes,
+    now.size,
+    ...[all, ...added, others].map(perReplacement),
+  ];
   last = now;
   return cells;
 }
 
 function nodeCells(): readonly unknown[] {
   return [
-    both(({ disk }) => estateBytes(disk.register.estate).length),
-    both(({ disk }) => Object.keys(disk.register.estate.out).length),
-    both(({ disk }) => Object.keys(disk.register.estate.in).length),
-    both(({ disk }) => disk.acceptors.size),
-    both(({ state }) => state?.peers.size ?? 0),
+    formatMedianAndMax(({ disk }) => estateBytes(disk.register.estate).length),
+    formatMedianAndMax(({ disk }) => Object.keys(disk.register.estate.out).length),
+    formatMedianAndMax(({ disk }) => Object.keys(disk.register.estate.in).length),
+    formatMedianAndMax(({ disk }) => disk.acceptors.size),
+    formatMedianAndMax(({ state }) => state?.peers.size ?? 0),
     crowd.connections().at(-1),
-    `${(100 * serving()).toFixed(0)} %`,
+    `${(100 * allocatingShare()).toFixed(0)} %`,
   ];
 }
 
@@ -78,20 +86,20 @@ The columns after "per replacement" divide those new entries by kind.
 | day | replaced | pieces | prefixes | entries in the set | per replacement | grants | reclaims | coalesced | register proofs | others |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 const nodeRows: string[] = [];
-let worst = 0;
+let maxPiecesPerPrefix = 0;
 for (let day = 0; day <= days; day += 1) {
   if (day > 0) turnover.passDay();
   const { pieces, prefixes } = countPieces(turnover.replica);
-  worst = Math.max(worst, pieces / prefixes);
-  progress(`day ${day} of ${days}, ${(process.cpuUsage().user / 1e6).toFixed(0)} CPU seconds`);
+  maxPiecesPerPrefix = Math.max(maxPiecesPerPrefix, pieces / prefixes);
+  logProgress(`day ${day} of ${days}, ${(process.cpuUsage().user / 1e6).toFixed(0)} CPU seconds`);
   if (day % Math.ceil(days / 6) !== 0) continue;
-  section.print(row([day, ...setCells()]));
+  section.print(row([day, ...replicatedSetCells()]));
   nodeRows.push(row([day, ...nodeCells()]));
 }
 turnover.endHoldDowns();
-const settled = countPieces(turnover.replica);
+const finalCounts = countPieces(turnover.replica);
 section.print(`
-At the end of a day there were at most ${worst.toFixed(2)} pieces per prefix. Once the last hold-down had ended, there were ${settled.pieces} pieces for ${settled.prefixes} prefixes.
+At the end of a day there were at most ${maxPiecesPerPrefix.toFixed(2)} pieces per prefix. Once the last hold-down had ended, there were ${finalCounts.pieces} pieces for ${finalCounts.prefixes} prefixes.
 
 A node also stores its own register, and those that it guards or has guarded. A register counts grants for each recipient until that member is gone, and
 for each donor permanently. Two numbers are the median and the maximum over all nodes.

@@ -5,9 +5,9 @@ import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';
-import { atOnce, form, formatMedianAndMax, medianSeconds } from './agents.ts';
+import { formatMedianAndMax, formTimedCluster, joinConcurrency, medianSeconds } from './agents.ts';
 import { idleWrites, settle } from './idle.ts';
-import { circumstances, createSection, machine, median } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, median } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -22,7 +22,7 @@ async function measure(count: number): Promise<string> {
   const cleanup = createCleanup();
   try {
     const startedMs = performance.now();
-    const all = await form(cleanup, createHome(cleanup), count);
+    const all = await formTimedCluster(cleanup, createHome(cleanup), count);
     const cells = [
       count,
       medianSeconds(all.map(({ afterMs }) => afterMs)),
@@ -43,11 +43,11 @@ async function measure(count: number): Promise<string> {
 }
 
 const section = createSection('Agents by cluster size');
-section.print(`Real agents join on loopback, ${atOnce} at a time, until each has a block. The idle figures are taken two minutes later. All figures are medians over the agents.
+section.print(`Real agents join on loopback, ${joinConcurrency} at a time, until each has a block. The idle figures are taken two minutes later. All figures are medians over the agents.
 The time to the first address counts from the start of the agent's process. Bytes written include the network and the disk.
 
-Machine: ${machine(tmpdir())};
-${circumstances()}.
+Machine: ${describeMachine(tmpdir())};
+${describeDateAndLoad()}.
 
 | agents | first address, s | messages sent until then | CPU until then, s | all have a block, s | CPU per agent until then, s | idle bytes written per second | connections |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);

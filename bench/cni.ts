@@ -9,17 +9,17 @@ import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { mustRun } from '../tests/support/run.ts';
 import { thisBuild } from '../tests/support/testNode.ts';
-import { type Allocator, hedgerowAlone, hostLocal } from './cni/allocators.ts';
+import { type Allocator, hedgerowWithoutAgent, hostLocal } from './cni/allocators.ts';
 import { type ApiServer, startApiServer } from './cni/apiServer.ts';
 import { type Caller, createCaller } from './cni/caller.ts';
 import { measureBursts, measureLatency } from './cni/calls.ts';
 import { measureCluster } from './cni/cluster.ts';
 import { measureOutage } from './cni/outage.ts';
-import { plotsOf } from './cni/plots.ts';
+import { renderPlots } from './cni/plots.ts';
 import { report } from './cni/report.ts';
-import { type Extent, ours, type Results, withOpenBlocks } from './cni/results.ts';
+import { noWaitLabel, type Results, type RunSize, thisBuildLabel } from './cni/results.ts';
 import { whereabouts } from './cni/whereabouts.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import { cniTitle } from './readme.ts';
 import { buildOfVersion } from './releases.ts';
 
@@ -28,7 +28,7 @@ const hostLocalPath = '/usr/lib/cni/host-local';
 const samplesFile = fileURLToPath(new URL('../.cache/bench/cni.json', import.meta.url));
 
 /** With whereabouts, this takes less than five minutes on two idle CPUs. */
-const full: Extent = {
+const fullRun: RunSize = {
   allocated: [0, 1000, 10_000],
   turns: 4,
   callsPerTurn: 250,
@@ -40,8 +40,8 @@ const full: Extent = {
   newBlocks: 20,
   outageLimitMs: 6000,
 };
-const quick: Extent = {
-  ...full,
+const quickRun: RunSize = {
+  ...fullRun,
   turns: 1,
   callsPerTurn: 100,
   turnLimitMs: 2000,
@@ -94,38 +94,40 @@ async function measure(): Promise<Results> {
   const base = fs.mkdtempSync(join(fs.existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'hedgerow-'));
   cleanup.add(base, () => fs.rmSync(base, { recursive: true }));
   const { results, versions } = await describeRun(base);
-  progress(`building the spawner and the release ${release}`);
+  logProgress(`building the spawner and the release ${release}`);
   const caller = await createCaller(cleanup, base);
   const builds = [
-    [ours, thisBuild],
+    [thisBuildLabel, thisBuild],
     [results.release, await buildOfVersion(release)],
   ] as const;
-  const pair = builds.map(([name, build]) => hedgerowAlone(caller, name, build.hedgerowIpam));
+  const hedgerowBuilds = builds.map(([name, build]) =>
+    hedgerowWithoutAgent(caller, name, build.hedgerowIpam),
+  );
   const peers = [hostLocal(caller, hostLocalPath)];
-  const central = await startWhereabouts(caller, versions);
-  if (central !== undefined) peers.push(central.allocator);
+  const whereaboutsSetup = await startWhereabouts(caller, versions);
+  if (whereaboutsSetup !== undefined) peers.push(whereaboutsSetup.allocator);
   const { extent } = results;
-  const groups = [pair, ...peers.map((peer) => [peer])];
+  const groups = [hedgerowBuilds, ...peers.map((peer) => [peer])];
   for (const allocated of extent.allocated)
     results.latencies.push(...(await measureLatency(caller, groups, allocated, extent)));
-  const floor = hedgerowAlone(
+  const noWaitAllocator = hedgerowWithoutAgent(
     caller,
-    withOpenBlocks,
+    noWaitLabel,
     thisBuild.hedgerowIpam,
     Math.max(...extent.bursts),
   );
-  for (const { name, network } of [floor, ...peers])
+  for (const { name, network } of [noWaitAllocator, ...peers])
     results.bursts.push(...(await measureBursts(caller, name, () => network(0), extent)));
-  if (central !== undefined) {
-    progress('whereabouts: the API server is killed');
-    const { allocator, api } = central;
+  if (whereaboutsSetup !== undefined) {
+    logProgress('whereabouts: the API server is killed');
+    const { allocator, api } = whereaboutsSetup;
     const network = await allocator.network(0);
     const outage = await measureOutage(caller, network, api.kill, extent.outageLimitMs);
     results.outages.push({ allocator: allocator.name, down: 'the API server', ...outage });
   }
   for (const [name, programs] of builds)
     await measureCluster(cleanup, caller, name, programs, results);
-  const order = [...pair, floor, ...peers].map(({ name }) => name);
+  const order = [...hedgerowBuilds, noWaitAllocator, ...peers].map(({ name }) => name);
   for (const rows of [results.bursts, results.outages])
     rows.sort((a, b) => order.indexOf(a.allocator) - order.indexOf(b.allocator));
   return results;
@@ -141,10 +143,10 @@ async function describeRun(base: string): Promise<{ results: Results; versions: 
   ];
   const results: Results = {
     command: `npm run bench -- --only cni${flags.join('')} --write`,
-    machine: `${machine(base)}; ${circumstances()}`,
+    machine: `${describeMachine(base)}; ${describeDateAndLoad()}`,
     versions,
-    extent: options.quick ? quick : full,
-    release: `${ours} ${release}`,
+    extent: options.quick ? quickRun : fullRun,
+    release: `${thisBuildLabel} ${release}`,
     executableKb: Math.round(fs.statSync(thisBuild.hedgerowIpam).size / 1000),
     latencies: [],
     bursts: [],
@@ -160,7 +162,7 @@ async function startWhereabouts(
 ): Promise<{ allocator: Allocator; api: ApiServer } | undefined> {
   const path = options.whereabouts;
   if (path === undefined) return undefined;
-  progress('starting etcd and the API server');
+  logProgress('starting etcd and the API server');
   const api = await startApiServer(cleanup, caller.directory());
   // Without a command, a CNI plugin prints its version.
   const [version] = /v\d[\w.+-]*/.exec((await mustRun(path, [])).stderr) ?? [
@@ -175,6 +177,6 @@ function publish(results: Results): void {
   section.print(report(results));
   if (!options.write) return;
   section.write();
-  for (const [name, svg] of Object.entries(plotsOf(results)))
+  for (const [name, svg] of Object.entries(renderPlots(results)))
     fs.writeFileSync(new URL(`images/${name}`, import.meta.url), svg);
 }

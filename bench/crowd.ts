@@ -4,11 +4,11 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { Afterwards } from './crowd/afterwards.ts';
-import { Crowd } from './crowd/crowd.ts';
+import { PostJoinReport } from './crowd/afterwards.ts';
+import { LargeCluster } from './crowd/crowd.ts';
 import { type Line, plot } from './crowd/plot.ts';
-import type { Weight } from './crowd/tally.ts';
-import { createSection, median, progress } from './page.ts';
+import type { Traffic } from './crowd/tally.ts';
+import { createSection, logProgress, median } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -19,7 +19,7 @@ const { values } = parseArgs({
   },
 });
 const counts = values.nodes.split(',').map(Number);
-const lengths = values.links.split(',').map(Number);
+const latenciesMs = values.links.split(',').map(Number);
 /** Beyond this many nodes nothing more is done to a cluster once all have joined. */
 const maxNodesWithFaults = Number(values.troubles);
 /** Beyond this many nodes there is one length of links. */
@@ -27,7 +27,7 @@ const maxNodesForAllLatencies = 300;
 const colours = ['#0072b2', '#d55e00', '#009e73'];
 
 /** One cluster that formed. */
-interface Formed {
+interface JoinResult {
   readonly count: number;
   readonly linkMs: number;
   readonly medianMs: number;
@@ -38,14 +38,14 @@ interface Formed {
   readonly convergedMs: number;
 }
 
-const formed: Formed[] = [];
-const kinds: string[] = [];
-const afterwards = new Afterwards();
+const joinResults: JoinResult[] = [];
+const messageKindRows: string[] = [];
+const postJoinReport = new PostJoinReport();
 
 /** Runs a crowd until every node is served, and on until all sets are equal. */
 function converge(
-  crowd: Crowd,
-): Formed & { readonly served: number; readonly untilServed: Weight } {
+  crowd: LargeCluster,
+): JoinResult & { readonly served: number; readonly untilServed: Traffic } {
   const { linkMs, tally, cluster } = crowd;
   const count = cluster.nodes.length;
   const served = crowd.serveAll();
@@ -57,12 +57,12 @@ function converge(
   return { count, linkMs, served: served.length, untilServed, ...figures };
 }
 
-function join(count: number, linkMs: number): void {
-  progress(`${count} nodes, links of ${linkMs} ms`);
-  const crowd = new Crowd(count, linkMs);
+function measureJoins(count: number, linkMs: number): void {
+  logProgress(`${count} nodes, links of ${linkMs} ms`);
+  const crowd = new LargeCluster(count, linkMs);
   const result = converge(crowd);
   const { served, medianMs, lastMs, untilServed, convergedMs, messages, kilobytes } = result;
-  formed.push(result);
+  joinResults.push(result);
   const cells = [
     count,
     linkMs,
@@ -77,16 +77,16 @@ function join(count: number, linkMs: number): void {
     ((kilobytes * count) / 1000).toFixed(1),
   ];
   section.print(`| ${cells.join(' | ')} |`);
-  if (linkMs !== lengths[0]) return;
-  kinds.push(kindsOf(crowd));
-  if (count <= maxNodesWithFaults) afterwards.add(crowd);
+  if (linkMs !== latenciesMs[0]) return;
+  messageKindRows.push(messageKindRow(crowd));
+  if (count <= maxNodesWithFaults) postJoinReport.add(crowd);
 }
 
 /** What one node sent until all knew everything, by what it was for. */
-function kindsOf({ tally, cluster }: Crowd): string {
-  const sum = (isIt: (kind: string) => boolean): string => {
+function messageKindRow({ tally, cluster }: LargeCluster): string {
+  const sum = (matches: (kind: string) => boolean): string => {
     let messages = 0;
-    for (const [kind, weight] of tally.kinds) if (isIt(kind)) messages += weight.messages;
+    for (const [kind, weight] of tally.kinds) if (matches(kind)) messages += weight.messages;
     return (messages / cluster.nodes.length).toFixed(1);
   };
   const exchange = ['request', 'refusal', 'grant', 'ack', 'resend'];
@@ -104,13 +104,18 @@ function kindsOf({ tally, cluster }: Crowd): string {
 }
 
 /** Leaves a plot beside the page, one line for each length of links. */
-function draw(name: string, title: string, unit: string, valueIn: (each: Formed) => number): void {
-  const lines: Line[] = lengths.map((linkMs, at) => ({
+function draw(
+  name: string,
+  title: string,
+  unit: string,
+  pickValue: (each: JoinResult) => number,
+): void {
+  const lines: Line[] = latenciesMs.map((linkMs, at) => ({
     name: `links of ${linkMs} ms`,
     colour: colours[at % colours.length] as string,
-    points: formed
+    points: joinResults
       .filter((each) => each.linkMs === linkMs)
-      .map((each) => [each.count, valueIn(each)] as const),
+      .map((each) => [each.count, pickValue(each)] as const),
   }));
   const file = fileURLToPath(new URL(`images/${name}.svg`, import.meta.url));
   if (values.write) writeFileSync(file, plot(title, unit, lines));
@@ -125,18 +130,18 @@ message ids once a second, which count as messages. A batch of updates is one me
 
 | nodes | latency, ms | served | half served, ms | all served, ms | total messages until then | total MB until then | converged, s | messages per node | KB per node | total MB |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
-for (const linkMs of lengths) {
+for (const linkMs of latenciesMs) {
   for (const count of counts)
-    if (linkMs === lengths[0] || count <= maxNodesForAllLatencies) join(count, linkMs);
+    if (linkMs === latenciesMs[0] || count <= maxNodesForAllLatencies) measureJoins(count, linkMs);
 }
 section.print('');
 draw('crowd-time', 'Time until every node has an address', 'ms', ({ lastMs }) => lastMs);
 draw('crowd-bytes', 'Bytes sent per node until convergence', 'KB', ({ kilobytes }) => kilobytes);
-section.print(`Mean messages sent per node until convergence, at a latency of ${lengths[0]} ms, and entries in the replicated set per node:
+section.print(`Mean messages sent per node until convergence, at a latency of ${latenciesMs[0]} ms, and entries in the replicated set per node:
 
 | nodes | gossip | gossip ids | hello | anti-entropy | registers | requests and grants | entries |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |
-${kinds.join('\n')}
+${messageKindRows.join('\n')}
 
-${afterwards.tables()}`);
+${postJoinReport.tables()}`);
 if (values.write) section.write();

@@ -13,7 +13,13 @@ import { createSubnets } from '../tests/support/subnets.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
 import { type IdleCost, idleCost, settle } from './idle.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 import { table } from './tables.ts';
 
 const { values } = parseArgs({
@@ -111,32 +117,38 @@ async function lookupRows([alder, birch]: Cluster): Promise<string[][]> {
 
 try {
   const [released, current] = [await releasedPackage(), await builtPackage()];
-  const began = circumstances();
-  progress('setting up three clusters');
-  const [old, off, on] = await Promise.all([
+  const conditions = describeDateAndLoad();
+  logProgress('setting up three clusters');
+  const [releaseCluster, dnsOffCluster, dnsOnCluster] = await Promise.all([
     startCluster(released),
     startCluster(current, '--dns off'),
     startCluster(current),
   ]);
-  progress('measuring idle hosts');
-  const [base, without, named] = await Promise.all([idleUsage(old), idleUsage(off), idleUsage(on)]);
-  const idleRows = Object.entries({ [release]: base, 'names off': without, 'names on': named }).map(
-    ([label, { cpuMsPerMinute, residentMb }]) => [
-      label,
-      cpuMsPerMinute.toFixed(0),
-      (cpuMsPerMinute / base.cpuMsPerMinute).toFixed(2),
-      residentMb.toFixed(0),
-      (residentMb / base.residentMb).toFixed(2),
-    ],
-  );
+  logProgress('measuring idle hosts');
+  const [releaseCost, dnsOffCost, dnsOnCost] = await Promise.all([
+    idleUsage(releaseCluster),
+    idleUsage(dnsOffCluster),
+    idleUsage(dnsOnCluster),
+  ]);
+  const idleRows = Object.entries({
+    [release]: releaseCost,
+    'names off': dnsOffCost,
+    'names on': dnsOnCost,
+  }).map(([label, { cpuMsPerMinute, residentMb }]) => [
+    label,
+    cpuMsPerMinute.toFixed(0),
+    (cpuMsPerMinute / releaseCost.cpuMsPerMinute).toFixed(2),
+    residentMb.toFixed(0),
+    (residentMb / releaseCost.residentMb).toFixed(2),
+  ]);
   const section = createSection('Names in DNS');
   section.print(`Three clusters run side by side (\`npm run bench -- --only dns\`). Each has two Docker hosts with systemd, set up by the package and \`hedgerow up\`
 with the default timers. A container starts on one host and then moves to the other, ${values.runs} times. A time runs from the end of \`docker run\` until
 the opposite host resolves exactly the new address. The goal is 2,000 ms.
 
-Machine: ${machine('.')}; ${began}.
+Machine: ${describeMachine('.')}; ${conditions}.
 
-${table(['<container', 'median, ms', 'slowest, ms'], await lookupRows(on))}
+${table(['<container', 'median, ms', 'slowest, ms'], await lookupRows(dnsOnCluster))}
 
 An idle host has one container, and is measured for ${idleSeconds} s. The figures cover the agent, its child processes, the Docker driver and dnsmasq.
 The goal is at most 1.1 times the release ${release}, which has no names.

@@ -11,7 +11,7 @@ import { bodies, callDriver } from '../packages/node-agent/src/integrations/dock
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { createNode, hedgerow } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
-import { circumstances, createSection, machine } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -24,7 +24,10 @@ const cleanup = createCleanup();
 const home = mkdtempSync(join(tmpdir(), 'hedgerow-docker-'));
 const socket = join(home, 'driver.sock');
 
-async function timed(name: string, body: object): Promise<{ ms: number; Address?: string }> {
+async function timeDriverCall(
+  name: string,
+  body: object,
+): Promise<{ ms: number; Address?: string }> {
   const sinceMs = performance.now();
   const answer = await callDriver(socket, name, body);
   const ms = performance.now() - sinceMs;
@@ -45,28 +48,33 @@ try {
   await node.init(`default=${subnet}`);
   await node.start('--leak-collection', 'off').untilReady();
   const args = ['docker', '--socket', socket, '--engine', join(home, 'none.sock')];
-  const places = ['--state', node.place.stateDir, '--run', node.place.runDir];
-  const driver = spawn(hedgerow, [...args, ...places], { stdio: 'ignore' });
+  const directoryFlags = ['--state', node.place.stateDir, '--run', node.place.runDir];
+  const driver = spawn(hedgerow, [...args, ...directoryFlags], { stdio: 'ignore' });
   cleanup.add('driver', () => void driver.kill());
   await until('the driver listens', () => existsSync(socket));
   const { PoolID = '' } = await callDriver(socket, 'RequestPool', bodies.pool(subnet));
-  const [allocateTimesMs, freed]: [number[], number[]] = [[], []];
+  const [allocateTimesMs, releaseTimesMs]: [number[], number[]] = [[], []];
   for (let run = 1; run <= Number(values.runs); run += 1) {
     const mac = `02:42:0a:00:${(run >> 8).toString(16).padStart(2, '0')}:${(run & 255).toString(16).padStart(2, '0')}`;
-    const { ms, Address = '' } = await timed('RequestAddress', bodies.container(PoolID, mac));
+    const { ms, Address = '' } = await timeDriverCall(
+      'RequestAddress',
+      bodies.container(PoolID, mac),
+    );
     allocateTimesMs.push(ms);
     const address = Address.replace(/\/.*/, '');
-    freed.push((await timed('ReleaseAddress', bodies.release(PoolID, address))).ms);
+    releaseTimesMs.push(
+      (await timeDriverCall('ReleaseAddress', bodies.release(PoolID, address))).ms,
+    );
   }
   section.print(`Latency of the driver as its caller sees it, in milliseconds, over ${values.runs} sequential calls of each kind.
 
-Machine: ${machine(home)};
-${circumstances()}.
+Machine: ${describeMachine(home)};
+${describeDateAndLoad()}.
 
 | call | median | p90 |
 | --- | ---: | ---: |
 | allocate | ${summary(allocateTimesMs)} |
-| release | ${summary(freed)} |`);
+| release | ${summary(releaseTimesMs)} |`);
 } finally {
   await cleanup.run();
   rmSync(home, { recursive: true, force: true });

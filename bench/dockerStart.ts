@@ -2,18 +2,18 @@
 //   npm run bench -- --only start [--runs 9] [--beside 30,300] [--write]
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { createFloor } from './dockerStart/floor.ts';
+import { createBaselineSide } from './dockerStart/floor.ts';
 import {
-  cpuOfLife,
-  fill,
+  lifecycleCpuMs,
   prepareNames,
   prepareStart,
+  startContainersUpTo,
   timeCompose,
   timeName,
   timeStart,
 } from './dockerStart/measures.ts';
 import { createSides, withSwarm } from './dockerStart/sides.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import { measurePairs, type Pair, spreadsOf } from './pairs.ts';
 import { table } from './tables.ts';
 
@@ -43,7 +43,7 @@ function addRow(label: string, goal: number | 'none', pairs: readonly Pair[]): v
     verdict,
   ];
   rows.push(row);
-  progress(row.join(' | '));
+  logProgress(row.join(' | '));
 }
 
 // Without its hosts, the measurement fails, which ends the run.
@@ -53,25 +53,37 @@ process.once('SIGINT', () => {
 });
 
 try {
-  const began = circumstances();
+  const conditions = describeDateAndLoad();
   const sides = await createSides(cleanup);
-  progress('the hosts are up');
-  const floor = await createFloor(cleanup, sides[1]);
-  const floorSides = [floor, sides[1]] as const;
-  await Promise.all([...sides, floor].map(prepareStart));
-  const projects = Math.ceil(runs / 2);
-  addRow('`compose up` of 15 services', 1.1, await measurePairs(projects, sides, timeCompose));
-  addRow('`compose up` again after `down`', 1.1, await measurePairs(projects, sides, timeCompose));
-  addRow('floor: `compose up`', 'none', await measurePairs(projects, floorSides, timeCompose));
-  await Promise.all(floorSides.map((side) => fill(side, 1)));
-  addRow('floor: `docker start`', 'none', await measurePairs(2 * runs + 1, floorSides, timeStart));
-  await Promise.all(floorSides.map((side) => fill(side, 30)));
+  logProgress('the hosts are up');
+  const baseline = await createBaselineSide(cleanup, sides[1]);
+  const baselineSides = [baseline, sides[1]] as const;
+  await Promise.all([...sides, baseline].map(prepareStart));
+  const composeRuns = Math.ceil(runs / 2);
+  addRow('`compose up` of 15 services', 1.1, await measurePairs(composeRuns, sides, timeCompose));
+  addRow(
+    '`compose up` again after `down`',
+    1.1,
+    await measurePairs(composeRuns, sides, timeCompose),
+  );
+  addRow(
+    'floor: `compose up`',
+    'none',
+    await measurePairs(composeRuns, baselineSides, timeCompose),
+  );
+  await Promise.all(baselineSides.map((side) => startContainersUpTo(side, 1)));
+  addRow(
+    'floor: `docker start`',
+    'none',
+    await measurePairs(2 * runs + 1, baselineSides, timeStart),
+  );
+  await Promise.all(baselineSides.map((side) => startContainersUpTo(side, 30)));
   addRow(
     "floor: the host's CPU beside 30",
     'none',
-    await measurePairs(runs, floorSides, cpuOfLife),
+    await measurePairs(runs, baselineSides, lifecycleCpuMs),
   );
-  for (const { host } of floorSides) await host.sh('docker rm -f $(docker ps -q)');
+  for (const { host } of baselineSides) await host.sh('docker rm -f $(docker ps -q)');
   await withSwarm(sides[1], async () => {
     await Promise.all(sides.map(prepareNames));
     addRow(
@@ -82,7 +94,7 @@ try {
     for (const { host } of sides) await host.sh('docker rm -f $(docker ps -q)');
   });
   for (const count of values.beside.split(',').map(Number)) {
-    await Promise.all(sides.map((side) => fill(side, count)));
+    await Promise.all(sides.map((side) => startContainersUpTo(side, count)));
     addRow(
       `\`docker start\` beside ${count} containers`,
       1.05,
@@ -91,7 +103,7 @@ try {
     addRow(
       `the host's CPU for a container's life beside ${count}`,
       1.15,
-      await measurePairs(runs, sides, cpuOfLife),
+      await measurePairs(runs, sides, lifecycleCpuMs),
     );
   }
   const version = await sides[0].host.sh("docker version -f '{{.Server.Version}}'");
@@ -103,7 +115,7 @@ CPU time is that of the host's cgroup, for \`run\`, \`stop\`, \`start\`, \`stop\
 In the floor rows, a host without Hedgerow takes its place. Its IPAM driver answers at once, stores nothing and serves no names.
 Docker before 29 names no container in its request, so the start of a container that has run before waits while the driver lists all containers.
 
-Machine: ${machine('.')}; ${began}.
+Machine: ${describeMachine('.')}; ${conditions}.
 
 ${table(['<measure', 'pairs', 'Hedgerow, ms', 'Docker, ms', 'ratio', 'range', '<goal, at most'], rows)}`);
   if (values.write) section.write();

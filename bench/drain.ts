@@ -7,28 +7,28 @@ import { createCleanup } from '../tests/support/cleanup.ts';
 import { enter, found, quickOptions } from '../tests/support/embedded.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
-import { circumstances, createSection, machine, median } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, median } from './page.ts';
 
-const drains = 3;
+const drainCount = 3;
 const pod = { pool: 'single', attachment: 'pod', waitMs: 120_000 };
 const cleanup = createCleanup();
 
 /** Drains the node that has the address, and returns the milliseconds that each step took. */
 async function drain(operator: Agent, node: Agent, next: Agent) {
-  async function untilNo(what: 'guards' | 'owned', sinceMs: number): Promise<number> {
-    while (operator.drains().draining[0]?.[what] !== 0) {
+  async function timeUntilZero(label: 'guards' | 'owned', sinceMs: number): Promise<number> {
+    while (operator.drains().draining[0]?.[label] !== 0) {
       if (performance.now() - sinceMs > pod.waitMs)
-        throw new Error(`the drain does not end: ${what}`);
+        throw new Error(`the drain does not end: ${label}`);
       await sleep(10);
     }
     return performance.now() - sinceMs;
   }
   const orderedMs = performance.now();
   must(operator.orderDrains({ draining: [node.member], deleted: [] }));
-  const seats = await untilNo('guards', orderedMs);
+  const seats = await timeUntilZero('guards', orderedMs);
   const releasedMs = performance.now();
   must(node.release({ attachment: pod.attachment }));
-  const block = await untilNo('owned', releasedMs);
+  const block = await timeUntilZero('owned', releasedMs);
   await node.stop();
   must(operator.orderDrains({ draining: [], deleted: [node.member] }));
   await until('the address serves again', async () => (await next.allocate(pod)).ok, pod.waitMs);
@@ -36,7 +36,7 @@ async function drain(operator: Agent, node: Agent, next: Agent) {
 }
 
 try {
-  const when = circumstances();
+  const conditions = describeDateAndLoad();
   const home = createHome(cleanup);
   const optionsOf = (name: string) => ({ ...quickOptions(home, name), tuning: {} });
   const operator = await found(
@@ -54,7 +54,7 @@ try {
   let node = await join('n0');
   must(await node.allocate(pod));
   const results = [];
-  for (let count = 1; count <= drains; count += 1) {
+  for (let count = 1; count <= drainCount; count += 1) {
     const next = await join(`n${count}`);
     await until('the new node has guardians', () => next.status().guardians.members.length === 4);
     results.push(await drain(operator, node, next));
@@ -62,7 +62,7 @@ try {
   }
   const section = createSection('Draining a node');
   section.print(`One of four agents drains while its container has the only address of a pool (\`npm run bench -- --only drain\`). The agents share one process and
-have default timers, with a cooldown of 30 s. ${drains} drains; ${when}. ${machine(tmpdir())}\n`);
+have default timers, with a cooldown of 30 s. ${drainCount} drains; ${conditions}. ${describeMachine(tmpdir())}\n`);
   section.print('| from | until | median, s | most, s |\n| --- | --- | ---: | ---: |');
   for (const [step, text] of [
     ['seats', 'the order | the node guards no register'],

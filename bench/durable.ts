@@ -8,7 +8,7 @@ import { createCleanup } from '../tests/support/cleanup.ts';
 import { enter, found, quickOptions, start } from '../tests/support/embedded.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
-import { createSection, machine } from './page.ts';
+import { createSection, describeMachine } from './page.ts';
 
 const callers = 50;
 const cleanup = createCleanup();
@@ -22,11 +22,11 @@ async function cpuMs(work: () => Promise<unknown>): Promise<number> {
 
 try {
   const home = createHome(cleanup);
-  const run = mkdtempSync('/dev/shm/hedgerow-');
-  cleanup.add(run, () => rmSync(run, { recursive: true }));
+  const runRoot = mkdtempSync('/dev/shm/hedgerow-');
+  cleanup.add(runRoot, () => rmSync(runRoot, { recursive: true }));
   const optionsOf = (name: string) => ({
     ...quickOptions(home, name),
-    runDir: `${run}/${name}`,
+    runDir: `${runRoot}/${name}`,
     tuning: {},
   });
   let agent = await found(cleanup, optionsOf('n0'), 'vpn=10.8.0.0/16,routes=none');
@@ -36,21 +36,23 @@ try {
   const add = async (name: string) =>
     must(await agent.allocateDurable({ name, pools: ['vpn'], waitMs: 120_000 }));
   let [count, totalMs] = [0, 0];
-  const fill = async (goal: number): Promise<void> => {
-    while (count < goal) await add(String(count++));
+  const fill = async (targetCount: number): Promise<void> => {
+    while (count < targetCount) await add(String(count++));
   };
   const section = createSection('Durable allocations');
   section.print(
-    `${callers} concurrent callers allocate on one of three agents (\`npm run bench -- --only durable\`). The figures are the CPU time of all three. ${machine(tmpdir())}\n`,
+    `${callers} concurrent callers allocate on one of three agents (\`npm run bench -- --only durable\`). The figures are the CPU time of all three. ${describeMachine(tmpdir())}\n`,
   );
   section.print(
     '| addresses | all allocations, s | one more by a single caller, ms | a reboot, s |\n| ---: | ---: | ---: | ---: |',
   );
-  for (const goal of [1_000, 10_000]) {
-    totalMs += await cpuMs(() => Promise.all(Array.from({ length: callers }, () => fill(goal))));
-    const oneMs = (await cpuMs(() => fill(goal + 100))) / 100;
+  for (const targetCount of [1_000, 10_000]) {
+    totalMs += await cpuMs(() =>
+      Promise.all(Array.from({ length: callers }, () => fill(targetCount))),
+    );
+    const singleAllocationMs = (await cpuMs(() => fill(targetCount + 100))) / 100;
     await agent.stop();
-    rmSync(`${run}/n0`, { recursive: true });
+    rmSync(`${runRoot}/n0`, { recursive: true });
     const bootMs = await cpuMs(async () => {
       agent = await start(cleanup, { ...optionsOf('n0'), bootId: randomUUID() });
       await agent.untilReady();
@@ -60,7 +62,7 @@ try {
       );
     });
     section.print(
-      `| ${goal.toLocaleString('en')} | ${(totalMs / 1000).toFixed(1)} | ${oneMs.toFixed(0)} | ${(bootMs / 1000).toFixed(1)} |`,
+      `| ${targetCount.toLocaleString('en')} | ${(totalMs / 1000).toFixed(1)} | ${singleAllocationMs.toFixed(0)} | ${(bootMs / 1000).toFixed(1)} |`,
     );
   }
   if (process.argv.includes('--write')) section.write();

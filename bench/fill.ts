@@ -8,9 +8,13 @@ import { attach } from '../packages/core/src/claims/index.ts';
 import { makeRunDirectory, type RunDirectory } from '../tests/cni/runDirectory.ts';
 
 /** A run directory with as many addresses taken as asked for, and room for more in the last blocks. */
-export function openRun(base: string, allocated: number, freeCount: number): RunDirectory {
+export function createFilledRunDirectory(
+  base: string,
+  allocated: number,
+  freeCount: number,
+): RunDirectory {
   const count = Math.ceil((allocated + freeCount) / 64) + 1;
-  const blocks = times(count).map((at) => `10.244.${at >> 2}.${(at & 3) * 64}/26`);
+  const blocks = range(count).map((at) => `10.244.${at >> 2}.${(at & 3) * 64}/26`);
   const pool = { name: 'default', prefix: '10.244.0.0/16', blockLength: 26, blocks };
   // The bursts reuse addresses sooner than a cooldown would end.
   const run = makeRunDirectory([pool], { base, restMs: 0 });
@@ -21,7 +25,7 @@ export function openRun(base: string, allocated: number, freeCount: number): Run
     },
     excluded: [],
   };
-  for (const at of times(allocated)) {
+  for (const at of range(allocated)) {
     const attached = attach(
       {
         files: nodeFiles,
@@ -43,7 +47,7 @@ export function openRun(base: string, allocated: number, freeCount: number): Run
 export function fillHostLocal(data: string, allocated: number): void {
   const directory = join(data, 'pods');
   mkdirSync(directory, { recursive: true });
-  for (const at of times(allocated)) {
+  for (const at of range(allocated)) {
     const host = at + 2;
     writeFileSync(join(directory, `10.244.${host >> 8}.${host & 255}`), `held${at}\r\neth0`);
   }
@@ -52,6 +56,6 @@ export function fillHostLocal(data: string, allocated: number): void {
   writeFileSync(join(directory, 'last_reserved_ip.0'), `10.244.${last >> 8}.${last & 255}`);
 }
 
-function times(count: number): readonly number[] {
+function range(count: number): readonly number[] {
   return Array.from({ length: count }, (_, at) => at);
 }

@@ -6,8 +6,14 @@ import { createCleanup } from '../tests/support/cleanup.ts';
 import { releaseBuild } from '../tests/support/releases.ts';
 import { mustRun } from '../tests/support/run.ts';
 import { createHome, thisBuild } from '../tests/support/testNode.ts';
-import { flannelPath, hedgerowPath, type Path } from './flannel/hosts.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { type ContainerPair, connectWithFlannel, connectWithHedgerow } from './flannel/hosts.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 import { measurePairs } from './pairs.ts';
 import { table } from './tables.ts';
 
@@ -22,7 +28,10 @@ const program = `${createHome(cleanup)}/exchange`;
 const loads = { bulk: [65_536, 0, 300], requests: [100, 100, 500] } as const;
 
 /** Returns the cells for one load: both sides' microseconds, and the median and quartiles of the speed ratio. */
-async function compare(paths: readonly [Path, Path], load: readonly number[]): Promise<string[]> {
+async function compare(
+  paths: readonly [ContainerPair, ContainerPair],
+  load: readonly number[],
+): Promise<string[]> {
   const pairs = await measurePairs(runs, paths, async ([client, server]) => {
     const args = [client.path, server.path, server.addresses[0], ...load].map(String);
     return Number((await mustRun(program, args)).stdout) / 1000;
@@ -38,22 +47,22 @@ async function compare(paths: readonly [Path, Path], load: readonly number[]): P
 }
 
 try {
-  const began = circumstances();
+  const conditions = describeDateAndLoad();
   const source = fileURLToPath(new URL('flannel/exchange.c', import.meta.url));
   await mustRun('cc', ['-O2', '-o', program, source]);
-  progress('setting up the hosts');
-  const flannel = await flannelPath(cleanup);
+  logProgress('setting up the hosts');
+  const flannel = await connectWithFlannel(cleanup);
   const subjects = {
-    Hedgerow: await hedgerowPath(cleanup, thisBuild),
-    'with an isolated pool': await hedgerowPath(cleanup, thisBuild, [
+    Hedgerow: await connectWithHedgerow(cleanup, thisBuild),
+    'with an isolated pool': await connectWithHedgerow(cleanup, thisBuild, [
       'back=10.72.0.0/16,isolated=true',
     ]),
-    'Hedgerow 0.5.0': await hedgerowPath(cleanup, await releaseBuild('91b56d35')),
+    'Hedgerow 0.5.0': await connectWithHedgerow(cleanup, await releaseBuild('91b56d35')),
   };
   const rows: string[][] = [];
   for (const [name, path] of Object.entries(subjects))
     for (const [kind, load] of Object.entries(loads)) {
-      progress(`${name}, ${kind}`);
+      logProgress(`${name}, ${kind}`);
       rows.push([`${name}, ${kind}`, ...(await compare([path, flannel], load))]);
     }
   const section = createSection("Container traffic beside flannel's design");
@@ -66,7 +75,7 @@ Speed is flannel's CPU time divided by Hedgerow's within a pair. The goal is a m
 About half of the remaining cost is in the input and postrouting hooks. They stay, because only they see a packet after destination NAT.
 With an isolated pool, the host also looks up a route for the source of each packet from the bridge, so that no container can forge it.
 
-Machine: ${machine('.')}; ${began}.
+Machine: ${describeMachine('.')}; ${conditions}.
 
 ${table(['<exchange', 'Hedgerow, µs', "flannel's design, µs", 'speed', 'quartiles'], rows)}`);
   if (values.write) section.write();

@@ -8,10 +8,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { createHome, createNode, type TestNode, thisBuild } from '../tests/support/testNode.ts';
-import { type Started, start } from './agents.ts';
+import { type StartedAgent, startAndMeasure } from './agents.ts';
 import { createCaller, mustSucceed } from './cni/caller.ts';
-import { foundCluster } from './cni/cluster.ts';
-import { circumstances, createSection, machine } from './page.ts';
+import { startFounder } from './cni/cluster.ts';
+import { createSection, describeDateAndLoad, describeMachine } from './page.ts';
 
 const { values } = parseArgs({
   options: { nodes: { type: 'string', default: '20' }, write: { type: 'boolean', default: false } },
@@ -20,16 +20,18 @@ const bundle = 'hedgerow.bundle.js';
 const map = new SourceMap(
   JSON.parse(readFileSync(new URL(`../dist/lib/${bundle}.map`, import.meta.url), 'utf8')),
 );
-const own = "Hedgerow's own code, with SQLite";
-const dependencies = 'libp2p and other dependencies';
-const runtime = 'Node: loading, cryptography, system calls, garbage collection';
+const ownCodeLabel = "Hedgerow's own code, with SQLite";
+const dependenciesLabel = 'libp2p and other dependencies';
+const runtimeLabel = 'Node: loading, cryptography, system calls, garbage collection';
 
-function partOf({ callFrame: { url, lineNumber, columnNumber } }: Profiler.ProfileNode): string {
-  if (!url.endsWith(bundle)) return runtime;
+function classifyFrame({
+  callFrame: { url, lineNumber, columnNumber },
+}: Profiler.ProfileNode): string {
+  if (!url.endsWith(bundle)) return runtimeLabel;
   const entry = map.findEntry(lineNumber, columnNumber);
   return 'originalSource' in entry && entry.originalSource.includes('node_modules')
-    ? dependencies
-    : own;
+    ? dependenciesLabel
+    : ownCodeLabel;
 }
 
 /** A span of the monotonic clock, which profiles use too. Microseconds. */
@@ -55,16 +57,16 @@ function busySamples(profile: Profiler.Profile, [fromUs, toUs]: Span): Profiler.
 }
 
 /** The share of the busy samples that each part has, over all profiles in a directory. */
-function sharesIn(folder: string, span: Span = [0, Infinity]): (part: string) => string {
+function readProfileShares(folder: string, span: Span = [0, Infinity]): (part: string) => string {
   const parts = readdirSync(folder)
     .flatMap((name) => busySamples(JSON.parse(readFileSync(join(folder, name), 'utf8')), span))
-    .map(partOf);
+    .map(classifyFrame);
   return (part) =>
     `${((100 * parts.filter((each) => each === part).length) / parts.length).toFixed(0)} %`;
 }
 
 /** Makes the programs that `work` starts write a profile into `folder` when they exit. */
-async function profiling<T>(
+async function withProfiling<T>(
   folder: string,
   intervalUs: number,
   work: () => Promise<T>,
@@ -76,8 +78,8 @@ async function profiling<T>(
   return result;
 }
 
-function profiled(node: TestNode, folder: string, intervalUs: number): Promise<Started> {
-  return profiling(folder, intervalUs, () => start(node));
+function startProfiled(node: TestNode, folder: string, intervalUs: number): Promise<StartedAgent> {
+  return withProfiling(folder, intervalUs, () => startAndMeasure(node));
 }
 
 /** Profiles the bursts of `smallPool.ts`, and returns their span. */
@@ -86,8 +88,8 @@ async function profileBursts(folder: string): Promise<Span> {
   cleanup.add(base, () => rmSync(base, { recursive: true }));
   const caller = await createCaller(cleanup, base);
   const pools = [0, 1, 2].map((at) => `p${at}=10.244.${at}.0/26,block=32`);
-  const agents = await profiling(folder, 5_000, async () => {
-    const { founder, grow } = await foundCluster(cleanup, caller, thisBuild, ...pools);
+  const agents = await withProfiling(folder, 5_000, async () => {
+    const { founder, grow } = await startFounder(cleanup, caller, thisBuild, ...pools);
     return [founder, ...(await grow(12))];
   });
   const plugin = caller.install(thisBuild.hedgerowIpam);
@@ -106,34 +108,39 @@ async function profileBursts(folder: string): Promise<Span> {
 const cleanup = createCleanup();
 const section = createSection('Where the CPU of a start goes');
 try {
-  const conditions = circumstances();
+  const conditions = describeDateAndLoad();
   const home = createHome(cleanup);
-  const [alone, together] = [join(home, 'alone'), join(home, 'together')];
+  const [singleNodeDir, clusterDir] = [join(home, 'alone'), join(home, 'together')];
   const founder = await createNode(cleanup, home, 'n0');
   const token = await founder.init('default=10.0.0.0/8');
-  await (await start(founder)).agent.stop();
-  for (let run = 0; run < 9; run += 1) await (await profiled(founder, alone, 2_000)).agent.stop();
-  const all = [await profiled(founder, together, 10_000)];
+  await (await startAndMeasure(founder)).agent.stop();
+  for (let run = 0; run < 9; run += 1)
+    await (await startProfiled(founder, singleNodeDir, 2_000)).agent.stop();
+  const all = [await startProfiled(founder, clusterDir, 10_000)];
   while (all.length < Number(values.nodes)) {
     const node = await createNode(cleanup, home, `n${all.length}`);
     await node.join(token);
-    all.push(await profiled(node, together, 10_000));
+    all.push(await startProfiled(node, clusterDir, 10_000));
   }
   for (const { agent } of all) await agent.stop();
-  const bursts = join(home, 'bursts');
-  const span = await profileBursts(bursts);
-  const columns = [sharesIn(alone), sharesIn(together), sharesIn(bursts, span)];
+  const burstsDir = join(home, 'bursts');
+  const span = await profileBursts(burstsDir);
+  const columns = [
+    readProfileShares(singleNodeDir),
+    readProfileShares(clusterDir),
+    readProfileShares(burstsDir, span),
+  ];
   section.print(`\`npm run bench -- --only floor\` samples the main thread of agents, from their start until they are ready and have been stopped.
 The last column covers only the three [bursts in a small pool](#a-burst-in-a-small-pool), on all 12 agents.
 A sample counts for the function that is running; idle samples are left out. The last two rows are the floor for tuning Hedgerow's code:
 only fewer messages, signatures or dependencies lower them. Samples measure elapsed time, so waiting for the disk or a core counts too.
 
-Machine: ${machine(home)};
+Machine: ${describeMachine(home)};
 ${conditions}.
 
 | | one node | a cluster of ${values.nodes} | a burst in a small pool |
 | --- | ---: | ---: | ---: |`);
-  for (const part of [own, dependencies, runtime])
+  for (const part of [ownCodeLabel, dependenciesLabel, runtimeLabel])
     section.print(`| ${part} | ${columns.map((share) => share(part)).join(' | ')} |`);
 } finally {
   await cleanup.run();

@@ -7,8 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { type Programs, thisBuild } from '../tests/support/testNode.ts';
-import { prepare, type Reading, type Subject } from './held/subject.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { type ProbedAgent, prepareFilledAgent, type Reading } from './held/subject.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 import { buildOfVersion } from './releases.ts';
 
 const { values } = parseArgs({
@@ -22,11 +28,12 @@ const release = '0.1.2';
 const rounds = 3;
 const sizes = values.held.split(',').map(Number);
 
-const check = (subject: Subject): Promise<string> => subject.ask('/v1/gc', { dryRun: true });
-const collect = (subject: Subject): Promise<string> => subject.ask('/v1/gc', {});
+const checkLeaks = (subject: ProbedAgent): Promise<string> =>
+  subject.ask('/v1/gc', { dryRun: true });
+const collectLeaks = (subject: ProbedAgent): Promise<string> => subject.ask('/v1/gc', {});
 
 /** Requests that change nothing, and so can be repeated. */
-const requests: Readonly<Record<string, (subject: Subject) => Promise<unknown>>> = {
+const requests: Readonly<Record<string, (subject: ProbedAgent) => Promise<unknown>>> = {
   '`status`': (subject) => subject.ask('/v1/status'),
   '`pool ls`': (subject) => subject.ask('/v1/pools'),
   'the map and one block': async (subject) => {
@@ -34,25 +41,25 @@ const requests: Readonly<Record<string, (subject: Subject) => Promise<unknown>>>
     await subject.ask('/v1/block?block=10.0.0.64/26');
   },
   '`addr ls`': async (subject) =>
-    expect(await subject.ask('/v1/addresses'), '"pod"', subject.allocated),
+    expectOccurrences(await subject.ask('/v1/addresses'), '"pod"', subject.allocated),
   '`/metrics`': async (subject) =>
-    expect(await subject.ask('/metrics'), 'pod="', subject.allocated),
-  'leak check': check,
-  'leak check and sweep': collect,
+    expectOccurrences(await subject.ask('/metrics'), 'pod="', subject.allocated),
+  'leak check': checkLeaks,
+  'leak check and sweep': collectLeaks,
 };
 
 /** A fast answer counts only if it is complete. */
-function expect(answer: string, part: string, count: number): void {
+function expectOccurrences(answer: string, part: string, count: number): void {
   const found = answer.split(part).length - 1;
   if (found !== count)
     throw new Error(`${found} times ${part}, not ${count}: ${answer.slice(0, 500)}`);
 }
 
 /** The readings of one agent, by row of the table. */
-async function measure(start: () => Promise<Subject>): Promise<ReadonlyMap<string, Reading>> {
+async function measure(start: () => Promise<ProbedAgent>): Promise<ReadonlyMap<string, Reading>> {
   const subject = await start();
   const rows = new Map([['start, until ready', await subject.read()]]);
-  await check(subject);
+  await checkLeaks(subject);
   rows.set('from then to the end of the first leak check', await subject.read());
   for (const [name, sendRequest] of Object.entries(requests)) {
     const all: Reading[] = [];
@@ -68,13 +75,13 @@ async function measure(start: () => Promise<Subject>): Promise<ReadonlyMap<strin
   await sleep(Number(values.idle) * 1000);
   rows.set(`idle for ${values.idle} s`, await subject.read());
   await subject.endHalf();
-  expect(await check(subject), '"waiting"', Math.ceil(subject.allocated / 2));
+  expectOccurrences(await checkLeaks(subject), '"waiting"', Math.ceil(subject.allocated / 2));
   rows.set('leak check after half of the namespaces vanish', await subject.read());
   subject.skipMinute();
   await subject.read();
-  await collect(subject);
+  await collectLeaks(subject);
   rows.set('their release, and a sweep', await subject.read());
-  expect(await subject.ask('/v1/addresses'), '"pod"', Math.floor(subject.allocated / 2));
+  expectOccurrences(await subject.ask('/v1/addresses'), '"pod"', Math.floor(subject.allocated / 2));
   return rows;
 }
 
@@ -92,20 +99,20 @@ const builds: Readonly<Record<string, Programs>> = {
 };
 const cleanup = createCleanup();
 const home = mkdtempSync('/dev/shm/hedgerow-held-');
-const conditions = `${machine(home)};\n${circumstances()}`;
+const conditions = `${describeMachine(home)};\n${describeDateAndLoad()}`;
 const section = createSection('An agent with many allocated addresses');
 try {
-  progress('allocating');
+  logProgress('allocating');
   const starts = await Promise.all(
     Object.values(builds).flatMap((programs, at) =>
       sizes.map((allocated) => {
-        const own = join(home, `${at}-${allocated}`);
-        mkdirSync(own);
-        return prepare(cleanup, own, programs, allocated);
+        const agentHome = join(home, `${at}-${allocated}`);
+        mkdirSync(agentHome);
+        return prepareFilledAgent(cleanup, agentHome, programs, allocated);
       }),
     ),
   );
-  progress('measuring');
+  logProgress('measuring');
   const columns = await Promise.all(starts.map(measure));
   const titles = Object.keys(builds).flatMap((name) =>
     sizes.map((allocated) => `${name}, ${allocated.toLocaleString('en')} allocated`),

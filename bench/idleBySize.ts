@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { idleCostOfAgents, settleMs } from './idle.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import { Fleet, filesRoot } from './scale/fleet.ts';
 import { table } from './tables.ts';
 
@@ -22,9 +22,9 @@ if (process.getuid?.() !== 0)
 const idleSeconds = Number(values.idle);
 const quietMs = settleMs(idleSeconds);
 /** The longest wait for the agents to stop logging. */
-const quietLimitMs = 360_000;
+const quietTimeoutMs = 360_000;
 const sizes = values.nodes.split(',').map(Number);
-const conditions = circumstances();
+const conditions = describeDateAndLoad();
 const cleanup = createCleanup();
 const withoutCheckpoints = ['--checkpoint-entries', '1000000'];
 const fleets = sizes.map((size) => new Fleet(cleanup, size, withoutCheckpoints));
@@ -35,8 +35,8 @@ async function untilQuiet(): Promise<string> {
   const beganMs = performance.now();
   let [bytes, changedMs] = [logBytes(), beganMs];
   while (performance.now() - changedMs < quietMs) {
-    if (changedMs - beganMs > quietLimitMs)
-      return `Agents were still logging ${quietLimitMs / 1000} s after the last allocation, so the figures are upper bounds.`;
+    if (changedMs - beganMs > quietTimeoutMs)
+      return `Agents were still logging ${quietTimeoutMs / 1000} s after the last allocation, so the figures are upper bounds.`;
     await sleep(2_000);
     const now = logBytes();
     if (now !== bytes) [bytes, changedMs] = [now, performance.now()];
@@ -68,8 +68,8 @@ for (const signal of ['SIGINT', 'SIGTERM'])
 const section = createSection('Idle cost by cluster size');
 try {
   for (const fleet of fleets) await prepare(fleet);
-  progress('waiting until the agents are quiet');
-  const quietness = await untilQuiet();
+  logProgress('waiting until the agents are quiet');
+  const quietNote = await untilQuiet();
   const costs = await Promise.all(
     fleets.map((fleet) => idleCostOfAgents(fleet.pids(), idleSeconds)),
   );
@@ -86,13 +86,13 @@ try {
   ];
   section.print(`\`npm run bench -- --only idle\` forms the clusters of [the benchmark of replacements](#replacements-and-restarts-by-cluster-size), and then every agent allocates one block's addresses.
 A duplicate address or a failed operation fails the run.
-${quietness} Figures are medians over the agents.
+${quietNote} Figures are medians over the agents.
 
 Checkpoints are off, so the agents hold every entry. With checkpoints on, the first one is due at 110 to 130 members, and costs every agent about 3 s of CPU at the same time.
 Agents that share two cores then block for up to 85 s, and lose their connections. In two runs on AMD EPYC cores they recovered, but a node that joined meanwhile took up to seven minutes to become ready.
 On cores of half that speed, joining nodes were not ready after five minutes.
 
-Machine: ${machine(filesRoot)};
+Machine: ${describeMachine(filesRoot)};
 ${conditions}.
 
 ${table(['<measure', ...sizes.map((size) => `${size} agents`), 'ratio'], rows)}`);

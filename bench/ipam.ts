@@ -6,13 +6,13 @@ import { etcdBin } from '../tests/kubernetes/lab/tools.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { mustRun } from '../tests/support/run.ts';
 import { createHome } from '../tests/support/testNode.ts';
-import { startBare } from './ipam/bare.ts';
+import { startMinimalReplicas } from './ipam/bare.ts';
 import { startEtcd } from './ipam/etcd.ts';
 import { createReplicas } from './ipam/hedgerow.ts';
-import { callers, measure, measureSpeed, singles } from './ipam/measure.ts';
-import { floorText, growthTable, speedTable, stallTable } from './ipam/report.ts';
+import { concurrentCallers, measure, measureSpeed, singleCallCount } from './ipam/measure.ts';
+import { baselineText, growthTable, speedTable, stallTable } from './ipam/report.ts';
 import { valueBytes } from './ipam/subject.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -27,32 +27,38 @@ if (!Number.isInteger(names) || names < 2000 || names > 65_000)
 const formats = ['json', 'csv'] as const;
 const program = join(await etcdBin(), 'etcd');
 const [version] = /[\d.]+/.exec((await mustRun(program, ['--version'])).stdout) ?? [];
-const before = circumstances();
+const conditions = describeDateAndLoad();
 const section = createSection('The replicated allocator beside etcd');
 const cleanup = createCleanup();
 try {
-  progress('starting etcd');
+  logProgress('starting etcd');
   const etcd = await measure(await startEtcd(cleanup, createHome(cleanup), program), names);
   await cleanup.run();
 
-  progress('starting the floor');
-  const plain = await measureSpeed(await startBare(cleanup, createHome(cleanup), 'tcp'), names);
+  logProgress('starting the floor');
+  const tcpBaseline = await measureSpeed(
+    await startMinimalReplicas(cleanup, createHome(cleanup), 'tcp'),
+    names,
+  );
   await cleanup.run();
-  const floor = await measureSpeed(await startBare(cleanup, createHome(cleanup), 'libp2p'), names);
+  const libp2pBaseline = await measureSpeed(
+    await startMinimalReplicas(cleanup, createHome(cleanup), 'libp2p'),
+    names,
+  );
   await cleanup.run();
 
-  progress('starting Hedgerow');
+  logProgress('starting Hedgerow');
   const home = createHome(cleanup);
   const { add, endPhase, stalls } = createReplicas(cleanup, home);
   const members = [await add(), await add(), await add()];
   await endPhase('founding and joining');
-  const ours = await measure(members, names, endPhase);
-  progress('adding a replica');
+  const hedgerowFigures = await measure(members, names, endPhase);
+  logProgress('adding a replica');
   const fourth = await add();
   await fourth.allocateEventually();
   await endPhase('joining with all names');
 
-  progress('restoring a backup in a new cluster');
+  logProgress('restoring a backup in a new cluster');
   for (const format of formats) await fourth.call('export', join(home, format), format);
   await endPhase('exporting all names');
   for (const member of [...members, fourth]) await member.kill();
@@ -66,23 +72,23 @@ each with a JSON value of ${valueBytes} bytes.
 Both use their default settings, loopback and the same disk. On etcd, an allocation is one gRPC transaction that writes a key for the name, with the value, and one
 for the address if neither exists.
 
-- The ${callers} callers are spread over the members, and are measured while they add the second half of the names. A single caller then adds ${singles} through each member.
+- The ${concurrentCallers} callers are spread over the members, and are measured while they add the second half of the names. A single caller then adds ${singleCallCount} through each member.
 - CPU time and disk writes are sums over the members and their callers.
 - Each member is killed in turn. The takeover is the longest time until both others have allocated again.
 - A stall is the gap between two ticks of a 10 ms timer. Its elapsed time includes waiting for synced writes, and for a CPU that the replicas share.
 - In etcd's favor, its traffic is not encrypted, and its callers share a counter, so they never compete for an address. In Hedgerow's favor,
   its callers run inside the replicas.
 
-Machine: ${machine(home)}; ${before}.
+Machine: ${describeMachine(home)}; ${conditions}.
 
-${speedTable(ours, etcd)}
+${speedTable(hedgerowFigures, etcd)}
 
-${floorText(floor, plain, etcd)}
+${baselineText(libp2pBaseline, tcpBaseline, etcd)}
 
 A single caller shares its disk writes and messages with no other call. Its largest cost is encrypting, sending and validating the messages.
 The next is one synced SQLite commit on each replica, which writes every changed page whole, while etcd appends one record to its log.
 
-${growthTable(ours, etcd, names)}
+${growthTable(hedgerowFigures, etcd, names)}
 
 ${stallTable(stalls)}
 

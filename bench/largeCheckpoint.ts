@@ -8,10 +8,15 @@ import { openState } from '../packages/node-agent/src/store/index.ts';
 import { type Cleanup, createCleanup } from '../tests/support/cleanup.ts';
 import { createHome, createNode, hedgerow } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
-import { asJoining, asProposer, asVoter, residentAfterRestart } from './largeCheckpoint/roles.ts';
-import type { Cost, Joined } from './largeCheckpoint/subject.ts';
+import {
+  measureJoiner,
+  measureProposer,
+  measureVoter,
+  residentAfterRestart,
+} from './largeCheckpoint/roles.ts';
+import type { Cost, JoinedNode } from './largeCheckpoint/subject.ts';
 import { createVoters, type Voters } from './largeCheckpoint/voters.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import { buildOfVersion } from './releases.ts';
 
 const { values } = parseArgs({
@@ -29,15 +34,19 @@ interface Build {
   readonly open: typeof openState;
 }
 
-type Nodes = readonly [proposer: Joined, voter: Joined, joining: Joined];
+type Nodes = readonly [proposer: JoinedNode, voter: JoinedNode, joining: JoinedNode];
 
 /** Joins one node per role. The proposer has the lowest id, and so the earliest turn. */
-async function joinNodes(all: Cleanup, { program, open }: Build, token: string): Promise<Nodes> {
-  const home = createHome(all);
-  const nodes: Joined[] = [];
+async function joinNodes(
+  parentCleanup: Cleanup,
+  { program, open }: Build,
+  token: string,
+): Promise<Nodes> {
+  const home = createHome(parentCleanup);
+  const nodes: JoinedNode[] = [];
   for (const name of ['alder', 'birch', 'cedar']) {
     const cleanup = createCleanup();
-    all.add(name, () => cleanup.run());
+    parentCleanup.add(name, () => cleanup.run());
     const node = await createNode(cleanup, home, name);
     node.install({ hedgerow: program });
     await node.join(token);
@@ -50,11 +59,15 @@ async function joinNodes(all: Cleanup, { program, open }: Build, token: string):
     };
     nodes.push({ node, member: state.key.member, program, cleanup, store });
   }
-  return nodes.sort((a, b) => (a.member < b.member ? -1 : 1)) as [Joined, Joined, Joined];
+  return nodes.sort((a, b) => (a.member < b.member ? -1 : 1)) as [
+    JoinedNode,
+    JoinedNode,
+    JoinedNode,
+  ];
 }
 
 function figuresOf(role: string, cost: Cost): Record<string, number> {
-  progress(`${role}: ${JSON.stringify(cost)}`);
+  logProgress(`${role}: ${JSON.stringify(cost)}`);
   return {
     [`${role}: CPU, s`]: cost.cpuSeconds,
     [`${role}: longest stall, s`]: cost.stallSeconds,
@@ -66,15 +79,20 @@ async function measureBuild(
   [proposer, voter, joining]: Nodes,
   voters: Voters,
 ): Promise<Record<string, number>> {
-  const { cost, checkpoint } = await asVoter(voter, voters);
-  const voted = figuresOf('voter', cost);
+  const { cost, checkpoint } = await measureVoter(voter, voters);
+  const voterFigures = figuresOf('voter', cost);
   await voter.cleanup.run();
-  const proposed = figuresOf('proposer', await asProposer(proposer, voters));
+  const proposerFigures = figuresOf('proposer', await measureProposer(proposer, voters));
   await proposer.cleanup.run();
-  const joined = figuresOf('joining node', await asJoining(joining, voters, checkpoint));
+  const joinerFigures = figuresOf('joining node', await measureJoiner(joining, voters, checkpoint));
   await joining.cleanup.run();
   const idleMb = await residentAfterRestart(voter, Number(values.idle) * 1000);
-  return { ...voted, ...proposed, ...joined, 'idle after a restart, MB': idleMb };
+  return {
+    ...voterFigures,
+    ...proposerFigures,
+    ...joinerFigures,
+    'idle after a restart, MB': idleMb,
+  };
 }
 
 async function measure(count: number, old: Build): Promise<readonly string[]> {
@@ -128,8 +146,8 @@ The goals at 5,000 members are ratios of 0.2 for a voter's CPU, 0.1 for every st
 Whatever the scheduling, a voter verifies seven signatures per member, and holds the old and the new replicated set at once.
 In a separate profile of 49 CPU seconds at 5,000 members, signatures took 16%, the three ledgers that a voter builds 29%, the rest of gossip 21%, and garbage collection 18%.
 
-Machine: ${machine(tmpdir())};
-${circumstances()}.
+Machine: ${describeMachine(tmpdir())};
+${describeDateAndLoad()}.
 
 | members | | this build | ${release} | ratio |
 | ---: | --- | ---: | ---: | ---: |`);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { createHome } from '../tests/support/testNode.ts';
-import { createSection, machine, median } from './page.ts';
+import { createSection, describeMachine, median } from './page.ts';
 import { buildOfVersion } from './releases.ts';
 
 const { values } = parseArgs({
@@ -54,7 +54,7 @@ try {
   section.print(`\`npm run bench -- --only library\` runs a program that imports \`@hedgerow/node-agent\`, founds a cluster and allocates an address,
 with this build and 0.1.2 in turns. Each figure covers the whole process, and is the median of ${values.runs} runs.
 
-Machine: ${machine(home)}.
+Machine: ${describeMachine(home)}.
 
 | | this build | 0.1.2 | ratio |
 | --- | ---: | ---: | ---: |

@@ -8,15 +8,21 @@ import { createCleanup } from '../tests/support/cleanup.ts';
 import { createNodes, formCluster, numberedNames } from '../tests/support/processCluster.ts';
 import { hedgerow, type TestNode } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
-import { read } from './held/subject.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { readProbe } from './held/subject.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 
 const [nodes, rounds] = [20, 5];
 const cleanup = createCleanup();
 const home = mkdtempSync('/dev/shm/hedgerow-listing-');
 const agents: AgentProcess[] = [];
 const readAll = () =>
-  Promise.all(agents.map(({ pid, place }) => read(pid, `${place.logFile}.probe`)));
+  Promise.all(agents.map(({ pid, place }) => readProbe(pid, `${place.logFile}.probe`)));
 
 async function start({ place, address }: TestNode): Promise<void> {
   writeFileSync(`${place.logFile}.probe`, '');
@@ -35,8 +41,9 @@ async function fill({ place }: AgentProcess, count: number): Promise<void> {
     const request = { attachment: `${at}`.padStart(64, 'c'), pod: `default/${place.name}-${at}` };
     must(await allocator.allocate({ ...request, pools: ['default'], waitMs: 120_000 }));
   }
-  const logged = () => readFileSync(place.logFile, 'utf8').split('"code":"allocated"').length - 1;
-  await until('each allocation is logged once', async () => logged() === count, 120_000);
+  const countLogged = () =>
+    readFileSync(place.logFile, 'utf8').split('"code":"allocated"').length - 1;
+  await until('each allocation is logged once', async () => countLogged() === count, 120_000);
 }
 
 async function measure(requester: TestNode, allocated: number): Promise<readonly number[]> {
@@ -59,7 +66,7 @@ const section = createSection('Listing all addresses');
 section.print(`\`hedgerow addr ls --all\` on ${nodes} agents over loopback, with equal numbers of addresses. Times are medians of ${rounds} runs.
 The longest turn of any agent's event loop in any run is measured as CPU time.
 
-Machine: ${machine(home)};\n${circumstances()}.
+Machine: ${describeMachine(home)};\n${describeDateAndLoad()}.
 
 | addresses | command, ms | CPU of all agents, ms | longest turn, ms |
 | ---: | ---: | ---: | ---: |`);
@@ -68,7 +75,7 @@ try {
   const first = all[0] as TestNode;
   await formCluster(all, ['default=10.0.0.0/14'], start);
   for (const allocated of [1000, 10_000]) {
-    progress(`${allocated} addresses`);
+    logProgress(`${allocated} addresses`);
     await Promise.all(agents.map((agent) => fill(agent, allocated / nodes)));
     const cells = (await measure(first, allocated)).map((each) =>
       Math.round(each).toLocaleString('en'),

@@ -18,7 +18,13 @@ import {
 } from '../tests/support/processCluster.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import type { TestNode } from '../tests/support/testNode.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -30,21 +36,21 @@ const { values } = parseArgs({
 /** Each round measures with the page closed, and then open. */
 const rounds = 5;
 /** A container starts and the one before it ends, so often. */
-const everyMs = 500;
+const churnIntervalMs = 500;
 
 const cleanup = createCleanup();
 const home = mkdtempSync(join(tmpdir(), 'hedgerow-page-'));
 let containers = 0;
 
 /** Returns the agent's share of one CPU, in percent, while containers start and stop. */
-async function shareOf(agent: AgentProcess, node: TestNode): Promise<number> {
+async function measureCpuPercent(agent: AgentProcess, node: TestNode): Promise<number> {
   const [before, sinceMs] = [usageOf(agent.pid).cpuMs, performance.now()];
   const untilMs = sinceMs + Number(values.seconds) * 1000;
   while (performance.now() < untilMs) {
     containers += 1;
     await node.cni('ADD', `c${containers}`);
     await node.cni('DEL', `c${containers - 1}`);
-    await sleep(everyMs);
+    await sleep(churnIntervalMs);
   }
   return ((usageOf(agent.pid).cpuMs - before) / (performance.now() - sinceMs)) * 100;
 }
@@ -53,27 +59,27 @@ const section = createSection('The live map');
 try {
   const nodes = await createNodes(cleanup, numberedNames(Number(values.nodes)), home);
   const first = nodes[0] as TestNode;
-  const withMap = ['--ui', '127.0.0.1:0', '--leak-collection', 'off'];
+  const mapFlags = ['--ui', '127.0.0.1:0', '--leak-collection', 'off'];
   const { started } = await formCluster(nodes, ['default=10.80.0.0/16'], (node) =>
-    startReady(node, ...(node === first ? withMap : [])),
+    startReady(node, ...(node === first ? mapFlags : [])),
   );
   const agent = started[0] as AgentProcess;
   const [url, browser] = [await liveMapOf(first), await startBrowser(cleanup)];
   const [closed, open]: [number[], number[]] = [[], []];
   for (let round = 1; round <= rounds; round += 1) {
-    progress(`round ${round} of ${rounds}`);
-    closed.push(await shareOf(agent, first));
+    logProgress(`round ${round} of ${rounds}`);
+    closed.push(await measureCpuPercent(agent, first));
     const page = await browser.newPage();
     await page.goto(url);
     await page.locator('.hosts').first().waitFor();
-    open.push(await shareOf(agent, first));
+    open.push(await measureCpuPercent(agent, first));
     await page.close();
   }
   section.print(`One of ${values.nodes} agents serves the live map to Chromium on the same machine. Twice a second, one container starts on its node and another
 stops. The figures are the agent's share of one CPU: medians of ${rounds} rounds of ${values.seconds} s, with the page closed and then open.
 
-Machine: ${machine(home)};
-${circumstances()}.
+Machine: ${describeMachine(home)};
+${describeDateAndLoad()}.
 
 | page closed | page open | difference |
 | ---: | ---: | ---: |

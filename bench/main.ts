@@ -1,17 +1,17 @@
 // All benchmarks of the page, one after the other: `npm run bench -- --help` says how.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { progress } from './page.ts';
+import { logProgress } from './page.ts';
 
 /** A benchmark. `flags`: what Node needs besides. */
-interface Part {
+interface Benchmark {
   readonly file: string;
   readonly what: string;
   readonly flags?: readonly string[];
 }
 
 /** What each benchmark measures, and how long it takes on two idle CPUs. */
-const parts: Readonly<Record<string, Part>> = {
+const benchmarks: Readonly<Record<string, Benchmark>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.2 and its peers: five minutes' },
   small: {
     file: 'smallPool.ts',
@@ -130,13 +130,13 @@ const parts: Readonly<Record<string, Part>> = {
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
 };
 
-const names = Object.keys(parts);
+const names = Object.keys(benchmarks);
 const help = `Usage: npm run bench [-- --write] [--only ${names.join('|')}] [options of that one]
 
 Runs benchmarks and prints tables. Progress goes to standard error.
   --write   rewrites the measured sections of bench/README.md and their plots, then docs/reference/benchmarks.md and the figures in README.md
   --only    one of:
-${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).join('\n')}
+${names.map((name) => `              ${name.padEnd(11)}${benchmarks[name]?.what}`).join('\n')}
 Options of cni: --whereabouts PATH (of its executable; adds it, on a real API server), --quick (a short run),
                 --reuse (reports the samples of the last run again)
 Options of small: --whereabouts PATH
@@ -168,21 +168,27 @@ const args = process.argv.slice(2);
 const at = args.indexOf('--only');
 const only = at < 0 ? undefined : (args.splice(at, 2)[1] ?? '');
 // Options other than `--write` are those of one benchmark.
-const foreign = only === undefined ? args.find((arg) => arg !== '--write') : undefined;
+const unexpectedOption = only === undefined ? args.find((arg) => arg !== '--write') : undefined;
 
 if (args.some((arg) => arg === '--help' || arg === '-h')) {
   process.stdout.write(`${help}\n`);
-} else if ((only !== undefined && parts[only] === undefined) || foreign !== undefined) {
-  const wrong = foreign === undefined ? `benchmark "${only}"` : `option ${foreign} without --only`;
-  process.stderr.write(`There is no ${wrong}.\n\n${help}\n`);
+} else if (
+  (only !== undefined && benchmarks[only] === undefined) ||
+  unexpectedOption !== undefined
+) {
+  const unknownItem =
+    unexpectedOption === undefined
+      ? `benchmark "${only}"`
+      : `option ${unexpectedOption} without --only`;
+  process.stderr.write(`There is no ${unknownItem}.\n\n${help}\n`);
   process.exitCode = 2;
 } else {
-  for (const name of only === undefined ? names : [only]) measure(name);
+  for (const name of only === undefined ? names : [only]) runBenchmark(name);
 }
 
-function measure(name: string): void {
-  const { file = '', what = '', flags = [] } = parts[name] ?? {};
-  progress(what);
+function runBenchmark(name: string): void {
+  const { file = '', what = '', flags = [] } = benchmarks[name] ?? {};
+  logProgress(what);
   const script = fileURLToPath(new URL(file, import.meta.url));
   const command = [...process.execArgv, ...flags, script, ...args];
   const { status } = spawnSync(process.execPath, command, { stdio: 'inherit' });

@@ -14,7 +14,7 @@ interface ManualHost {
   readonly container: Container;
 }
 
-type Ends = readonly [ManualHost, ManualHost];
+type TunnelEnds = readonly [ManualHost, ManualHost];
 
 /** The comparison for one route mode. */
 interface Tunnel {
@@ -25,7 +25,7 @@ interface Tunnel {
   /** The script that writes the firewall rules of a host without an agent. */
   readonly firewall: string;
   /** Connects two hosts, and describes their set-up for the report. */
-  connect(ends: Ends, cleanup: Cleanup): Promise<string>;
+  connect(ends: TunnelEnds, cleanup: Cleanup): Promise<string>;
 }
 
 const tunnels: Readonly<Record<string, Tunnel>> = {
@@ -70,11 +70,11 @@ export async function manualHost(site: Site, name: string, subnet: string): Prom
   return { host, subnet, container: { ...container, addresses: [`${subnet}.2`] } };
 }
 
-function bothWays(ends: Ends): readonly Ends[] {
+function bothWays(ends: TunnelEnds): readonly TunnelEnds[] {
   return [ends, [ends[1], ends[0]]];
 }
 
-async function connectWireguard(ends: Ends, cleanup: Cleanup): Promise<string> {
+async function connectWireguard(ends: TunnelEnds, cleanup: Cleanup): Promise<string> {
   for (const { host } of ends) {
     await on(host, 'ip link add wg0 type wireguard');
     cleanup.add(`wg0 of ${host.name}`, async () => void (await on(host, 'ip link delete wg0')));
@@ -97,7 +97,7 @@ async function connectWireguard(ends: Ends, cleanup: Cleanup): Promise<string> {
 with an MTU of 1,420, and have no firewall rules. Both use ${isInKernel ? "the kernel's module" : 'wireguard-go'}.`;
 }
 
-async function connectVxlan(ends: Ends): Promise<string> {
+async function connectVxlan(ends: TunnelEnds): Promise<string> {
   for (const [{ host, subnet }, peer] of bothWays(ends))
     await on(
       host,

@@ -13,15 +13,21 @@ import { openState, type State } from '../packages/node-agent/src/store/index.ts
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';
-import { form, medianSeconds, type Started, start } from './agents.ts';
+import { formTimedCluster, medianSeconds, type StartedAgent, startAndMeasure } from './agents.ts';
 import { idleCostOfAgents, idleWrites, settle } from './idle.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
-import { founderTransport, joining } from './synthetic.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
+import { founderTransport, joinEntries } from './synthetic.ts';
 
 /** How many agents run. The founder does not, because its reserve is granted to the synthetic members. */
-const running = 4;
+const realAgentCount = 4;
 /** How many more members join while the agents run, and the time between two joins. */
-const [later, gapMs] = [100, 300];
+const [lateJoinerCount, joinIntervalMs] = [100, 300];
 /** After three heartbeats, and within two more, the agents replace the stopped founder as their guardian. Until then they are not idle. */
 const settleSeconds = 330;
 
@@ -34,7 +40,7 @@ const { values } = parseArgs({
 });
 
 /** Creates the logs of `count` synthetic members. */
-function logsOf(founder: State, count: number): readonly Uint8Array[] {
+function createMemberLogs(founder: State, count: number): readonly Uint8Array[] {
   const { identity, storeId } = founder.store;
   const { network } = identity;
   const trust = storedGenesis(identity.genesis, network);
@@ -50,14 +56,14 @@ function logsOf(founder: State, count: number): readonly Uint8Array[] {
   return all.map(({ signer, store }, at) => {
     const ledger = createLedger({ network, roots: genesisRecords(trust), verify, trust });
     const replica = createYjsReplica({ network, signer, storeId: store, verify, ledger });
-    return replica.prepare(joining(founder, estate, all, at)) as Uint8Array;
+    return replica.prepare(joinEntries(founder, estate, all, at)) as Uint8Array;
   });
 }
 
 /** Milliseconds of CPU that each agent takes for one of these. The founder tells them. */
 async function measureUpdateCpu(
   founder: State,
-  all: readonly Started[],
+  all: readonly StartedAgent[],
   updates: readonly Uint8Array[],
 ): Promise<readonly number[]> {
   const transport = await founderTransport(founder);
@@ -67,7 +73,7 @@ async function measureUpdateCpu(
     for (const update of updates) {
       for (const to of transport.connected())
         transport.send(to, { type: 'syncUpdate', update, more: false });
-      await sleep(gapMs);
+      await sleep(joinIntervalMs);
     }
     return all.map(
       ({ agent }, at) => (usageOf(agent.pid).cpuMs - (before[at] as number)) / updates.length,
@@ -79,20 +85,21 @@ async function measureUpdateCpu(
 
 async function measure(count: number): Promise<string> {
   const cleanup = createCleanup();
-  const stop = (all: readonly Started[]) => Promise.all(all.map(({ agent }) => agent.stop()));
+  const stop = (all: readonly StartedAgent[]) => Promise.all(all.map(({ agent }) => agent.stop()));
   try {
-    const formed = await form(cleanup, createHome(cleanup), running + 1);
-    await stop(formed);
-    progress(`${count} members are made up`);
-    const states = formed.map(({ node }) => must(openState(node.place.stateDir)));
+    const initialAgents = await formTimedCluster(cleanup, createHome(cleanup), realAgentCount + 1);
+    await stop(initialAgents);
+    logProgress(`${count} members are made up`);
+    const states = initialAgents.map(({ node }) => must(openState(node.place.stateDir)));
     const founder = states[0] as State;
-    const logs = logsOf(founder, count - formed.length + later);
-    const updates = logs.slice(0, -later);
+    const logs = createMemberLogs(founder, count - initialAgents.length + lateJoinerCount);
+    const updates = logs.slice(0, -lateJoinerCount);
     for (const { store } of states) {
       must(store.persist({ updates }));
       store.close();
     }
-    const startAll = () => Promise.all(formed.slice(1).map(({ node }) => start(node)));
+    const startAll = () =>
+      Promise.all(initialAgents.slice(1).map(({ node }) => startAndMeasure(node)));
     // The first start verifies the votes, as a node does when it receives them.
     await stop(await startAll());
     const all = await startAll();
@@ -107,22 +114,22 @@ async function measure(count: number): Promise<string> {
       medianSeconds(all.map(({ cpuMs }) => cpuMs)),
       ...[residentMb, cpuMsPerMinute, bytes].map((figure) => figure.toFixed(0)),
     ];
-    const joinMs = median(await measureUpdateCpu(founder, all, logs.slice(-later)));
-    const { peers } = await (all[0] as Started).agent.status();
-    return `| ${[peers.length + 1 - later, ...cells, joinMs.toFixed(0)].join(' | ')} |`;
+    const joinMs = median(await measureUpdateCpu(founder, all, logs.slice(-lateJoinerCount)));
+    const { peers } = await (all[0] as StartedAgent).agent.status();
+    return `| ${[peers.length + 1 - lateJoinerCount, ...cells, joinMs.toFixed(0)].join(' | ')} |`;
   } finally {
     await cleanup.run();
   }
 }
 
 const section = createSection('An agent that knows thousands of members');
-section.print(`${running} real agents restart on databases that hold the signed entries of a cluster of each size, before its first checkpoint. The other members do not run, so this shows the cost of
-the replicated set, not of connections. The agents then learn of ${later} more members, one at a time. All figures are medians over the agents.
+section.print(`${realAgentCount} real agents restart on databases that hold the signed entries of a cluster of each size, before its first checkpoint. The other members do not run, so this shows the cost of
+the replicated set, not of connections. The agents then learn of ${lateJoinerCount} more members, one at a time. All figures are medians over the agents.
 All sizes run at the same time. The idle figures are taken after ${settleSeconds} s: before that, the agents replace a guardian that does not run, which
 writes to their databases. Idle writes are \`agent.json\`, keep-alives, and log lines about the members that do not run.
 
-Machine: ${machine(tmpdir())};
-${circumstances()}.
+Machine: ${describeMachine(tmpdir())};
+${describeDateAndLoad()}.
 
 | members | CPU to start, s | resident MB | idle CPU, ms per minute | idle bytes written per second | CPU per new member, ms |
 | ---: | ---: | ---: | ---: | ---: | ---: |`);

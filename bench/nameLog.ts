@@ -11,7 +11,13 @@ import { createSlowDisk, type SlowDisk } from '../tests/support/slowDisk.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
 import type { Host as Program } from './ipam/host.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 import { buildOfVersion } from './releases.ts';
 import { table } from './tables.ts';
 
@@ -26,7 +32,7 @@ const { values } = parseArgs({
 });
 const idleSeconds = Number(values.idle);
 if (!(idleSeconds > 0)) throw new Error(`--idle needs a number of seconds, not "${values.idle}".`);
-const syncMs = 800;
+const syncDelayMs = 800;
 const calls = 15;
 const cleanup = createCleanup();
 
@@ -59,22 +65,22 @@ async function startReplicas(tree: string): Promise<readonly Replica[]> {
 }
 
 /** The bytes in both directions, without Ethernet's headers. */
-async function bytesOf({ host }: Replica): Promise<number> {
+async function trafficBytes({ host }: Replica): Promise<number> {
   const { stdout } = await mustRun('ip', ['-n', host.name, '-s', '-j', 'link', 'show', 'eth0']);
   const { rx, tx } = JSON.parse(stdout)[0].stats64;
   return rx.bytes + tx.bytes - 14 * (rx.packets + tx.packets);
 }
 
 async function idleMbPerMonth(replica: Replica): Promise<number> {
-  const before = await bytesOf(replica);
+  const conditions = await trafficBytes(replica);
   await sleep(idleSeconds * 1000);
-  return (((await bytesOf(replica)) - before) / idleSeconds / 1e6) * 30 * 86_400;
+  return (((await trafficBytes(replica)) - conditions) / idleSeconds / 1e6) * 30 * 86_400;
 }
 
 function leaderAndFollower(replicas: readonly Replica[]): Promise<readonly [Replica, Replica]> {
   return until('a replica leads', async () => {
-    const leads = await Promise.all(replicas.map(({ remote }) => remote.call('isLeader')));
-    const [leader, follower] = [true, false].map((role) => replicas[leads.indexOf(role)]);
+    const leaderFlags = await Promise.all(replicas.map(({ remote }) => remote.call('isLeader')));
+    const [leader, follower] = [true, false].map((role) => replicas[leaderFlags.indexOf(role)]);
     return leader && follower && ([leader, follower] as const);
   });
 }
@@ -87,7 +93,7 @@ async function callMs({ remote }: Replica): Promise<number> {
 
 async function slowLeaderMs(replicas: readonly Replica[]): Promise<number> {
   const [leader, follower] = await leaderAndFollower(replicas);
-  leader.disk.setDelay(syncMs);
+  leader.disk.setDelay(syncDelayMs);
   const times: number[] = [];
   while (times.length < calls) times.push(await callMs(follower));
   leader.disk.setDelay(0);
@@ -113,18 +119,21 @@ async function measure(tree: string): Promise<readonly number[]> {
 const rows = [
   ['idle traffic of the leader, MB a month', 'ratio 0.07'],
   ['idle traffic of a follower, MB a month', 'ratio 0.07'],
-  [`a call while the leader's sync takes ${syncMs} ms, ms`, 'ratio 0.2'],
+  [`a call while the leader's sync takes ${syncDelayMs} ms, ms`, 'ratio 0.2'],
   ['takeover from an idle leader, ms', '10 s'],
 ] as const;
 
-const before = circumstances();
+const conditions = describeDateAndLoad();
 const section = createSection('Replicas on a metered link and a slow disk');
 try {
   const { tree } = await buildOfVersion('0.3.0');
-  progress('measuring both builds side by side');
-  const [old, today] = await Promise.all([measure(tree), measure(join(import.meta.dirname, '..'))]);
+  logProgress('measuring both builds side by side');
+  const [old, current] = await Promise.all([
+    measure(tree),
+    measure(join(import.meta.dirname, '..')),
+  ]);
   const lines = rows.map(([label, goal], at) => {
-    const [a = Number.NaN, b = Number.NaN] = [old[at], today[at]];
+    const [a = Number.NaN, b = Number.NaN] = [old[at], current[at]];
     return [label, a.toFixed(0), b.toFixed(0), (b / a).toFixed(3), goal];
   });
   section.print(`\`npm run bench -- --only log\` runs three replicas of \`openIpam\` in network namespaces, and three of 0.3.0 at the same time.
@@ -132,7 +141,7 @@ Traffic is counted for ${idleSeconds} s, in both directions and with IP headers,
 A preloaded library then delays the leader's syncs, and the row has the median of ${calls} allocations on a follower.
 The takeover is the time of a call that starts when the leader's link goes down.
 
-Machine: ${machine(createHome(cleanup))}; ${before}.
+Machine: ${describeMachine(createHome(cleanup))}; ${conditions}.
 
 ${table(['<work', '0.3.0', 'this build', 'ratio', '<goal, at most'], lines)}`);
 } finally {

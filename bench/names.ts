@@ -10,11 +10,11 @@ import { callPod } from '../tests/support/namedPods.ts';
 import { createNodes, formCluster } from '../tests/support/processCluster.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import type { TestNode } from '../tests/support/testNode.ts';
-import { formatMedianAndMax, type Started, start } from './agents.ts';
-import { createSection, machine, median } from './page.ts';
+import { formatMedianAndMax, type StartedAgent, startAndMeasure } from './agents.ts';
+import { createSection, describeMachine, median } from './page.ts';
 
 const moves = 20;
-const drained = 20;
+const drainedPodCount = 20;
 const ipam = { pools: ['default'] };
 const cleanup = createCleanup();
 
@@ -30,19 +30,19 @@ async function measure(
   for (let move = 0; move < moves; move += 1) {
     await sleep(200);
     const add = () => callPod(at(move + 1), 'ADD', pod, ipam);
-    const early = leadMs === undefined ? undefined : add();
+    const earlyAdd = leadMs === undefined ? undefined : add();
     // The release falls anywhere between two repetitions of the request.
     if (leadMs !== undefined) await sleep(leadMs + Math.random() * 200);
     const startMs = performance.now();
     await callPod(at(move), 'DEL', pod, ipam);
-    if (addressOf(await (early ?? add())) !== address) throw new Error('the address changed');
+    if (addressOf(await (earlyAdd ?? add())) !== address) throw new Error('the address changed');
     times.push(performance.now() - startMs);
   }
   return times;
 }
 
 /** Milliseconds of ADDs that wait for a block of the node's reserve, because their network excludes all open blocks. */
-async function newBlocks({ node, agent }: Started): Promise<number[]> {
+async function timeNewBlocks({ node, agent }: StartedAgent): Promise<number[]> {
   const times: number[] = [];
   for (let at = 0; at < moves; at += 1) {
     const { holdings = [] } =
@@ -56,41 +56,41 @@ async function newBlocks({ node, agent }: Started): Promise<number[]> {
   return times;
 }
 
-const metricsAt = new Map<TestNode, string>();
+const metricsAddresses = new Map<TestNode, string>();
 
-async function startWithMetrics(node: TestNode): Promise<Started> {
+async function startWithMetrics(node: TestNode): Promise<StartedAgent> {
   const at = `127.0.0.1:${await freePort()}`;
-  metricsAt.set(node, at);
-  return { ...(await start({ ...node, start: () => node.start('--http', at) })), node };
+  metricsAddresses.set(node, at);
+  return { ...(await startAndMeasure({ ...node, start: () => node.start('--http', at) })), node };
 }
 
-const pods = Array.from({ length: drained }, (_, at) => `web-${at}`);
+const pods = Array.from({ length: drainedPodCount }, (_, at) => `web-${at}`);
 const dualStack = { pools: ['default', 'six'] };
 const addressesOf = ({ answer }: CniAnswer): string => JSON.stringify(answer?.ips);
 
-/** Moves all pods at once, with the default wait. `had`: their addresses. Returns the cells of a row. */
+/** Moves all pods at once, with the default wait. `previousAddresses`: their addresses. Returns the cells of a row. */
 async function drain(
-  from: Started,
-  to: Started,
-  had: readonly string[],
+  from: StartedAgent,
+  to: StartedAgent,
+  previousAddresses: readonly string[],
   blockMs: number,
 ): Promise<string> {
   const cpuMs = (): number => usageOf(from.agent.pid).cpuMs + usageOf(to.agent.pid).cpuMs;
   const writes = async (): Promise<number> => {
-    const text = await (await fetch(`http://${metricsAt.get(from.node)}/metrics`)).text();
+    const text = await (await fetch(`http://${metricsAddresses.get(from.node)}/metrics`)).text();
     return Number(/^hedgerow_register_writes_total\S* (\d+)/m.exec(text)?.[1]);
   };
   await sleep(2_000);
   const [writesBefore, cpuBefore, startMs] = [await writes(), cpuMs(), performance.now()];
-  const got = await Promise.all(
+  const newAddresses = await Promise.all(
     pods.map(async (pod) => {
       await callPod(from.node, 'DEL', pod, dualStack);
       return addressesOf(await callPod(to.node, 'ADD', pod, dualStack));
     }),
   );
   const ms = performance.now() - startMs;
-  const failed = got.filter((each, at) => each !== had[at]).length;
-  const perAddress = (ms / (2 * drained) / blockMs).toFixed(1);
+  const failed = newAddresses.filter((each, at) => each !== previousAddresses[at]).length;
+  const perAddress = (ms / (2 * drainedPodCount) / blockMs).toFixed(1);
   return [
     failed,
     ms.toFixed(0),
@@ -116,7 +116,7 @@ try {
   ];
   const [first, second, third] = (await formCluster(nodes, pools, startWithMetrics)).started;
   const [after, before] = [await measure(nodes, 'db-0'), await measure(nodes, 'db-1', 300)];
-  const blocks = await newBlocks(first);
+  const blocks = await timeNewBlocks(first);
   const blockMs = median(blocks);
   const section = createSection('An address follows its name');
   const row = (work: string, times: readonly number[]): void =>
@@ -124,7 +124,7 @@ try {
       `| ${work} | ${formatMedianAndMax(times)} | ${(median(times) / blockMs).toFixed(1)} |`,
     );
   section.print(`A sticky name moves ${moves} times around three agents on loopback, with the default cooldown (\`npm run bench -- --only names\`). The time runs from
-the start of the DEL on one node to the end of the ADD on the next. ${machine(tmpdir())}
+the start of the DEL on one node to the end of the ADD on the next. ${describeMachine(tmpdir())}
 `);
   section.print(
     '| work | milliseconds, median / most | ratio to a new block |\n| --- | ---: | ---: |',
@@ -133,20 +133,22 @@ the start of the DEL on one node to the end of the ADD on the next. ${machine(tm
   row('a move whose ADD starts after the DEL', after);
   row('a move whose ADD waits for the DEL', before);
 
-  const had: string[] = [];
+  const previousAddresses: string[] = [];
   for (const pod of pods) {
     const added = await callPod(first.node, 'ADD', pod, dualStack);
     addressOf(added);
-    had.push(addressesOf(added));
+    previousAddresses.push(addressesOf(added));
   }
   section.print(`
-Then ${drained} dual-stack names move at once between two nodes. An ADD also counts as failed if it gets other addresses.
+Then ${drainedPodCount} dual-stack names move at once between two nodes. An ADD also counts as failed if it gets other addresses.
 
 | other load | failed ADDs | milliseconds for all | per address, ratio to a new block | CPU of both agents, ms | donor's register writes |
 | --- | ---: | ---: | ---: | ---: | ---: |`);
-  section.print(`| none | ${await drain(first, second, had, blockMs)} |`);
+  section.print(`| none | ${await drain(first, second, previousAddresses, blockMs)} |`);
   occupyCpus();
-  section.print(`| four busy loops per CPU | ${await drain(second, third, had, blockMs)} |`);
+  section.print(
+    `| four busy loops per CPU | ${await drain(second, third, previousAddresses, blockMs)} |`,
+  );
   if (process.argv.includes('--write')) section.write();
 } finally {
   await cleanup.run();

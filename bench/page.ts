@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { withFigures } from './readme.ts';
-import { summaryOf } from './summary.ts';
+import { renderSummary } from './summary.ts';
 
 const path = fileURLToPath(new URL('README.md', import.meta.url));
 const summaryPath = fileURLToPath(new URL('../docs/reference/benchmarks.md', import.meta.url));
@@ -18,7 +18,7 @@ export interface Section {
 }
 
 /** Logs the current step, because tables are printed only when they are complete. */
-export function progress(text: string): void {
+export function logProgress(text: string): void {
   process.stderr.write(`... ${process.uptime().toFixed(0)} s: ${text}\n`);
 }
 
@@ -41,14 +41,14 @@ export function createSection(title: string): Section {
       const trimmed = [head, ...sections].map((each) => each.trimEnd());
       const page = `${trimmed.join('\n\n')}\n`;
       writeFileSync(path, page);
-      writeFileSync(summaryPath, summaryOf(page));
+      writeFileSync(summaryPath, renderSummary(page));
       writeFileSync(readmePath, withFigures(readFileSync(readmePath, 'utf8'), page));
     },
   };
 }
 
 /** The machine, and the file system that a directory is on. */
-export function machine(directory: string): string {
+export function describeMachine(directory: string): string {
   const [cpu] = cpus();
   const memory = Math.round(totalmem() / 2 ** 30);
   const kind = execFileSync('stat', ['-f', '-c', '%T', directory], { encoding: 'utf8' }).trim();
@@ -56,7 +56,7 @@ export function machine(directory: string): string {
 }
 
 /** Today and how busy the machine is: numbers of a busy machine are no better than that. */
-export function circumstances(): string {
+export function describeDateAndLoad(): string {
   const load = loadavg().map((value) => value.toFixed(1));
   return `${new Date().toISOString().slice(0, 10)}, load before the run ${load.join(', ')}`;
 }

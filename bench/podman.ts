@@ -29,9 +29,9 @@ try {
     const { stdout, ms } = await host.type(
       `nice -n -15 podman run --rm --network ${network} busybox true; times`,
     );
-    const spent = stdout.trim().split('\n').at(-1) ?? '';
+    const timesLine = stdout.trim().split('\n').at(-1) ?? '';
     const parts = Array.from(
-      spent.matchAll(/(\d+)m([\d.]+)s/g),
+      timesLine.matchAll(/(\d+)m([\d.]+)s/g),
       ([, m, s]) => Number(m) * 60 + Number(s),
     );
     return { wall: ms, cpu: 1000 * parts.reduce((sum, part) => sum + part, 0) };

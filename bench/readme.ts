@@ -1,5 +1,5 @@
 // The three figures that the README repeats from the benchmark report.
-import { cellOf, type Row, rowsOf } from './tables.ts';
+import { findCell, parseRows, type Row } from './tables.ts';
 
 /** The title of the section that bench/cni.ts writes. */
 export const cniTitle = 'The CNI plugin beside its peers';
@@ -8,13 +8,13 @@ export const cniTitle = 'The CNI plugin beside its peers';
 export function withFigures(readme: string, page: string): string {
   const list = /(?<=^<!-- figures: .*-->\n\n)(?:- .*\n(?: {2}.*\n)*)+/m;
   if (!list.test(readme)) throw new Error('The README has no list after "<!-- figures: ... -->".');
-  return readme.replace(list, () => `${pluginFigures(rowsOf(page))}${memoryFigure(page)}`);
+  return readme.replace(list, () => `${pluginFigures(parseRows(page))}${memoryFigure(page)}`);
 }
 
 /** None while the section is not measured. */
 function pluginFigures(rows: readonly Row[]): string {
   if (!rows.some((row) => 'ADD p50' in row)) return '';
-  const cell = (column: string, wanted: Row): string => cellOf(rows, column, wanted);
+  const cell = (column: string, wanted: Row): string => findCell(rows, column, wanted);
   const add = (allocator: string): string => cell('ADD p50', { allocator, allocated: '0' });
   const peers = ['host-local', 'whereabouts']
     .filter((allocator) => rows.some((row) => 'allocated' in row && row['allocator'] === allocator))
@@ -23,15 +23,16 @@ function pluginFigures(rows: readonly Row[]): string {
   const size = cell('ADDs at once', { allocator: 'Hedgerow' });
   const burst = (column: string): number =>
     Number(cell(column, { allocator: 'Hedgerow', 'ADDs at once': size }).replaceAll(',', ''));
-  const lost = burst('failed') + burst('unfinished');
-  const failures = lost === 0 ? 'none fails' : `${lost} fail in ${burst('rounds')} rounds`;
+  const failedCount = burst('failed') + burst('unfinished');
+  const failures =
+    failedCount === 0 ? 'none fails' : `${failedCount} fail in ${burst('rounds')} rounds`;
   return `- One allocation (a CNI ADD) on a node without containers takes ${add('Hedgerow')} ms (${peers.join(', ')}).
 - ${size} ADDs at once on a fresh node of a large pool take at most ${(Math.ceil(burst('slowest') / 100) / 10).toFixed(1)} s after their processes have started, and ${failures}.
 `;
 }
 
 /** Returns the size of the cluster in "Start-up and memory", and the idle cost of one of its agents in this unit. */
-export function idleAgent(
+export function readIdleAgentCost(
   page: string,
   unit: 'resident MB' | 'CPU in ms per minute',
 ): { readonly nodes: string; readonly figure: string } {
@@ -43,6 +44,6 @@ export function idleAgent(
 }
 
 function memoryFigure(page: string): string {
-  const { nodes, figure } = idleAgent(page, 'resident MB');
+  const { nodes, figure } = readIdleAgentCost(page, 'resident MB');
   return `- An idle agent in a cluster of ${nodes} uses ${figure} MB.\n`;
 }

@@ -38,13 +38,13 @@ export interface RegisterBytes {
   readonly seed: number;
 }
 
-function estateOf(
+function buildEstate(
   member: string,
   members: readonly Guardian[],
   blocks: number,
-  traded: number,
+  grantPartners: number,
 ): Estate {
-  const others = Array.from({ length: traded }, () => createKey().member);
+  const others = Array.from({ length: grantPartners }, () => createKey().member);
   const counters = Object.fromEntries(others.map((other) => [other, 3]));
   const holding = { pool: 'default', version: 4, record: 'b'.repeat(64) };
   const committed = Array.from({ length: blocks }, (_, at) => {
@@ -65,51 +65,55 @@ function estateOf(
   };
 }
 
-/** Measures an owner with `blocks` open blocks that has exchanged grants in both directions with `traded` members. */
-export function registerBytes(blocks: number, traded: number): RegisterBytes {
-  const [owner, ...keepers] = Array.from({ length: 5 }, createKey);
-  const [keeper] = keepers;
-  if (owner === undefined || keeper === undefined) throw new Error('no keys');
+/** Measures an owner with `blocks` open blocks that has exchanged grants in both directions with `grantPartners` members. */
+export function registerBytes(blocks: number, grantPartners: number): RegisterBytes {
+  const [owner, ...guardianKeys] = Array.from({ length: 5 }, createKey);
+  const [guardianKey] = guardianKeys;
+  if (owner === undefined || guardianKey === undefined) throw new Error('no keys');
   const { member } = owner;
-  const members = keepers.map((each) => ({ member: each.member, store: 'd'.repeat(32) }));
+  const members = guardianKeys.map((each) => ({ member: each.member, store: 'd'.repeat(32) }));
   const [guardian = { member: '', store: '' }] = members;
   const set = { epoch, members };
-  const [own, rules] = [owner, keeper].map((key) => estateRules(network, signerOf(key), verify));
-  if (own === undefined || rules === undefined) throw new Error('no rules');
+  const [ownerRules, rules] = [owner, guardianKey].map((key) =>
+    estateRules(network, signerOf(key), verify),
+  );
+  if (ownerRules === undefined || rules === undefined) throw new Error('no rules');
   const cell: Cell<Estate> = {
     version: 9,
     mark: `${nonce}/8`,
-    value: estateOf(member, members, blocks, traded),
+    value: buildEstate(member, members, blocks, grantPartners),
   };
   const ballot = { counter: 10, proposer: member, bootNonce: nonce };
   const change: Change = { kind: 'commit', pool: 'default', block: '10.65.0.0/30' };
   const step = { changes: [change], mark: `${nonce}/10` };
-  const next = successor(own, cell, step);
+  const next = successor(ownerRules, cell, step);
   if (next === undefined) throw new Error('the change does not apply');
-  const digest = own.digest(member, epoch, next);
-  const signature = own.sign({ kind: 'proposal', owner: member, epoch, ballot, digest });
-  const parent = own.digest(member, epoch, cell);
+  const digest = ownerRules.digest(member, epoch, next);
+  const signature = ownerRules.sign({ kind: 'proposal', owner: member, epoch, ballot, digest });
+  const parent = ownerRules.digest(member, epoch, cell);
   const body: Body<Estate, Change> = { kind: 'step', parent, step };
-  const about = { owner: member, epoch };
-  const ask = { ...about, type: 'accept' as const, ballot, digest, signature, body };
+  const registerRef = { owner: member, epoch };
+  const ask = { ...registerRef, type: 'accept' as const, ballot, digest, signature, body };
   const initialRecord = { ...bornRecord(rules, member, guardian, cell, epoch), set, previous: set };
   const acceptResult = acceptorStep(rules, openAcceptor<Estate, Change>(initialRecord), {
     type: 'ask',
     from: member,
     ask,
   });
-  const [sent] = acceptorStep(rules, acceptResult.state, { type: 'persisted' }).effects;
-  const [stored] = acceptResult.effects;
-  if (stored?.type !== 'persist' || sent?.type !== 'send') throw new Error('the write was refused');
-  if (sent.message.type !== 'accepted') throw new Error(`the answer is ${sent.message.type}`);
-  const vote = { guardian, signature: sent.message.signature };
+  const [sendEffect] = acceptorStep(rules, acceptResult.state, { type: 'persisted' }).effects;
+  const [persistEffect] = acceptResult.effects;
+  if (persistEffect?.type !== 'persist' || sendEffect?.type !== 'send')
+    throw new Error('the write was refused');
+  if (sendEffect.message.type !== 'accepted')
+    throw new Error(`the answer is ${sendEffect.message.type}`);
+  const vote = { guardian, signature: sendEffect.message.signature };
   const stop = { ...next, next: { epoch: epoch + 1, members } };
   const seed = { from: set, stop, ballot, votes: [vote, vote, vote] };
   return {
     value: estateBytes(next.value).length,
     ask: encodeMessage({ type: 'register', ask }).length,
-    answer: encodeMessage({ type: 'registerAnswer', answer: sent.message }).length,
-    row: toText(stored.record).text.length,
-    seed: encodeMessage({ type: 'register', ask: { ...about, type: 'seed', seed } }).length,
+    answer: encodeMessage({ type: 'registerAnswer', answer: sendEffect.message }).length,
+    row: toText(persistEffect.record).text.length,
+    seed: encodeMessage({ type: 'register', ask: { ...registerRef, type: 'seed', seed } }).length,
   };
 }

@@ -10,7 +10,13 @@ import { formCluster, startReady } from '../tests/support/processCluster.ts';
 import { createSubnets, forward, shellIn } from '../tests/support/subnets.ts';
 import { createHome, createNode } from '../tests/support/testNode.ts';
 import { until } from '../tests/support/until.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 import { table } from './tables.ts';
 
 const { values } = parseArgs({
@@ -23,21 +29,21 @@ const runs = Number(values.runs);
 const cleanup = createCleanup();
 
 /** A part of the kernel's state, as two shell scripts. */
-interface Part {
+interface KernelPart {
   readonly remove: string;
   readonly show: string;
 }
 
-function partsOf(device: string): Readonly<Record<string, Part>> {
+function kernelParts(device: string): Readonly<Record<string, KernelPart>> {
   const ip = (args: string): string => `ip -4 ${args}; ip -6 ${args}`;
   const iptables = (args: string): string => `iptables -w ${args}; ip6tables -w ${args}`;
-  const flushed = (object: string, selector: string): Part => ({
+  const flushablePart = (object: string, selector: string): KernelPart => ({
     remove: ip(`${object} flush ${selector}`),
     show: ip(`-brief ${object} show ${selector}`),
   });
-  const addresses = flushed('address', `dev ${device} scope global`);
-  const neighbours = flushed('neigh', `dev ${device} nud permanent`);
-  const routes = flushed('route', 'proto 104 type unicast');
+  const addresses = flushablePart('address', `dev ${device} scope global`);
+  const neighbours = flushablePart('neigh', `dev ${device} nud permanent`);
+  const routes = flushablePart('route', 'proto 104 type unicast');
   const peers = `bridge fdb show dev ${device}`;
   return {
     'tunnel device, with its addresses, peers and routes': {
@@ -51,7 +57,7 @@ function partsOf(device: string): Readonly<Record<string, Part>> {
       show: peers,
     },
     routes,
-    blackholes: flushed('route', 'type blackhole'),
+    blackholes: flushablePart('route', 'type blackhole'),
     'packet filter': {
       remove: `nft delete table inet ${device}_dns`,
       show: `nft list table inet ${device}_dns`,
@@ -90,7 +96,7 @@ async function startCluster(): Promise<readonly [Member, ...Member[]]> {
 }
 
 /** Milliseconds from the start of the deletion until the listing is as before. */
-async function timeRepair({ host, agent }: Member, { remove, show }: Part): Promise<number> {
+async function timeRepair({ host, agent }: Member, { remove, show }: KernelPart): Promise<number> {
   const list = (): Promise<string> => shellIn(host, `{ ${show}; } | sort`);
   const before = await list();
   const beganMs = performance.now();
@@ -109,23 +115,23 @@ async function timeRepair({ host, agent }: Member, { remove, show }: Part): Prom
 async function repairRows(member: Member): Promise<readonly (readonly string[])[]> {
   const rows: string[][] = [];
   const { tunnel } = await statusOf(member);
-  for (const [name, part] of Object.entries(partsOf(tunnel?.device ?? ''))) {
-    progress(name);
-    const [first, again]: [number[], number[]] = [[], []];
+  for (const [name, part] of Object.entries(kernelParts(tunnel?.device ?? ''))) {
+    logProgress(name);
+    const [firstTimesMs, repeatTimesMs]: [number[], number[]] = [[], []];
     for (let run = 0; run < runs; run++) {
       await sleep(2_500);
-      first.push(await timeRepair(member, part));
-      again.push(await timeRepair(member, part));
+      firstTimesMs.push(await timeRepair(member, part));
+      repeatTimesMs.push(await timeRepair(member, part));
     }
     const cell = (times: readonly number[]): string =>
       `${median(times).toFixed(0)} / ${Math.max(...times).toFixed(0)}`;
-    rows.push([name, cell(first), cell(again)]);
+    rows.push([name, cell(firstTimesMs), cell(repeatTimesMs)]);
   }
   return rows;
 }
 
 try {
-  const began = circumstances();
+  const conditions = describeDateAndLoad();
   const [member] = await startCluster();
   const rows = await repairRows(member);
   const section = createSection('Repair of kernel state');
@@ -133,8 +139,8 @@ try {
 capabilities and the system call filter of the shipped unit. On one host, each part is deleted ${runs} times after a pause, and each time again as soon as
 it is back, which meets the agent's rate limit. A time runs from the start of the deleting command until a listing is as before. The goal is 2,000 ms.
 
-Machine: ${machine('.')};
-${began}, and ${loadavg()[0]?.toFixed(1)} at the end of the deletions; ${(await shellIn(member.host, 'iptables --version')).trim()}.
+Machine: ${describeMachine('.')};
+${conditions}, and ${loadavg()[0]?.toFixed(1)} at the end of the deletions; ${(await shellIn(member.host, 'iptables --version')).trim()}.
 
 ${table(['<deleted', 'back after, ms', 'deleted again, ms'], rows)}`);
   if (values.write) section.write();

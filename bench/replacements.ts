@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { must } from '@hedgerow/core';
 import { CheckpointCluster, generationOf } from '../tests/support/checkpointCluster.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { createSection, median, progress } from './page.ts';
+import { createSection, logProgress, median } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -25,7 +25,7 @@ interface Sample {
 }
 
 /** The size that the file has once SQLite has merged its write-ahead log into it, without the reserved room. */
-function kilobytesOf(home: string, stateDir: string): number {
+function databaseKb(home: string, stateDir: string): number {
   const copy = mkdtempSync(join(home, 'copy-'));
   for (const name of ['hedgerow.db', 'hedgerow.db-wal'])
     if (existsSync(join(stateDir, name))) copyFileSync(join(stateDir, name), join(copy, name));
@@ -54,10 +54,10 @@ async function replace(cluster: CheckpointCluster, at: number, token: string): P
   await cluster.untilGuarded();
   await cluster.untilAgreed();
   const { stateDir } = await cluster.optionsOf(name);
-  return { generation: generationOf(agent), kilobytes: kilobytesOf(cluster.home, stateDir) };
+  return { generation: generationOf(agent), kilobytes: databaseKb(cluster.home, stateDir) };
 }
 
-const peakOf = (samples: readonly Sample[]): number =>
+const peakKb = (samples: readonly Sample[]): number =>
   Math.max(...samples.map(({ kilobytes }) => kilobytes));
 
 const cleanup = createCleanup();
@@ -72,14 +72,14 @@ try {
     const from = samples.length;
     while (samples.length < (count * row) / rows) {
       samples.push(await replace(cluster, samples.length, token));
-      progress(`${samples.length} of ${count}: ${JSON.stringify(samples.at(-1))}`);
+      logProgress(`${samples.length} of ${count}: ${JSON.stringify(samples.at(-1))}`);
     }
-    const some = samples.slice(from);
-    const sizes = `${median(some.map(({ kilobytes }) => kilobytes))} / ${peakOf(some)}`;
-    const cells = [`${from + 1} to ${samples.length}`, some.at(-1)?.generation, sizes];
-    lines.push(`| ${[...cells, kilobytesOf(cluster.home, founder)].join(' | ')} |`);
+    const rowSamples = samples.slice(from);
+    const sizes = `${median(rowSamples.map(({ kilobytes }) => kilobytes))} / ${peakKb(rowSamples)}`;
+    const cells = [`${from + 1} to ${samples.length}`, rowSamples.at(-1)?.generation, sizes];
+    lines.push(`| ${[...cells, databaseKb(cluster.home, founder)].join(' | ')} |`);
   }
-  const [first, second] = [peakOf(samples.slice(0, count / 2)), peakOf(samples.slice(count / 2))];
+  const [first, second] = [peakKb(samples.slice(0, count / 2)), peakKb(samples.slice(count / 2))];
   const section = createSection('Five agents that are replaced');
   section.print(`Five real agents run in one process, each with its own database and TCP port on loopback (\`npm run bench -- --only replacements\`). The founder stays. The oldest of
 the others is replaced ${count} times, alternately by \`leave\` and by stopping it and running \`forget --now\`. Timers are short: a heartbeat every ${tuning.heartbeatMs} ms, and a checkpoint

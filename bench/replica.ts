@@ -33,73 +33,79 @@ const network = `sha256:${'7e'.repeat(32)}`;
 const entries = Number(process.argv[2] ?? 10_000);
 const publishers = 100;
 
-interface Cast {
+interface Participants {
   readonly name: string;
   readonly founder: Signer;
   readonly members: readonly Signer[];
   readonly verify: Verify;
 }
 
-function run(cast: Cast): void {
+function run(participants: Participants): void {
   const records = Array.from({ length: entries }, (_, n) =>
-    grant(cast.founder, n, cast.members[n % publishers]?.member ?? ''),
+    grant(participants.founder, n, participants.members[n % publishers]?.member ?? ''),
   );
-  const updates = publishing(cast, records);
-  receiving(cast, updates);
-  plain(cast, records);
+  const updates = measurePublishing(participants, records);
+  measureReceiving(participants, updates);
+  measurePlainReplica(participants, records);
 }
 
 /** All publishers are founders: their logs need no proof. */
-function trustIn(publishers: readonly string[]): LedgerOptions['trust'] {
+function trustingFounders(publishers: readonly string[]): LedgerOptions['trust'] {
   const founders = publishers.map((member) => ({ member }));
   return { nonce: '', founders, authorities: [], pools: [] };
 }
 
-function make(cast: Cast, signer: Signer, storeId = 'store'): YjsReplica {
-  const { founder, members, verify } = cast;
-  const trust = trustIn([founder, ...members].map(({ member }) => member));
+function createReplica(participants: Participants, signer: Signer, storeId = 'store'): YjsReplica {
+  const { founder, members, verify } = participants;
+  const trust = trustingFounders([founder, ...members].map(({ member }) => member));
   const ledger = createLedger({ network, roots: [genesisOf(founder)], verify, trust });
   return createYjsReplica({ network, signer, storeId, verify, ledger });
 }
 
-function publishing(cast: Cast, records: readonly SignedEntry[]): Uint8Array[] {
+function measurePublishing(
+  participants: Participants,
+  records: readonly SignedEntry[],
+): Uint8Array[] {
   const updates: Uint8Array[] = [];
-  const at = performance.now();
-  cast.members.forEach((member, m) => {
-    const source = make(cast, member);
+  const startMs = performance.now();
+  participants.members.forEach((member, m) => {
+    const source = createReplica(participants, member);
     for (let n = m; n < entries; n += publishers) {
       const update = bytesOf(source.prepare([records[n] as SignedEntry]) as Uint8Array);
       source.receive(update);
       updates.push(update);
     }
   });
-  report(cast.name, 'prepare and receive one of our own', performance.now() - at);
+  report(participants.name, 'prepare and receive one of our own', performance.now() - startMs);
   return updates;
 }
 
-function receiving(cast: Cast, updates: readonly Uint8Array[]): void {
-  const { name, founder } = cast;
-  const target = make(cast, founder);
+function measureReceiving(participants: Participants, updates: readonly Uint8Array[]): void {
+  const { name, founder } = participants;
+  const target = createReplica(participants, founder);
   timed(name, 'receive one', updates, (update) => target.receive(update));
   timed(name, 'receive one again', updates, (update) => target.receive(update));
   const bytes = updates.reduce((sum, update) => sum + update.length, 0);
   console.log(name, 'bytes of an update of one entry:', Math.round(bytes / entries));
   const parts = [...target.snapshot()];
-  const whole = parts.reduce((sum, part) => sum + part.length, 0);
-  console.log(name, 'bytes of an entry in a snapshot:', Math.round(whole / entries));
+  const snapshotBytes = parts.reduce((sum, part) => sum + part.length, 0);
+  console.log(name, 'bytes of an entry in a snapshot:', Math.round(snapshotBytes / entries));
   const vector = bytesOf(target.vector());
   console.log(name, 'bytes of the vector for each publisher:', vector.length / publishers);
   timed(name, 'hash after all that, each', [1], () => target.hash(), entries);
-  const more = Array.from({ length: 1000 }, (_, n) => grant(founder, n, founder.member, 3));
-  timed(name, 'publish one and hash', more, (record) => {
+  const extraRecords = Array.from({ length: 1000 }, (_, n) => grant(founder, n, founder.member, 3));
+  timed(name, 'publish one and hash', extraRecords, (record) => {
     target.receive(target.prepare([record]) as Uint8Array);
     target.hash();
   });
 }
 
-function plain({ name, founder, verify }: Cast, records: readonly SignedEntry[]): void {
+function measurePlainReplica(
+  { name, founder, verify }: Participants,
+  records: readonly SignedEntry[],
+): void {
   const check = createEntryCheck(network, verify);
-  const trust = trustIn(['x', 'y']);
+  const trust = trustingFounders(['x', 'y']);
   const [one, other] = ['x', 'y'].map((member) => {
     const ledger = createLedger({ network, roots: [genesisOf(founder)], verify, trust });
     return createPlainReplica({ network, member, storeId: 's', verify, ledger, check });
@@ -118,33 +124,33 @@ function plain({ name, founder, verify }: Cast, records: readonly SignedEntry[])
 }
 
 /** Heap that a loaded replica holds, and how much of it is the view. */
-async function memory(founder: Signer, verify: Verify): Promise<void> {
+async function measureMemory(founder: Signer, verify: Verify): Promise<void> {
   const root = genesisOf(founder);
-  const trust = trustIn([founder.member]);
-  const fresh = () => createLedger({ network, roots: [root], verify, trust });
+  const trust = trustingFounders([founder.member]);
+  const newLedger = () => createLedger({ network, roots: [root], verify, trust });
   const create = () =>
-    createYjsReplica({ network, signer: founder, storeId: 's', verify, ledger: fresh() });
-  const parts = partsOf(create(), founder);
+    createYjsReplica({ network, signer: founder, storeId: 's', verify, ledger: newLedger() });
+  const parts = buildSnapshot(create(), founder);
   const snapshotBytes = parts.reduce((sum, part) => sum + part.length, 0);
-  const before = (await heap()) - snapshotBytes;
+  const before = (await heapBytes()) - snapshotBytes;
   const loaded = create();
-  const at = performance.now();
+  const startMs = performance.now();
   loaded.load(parts);
-  report('memory', 'load one', performance.now() - at);
+  report('memory', 'load one', performance.now() - startMs);
   parts.length = 0;
-  const after = await heap();
-  const { view } = fresh();
+  const after = await heapBytes();
+  const { view } = newLedger();
   for (const id of loaded.ids()) {
     const entry = loaded.get(id);
     if (entry?.type === 'ownership') view.add(entry);
   }
-  const last = await heap();
+  const last = await heapBytes();
   const each = Math.round((after - before) / loaded.size);
   console.log('memory: bytes for each of', loaded.size, 'entries, view included:', each);
   console.log('memory: of which the view:', Math.round((last - after) / loaded.size), view.pools);
 }
 
-function partsOf(replica: YjsReplica, founder: Signer): Uint8Array[] {
+function buildSnapshot(replica: YjsReplica, founder: Signer): Uint8Array[] {
   for (let n = 0; n < entries; n += 1000) {
     const count = Math.min(1000, entries - n);
     const batch = Array.from({ length: count }, (_, i) =>
@@ -155,7 +161,7 @@ function partsOf(replica: YjsReplica, founder: Signer): Uint8Array[] {
   return [...replica.snapshot()];
 }
 
-async function heap(): Promise<number> {
+async function heapBytes(): Promise<number> {
   for (let i = 0; i < 5; i += 1) {
     await new Promise((resolve) => setTimeout(resolve, 20));
     globalThis.gc?.();
@@ -190,29 +196,31 @@ function grant(founder: Signer, n: number, owner: string, version = 2): SignedEn
 
 function timed<T>(
   name: string,
-  what: string,
+  label: string,
   list: readonly T[],
   act: (item: T) => unknown,
   count: number = list.length,
 ): void {
-  const at = performance.now();
+  const startMs = performance.now();
   for (const item of list) act(item);
-  report(name, what, performance.now() - at, count);
+  report(name, label, performance.now() - startMs, count);
 }
 
-function report(name: string, what: string, ms: number, count: number = entries): void {
-  console.log(name, `${what}:`, ((1000 * ms) / count).toFixed(2), 'us');
+function report(name: string, label: string, ms: number, count: number = entries): void {
+  console.log(name, `${label}:`, ((1000 * ms) / count).toFixed(2), 'us');
 }
 
 const seedOf = (n: number) => Uint8Array.from({ length: 32 }, (_, i) => (i === 0 ? n : 7));
-const real = Array.from({ length: publishers + 1 }, (_, n) => signerOf(keyFromSeed(seedOf(n))));
-const fake = real.map(({ member }) => fakeSigner(member));
-const [founder, ...members] = fake as [Signer, ...Signer[]];
+const realSigners = Array.from({ length: publishers + 1 }, (_, n) =>
+  signerOf(keyFromSeed(seedOf(n))),
+);
+const fakeSigners = realSigners.map(({ member }) => fakeSigner(member));
+const [founder, ...members] = fakeSigners as [Signer, ...Signer[]];
 run({ name: 'fake', founder, members, verify: fakeVerify });
 run({
   name: 'ed25519',
-  founder: real[0] as Signer,
-  members: real.slice(1),
+  founder: realSigners[0] as Signer,
+  members: realSigners.slice(1),
   verify: createVerify(),
 });
-await memory(founder, fakeVerify);
+await measureMemory(founder, fakeVerify);

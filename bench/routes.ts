@@ -10,7 +10,7 @@ import {
   desiredState,
 } from '../packages/node-agent/src/host/network/index.ts';
 import { testInputs, testPools } from '../packages/node-agent/src/host/network/testKernel.ts';
-import { circumstances, createSection, machine } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine } from './page.ts';
 import { table } from './tables.ts';
 
 if (!process.argv.includes('--inside')) {
@@ -30,7 +30,7 @@ let processes = 0;
 subscribe('child_process', () => processes++);
 
 /** One round for this many connected members, each with one prefix per family. */
-async function round(size: number): Promise<string> {
+async function measureRound(size: number): Promise<string> {
   const hosts = Array.from({ length: size }, (_, at) => `198.18.${at >> 8}.${at & 255}`);
   const pieces = hosts.flatMap((owner, at) =>
     [`10.${at >> 8}.${at & 255}.0/24`, `fd00:0:0:${at + 1}::/64`].map(
@@ -40,7 +40,7 @@ async function round(size: number): Promise<string> {
   // The view lists the pieces of both families under one pool, which gives the same routes.
   const view = { pools: ['four'], pieces: () => pieces.values() };
   const members = new Map(hosts.map((host) => [host, { nodeAddresses: [host], dial: [] }]));
-  const here = {
+  const localHost = {
     own: new Set<string>(),
     networks: [],
     connected: new Map(hosts.map((host) => [host, [host]])),
@@ -54,7 +54,7 @@ async function round(size: number): Promise<string> {
     members,
     holdings: undefined,
     tunnelAddresses: ['10.255.0.1'],
-    hopTo: (member, announcement) => hops.choose(member, announcement, here),
+    hopTo: (member, announcement) => hops.choose(member, announcement, localHost),
   });
   const [beganMs, before] = [performance.now(), processes];
   const { failures, refusedRoutes } = await applyState(desiredState(inputs));
@@ -67,9 +67,9 @@ const rows: string[][] = [];
 for (const size of [10, 100, 1000]) {
   rows.push([
     size.toLocaleString('en'),
-    await round(size),
-    await round(size + 1),
-    await round(size + 1),
+    await measureRound(size),
+    await measureRound(size + 1),
+    await measureRound(size + 1),
   ]);
   await clearKernel(network, pools);
 }
@@ -77,7 +77,7 @@ const section = createSection('Routes through the tunnel');
 section.print(
   'One round of `routes: vxlan` in a real kernel, with two prefixes per member (`npm run bench -- --only routes`). Each cell is one run.\n',
 );
-section.print(`Machine: ${machine('.')}; ${circumstances()}.\n`);
+section.print(`Machine: ${describeMachine('.')}; ${describeDateAndLoad()}.\n`);
 // The first row warms up.
 section.print(table(['members', 'first round', 'one member joins', 'no change'], rows.slice(1)));
 if (process.argv.includes('--write')) section.write();

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { idleCostOfAgents, settle } from './idle.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import {
   addressesPerRound,
   Fleet,
   filesRoot,
-  largestWave,
+  maxWaveSize,
   membersPerSponsor,
 } from './scale/fleet.ts';
 import { operationTimeoutMs } from './scale/member.ts';
@@ -29,19 +29,19 @@ if (process.getuid?.() !== 0)
   throw new Error('This benchmark gives each agent a PID namespace. Run it as root.');
 
 /** A cluster, and its figures by row. */
-interface Subject {
+interface MeasuredFleet {
   readonly size: number;
   readonly fleet: Fleet;
   readonly figures: Map<string, number>;
 }
 
-function record({ size, figures }: Subject, label: string, value: number): void {
+function record({ size, figures }: MeasuredFleet, label: string, value: number): void {
   figures.set(label, value);
-  progress(`${size} agents, ${label}: ${value.toFixed(0)}`);
+  logProgress(`${size} agents, ${label}: ${value.toFixed(0)}`);
 }
 
 async function measureStep(
-  subject: Subject,
+  subject: MeasuredFleet,
   name: string,
   changedMembers: number,
   step: () => Promise<void>,
@@ -66,7 +66,7 @@ async function measureStep(
   record(subject, `${name}: addresses in use, all distinct`, fleet.addressCount());
 }
 
-async function measureIdle(subject: Subject): Promise<void> {
+async function measureIdle(subject: MeasuredFleet): Promise<void> {
   const { fleet } = subject;
   await settle(idleSeconds);
   const { cpuMsPerMinute, residentMb } = await idleCostOfAgents(fleet.pids(), idleSeconds);
@@ -74,10 +74,10 @@ async function measureIdle(subject: Subject): Promise<void> {
   record(subject, 'afterwards: resident MB', residentMb);
 }
 
-const conditions = circumstances();
+const conditions = describeDateAndLoad();
 const cleanup = createCleanup();
 const subjects = values.nodes.split(',').map(
-  (size): Subject => ({
+  (size): MeasuredFleet => ({
     size: Number(size),
     fleet: new Fleet(cleanup, Number(size)),
     figures: new Map(),
@@ -87,7 +87,7 @@ const subjects = values.nodes.split(',').map(
 async function finish(): Promise<void> {
   try {
     for (const { fleet, size } of subjects) fleet.copyLogs(join(values.logs, `${size}`));
-    progress(`the agents' logs are in ${values.logs}`);
+    logProgress(`the agents' logs are in ${values.logs}`);
   } finally {
     await Promise.all(subjects.map(({ fleet }) => fleet.stop()));
     await cleanup.run();
@@ -121,7 +121,7 @@ const rows = [...(subjects[0]?.figures.keys() ?? [])].map((label) => {
 const section = createSection('Replacements and restarts by cluster size');
 section.print(`\`npm run bench -- --only scale\` runs real agents on loopback, with a cooldown of 1 s and otherwise default timers.
 Each has its own PID namespace, so it scans no other processes. Their files are in memory, so the figures leave out the cost of disk syncs. One in ${membersPerSponsor} is a sponsor, and runs throughout.
-The others start in waves of up to ${largestWave}, at a lower priority. Then a third are replaced, in waves that first depart and then join: one in twenty
+The others start in waves of up to ${maxWaveSize}, at a lower priority. Then a third are replaced, in waves that first depart and then join: one in twenty
 of those is killed and removed with \`forget --now\`, and the others leave. Then another third are killed and started again at once.
 A step ends when every agent is ready and has allocated ${addressesPerRound} more addresses, which is one block. A duplicate address fails the run.
 An operation is retried for ${operationTimeoutMs / 1000} s. Then it counts as failed, and the step ends without it. Memory is the median at the end of a step.
@@ -129,7 +129,7 @@ All agents share the machine's CPUs, so elapsed times grow with their number. CP
 Every agent verifies and stores every member's entries, and a step of a larger cluster changes more members, so one row divides by their number.
 The last two rows are taken in both clusters together, two minutes after the last step. On two cores, 150 agents are still busy then; [their idle cost](#idle-cost-by-cluster-size) is measured separately.
 
-Machine: ${machine(filesRoot)};
+Machine: ${describeMachine(filesRoot)};
 ${conditions}.
 
 ${table(['<measure', ...subjects.map(({ size }) => `${size} agents`), 'ratio'], rows)}`);

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import * as testing from '@hedgerow/core/testing';
 import { claimsRunDir } from '../packages/node-agent/src/testing/claimsRunDir.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import { buildOfVersion } from './releases.ts';
-import { runOf } from './simulator/scripts.ts';
+import { scenarioForSeed } from './simulator/scripts.ts';
 
 const release = '0.1.2';
 /** Seeds that run first and are not counted, while V8 compiles the code. */
@@ -35,7 +35,7 @@ async function releasedBuild(): Promise<Build> {
 
 function measure(build: Build, seed: number): Sample {
   const { simulate, survivableFaultEvents: faultEvents } = build.testing;
-  const { script, options } = runOf(seed);
+  const { script, options } = scenarioForSeed(seed);
   const before = process.cpuUsage();
   const { violation, steps, cluster } = simulate(script, {
     ...options,
@@ -60,12 +60,12 @@ const { values } = parseArgs({
 const seeds = Number(values.seeds);
 if (!Number.isInteger(seeds) || seeds < 1)
   throw new Error('--seeds must be a whole number above 0');
-const setting = `${machine('.')}, Node ${process.version}; ${circumstances()}`;
+const conditions = `${describeMachine('.')}, Node ${process.version}; ${describeDateAndLoad()}`;
 const released = await releasedBuild();
 const builds: readonly Build[] = [released, { name: 'this tree', testing, runDir: claimsRunDir }];
 const samples: Sample[] = [];
 for (let seed = 1; seed <= warmUps + seeds; seed += 1) {
-  progress(`seed ${seed} of ${warmUps + seeds}`);
+  logProgress(`seed ${seed} of ${warmUps + seeds}`);
   const pair = (seed % 2 === 0 ? builds : builds.toReversed()).map((build) => measure(build, seed));
   if (seed > warmUps) samples.push(...pair);
 }
@@ -78,7 +78,7 @@ const { print, write } = createSection('The simulator');
 print(`Both builds run the same ${seeds} scripts in turns, after ${warmUps} to warm up. A script has 3 to 8 nodes, checkpoints, the real run-directory code,
 10 minutes of faults, and at least 40 minutes after healing. Each build runs all of its own checkers.
 
-${setting}.
+${conditions}.
 
 | build | steps | checkpoints | CPU seconds | seeds per CPU minute | ratio |
 | --- | --- | --- | --- | --- | --- |`);

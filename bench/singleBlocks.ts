@@ -7,38 +7,38 @@ import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { thisBuild } from '../tests/support/testNode.ts';
 import { type Caller, createCaller, mustSucceed, subnet } from './cni/caller.ts';
-import { foundCluster } from './cni/cluster.ts';
-import { count, figure } from './cni/results.ts';
+import { startFounder } from './cni/cluster.ts';
+import { formatCount, formatFigure } from './cni/results.ts';
 import { idleCostOfAgents, settle } from './idle.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import { table } from './tables.ts';
 
 const { values } = parseArgs({
   options: { idle: { type: 'string', default: '60' }, write: { type: 'boolean' } },
 });
-const [usual, atOnce, idleSeconds] = [100, 20, Number(values.idle)];
+const [baseCount, burstSize, idleSeconds] = [100, 20, Number(values.idle)];
 const cleanup = createCleanup();
 
 /** The allocating agent of a cluster, and what its allocations cost. */
-interface Filled {
+interface FilledAgent {
   readonly pid: number;
   readonly addMs: number;
   readonly busyMs: number;
 }
 
 /** Starts a cluster, and allocates so many addresses on its founder. */
-async function fill(caller: Caller, addresses: number): Promise<Filled> {
-  progress(`allocating ${addresses}`);
+async function fill(caller: Caller, addresses: number): Promise<FilledAgent> {
+  logProgress(`allocating ${addresses}`);
   const pool = `default=${subnet},block=32`;
-  const { founder, grow } = await foundCluster(cleanup, caller, thisBuild, pool);
+  const { founder, grow } = await startFounder(cleanup, caller, thisBuild, pool);
   const agents = [founder, ...(await grow(3))];
   const ipam = { type: 'hedgerow-ipam', runDir: founder.place.runDir };
   const programs = [caller.program(caller.install(thisBuild.hedgerowIpam), ipam)];
-  const job = { kind: 'burst', verb: 'ADD', count: atOnce, limitMs: 30_000, programs } as const;
+  const job = { kind: 'burst', verb: 'ADD', count: burstSize, limitMs: 30_000, programs } as const;
   const cpuMs = (): number => agents.reduce((sum, { pid }) => sum + usageOf(pid).cpuMs, 0);
   const beforeMs = cpuMs();
   let addMs = 0;
-  for (let allocated = 0; allocated < addresses; allocated += atOnce) {
+  for (let allocated = 0; allocated < addresses; allocated += burstSize) {
     const calls = mustSucceed('a burst', await caller.run({ ...job, prefix: `c${allocated}-` }));
     addMs += Math.max(...calls.map(({ ms }) => ms));
   }
@@ -47,7 +47,7 @@ async function fill(caller: Caller, addresses: number): Promise<Filled> {
   return { pid: founder.pid, addMs, busyMs: cpuMs() - beforeMs };
 }
 
-async function figuresOf({ pid, addMs, busyMs }: Filled): Promise<readonly number[]> {
+async function figuresOf({ pid, addMs, busyMs }: FilledAgent): Promise<readonly number[]> {
   await settle(idleSeconds);
   const { cpuMsPerMinute, residentMb } = await idleCostOfAgents([pid], idleSeconds);
   return [addMs / 1000, busyMs / 1000, cpuMsPerMinute, residentMb];
@@ -56,21 +56,24 @@ async function figuresOf({ pid, addMs, busyMs }: Filled): Promise<readonly numbe
 try {
   const base = mkdtempSync('/dev/shm/hedgerow-');
   cleanup.add(base, () => rmSync(base, { recursive: true }));
-  const where = `${machine(base)}; ${circumstances()}`;
+  const machineDescription = `${describeMachine(base)}; ${describeDateAndLoad()}`;
   const caller = await createCaller(cleanup, base);
-  const [small, large] = [await fill(caller, usual), await fill(caller, 10 * usual)];
-  progress('measuring idle agents');
-  const [few, many] = await Promise.all([figuresOf(small), figuresOf(large)]);
+  const [small, large] = [await fill(caller, baseCount), await fill(caller, 10 * baseCount)];
+  logProgress('measuring idle agents');
+  const [smallFigures, largeFigures] = await Promise.all([figuresOf(small), figuresOf(large)]);
   const rows = [
-    [count(usual), ...few.map(figure)],
-    [count(10 * usual), ...many.map(figure)],
-    ['ratio', ...many.map((value, at) => figure(value / (few[at] ?? Number.NaN)))],
+    [formatCount(baseCount), ...smallFigures.map(formatFigure)],
+    [formatCount(10 * baseCount), ...largeFigures.map(formatFigure)],
+    [
+      'ratio',
+      ...largeFigures.map((value, at) => formatFigure(value / (smallFigures[at] ?? Number.NaN))),
+    ],
   ];
   const section = createSection('A large pool of single-address blocks');
-  section.print(`One of three agents serves ADDs from a /16 with \`block=32\`, ${atOnce} at a time (\`npm run bench -- --only singles\`). The CPU for the ADDs covers all three
+  section.print(`One of three agents serves ADDs from a /16 with \`block=32\`, ${burstSize} at a time (\`npm run bench -- --only singles\`). The CPU for the ADDs covers all three
 agents, and the idle figures are those of the allocating one. A ratio of 10 is linear growth.
 
-Machine: ${where}.
+Machine: ${machineDescription}.
 
 ${table(['addresses', 'all ADDs, s', 'CPU for them, s', 'idle CPU, ms per minute', 'resident MB'], rows)}`);
   if (values.write) section.write();

@@ -3,10 +3,10 @@
 import { tmpdir } from 'node:os';
 import { type Cleanup, createCleanup } from '../tests/support/cleanup.ts';
 import { type Programs, thisBuild } from '../tests/support/testNode.ts';
-import { circumstances, createSection, machine } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine } from './page.ts';
 import { buildOfVersion } from './releases.ts';
-import { earlierWrites, syncMs, timeWrites } from './slow/guardian.ts';
-import { agentCount, countDials, maxStopMs, runMs, starvedMs } from './slow/starved.ts';
+import { earlierWrites, syncDelayMs, timeWrites } from './slow/guardian.ts';
+import { agentCount, countDials, maxStopMs, runSliceMs, starvedMs } from './slow/starved.ts';
 
 const release = await buildOfVersion('0.3.0');
 const section = createSection('Slow guardians and starved agents');
@@ -24,15 +24,15 @@ async function compare(
     measure(cleanup, thisBuild),
   ]).finally(() => cleanup.run());
   for (const [at, label] of labels.entries()) {
-    const [old, own] = [before[at] ?? Number.NaN, now[at] ?? Number.NaN];
-    const ratio = old === 0 ? '' : (own / old).toFixed(2);
-    section.print(`| ${label} | ${old.toFixed(digits)} | ${own.toFixed(digits)} | ${ratio} |`);
+    const [old, current] = [before[at] ?? Number.NaN, now[at] ?? Number.NaN];
+    const ratio = old === 0 ? '' : (current / old).toFixed(2);
+    section.print(`| ${label} | ${old.toFixed(digits)} | ${current.toFixed(digits)} | ${ratio} |`);
   }
 }
 
-section.print(`One run of \`npm run bench -- --only slow\`. ${machine(tmpdir())}; ${circumstances()}.
+section.print(`One run of \`npm run bench -- --only slow\`. ${describeMachine(tmpdir())}; ${describeDateAndLoad()}.
 
-One of three hosts needs ${syncMs} ms for a sync. A healthy host writes ${earlierWrites} times, and then the other healthy host dies.
+One of three hosts needs ${syncDelayMs} ms for a sync. A healthy host writes ${earlierWrites} times, and then the other healthy host dies.
 The first write after that needs the slow guardian, which must catch up. The goal is five syncs.
 
 ${head}`);
@@ -42,7 +42,7 @@ for (const pauseMs of [400, 0]) {
   await compare(labels, 1, (cleanup, programs) => timeWrites(cleanup, programs, pauseMs));
 }
 section.print(`
-Each of ${agentCount} agents runs for ${runMs} ms at a time, between random stops of up to ${maxStopMs / 1000} s. All their connections are cut once.
+Each of ${agentCount} agents runs for ${runSliceMs} ms at a time, between random stops of up to ${maxStopMs / 1000} s. All their connections are cut once.
 
 ${head}`);
 await compare([`dials in ${starvedMs / 1000} s`, 'pairs connected in the end'], 0, countDials);

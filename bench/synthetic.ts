@@ -13,19 +13,21 @@ import { signerOf } from '../packages/node-agent/src/identity/keys/index.ts';
 import type { State } from '../packages/node-agent/src/store/index.ts';
 import { createTransport, type Transport } from '../packages/node-agent/src/transport/index.ts';
 
-export type MadeUp = Guardian & { readonly signer: Signer };
+export type SyntheticMember = Guardian & { readonly signer: Signer };
 
 /** What a synthetic member publishes when it joins: admission, announcement, who its guardians are, and a grant. */
-export function joining(
+export function joinEntries(
   founder: State,
   estate: Estate,
-  all: readonly MadeUp[],
+  all: readonly SyntheticMember[],
   at: number,
 ): SignedEntry[] {
   const { network } = founder.store.identity;
   const sponsor = signerOf(founder.key);
-  const { member, store, signer } = all[at] as MadeUp;
-  const guardians = [1, 2, 3, 4].map((by) => all[(at + by) % all.length] as MadeUp);
+  const { member, store, signer } = all[at] as SyntheticMember;
+  const guardians = [1, 2, 3, 4].map(
+    (offset) => all[(at + offset) % all.length] as SyntheticMember,
+  );
   const certificate = certificateOf({
     network,
     owner: member,
@@ -38,7 +40,7 @@ export function joining(
     .reduce((one, other) => (one.length <= other.length ? one : other));
   const block = formatPrefix({ ...largest, value: largest.value + 64n * BigInt(at), length: 26 });
   const host = `127.1.${at >> 8}.${at & 255}`;
-  const where = { zone: '', nodeAddresses: [host], dial: [`/ip4/${host}/tcp/9`] };
+  const location = { zone: '', nodeAddresses: [host], dial: [`/ip4/${host}/tcp/9`] };
   return [
     signAdmission(sponsor, {
       network,
@@ -47,7 +49,7 @@ export function joining(
       role: 'member',
       salt: randomBytes(16).toString('hex'),
     }),
-    signMember(signer, { network, member, sequence: 1, name: `node-${at}`, store, ...where }),
+    signMember(signer, { network, member, sequence: 1, name: `node-${at}`, store, ...location }),
     signRegister(signer, { network, owner: member, certificate: encodeCertificate(certificate) }),
     signRecord(sponsor, grantBody(estate, network, 'default', block, member)),
   ];
@@ -58,17 +60,17 @@ export async function founderTransport(
   { key, store: { identity } }: State,
   onMessage?: (from: string, message: Message) => void,
 ): Promise<Transport> {
-  const nothing = (): void => {};
+  const noop = (): void => {};
   const transport = await createTransport({
     key,
     keys: () => [identity.psk],
     network: identity.network,
     listen: [],
     handlers: {
-      onConnected: nothing,
-      onDisconnected: nothing,
-      onMessage: onMessage ?? nothing,
-      onKeys: nothing,
+      onConnected: noop,
+      onDisconnected: noop,
+      onMessage: onMessage ?? noop,
+      onKeys: noop,
       whyNot: () => '',
       onJoin: () => ({ kind: 'elsewhere', dial: [] }),
       checkGossip: (from, update) => {

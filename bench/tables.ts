@@ -4,7 +4,7 @@
 export type Row = Readonly<Record<string, string | undefined>>;
 
 /** The rows of all tables in a text. */
-export function rowsOf(text: string): readonly Row[] {
+export function parseRows(text: string): readonly Row[] {
   return (text.match(/(?:^\|.*\n)+/gm) ?? []).flatMap((lines) => {
     const [headings = [], , ...rows] = lines
       .trimEnd()
@@ -20,7 +20,7 @@ export function rowsOf(text: string): readonly Row[] {
 }
 
 /** The cell of the last row that has this column and the wanted cells. Throws if there is none. */
-export function cellOf(rows: readonly Row[], column: string, wanted: Row = {}): string {
+export function findCell(rows: readonly Row[], column: string, wanted: Row = {}): string {
   const found = rows.findLast(
     (row) => column in row && Object.entries(wanted).every(([key, cell]) => row[key] === cell),
   )?.[column];

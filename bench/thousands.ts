@@ -3,9 +3,15 @@
 
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
-import { Afterwards } from './crowd/afterwards.ts';
-import { Crowd } from './crowd/crowd.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { PostJoinReport } from './crowd/afterwards.ts';
+import { LargeCluster } from './crowd/crowd.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -15,39 +21,39 @@ const { values } = parseArgs({
 });
 const counts = values.nodes.split(',').map(Number);
 const linkMs = 1;
-const afterwards = new Afterwards();
+const postJoinReport = new PostJoinReport();
 
 const section = createSection('Thousands of nodes, simulated');
 section.print(`A node joins every 1.7 s and requests a block at once. The latency is ${linkMs} ms. Simultaneous joins would give each node a different replicated set for a while, and 5,000 such sets
 do not fit in memory. So at most two changes spread at a time, and others wait 15 ms for each. All checkers are on; those that compare whole sets take samples.
 
-Machine: ${machine(tmpdir())};
-${circumstances()}.
+Machine: ${describeMachine(tmpdir())};
+${describeDateAndLoad()}.
 
 | nodes | nodes with a block | first address, median ms | maximum ms | entries per node | simulator memory, MB | simulator CPU, min |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const count of counts) {
-  progress(`${count} nodes join`);
-  const started = process.cpuUsage();
-  const crowd = new Crowd(count, linkMs, { isOneByOne: true });
+  logProgress(`${count} nodes join`);
+  const cpuAtStart = process.cpuUsage();
+  const crowd = new LargeCluster(count, linkMs, { isOneByOne: true });
   const served = crowd.serveAll().length;
-  const waited = [...crowd.cameMs]
-    .map(([node, cameMs]) => (crowd.servedMs.get(node) ?? Number.NaN) - cameMs)
+  const waitsMs = [...crowd.cameMs]
+    .map(([node, joinedAtMs]) => (crowd.servedMs.get(node) ?? Number.NaN) - joinedAtMs)
     .sort((one, other) => one - other);
   const cells = [
     count,
     served,
-    median(waited).toFixed(0),
-    (waited.at(-1) ?? Number.NaN).toFixed(0),
+    median(waitsMs).toFixed(0),
+    (waitsMs.at(-1) ?? Number.NaN).toFixed(0),
     ((crowd.living[0]?.replica?.size ?? Number.NaN) / count).toFixed(1),
     (process.memoryUsage().rss / 1e6).toFixed(0),
-    (process.cpuUsage(started).user / 60e6).toFixed(1),
+    (process.cpuUsage(cpuAtStart).user / 60e6).toFixed(1),
   ];
   section.print(`| ${cells.join(' | ')} |`);
-  afterwards.add(crowd);
+  postJoinReport.add(crowd);
 }
 section.print(`
-${afterwards.tables()}
+${postJoinReport.tables()}
 
 The run took ${(process.cpuUsage().user / 60e6).toFixed(0)} CPU minutes and at most ${(process.resourceUsage().maxRSS / 1e6).toFixed(1)} GB of memory.`);
 if (values.write) section.write();

@@ -7,7 +7,7 @@ import { createCleanup } from '../tests/support/cleanup.ts';
 import { until } from '../tests/support/until.ts';
 import { enterCpuGroup } from './cpuGroup.ts';
 import { type Container, manualHost, tunnelOf } from './manualTunnels.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { createSection, describeDateAndLoad, describeMachine, logProgress } from './page.ts';
 import { measurePairs, spreadsOf } from './pairs.ts';
 import { table } from './tables.ts';
 
@@ -25,10 +25,10 @@ const cleanup = createCleanup();
 const cpuSeconds = enterCpuGroup(cleanup);
 
 /** A sending and a receiving container, on two hosts. */
-type Path = readonly [Container, Container];
+type ContainerPair = readonly [Container, Container];
 
 /** Each floor's script removes more of the firewall. NAT rules see only the first packet of a flow, so the first keeps them. */
-const floors: Readonly<Record<string, string>> = {
+const baselineScripts: Readonly<Record<string, string>> = {
   'floor: ratio with empty chains': `nft list chains |
     awk '$1 == "table" { table = $2 " " $3 } $1 == "chain" { chain = $2 } /type filter/ { print "flush chain", table, chain }' |
     nft -f -`,
@@ -40,7 +40,10 @@ async function addMember(site: Site, name: string): Promise<Member> {
 }
 
 /** Returns the rate at which one TCP stream arrives, in Mbit per second and per CPU second. */
-async function transfer([sender, receiver]: Path): Promise<{ elapsed: number; cpu: number }> {
+async function transfer([sender, receiver]: ContainerPair): Promise<{
+  elapsed: number;
+  cpu: number;
+}> {
   const cpuBefore = cpuSeconds();
   const send = async (): Promise<string> => {
     await until('iperf3 listens', async () => (await on(receiver, 'ss -Hltn')) !== '');
@@ -55,21 +58,24 @@ async function transfer([sender, receiver]: Path): Promise<{ elapsed: number; cp
 }
 
 try {
-  const began = circumstances();
+  const conditions = describeDateAndLoad();
   const site = await Site.createWithoutCapture(cleanup);
   const [a, b] = [await addMember(site, 'a'), await addMember(site, 'b')];
-  const ours: Path = [await startPod(site.subnets, a), await startPod(site.subnets, b)];
+  const hedgerowPair: ContainerPair = [
+    await startPod(site.subnets, a),
+    await startPod(site.subnets, b),
+  ];
   const [c, d] = [await manualHost(site, 'c', '10.9.1'), await manualHost(site, 'd', '10.9.2')];
   const setUp = await tunnel.connect([c, d], cleanup);
   for (const { host } of [c, d]) await on(host, tunnel.firewall);
-  const manual: Path = [c.container, d.container];
-  for (const path of [ours, manual]) {
+  const manual: ContainerPair = [c.container, d.container];
+  for (const path of [hedgerowPair, manual]) {
     await untilReached(...path);
     // The first transfer discovers the path's MTU.
     await transfer(path);
   }
-  progress(`measuring ${runs} pairs`);
-  const pairs = await measurePairs(runs, [ours, manual], transfer);
+  logProgress(`measuring ${runs} pairs`);
+  const pairs = await measurePairs(runs, [hedgerowPair, manual], transfer);
   const spreadsBy = (time: 'elapsed' | 'cpu'): ReturnType<typeof spreadsOf> =>
     spreadsOf(pairs.map((pair) => ({ ours: pair.ours[time], peer: pair.peer[time] })));
   const spreads = spreadsBy('elapsed');
@@ -80,11 +86,14 @@ try {
     ['ratio per CPU second', ...spreadsBy('cpu').ratio],
   ];
   for (const { agent } of [a, b]) await agent.kill();
-  for (const [label, script] of Object.entries(floors)) {
-    progress(label);
+  for (const [label, script] of Object.entries(baselineScripts)) {
+    logProgress(label);
     for (const { host } of [a, b]) await on(host, script);
-    const rateOf = async (path: Path): Promise<number> => (await transfer(path)).elapsed;
-    rows.push([label, ...spreadsOf(await measurePairs(runs, [ours, manual], rateOf)).ratio]);
+    const rateOf = async (path: ContainerPair): Promise<number> => (await transfer(path)).elapsed;
+    rows.push([
+      label,
+      ...spreadsOf(await measurePairs(runs, [hedgerowPair, manual], rateOf)).ratio,
+    ]);
   }
   const section = createSection(tunnel.title);
   section.print(`One \`iperf3\` TCP stream runs over IPv4 between containers on two hosts (\`npm run bench -- --only throughput --routes ${values.routes}\`). Hosts and their router are network namespaces
@@ -94,7 +103,7 @@ Other work on the machine disturbs elapsed time, so one row divides the bytes by
 For the floors, the agents are killed. Their filter chains are first emptied, which bounds what any order of rules or an early accept could gain, and then deleted.
 Established flows cannot skip the checks for forged sources, which precede connection tracking, or the tunnel filter, which must stop a removed host at once.
 
-Machine: ${machine('.')}; ${began}.
+Machine: ${describeMachine('.')}; ${conditions}.
 
 ${table(['<measure', 'median', 'lowest', 'highest'], rows)}`);
   if (values.write) section.write();

@@ -2,7 +2,7 @@
 //   npm run bench -- --only unattended [--days 7] [--seed 1] [--write]
 import { parseArgs } from 'node:util';
 import { poolBlocks, runUnattended } from '../tests/sim/unattendedRun.ts';
-import { createSection, progress } from './page.ts';
+import { createSection, logProgress } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -35,7 +35,7 @@ runUnattended(Number(values.seed), 24 * Number(values.days), ({ hours, entries, 
   if (hours % 24 !== 0) return;
   const seconds = Math.round(process.cpuUsage().user / 1e6);
   const megabytes = Math.round(process.memoryUsage.rss() / 1e6);
-  progress(`day ${hours / 24} of ${values.days}: ${seconds} CPU seconds, ${megabytes} MB`);
+  logProgress(`day ${hours / 24} of ${values.days}: ${seconds} CPU seconds, ${megabytes} MB`);
   const cells = [hours / 24, hours * 6, ...Object.values(worst), entries];
   section.print(`| ${cells.join(' | ')} |`);
   worst = best;

@@ -11,7 +11,7 @@ import { createView, type OwnershipView } from '@hedgerow/core/ownership';
 
 const network = `sha256:${'0'.repeat(64)}`;
 const sizes = [1_000, 10_000, 100_000];
-const extra = 1_000;
+const extraRecordCount = 1_000;
 const members = Array.from({ length: 1_000 }, (_, i) => `12D3KooWmember${i}`.padEnd(52, 'x'));
 
 interface History {
@@ -26,7 +26,7 @@ interface Holding {
 }
 
 /** Generates valid grants: halves of a holding until only blocks are left, then whole blocks. */
-function historyOf(cidr: string, blockLength: number, count: number): History {
+function generateHistory(cidr: string, blockLength: number, count: number): History {
   const random = randomFrom(1);
   const pick = <T>(list: readonly T[]): T => list[Math.floor(random() * list.length)] as T;
   const root: RecordBody = {
@@ -80,7 +80,7 @@ function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[values.length >> 1] as number;
 }
 
-function fresh({ root }: History): OwnershipView {
+function emptyView({ root }: History): OwnershipView {
   return createView({ network, roots: [root] });
 }
 
@@ -95,7 +95,7 @@ function heapBytes(): number {
 /** What the view of all records keeps, the records themselves apart. */
 function heapPerRecord(history: History): number {
   const before = heapBytes();
-  const view = fresh(history);
+  const view = emptyView(history);
   for (const record of history.records) view.add(record);
   const after = heapBytes();
   return view.pools.length === 1 ? (after - before) / history.records.length : Number.NaN;
@@ -108,7 +108,7 @@ function microseconds(action: () => void): number {
 }
 
 /** Median of one call, from batches: the clock is too coarse for one. */
-function perCall(texts: readonly string[], call: (text: string) => void): number {
+function medianCallUs(texts: readonly string[], call: (text: string) => void): number {
   const batch = 1_000;
   const times: number[] = [];
   for (let from = 0; from + batch <= texts.length; from += batch) {
@@ -119,7 +119,7 @@ function perCall(texts: readonly string[], call: (text: string) => void): number
 }
 
 function measure(name: string, cidr: string, blockLength: number): void {
-  const history = historyOf(cidr, blockLength, Math.max(...sizes) + extra);
+  const history = generateHistory(cidr, blockLength, Math.max(...sizes) + extraRecordCount);
   const hash = microseconds(() => {
     for (const { body } of history.records) recordId(body);
   });
@@ -129,7 +129,7 @@ function measure(name: string, cidr: string, blockLength: number): void {
     `hash of a body alone ${each} µs, heap ${heapPerRecord(history).toFixed(0)} bytes a record`,
   );
   for (const size of sizes) {
-    const view = fresh(history);
+    const view = emptyView(history);
     const rebuild = microseconds(() => {
       for (const record of history.records.slice(0, size)) view.add(record);
     });
@@ -137,10 +137,10 @@ function measure(name: string, cidr: string, blockLength: number): void {
       const { body } = history.records[i % size] as SignedRecord;
       return `${body.prefix.split('/')[0]}/${cidr.includes(':') ? 128 : 32}`;
     });
-    const lookup = perCall(texts, (text) => void view.lookup('p', text));
-    const more = history.records.slice(size, size + extra);
-    const add = median(more.map((record) => microseconds(() => void view.add(record))));
-    const backwards = fresh(history);
+    const lookup = medianCallUs(texts, (text) => void view.lookup('p', text));
+    const extraRecords = history.records.slice(size, size + extraRecordCount);
+    const add = median(extraRecords.map((record) => microseconds(() => void view.add(record))));
+    const backwards = emptyView(history);
     const reversed = microseconds(() => {
       for (const record of history.records.slice(0, size).reverse()) backwards.add(record);
     });

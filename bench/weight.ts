@@ -8,9 +8,15 @@ import { parseArgs } from 'node:util';
 import { callLocalApi } from '../tests/support/agentProcess.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../tests/support/testNode.ts';
-import { start } from './agents.ts';
+import { startAndMeasure } from './agents.ts';
 import { idleCostOfAgents, settle } from './idle.ts';
-import { circumstances, createSection, machine, median, progress } from './page.ts';
+import {
+  createSection,
+  describeDateAndLoad,
+  describeMachine,
+  logProgress,
+  median,
+} from './page.ts';
 import { buildOfVersion } from './releases.ts';
 
 const { values } = parseArgs({
@@ -55,7 +61,7 @@ async function prepare(name: string, program: string, home: string): Promise<Bui
   return { program, founder, token, pids: [], samples };
 }
 
-function placesOf({ place }: TestNode): readonly string[] {
+function directoryFlags({ place }: TestNode): readonly string[] {
   return ['--state', place.stateDir, '--run', place.runDir];
 }
 
@@ -78,7 +84,7 @@ function cpuOfProcess(pid: number): number {
 
 /** Starts the founder's agent, runs both commands, and stops the agent. */
 async function measureOnce({ program, founder, samples }: Build): Promise<void> {
-  const args = ['agent', ...placesOf(founder), '--listen', founder.address];
+  const args = ['agent', ...directoryFlags(founder), '--listen', founder.address];
   const agent = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe'],
     timeout: agentTimeoutMs,
@@ -98,7 +104,7 @@ async function measureOnce({ program, founder, samples }: Build): Promise<void> 
     if (missing > 0) throw new Error(`${program} ended before it was ready`);
     samples.start.push(cpuOfProcess(agent.pid ?? 0));
     samples.version.push(cpuOfCommand(program, '--version'));
-    samples.status.push(cpuOfCommand(program, 'status', ...placesOf(founder)));
+    samples.status.push(cpuOfCommand(program, 'status', ...directoryFlags(founder)));
   } finally {
     agent.kill();
     await ended;
@@ -111,7 +117,7 @@ async function addAgent({ program, founder, token, pids }: Build, home: string):
   const node = pids.length === 0 ? founder : await createNode(cleanup, home, name);
   node.install({ hedgerow: program });
   if (node !== founder) await node.join(token);
-  pids.push((await start(node)).agent.pid);
+  pids.push((await startAndMeasure(node)).agent.pid);
 }
 
 /** Measures a cluster that has just become ready. */
@@ -125,34 +131,34 @@ async function measureCluster({ samples, pids }: Build): Promise<void> {
 
 const section = createSection('Start-up and memory');
 try {
-  const conditions = circumstances();
+  const conditions = describeDateAndLoad();
   const home = createHome(cleanup);
   const old = await prepare('old', (await buildOfVersion(release)).hedgerow, home);
-  const today = await prepare('new', hedgerow, home);
-  const builds = [old, today];
-  progress('starts and commands');
-  const empty: number[] = [];
+  const current = await prepare('new', hedgerow, home);
+  const builds = [old, current];
+  logProgress('starts and commands');
+  const emptyScriptMs: number[] = [];
   for (let run = 0; run <= Number(values.runs); run += 1) {
     for (const build of builds) await measureOnce(build);
-    empty.push(cpuOfCommand(process.execPath, '/dev/null'));
+    emptyScriptMs.push(cpuOfCommand(process.execPath, '/dev/null'));
     // The first round fills the caches.
     if (run === 0)
       for (const { samples } of builds) for (const each of Object.values(samples)) each.length = 0;
   }
-  progress(`two clusters of ${values.nodes}, then their idle cost`);
-  while (today.pids.length < Number(values.nodes))
+  logProgress(`two clusters of ${values.nodes}, then their idle cost`);
+  while (current.pids.length < Number(values.nodes))
     await Promise.all(builds.map((build) => addAgent(build, home)));
   await Promise.all(builds.map(measureCluster));
   const row = (label: string, key: keyof Build['samples']): string => {
-    const [before, now] = [median(old.samples[key]), median(today.samples[key])];
+    const [before, now] = [median(old.samples[key]), median(current.samples[key])];
     return `| ${label} | ${now.toFixed(0)} | ${before.toFixed(0)} | ${(now / before).toFixed(2)} |`;
   };
   section.print(`\`npm run bench -- --only weight\` runs this build and ${release} in turns. CPU is user and system time, as the median of ${values.runs} runs
-after one that fills the [code cache](../docs/explanation/decisions/startUp.md). An empty Node script takes ${median(empty).toFixed(0)} ms.
+after one that fills the [code cache](../docs/explanation/decisions/startUp.md). An empty Node script takes ${median(emptyScriptMs).toFixed(0)} ms.
 A start is that of a one-node cluster. The two larger clusters grow side by side, one agent at a time, and their
 figures are medians over the agents.
 
-Machine: ${machine(home)};
+Machine: ${describeMachine(home)};
 ${conditions}.
 
 | | this build | ${release} | ratio |

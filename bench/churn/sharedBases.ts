@@ -3,12 +3,12 @@ import type { Computed } from '../../packages/core/src/cluster/state/index.ts';
 import type { Checker, Machine } from '../../packages/core/src/testing/index.ts';
 
 /** The first node is left out: it is the one that is measured, and it still computes and checks every base. */
-export function sharingBases(): Checker {
+export function createBaseSharer(): Checker {
   const shared = new WeakSet<Computed>();
   const stepped = ({ state, cluster }: Machine): undefined => {
-    for (const [id, seen] of state?.checkpoints?.computed ?? []) {
+    for (const [id, readonlyComputed] of state?.checkpoints?.computed ?? []) {
       // Checkers see the state as deeply read-only, which drops the private members of classes.
-      const computed = seen as unknown as Computed;
+      const computed = readonlyComputed as unknown as Computed;
       if (shared.has(computed)) continue;
       shared.add(computed);
       for (const other of cluster.nodes.slice(1)) {

@@ -18,37 +18,37 @@ const { decode, encode } = (await import(cborg.href)) as {
 };
 
 const network = `sha256:${'0'.repeat(64)}`;
-const squeezer = new Squeezer(network);
+const compressor = new Squeezer(network);
 
-const scrambled = (seed: string | Uint8Array): Buffer => createHash('sha512').update(seed).digest();
+const sha512 = (seed: string | Uint8Array): Buffer => createHash('sha512').update(seed).digest();
 const names = new Map<string, string>();
 
 /** A member id or a store name, as long and as random as a real one. Other strings stay. */
-function realName(name: string): string {
+function realisticName(name: string): string {
   if (!/^(node-\d+|store-\d+|authority)$/.test(name)) return name;
   const known = names.get(name);
   if (known !== undefined) return known;
-  const random = scrambled(name).toString('base64url');
+  const random = sha512(name).toString('base64url');
   const real = name.startsWith('store') ? random.slice(0, 16) : `12D3KooW${random.slice(0, 44)}`;
   names.set(name, real);
   return real;
 }
 
 /** The value with real names and incompressible signatures, also inside nested CBOR such as certificates. */
-function real(value: unknown): unknown {
-  if (typeof value === 'string') return realName(value);
-  if (value instanceof Uint8Array) return realBytes(value);
-  if (Array.isArray(value)) return value.map(real);
+function toRealistic(value: unknown): unknown {
+  if (typeof value === 'string') return realisticName(value);
+  if (value instanceof Uint8Array) return realisticBytes(value);
+  if (Array.isArray(value)) return value.map(toRealistic);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, each]) => [realName(key), real(each)]),
+    Object.entries(value).map(([key, each]) => [realisticName(key), toRealistic(each)]),
   );
 }
 
-function realBytes(bytes: Uint8Array): Uint8Array {
-  if (bytes.length === signatureLength) return new Uint8Array(scrambled(bytes));
+function realisticBytes(bytes: Uint8Array): Uint8Array {
+  if (bytes.length === signatureLength) return new Uint8Array(sha512(bytes));
   try {
-    return encode(real(decode(bytes)));
+    return encode(toRealistic(decode(bytes)));
   } catch {
     // Hashes and tombstones are not CBOR.
     return bytes;
@@ -65,44 +65,44 @@ function cached<T extends object, R>(compute: (value: T) => R): (value: T) => R 
   };
 }
 
-const realCheckpoint = cached(realBytes);
+const realisticCheckpoint = cached(realisticBytes);
 
 const structOf = cached((place: Place) => {
   const { client, clock, publisher, entry } = place;
-  const signer = { member: realName(publisher), sign: scrambled };
-  const store = realName(`store-${client}`);
-  const value = sealEnvelope(network, signer, store, place, realBytes(encodeEntry(entry)));
+  const signer = { member: realisticName(publisher), sign: sha512 };
+  const store = realisticName(`store-${client}`);
+  const value = sealEnvelope(network, signer, store, place, realisticBytes(encodeEntry(entry)));
   return { client, clock, key: '', value };
 });
 
-function realUpdate(update: Update): Uint8Array {
+function realisticUpdate(update: Update): Uint8Array {
   return update instanceof Uint8Array ? update : encodeUpdate(update.places.map(structOf));
 }
 
-const updateSize = cached((update: Update) => realUpdate(update).length);
-const recordSize = cached((record: object) => encode(real(record)).length);
+const updateSize = cached((update: Update) => realisticUpdate(update).length);
+const recordSize = cached((record: object) => encode(toRealistic(record)).length);
 
 /** The checkpoint, the later entries and all registers on a disk, encoded. */
 export function storedSize({ checkpoint, updates, register, acceptors }: Disk): number {
   const parts = [...updates.map(updateSize), ...[register, ...acceptors.values()].map(recordSize)];
   return parts.reduce(
     (sum, size) => sum + size,
-    checkpoint ? realCheckpoint(checkpoint).length : 0,
+    checkpoint ? realisticCheckpoint(checkpoint).length : 0,
   );
 }
 
 /** An update on the wire, compressed as agents do it. */
-export function updateOnWire(update: Update): number {
-  return squeezer.compress(realUpdate(update)).length;
+export function updateWireSize(update: Update): number {
+  return compressor.compress(realisticUpdate(update)).length;
 }
 
 /** The same for a checkpoint. */
-export const checkpointOnWire: (bytes: Uint8Array) => number = cached(
-  (bytes) => squeezer.compress(realCheckpoint(bytes)).length,
+export const checkpointWireSize: (bytes: Uint8Array) => number = cached(
+  (bytes) => compressor.compress(realisticCheckpoint(bytes)).length,
 );
 
 /** The same update, made of new objects. */
-export function unshared(update: Update): Update {
+export function cloneUpdate(update: Update): Update {
   if (update instanceof Uint8Array) return update;
   const copy = ({ entry, id, client, clock, publisher }: Place): Place => {
     return { id, client, clock, publisher, entry: must(decodeEntry(encodeEntry(entry))) };

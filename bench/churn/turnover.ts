@@ -1,4 +1,4 @@
-// A simulated cluster whose nodes are replaced at a steady rate, alternately by `leave` and by death and `forget`.
+// A simulated cluster whose nodes are replaced at a steady rate, alternately by `leaveEvent` and by death and `forget`.
 import { mergePrefixes, prefixOf } from '../../packages/core/src/address/index.ts';
 import type { Prefix } from '../../packages/core/src/address/types.ts';
 import type { Tuning } from '../../packages/core/src/cluster/index.ts';
@@ -11,7 +11,7 @@ import {
   type ClusterOptions,
   type SimNode,
 } from '../../packages/core/src/testing/index.ts';
-import { Crowd } from '../crowd/crowd.ts';
+import { LargeCluster } from '../crowd/crowd.ts';
 
 /** Idle time would be most of the work, so a day is compressed into an hour of virtual time. */
 export const dayMs = 3_600_000;
@@ -30,11 +30,11 @@ export interface TurnoverOptions {
   readonly cluster?: ClusterOptions;
 }
 
-const leave = allFaultEvents.find(({ name }) => name === 'leave');
+const leaveEvent = allFaultEvents.find(({ name }) => name === 'leave');
 
 /** The first node stays, as the sponsor and the operator's node. Of the others, the oldest is replaced next. */
 export class Turnover {
-  readonly crowd: Crowd;
+  readonly crowd: LargeCluster;
   /** Replacements so far. */
   replaced = 0;
   private readonly perDay: number;
@@ -44,7 +44,7 @@ export class Turnover {
 
   constructor({ nodes, perDay, tuning, cluster }: TurnoverOptions) {
     const options = { featureLevels: [coalesceLevel], ...cluster };
-    this.crowd = new Crowd(nodes, 1, {
+    this.crowd = new LargeCluster(nodes, 1, {
       isOneByOne: true,
       pace: { ...timers, ...tuning },
       options,
@@ -79,7 +79,7 @@ export class Turnover {
       SimNode,
       SimNode,
     ];
-    if (this.replaced % 2 === 0) leave?.play(cluster, [oldest.index]);
+    if (this.replaced % 2 === 0) leaveEvent?.play(cluster, [oldest.index]);
     else this.kill(oldest, first);
     crowd.pass(5_000);
     this.departed.set(oldest, cluster.nowMs);

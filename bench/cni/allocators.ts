@@ -1,6 +1,6 @@
 // The allocators that keep their state in local files, with any number of addresses allocated.
 
-import { fillHostLocal, openRun } from '../fill.ts';
+import { createFilledRunDirectory, fillHostLocal } from '../fill.ts';
 import type { Program } from '../spawner/plan.ts';
 import { type Caller, subnet } from './caller.ts';
 
@@ -18,12 +18,17 @@ interface Network extends Program {
 }
 
 /** A Hedgerow plugin without an agent, on a run directory whose open blocks have at least `free` free addresses. */
-export function hedgerowAlone(caller: Caller, name: string, plugin: string, free = 1): Allocator {
+export function hedgerowWithoutAgent(
+  caller: Caller,
+  name: string,
+  plugin: string,
+  free = 1,
+): Allocator {
   const path = caller.install(plugin);
   return {
     name,
     async network(allocated) {
-      const runDir = openRun(caller.directory(), allocated, free).root;
+      const runDir = createFilledRunDirectory(caller.directory(), allocated, free).root;
       return caller.program(path, { type: 'hedgerow-ipam', runDir, waitMs: 0 });
     },
   };

@@ -57,7 +57,7 @@ export async function startApiServer(cleanup: Cleanup, home: string): Promise<Ap
     'token-auth-file': tokens,
     'authorization-mode': 'RBAC',
   });
-  const ask = client(server, readFileSync(certificate), token);
+  const ask = createApiClient(server, readFileSync(certificate), token);
   await until('the API server is ready', () => ask('/readyz')).catch((error: Error) => {
     throw new Error(`${error.message}\n${readFileSync(log, 'utf8').slice(-2000)}`);
   });
@@ -122,7 +122,7 @@ function start(
   return kill;
 }
 
-function client(server: string, ca: Buffer, token: string): ApiServer['ask'] {
+function createApiClient(server: string, ca: Buffer, token: string): ApiServer['ask'] {
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   return (path, body) =>
     new Promise((resolve, reject) => {

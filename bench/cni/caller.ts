@@ -70,9 +70,9 @@ export function hasSucceeded(call: Call): boolean {
 }
 
 /** The calls, if all of them succeeded. */
-export function mustSucceed(what: string, calls: readonly Call[]): readonly Call[] {
+export function mustSucceed(label: string, calls: readonly Call[]): readonly Call[] {
   const failed = calls.find((call) => !hasSucceeded(call));
-  if (failed !== undefined) throw new Error(`${what}: a call failed: ${JSON.stringify(failed)}`);
+  if (failed !== undefined) throw new Error(`${label}: a call failed: ${JSON.stringify(failed)}`);
   return calls;
 }
 

@@ -1,10 +1,10 @@
 // The measurements that every allocator takes: single calls and bursts.
 
-import { progress } from '../page.ts';
+import { logProgress } from '../page.ts';
 import type { Call, Program } from '../spawner/plan.ts';
 import type { Allocator } from './allocators.ts';
 import { addressOf, type Caller, hasSucceeded, mustSucceed } from './caller.ts';
-import type { Bursts, Extent, Latency } from './results.ts';
+import type { Bursts, Latency, RunSize } from './results.ts';
 
 const verbs = ['ADD', 'DEL'];
 
@@ -16,31 +16,31 @@ export async function measureLatency(
   caller: Caller,
   groups: readonly (readonly Allocator[])[],
   allocated: number,
-  extent: Extent,
+  runSize: RunSize,
 ): Promise<readonly Latency[]> {
-  progress(`single calls while ${allocated} addresses are allocated`);
+  logProgress(`single calls while ${allocated} addresses are allocated`);
   const subjects = [];
   for (const group of groups) {
     const programs = await Promise.all(group.map((allocator) => allocator.network(allocated)));
-    const job = { kind: 'sequence', verbs, programs, limitMs: extent.turnLimitMs } as const;
+    const job = { kind: 'sequence', verbs, programs, limitMs: runSize.turnLimitMs } as const;
     const warmUp = await caller.run({ ...job, prefix: 'warm', count: 1 });
     // On a full network, a failure is a result. On an empty one, the set-up is wrong.
     if (allocated === 0) mustSucceed('warming up', warmUp);
     subjects.push({ group, job, calls: [] as Call[] });
   }
-  for (let turn = 0; turn < extent.turns; turn += 1) {
+  for (let turn = 0; turn < runSize.turns; turn += 1) {
     for (const { job, calls } of subjects)
       calls.push(
-        ...(await caller.run({ ...job, prefix: `t${turn}-`, count: extent.callsPerTurn })),
+        ...(await caller.run({ ...job, prefix: `t${turn}-`, count: runSize.callsPerTurn })),
       );
   }
   const all: Latency[] = [];
   for (const { group, job, calls } of subjects) {
     for (const [at, { name }] of group.entries()) {
-      const own = calls.filter(({ program }) => program === at);
-      const good = own.filter(hasSucceeded);
+      const allocatorCalls = calls.filter(({ program }) => program === at);
+      const succeeded = allocatorCalls.filter(hasSucceeded);
       const [add = [], del = []] = verbs.map((verb) =>
-        good.filter((call) => call.verb === verb).map(({ ms }) => ms),
+        succeeded.filter((call) => call.verb === verb).map(({ ms }) => ms),
       );
       const unreleased = (await job.programs[at]?.unreleased?.()) ?? 0;
       all.push({
@@ -48,43 +48,43 @@ export async function measureLatency(
         allocated,
         add,
         del,
-        failed: own.length - good.length + unreleased,
+        failed: allocatorCalls.length - succeeded.length + unreleased,
       });
     }
   }
   return all;
 }
 
-/** Times each size of burst. `fresh` returns a network in which no address was allocated yet. */
+/** Times each size of burst. `createNetwork` returns a network in which no address was allocated yet. */
 export async function measureBursts(
   caller: Caller,
   allocator: string,
-  fresh: () => Promise<Program>,
-  extent: Pick<Extent, 'bursts' | 'rounds' | 'repeatLimitMs' | 'burstLimitMs'>,
+  createNetwork: () => Promise<Program>,
+  runSize: Pick<RunSize, 'bursts' | 'rounds' | 'repeatLimitMs' | 'burstLimitMs'>,
 ): Promise<readonly Bursts[]> {
   const all: Bursts[] = [];
-  for (const size of extent.bursts) {
-    progress(`${allocator}: ${size} ADDs at once`);
+  for (const size of runSize.bursts) {
+    logProgress(`${allocator}: ${size} ADDs at once`);
     const job = { kind: 'burst', verb: 'ADD', prefix: 'b', count: size } as const;
     const rounds: (readonly Call[])[] = [];
-    const endMs = performance.now() + extent.repeatLimitMs;
+    const endMs = performance.now() + runSize.repeatLimitMs;
     do {
-      const programs = [await fresh()];
-      rounds.push(await caller.run({ ...job, programs, limitMs: extent.burstLimitMs }));
-    } while (rounds.length < extent.rounds && performance.now() < endMs);
-    const good = rounds.map((calls) => calls.filter(hasSucceeded));
-    const distinct = good.flatMap((calls) => [...new Set(calls.map(addressOf))]);
+      const programs = [await createNetwork()];
+      rounds.push(await caller.run({ ...job, programs, limitMs: runSize.burstLimitMs }));
+    } while (rounds.length < runSize.rounds && performance.now() < endMs);
+    const succeeded = rounds.map((calls) => calls.filter(hasSucceeded));
+    const distinct = succeeded.flatMap((calls) => [...new Set(calls.map(addressOf))]);
     const unfinished = rounds.flat().filter(({ status }) => status === null).length;
     const failures = rounds.flat().filter((call) => call.status !== null && !hasSucceeded(call));
     if (failures[0] !== undefined)
-      progress(`${failures.length} failed, such as: ${failures[0].output.replace(/\s+/g, ' ')}`);
+      logProgress(`${failures.length} failed, such as: ${failures[0].output.replace(/\s+/g, ' ')}`);
     all.push({
       allocator,
       size,
-      rounds: good.map((calls) => calls.map(({ ms }) => ms)),
+      rounds: succeeded.map((calls) => calls.map(({ ms }) => ms)),
       failed: failures.length,
       unfinished,
-      duplicates: good.flat().length - distinct.length,
+      duplicates: succeeded.flat().length - distinct.length,
     });
   }
   return all;

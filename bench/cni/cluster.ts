@@ -7,18 +7,18 @@ import type { AgentProcess } from '../../tests/support/agentProcess.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { createHome, createNode, type Programs } from '../../tests/support/testNode.ts';
 import { until } from '../../tests/support/until.ts';
-import { progress } from '../page.ts';
+import { logProgress } from '../page.ts';
 import type { Program } from '../spawner/plan.ts';
 import { type Caller, mustSucceed, subnet } from './caller.ts';
 import { measureBursts } from './calls.ts';
 import { measureOutage } from './outage.ts';
-import type { Extent, Results } from './results.ts';
+import type { Results, RunSize } from './results.ts';
 
 /** After the last join, the agents still exchange space and compare their sets. */
 const settleMs = 3000;
 
 /** The founder, one node for each burst, and the node whose agent is killed. */
-export function clusterSize({ bursts, rounds }: Extent): number {
+export function clusterSize({ bursts, rounds }: RunSize): number {
   return bursts.length * rounds + 2;
 }
 
@@ -32,23 +32,23 @@ export async function measureCluster(
 ): Promise<void> {
   const { extent } = results;
   const plugin = caller.install(programs.hedgerowIpam);
-  const networkOf = ({ place }: AgentProcess, more: object = {}): Program =>
-    caller.program(plugin, { type: 'hedgerow-ipam', runDir: place.runDir, ...more });
-  const { founder, grow } = await foundCluster(cleanup, caller, programs, `default=${subnet}`);
-  const newBlocks = async (nodes: number): Promise<void> => {
-    progress(`${allocator}: new blocks in a cluster of ${nodes}`);
+  const networkOf = ({ place }: AgentProcess, extraIpam: object = {}): Program =>
+    caller.program(plugin, { type: 'hedgerow-ipam', runDir: place.runDir, ...extraIpam });
+  const { founder, grow } = await startFounder(cleanup, caller, programs, `default=${subnet}`);
+  const measureNewBlocks = async (nodes: number): Promise<void> => {
+    logProgress(`${allocator}: new blocks in a cluster of ${nodes}`);
     const ms = await timeNewBlocks(caller, founder, networkOf, `of${nodes}`, extent.newBlocks);
     results.newBlocks.push({ allocator, nodes, ms });
   };
-  await newBlocks(1);
-  const fresh = await grow(clusterSize(extent));
-  const all = [founder, ...fresh];
-  await newBlocks(all.length);
-  const next = (): AgentProcess => fresh.pop() ?? fail('no fresh node is left');
+  await measureNewBlocks(1);
+  const freshAgents = await grow(clusterSize(extent));
+  const all = [founder, ...freshAgents];
+  await measureNewBlocks(all.length);
+  const next = (): AgentProcess => freshAgents.pop() ?? fail('no fresh node is left');
   results.bursts.push(
     ...(await measureBursts(caller, allocator, async () => networkOf(next()), extent)),
   );
-  progress(`${allocator}: the agent is killed`);
+  logProgress(`${allocator}: the agent is killed`);
   const victim = next();
   const outage = await measureOutage(caller, networkOf(victim), victim.kill, extent.outageLimitMs);
   results.outages.push({ allocator, down: "the node's agent", ...outage });
@@ -56,21 +56,21 @@ export async function measureCluster(
 }
 
 /** A cluster of one agent. */
-interface Founded {
+interface FoundedCluster {
   readonly founder: AgentProcess;
   /** Adds agents up to this size, and returns them once the cluster has settled. Call it once. */
   grow(size: number): Promise<AgentProcess[]>;
 }
 
 /** Starts a founder with default settings. */
-export async function foundCluster(
+export async function startFounder(
   cleanup: Cleanup,
   caller: Caller,
   programs: Programs,
   ...pools: readonly string[]
-): Promise<Founded> {
+): Promise<FoundedCluster> {
   const home = caller.directory();
-  const nodeOf = async (name: string) => {
+  const prepareNode = async (name: string) => {
     const node = await createNode(cleanup, home, name);
     node.install(programs);
     // The run directory is in memory, as /run is. The database belongs on a disk.
@@ -78,7 +78,7 @@ export async function foundCluster(
     symlinkSync(createHome(cleanup), node.place.stateDir);
     return node;
   };
-  const first = await nodeOf('n0');
+  const first = await prepareNode('n0');
   const token = await first.init(...pools);
   const founder = first.start();
   await founder.untilReady();
@@ -87,7 +87,7 @@ export async function foundCluster(
     async grow(size) {
       const joined: AgentProcess[] = [];
       for (let at = 1; at < size; at += 1) {
-        const node = await nodeOf(`n${at}`);
+        const node = await prepareNode(`n${at}`);
         await node.join(token);
         joined.push(node.start());
       }
@@ -110,7 +110,7 @@ async function untilGuarded(agent: AgentProcess, nodes: number): Promise<void> {
 async function timeNewBlocks(
   caller: Caller,
   agent: AgentProcess,
-  networkOf: (agent: AgentProcess, more: object) => Program,
+  networkOf: (agent: AgentProcess, extraIpam: object) => Program,
   prefix: string,
   samples: number,
 ): Promise<readonly number[]> {

@@ -1,6 +1,6 @@
 // A dot plot of times as SVG, on a logarithmic axis. It follows the reader's light or dark theme, and brings its own background.
 
-import { count } from './results.ts';
+import { formatCount } from './results.ts';
 
 /** One allocator: a dot at `from`, a line on to `to`, and a text behind them. */
 export interface Row {
@@ -38,7 +38,7 @@ export function plot(title: string, groups: readonly Group[]): string {
   const x = (ms: number): number =>
     Math.round(left + ((Math.log10(ms) - minPower) / (maxPower - minPower)) * (right - left));
   let y = top - 10;
-  const drawn = groups.flatMap((group) => {
+  const groupElements = groups.flatMap((group) => {
     y += rowHeight + 6;
     const heading = text(12, y, group.title, 'font-weight="bold"');
     const rows = group.rows.map((row) => {
@@ -49,7 +49,7 @@ export function plot(title: string, groups: readonly Group[]): string {
   });
   const axis = Array.from({ length: maxPower - minPower + 1 }, (_, at) => {
     const ms = 10 ** (minPower + at);
-    const label = ms < 1000 ? `${count(ms)} ms` : `${count(ms / 1000)} s`;
+    const label = ms < 1000 ? `${formatCount(ms)} ms` : `${formatCount(ms / 1000)} s`;
     const line = `<line x1="${x(ms)}" y1="${top}" x2="${x(ms)}" y2="${y + 12}"/>`;
     return line + text(x(ms), y + 28, label, 'text-anchor="middle"');
   });
@@ -60,7 +60,7 @@ export function plot(title: string, groups: readonly Group[]): string {
     `<rect width="${width}" height="${y + 40}"/>`,
     text(12, 24, title, 'font-size="14"'),
     ...axis,
-    ...drawn,
+    ...groupElements,
     '</svg>',
   ].join('\n')}\n`;
 }

@@ -3,10 +3,17 @@
 import { table } from '../tables.ts';
 import { subnet } from './caller.ts';
 import { clusterSize } from './cluster.ts';
-import { count, figure, ours, percentile, type Results, withOpenBlocks } from './results.ts';
+import {
+  formatCount,
+  formatFigure,
+  noWaitLabel,
+  percentile,
+  type Results,
+  thisBuildLabel,
+} from './results.ts';
 
 /** With fewer samples, the 99th percentile is the maximum. */
-const enough = 100;
+const minSamplesForP99 = 100;
 
 /** The section without its title. */
 export function report(results: Results): string {
@@ -16,39 +23,48 @@ Times are milliseconds. "${release}" is that release, and "Hedgerow" the measure
 
 Machine: ${machine}.
 Peers: ${versions.join('; ')}.`;
-  const parts = [singleCalls, pairedCalls, bursts, newBlocks, outages, setUp];
+  const parts = [
+    singleCallsSection,
+    pairedCallsSection,
+    burstsSection,
+    newBlocksSection,
+    outagesSection,
+    setupSection,
+  ];
   return [head, ...parts.map((part) => part(results))].join('\n\n');
 }
 
-function singleCalls({ extent, latencies }: Results): string {
+function singleCallsSection({ extent, latencies }: Results): string {
   const rows = latencies.map(({ allocator, allocated, add, del, failed }) => {
-    const own = latencies.find((each) => each.allocator === ours && each.allocated === allocated);
+    const hedgerowLatency = latencies.find(
+      (each) => each.allocator === thisBuildLabel && each.allocated === allocated,
+    );
     return [
-      count(allocated),
+      formatCount(allocated),
       allocator,
       ...percentiles(add),
       ...percentiles(del),
-      figure(percentile(add, 50) / percentile(own?.add ?? [], 50)),
-      count(add.length) + (failed > 0 ? ` (failed calls: ${failed})` : ''),
+      formatFigure(percentile(add, 50) / percentile(hedgerowLatency?.add ?? [], 50)),
+      formatCount(add.length) + (failed > 0 ? ` (failed calls: ${failed})` : ''),
     ];
   });
   const times = ['ADD p50', 'ADD p99', 'DEL p50', 'DEL p99'];
   const [samples, seconds] = [extent.callsPerTurn, extent.turnLimitMs / 1000].map((each) =>
-    count(each * extent.turns),
+    formatCount(each * extent.turns),
   );
   return `### Single calls
 
 A call is timed from \`fork\` until the process is reaped. Each ADD is followed by its DEL. The allocators take turns, and each stops after ${samples} samples
-or about ${seconds} s. An asterisk marks the maximum of fewer than ${enough} samples.
+or about ${seconds} s. An asterisk marks the maximum of fewer than ${minSamplesForP99} samples.
 
 ![The time of one ADD, by allocator and number of addresses allocated](images/cni-add.svg)
 
-${table(['allocated', '<allocator', ...times, `ADD p50 ÷ ${ours}'s`, 'samples'], rows)}`;
+${table(['allocated', '<allocator', ...times, `ADD p50 ÷ ${thisBuildLabel}'s`, 'samples'], rows)}`;
 }
 
-function pairedCalls({ extent, latencies, release, executableKb }: Results): string {
+function pairedCallsSection({ extent, latencies, release, executableKb }: Results): string {
   const rows = extent.allocated.map((allocated) => {
-    const [now, before] = [ours, release].map((name) =>
+    const [now, before] = [thisBuildLabel, release].map((name) =>
       latencies.find((each) => each.allocator === name && each.allocated === allocated),
     );
     const cells = (['add', 'del'] as const).map((verb) => {
@@ -58,15 +74,15 @@ function pairedCalls({ extent, latencies, release, executableKb }: Results): str
       const [low, middle, high] = [-margin, 0, margin].map((by) => percentile(ratios, 50 + by));
       return `${middle?.toFixed(3)} (${low?.toFixed(3)} to ${high?.toFixed(3)})`;
     });
-    return [count(allocated), ...cells];
+    return [formatCount(allocated), ...cells];
   });
   return `The two Hedgerow plugins run in pairs, in alternating order. These are the medians of the ratios within a pair, this build to the release,
-with 95 % confidence intervals. This build's executable has ${count(executableKb)} kB.
+with 95 % confidence intervals. This build's executable has ${formatCount(executableKb)} kB.
 
 ${table(['allocated', 'ADD', 'DEL'], rows)}`;
 }
 
-function bursts({ extent, bursts: all }: Results): string {
+function burstsSection({ extent, bursts: all }: Results): string {
   const p99 = (name: string, size: number): number =>
     percentile(
       all.find((each) => each.allocator === name && each.size === size)?.rounds.flat() ?? [],
@@ -75,18 +91,18 @@ function bursts({ extent, bursts: all }: Results): string {
   const rows = all
     .toSorted((a, b) => a.size - b.size)
     .map(({ allocator, size, rounds, failed, unfinished, duplicates }) => [
-      count(size),
+      formatCount(size),
       allocator,
-      ...[rounds.length, failed, unfinished, duplicates].map(count),
-      ...[50, 99, 100].map((percent) => figure(percentile(rounds.flat(), percent))),
-      figure(p99(allocator, size) / p99('host-local', size)),
+      ...[rounds.length, failed, unfinished, duplicates].map(formatCount),
+      ...[50, 99, 100].map((percent) => formatFigure(percentile(rounds.flat(), percent))),
+      formatFigure(p99(allocator, size) / p99('host-local', size)),
     ]);
   const counts = ['rounds', 'failed', 'unfinished', 'duplicates'];
   return `### Bursts
 
 All processes start first, and then their input ends at the same moment. Times count from that moment, and cover the ADDs that succeeded in all rounds.
 Each round has an empty network. For Hedgerow that is a node that has just joined and has never allocated, so its agent must open blocks during the burst.
-"${withOpenBlocks}" is the floor: enough blocks are open beforehand, as with a higher \`low-free\`, and no agent runs.
+"${noWaitLabel}" is the floor: enough blocks are open beforehand, as with a higher \`low-free\`, and no agent runs.
 No further round begins after ${extent.repeatLimitMs / 1000} s. Calls that still run after ${extent.burstLimitMs / 1000} s are killed, and count as unfinished.
 
 ![The time of ADDs in a burst, by allocator](images/cni-burst.svg)
@@ -94,13 +110,13 @@ No further round begins after ${extent.repeatLimitMs / 1000} s. Calls that still
 ${table(['ADDs at once', '<allocator', ...counts, 'p50', 'p99', 'slowest', "p99 ÷ host-local's"], rows)}`;
 }
 
-function newBlocks({ extent, newBlocks: all }: Results): string {
+function newBlocksSection({ extent, newBlocks: all }: Results): string {
   const rows = all
     .toSorted((a, b) => a.nodes - b.nodes)
     .map(({ allocator, nodes, ms }) => [
-      count(nodes),
+      formatCount(nodes),
       allocator,
-      ...[50, 100].map((percent) => figure(percentile(ms, percent))),
+      ...[50, 100].map((percent) => formatFigure(percentile(ms, percent))),
     ]);
   return `### Time to a new block
 
@@ -110,7 +126,7 @@ The agent opens a block of its reserve, which in a cluster takes a write to a qu
 ${table(['nodes', '<allocator', 'ADD p50', 'slowest'], rows)}`;
 }
 
-function outages({ outages: all }: Results): string {
+function outagesSection({ outages: all }: Results): string {
   const rows = all.map(({ allocator, down, add, del }) => [allocator, down, add, del]);
   return `### With the daemon down
 
@@ -120,7 +136,7 @@ the blocks that are open; [\`--offline-blocks\`](../docs/how-to/edge-sites.md) k
 ${table(['<allocator', '<killed', '<ADD', '<DEL'], rows)}`;
 }
 
-function setUp({ extent, latencies }: Results): string {
+function setupSection({ extent, latencies }: Results): string {
   const whereabouts = `
 - **whereabouts** has its default settings, and logs only errors. Its experimental node slices are off. Each call takes a cluster-wide lease, for which
   other calls retry every 0.5 s or more, and then reads and patches one object that lists all allocations. It gives up on an ADD after 2 minutes, and on a DEL after 1.
@@ -140,7 +156,7 @@ Every allocator has the pool ${subnet}. The executables and the plugins' files a
 function percentiles(ms: readonly number[]): readonly string[] {
   if (ms.length === 0) return ['–', '–'];
   return [
-    figure(percentile(ms, 50)),
-    figure(percentile(ms, 99)) + (ms.length < enough ? '\\*' : ''),
+    formatFigure(percentile(ms, 50)),
+    formatFigure(percentile(ms, 99)) + (ms.length < minSamplesForP99 ? '\\*' : ''),
   ];
 }

@@ -1,9 +1,9 @@
 // What a run measures, as plain data. Times are milliseconds.
 
 /** The name of this build in the tables. */
-export const ours = 'Hedgerow';
+export const thisBuildLabel = 'Hedgerow';
 /** This build on a node whose open blocks suffice for a burst. */
-export const withOpenBlocks = 'Hedgerow, no wait';
+export const noWaitLabel = 'Hedgerow, no wait';
 
 /** Single calls of one allocator. */
 export interface Latency {
@@ -44,7 +44,7 @@ export interface Outage {
 }
 
 /** How much a run measures. */
-export interface Extent {
+export interface RunSize {
   readonly allocated: readonly number[];
   /** How many turns the allocators take at each number of allocated addresses. */
   readonly turns: number;
@@ -65,7 +65,7 @@ export interface Results {
   readonly command: string;
   readonly machine: string;
   readonly versions: readonly string[];
-  readonly extent: Extent;
+  readonly extent: RunSize;
   /** The name of the compared release in the tables. */
   readonly release: string;
   readonly executableKb: number;
@@ -82,7 +82,7 @@ export function percentile(all: readonly number[], percent: number): number {
 }
 
 /** Three significant digits, and two below 1. */
-export function figure(value: number): string {
+export function formatFigure(value: number): string {
   if (Number.isNaN(value)) return '–';
   const decimals = value < 10 ? 2 : Number(value < 100);
   const digits = { minimumFractionDigits: decimals, maximumFractionDigits: decimals };
@@ -90,6 +90,6 @@ export function figure(value: number): string {
 }
 
 /** As in "10,000". */
-export function count(value: number): string {
+export function formatCount(value: number): string {
   return value.toLocaleString('en-US');
 }

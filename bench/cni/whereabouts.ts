@@ -20,10 +20,13 @@ export async function whereabouts(
 ): Promise<Allocator> {
   const path = caller.install(plugin);
   const string = { type: 'string' };
-  const holder = { type: 'object', properties: { id: string, podref: string, ifname: string } };
-  const allocations = { type: 'object', additionalProperties: holder };
-  await define(api, 'IPPool', { range: string, allocations });
-  await define(api, 'OverlappingRangeIPReservation', { podref: string, ifname: string });
+  const allocationSchema = {
+    type: 'object',
+    properties: { id: string, podref: string, ifname: string },
+  };
+  const allocations = { type: 'object', additionalProperties: allocationSchema };
+  await defineResource(api, 'IPPool', { range: string, allocations });
+  await defineResource(api, 'OverlappingRangeIPReservation', { podref: string, ifname: string });
   // For five seconds after a definition, the API server delays each creation of such a resource by two.
   await sleep(5000);
   // The plugin fails without a file of defaults.
@@ -36,7 +39,7 @@ export async function whereabouts(
       const namespace = `network-${networks++}`;
       await api.ask('/api/v1/namespaces', { metadata: { name: namespace } });
       const pools = `/apis/${group}/${version}/namespaces/${namespace}/ippools`;
-      const pool = poolOf(range, allocated);
+      const pool = ipPoolResource(range, allocated);
       await api.ask(`${pools}?fieldManager=whereabouts`, pool);
       const program = caller.program(path, {
         type: 'whereabouts',
@@ -56,7 +59,7 @@ export async function whereabouts(
 }
 
 /** A pool is named after its range, and lists allocations by their offset in it. */
-function poolOf(range: string, allocated: number) {
+function ipPoolResource(range: string, allocated: number) {
   const allocations = Array.from({ length: allocated }, (_, at) => [
     at + 1,
     { id: `held${at}`, podref: `default/held${at}`, ifname: 'eth0' },
@@ -69,7 +72,7 @@ function poolOf(range: string, allocated: number) {
   };
 }
 
-async function define(api: ApiServer, kind: string, properties: object): Promise<void> {
+async function defineResource(api: ApiServer, kind: string, properties: object): Promise<void> {
   const plural = `${kind.toLowerCase()}s`;
   const openAPIV3Schema = { type: 'object', properties: { spec: { type: 'object', properties } } };
   await api.ask('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {

@@ -1,50 +1,62 @@
 // The idle cost of a formed cluster, and its recovery from faults: two tables, with one row for each cluster.
-import { median, progress } from '../page.ts';
-import type { Crowd } from './crowd.ts';
-import { changeOne, forgetOne, loseMany, loseSilently, partition } from './troubles.ts';
+import { logProgress, median } from '../page.ts';
+import type { LargeCluster } from './crowd.ts';
+import {
+  measureForget,
+  measureMassFailure,
+  measureOneChange,
+  measurePartitionHealing,
+  measureReclaim,
+} from './troubles.ts';
 
 /** After this many heartbeats, guardians are spread and the joins cause no more traffic. */
-const settled = 30;
+const settleHeartbeats = 30;
 
 /** The maximum number of nodes that fail one after the other. */
 const maxLostNodes = 10;
 
 /** Measures the idle cost and the recovery times of formed clusters. */
-export class Afterwards {
+export class PostJoinReport {
   private readonly quiet: string[] = [];
   private readonly troubled: string[] = [];
 
   /** Runs all measurements on a cluster, which loses a third of its nodes in them. */
-  add(crowd: Crowd): void {
+  add(crowd: LargeCluster): void {
     const count = crowd.cluster.nodes.length;
-    crowd.pass(settled * crowd.pace.heartbeatMs);
+    crowd.pass(settleHeartbeats * crowd.pace.heartbeatMs);
     crowd.cluster.settled();
     const connections = crowd.connections();
-    const change = changeOne(crowd);
+    const change = measureOneChange(crowd);
     const hops = Math.round(change.ms / crowd.linkMs);
     const cells = [median(connections), connections.at(-1), change.bytes.toFixed(0), hops];
     this.quiet.push(`| ${[count, ...cells].join(' | ')} |`);
-    progress(`${count} nodes in trouble`);
-    const forgetMs = forgetOne(crowd);
-    progress(`it was forgotten after ${inSeconds(forgetMs)} s; ${count} nodes in two halves`);
-    const healMs = partition(crowd);
+    logProgress(`${count} nodes in trouble`);
+    const forgetMs = measureForget(crowd);
+    logProgress(
+      `it was forgotten after ${formatSeconds(forgetMs)} s; ${count} nodes in two halves`,
+    );
+    const healMs = measurePartitionHealing(crowd);
     crowd.pass(60_000);
-    const lost = Math.min(maxLostNodes, Math.max(1, Math.round(count / 100)));
-    progress(`equal after ${inSeconds(healMs)} s; ${count} nodes, ${lost} of them gone`);
-    const backMs = loseSilently(crowd, lost);
-    progress(`${count} nodes, 30 % of them gone`);
-    const remains = loseMany(crowd, 0.3);
-    const troubles = [
+    const lostCount = Math.min(maxLostNodes, Math.max(1, Math.round(count / 100)));
+    logProgress(
+      `equal after ${formatSeconds(healMs)} s; ${count} nodes, ${lostCount} of them gone`,
+    );
+    const reclaimedAfterMs = measureReclaim(crowd, lostCount);
+    logProgress(`${count} nodes, 30 % of them gone`);
+    const survivors = measureMassFailure(crowd, 0.3);
+    const faultCells = [
       count,
-      inSeconds(forgetMs),
-      inSeconds(healMs),
-      lost,
-      backMs === undefined ? 'never' : (backMs / crowd.pace.reclaimMs).toFixed(2),
-      remains.isOnePiece ? 'yes' : 'no',
-      `${(remains.serving * 100).toFixed(0)} %`,
-      remains.changeMs.toFixed(0),
+      formatSeconds(forgetMs),
+      formatSeconds(healMs),
+      lostCount,
+      reclaimedAfterMs === undefined
+        ? 'never'
+        : (reclaimedAfterMs / crowd.pace.reclaimMs).toFixed(2),
+      survivors.isOnePiece ? 'yes' : 'no',
+      `${(survivors.serving * 100).toFixed(0)} %`,
+      survivors.changeMs.toFixed(0),
     ];
-    this.troubled.push(`| ${troubles.join(' | ')} |`);
+    this.troubled.push(`| ${faultCells.join(' | ')} |`);
   }
 
   /** Both tables, with what stands in them. */
@@ -69,6 +81,6 @@ ${this.troubled.join('\n')}`;
   }
 }
 
-function inSeconds(ms: number | undefined): string {
+function formatSeconds(ms: number | undefined): string {
   return ms === undefined ? 'never' : (ms / 1000).toFixed(2);
 }

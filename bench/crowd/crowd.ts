@@ -8,8 +8,8 @@ import {
   type Machine,
   type SimNode,
 } from '../../packages/core/src/testing/index.ts';
-import { progress } from '../page.ts';
-import { Tally } from './tally.ts';
+import { logProgress } from '../page.ts';
+import { TrafficCounter } from './tally.ts';
 
 /** The heartbeat interval, and the silence after which other members reclaim a node's reserve. */
 export type LivenessTimers = Pick<Tuning, 'heartbeatMs' | 'reclaimMs'>;
@@ -22,7 +22,7 @@ const pools = [
 const defaultTimeoutMs = 600_000;
 
 /** How the nodes join. */
-export interface Coming {
+export interface JoinOptions {
   /** All start at once, or one after the other when this one has: then they share what they have, which takes far less memory and time. */
   readonly isOneByOne?: boolean;
   /** Defaults to an agent's default timers. */
@@ -32,11 +32,11 @@ export interface Coming {
 }
 
 /** The time between two joins, if nodes join one by one. */
-const gapMs = 1_700;
+const joinIntervalMs = 1_700;
 
 /** A large simulated cluster, with its traffic and the time of each node's first address. */
-export class Crowd {
-  readonly tally: Tally;
+export class LargeCluster {
+  readonly tally: TrafficCounter;
   readonly cluster: Cluster;
   readonly linkMs: number;
   readonly pace: LivenessTimers;
@@ -48,7 +48,7 @@ export class Crowd {
   constructor(
     count: number,
     linkMs: number,
-    { isOneByOne = false, pace = defaultTuning, options = {} }: Coming = {},
+    { isOneByOne = false, pace = defaultTuning, options = {} }: JoinOptions = {},
   ) {
     this.linkMs = linkMs;
     this.pace = pace;
@@ -60,7 +60,7 @@ export class Crowd {
       ...(options.checkers ?? allCheckers)(),
       { invariant: 'none', says: 'notes who serves', stepped },
     ];
-    const counts: Tally['add'] = (parcel) => this.tally.add(parcel);
+    const counts: TrafficCounter['add'] = (parcel) => this.tally.add(parcel);
     this.cluster = new Cluster(1, isOneByOne ? 1 : count, {
       pools,
       tuning: pace,
@@ -72,7 +72,7 @@ export class Crowd {
       ...options,
       checkers,
     });
-    this.tally = new Tally(networkIdOf(this.cluster.genesis));
+    this.tally = new TrafficCounter(networkIdOf(this.cluster.genesis));
     this.tally.isOn = !isOneByOne;
     if (isOneByOne) for (let left = count; left > 1; left -= 1) this.comes();
   }
@@ -87,8 +87,8 @@ export class Crowd {
     const node = this.cluster.addNode(this.living[0]);
     this.cameMs.set(node, this.cluster.nowMs);
     node.start();
-    this.pass(gapMs);
-    if (node.index % 500 === 0) progress(`${node.index} have joined`);
+    this.pass(joinIntervalMs);
+    if (node.index % 500 === 0) logProgress(`${node.index} have joined`);
     return node;
   }
 
@@ -101,12 +101,12 @@ export class Crowd {
 
   /** Checks the condition every `stepMs` of virtual time. Returns the time until it held, or undefined on a timeout. */
   until(
-    isSo: () => boolean,
+    condition: () => boolean,
     stepMs: number,
     timeoutMs: number = defaultTimeoutMs,
   ): number | undefined {
     const { nowMs } = this.cluster;
-    while (!isSo()) {
+    while (!condition()) {
       if (this.cluster.nowMs - nowMs >= timeoutMs) return undefined;
       this.pass(stepMs);
     }

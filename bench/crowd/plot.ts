@@ -22,23 +22,23 @@ export function plot(title: string, unit: string, lines: readonly Line[]): strin
     bottom,
     top,
   );
-  const across = x.decades.map((nodes) => {
+  const xAxis = x.decades.map((nodes) => {
     const at = x.at(nodes);
     return grid(at, top, at, bottom) + text(at, bottom + 16, `${nodes}`, 'middle');
   });
-  const up = y.decades.map((value) => {
+  const yAxis = y.decades.map((value) => {
     const at = y.at(value);
     return grid(left, at, right, at) + text(left - 6, at + 4, `${value} ${unit}`, 'end');
   });
-  const drawn = lines.map(({ name, colour, points: all }, row) => {
-    const places = all.map(([nodes, value]) => `${x.at(nodes)},${y.at(value)}`);
-    const dots = places.map((place) => {
-      const [cx, cy] = place.split(',');
+  const lineElements = lines.map(({ name, colour, points: all }, row) => {
+    const coordinates = all.map(([nodes, value]) => `${x.at(nodes)},${y.at(value)}`);
+    const dots = coordinates.map((coordinate) => {
+      const [cx, cy] = coordinate.split(',');
       return `<circle cx="${cx}" cy="${cy}" r="3.5" fill="${colour}"/>`;
     });
     const height = bottom + 38 + row * 16;
     const key = `<circle cx="${left}" cy="${height - 4}" r="3.5" fill="${colour}"/>`;
-    const line = `<polyline points="${places.join(' ')}" fill="none" stroke="${colour}" stroke-width="1.5"/>`;
+    const line = `<polyline points="${coordinates.join(' ')}" fill="none" stroke="${colour}" stroke-width="1.5"/>`;
     return `${line}${dots.join('')}${key}${text(left + 10, height, name, 'start')}`;
   });
   const height = bottom + 34 + lines.length * 16;
@@ -47,9 +47,9 @@ export function plot(title: string, unit: string, lines: readonly Line[]): strin
     `<title>${title}</title>`,
     `<rect width="660" height="${height}" fill="#ffffff"/>`,
     text(left, 18, title, 'start'),
-    ...across,
-    ...up,
-    ...drawn,
+    ...xAxis,
+    ...yAxis,
+    ...lineElements,
     '</svg>',
   ].join('\n')}\n`;
 }

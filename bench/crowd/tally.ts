@@ -16,25 +16,25 @@ type Message = Extract<Parcel, { message: unknown }>['message'];
 const shortName = /^(node-\d+|authority)$/;
 const longNames = new Map<string, string>();
 /** Of the random name of a store, characters. */
-const storeLength = 16;
+const storeIdLength = 16;
 /** An id of gossip, with its mark and length. */
 const idBytes = 14;
 /** What goes around each update: marks and lengths, and the topic. */
-const aroundUpdate = 8 + gossipTopic.length;
+const updateOverheadBytes = 8 + gossipTopic.length;
 /** The same with the frame of the stream, which the updates of a batch share. */
-const aroundGossip = 12 + aroundUpdate;
+const gossipOverheadBytes = 12 + updateOverheadBytes;
 
 /** How many, and how much. */
-export interface Weight {
+export interface Traffic {
   messages: number;
   bytes: number;
 }
 
 /** Counts messages and bytes by kind. */
-export class Tally {
+export class TrafficCounter {
   /** Whether it counts: that takes time. */
   isOn = true;
-  readonly kinds = new Map<string, Weight>();
+  readonly kinds = new Map<string, Traffic>();
   private readonly network: NetworkId;
   private readonly squeezer: Squeezer;
   private readonly structs = new WeakMap<Place, Struct>();
@@ -47,14 +47,15 @@ export class Tally {
 
   readonly add = (parcel: Parcel): void => {
     if (!this.isOn) return;
-    if ('ids' in parcel) this.count('ids', idBytes * parcel.ids + aroundGossip);
+    if ('ids' in parcel) this.count('ids', idBytes * parcel.ids + gossipOverheadBytes);
     else if ('message' in parcel) this.count(kindOf(parcel.message), this.sizeOf(parcel.message));
-    else if (parcel.isBatched) this.count('gossip', this.weigh(parcel.update) + aroundUpdate, 0);
-    else this.count('gossip', this.weigh(parcel.update) + aroundGossip);
+    else if (parcel.isBatched)
+      this.count('gossip', this.weigh(parcel.update) + updateOverheadBytes, 0);
+    else this.count('gossip', this.weigh(parcel.update) + gossipOverheadBytes);
   };
 
   /** All kinds together. */
-  get all(): Weight {
+  get all(): Traffic {
     const all = { messages: 0, bytes: 0 };
     for (const { messages, bytes } of this.kinds.values()) {
       all.messages += messages;
@@ -68,10 +69,10 @@ export class Tally {
   }
 
   private count(kind: string, bytes: number, messages: number = 1): void {
-    const weight = this.kinds.get(kind) ?? { messages: 0, bytes: 0 };
-    weight.messages += messages;
-    weight.bytes += bytes;
-    this.kinds.set(kind, weight);
+    const traffic = this.kinds.get(kind) ?? { messages: 0, bytes: 0 };
+    traffic.messages += messages;
+    traffic.bytes += bytes;
+    this.kinds.set(kind, traffic);
   }
 
   private sizeOf(message: Message): number {
@@ -107,7 +108,7 @@ export class Tally {
     const known = this.structs.get(place);
     if (known !== undefined) return known;
     const { client, clock, publisher } = place;
-    const store = hashOf(`store ${client}`).toString('base64url').slice(0, storeLength);
+    const store = hashOf(`store ${client}`).toString('base64url').slice(0, storeIdLength);
     const entry = encodeEntry(
       withLongNames(withRealisticAnnouncement(place.entry, store)) as Place['entry'],
     );

@@ -6,21 +6,24 @@ import {
   type SimNode,
   tellForget,
 } from '../../packages/core/src/testing/index.ts';
-import type { Crowd } from './crowd.ts';
+import type { LargeCluster } from './crowd.ts';
 
 /** One node announces a new name. Returns the milliseconds until all nodes know it, and the bytes per node. */
-export function changeOne(crowd: Crowd): { readonly ms: number; readonly bytes: number } {
+export function measureOneChange(crowd: LargeCluster): {
+  readonly ms: number;
+  readonly bytes: number;
+} {
   const { tally, living } = crowd;
   const author = pick(living, 0.4);
   const name = `renamed-${Math.floor(crowd.cluster.nowMs)}`;
-  const knows = ({ replica }: SimNode): boolean =>
+  const knowsNewName = ({ replica }: SimNode): boolean =>
     replica?.members.get(author.member)?.name === name;
   const wasOn = tally.isOn;
   tally.clear();
   tally.isOn = true;
   author.take({ type: 'announce', body: { ...author.announcement(), name } });
-  crowd.until(() => knows(author), 0.1, 1_000);
-  const ms = crowd.until(() => living.every(knows), crowd.linkMs / 4, 60_000) ?? Number.NaN;
+  crowd.until(() => knowsNewName(author), 0.1, 1_000);
+  const ms = crowd.until(() => living.every(knowsNewName), crowd.linkMs / 4, 60_000) ?? Number.NaN;
   // Gossip advertises the ids of new updates for some seconds.
   crowd.pass(5_000);
   tally.isOn = wasOn;
@@ -30,7 +33,7 @@ export function changeOne(crowd: Crowd): { readonly ms: number; readonly bytes: 
 }
 
 /** A machine dies, and an operator runs `forget` on another. Returns the milliseconds until that is done. */
-export function forgetOne(crowd: Crowd): number | undefined {
+export function measureForget(crowd: LargeCluster): number | undefined {
   const dead = pick(crowd.living, 0.7);
   bury(dead, 'die');
   crowd.pass(5 * crowd.pace.heartbeatMs);
@@ -40,39 +43,39 @@ export function forgetOne(crowd: Crowd): number | undefined {
 }
 
 /** The time between two machine failures. */
-const betweenMs = 5_000;
+const failureIntervalMs = 5_000;
 
 /**
  * Some machines die and are not forgotten. Returns the milliseconds until their reserve is reclaimed. Each register
  * keeps a quorum of its guardians, because a lost quorum would need an operator.
  */
-export function loseSilently(crowd: Crowd, count: number): number | undefined {
+export function measureReclaim(crowd: LargeCluster, count: number): number | undefined {
   const { cluster } = crowd;
   const die = allFaultEvents.find(({ name }) => name === 'die');
   const living = new Set(crowd.living);
   const countDead = (): number => [...living].filter(({ isUp }) => !isUp).length;
   for (let at = 3, before = 0; before < count; at += 7) {
     die?.play(cluster, [at]);
-    if (countDead() > before) crowd.pass(betweenMs);
+    if (countDead() > before) crowd.pass(failureIntervalMs);
     before = countDead();
   }
   const dead = [...living].filter(({ isUp }) => !isUp);
-  const isBack = (): boolean => {
+  const isReclaimed = (): boolean => {
     const shares = crowd.living[0]?.replica?.view.shares('default');
-    return dead.every((node) => (shares?.get(node.member) ?? 0n) <= inUse(node));
+    return dead.every((node) => (shares?.get(node.member) ?? 0n) <= unreclaimableAddresses(node));
   };
-  return crowd.until(isBack, 5_000, 6 * crowd.pace.reclaimMs);
+  return crowd.until(isReclaimed, 5_000, 6 * crowd.pace.reclaimMs);
 }
 
 /** Counts the node's addresses in blocks that are open or in hold-down. Those are never reclaimed. */
-function inUse({ disk }: SimNode): bigint {
+function unreclaimableAddresses({ disk }: SimNode): bigint {
   const { holdings } = disk.register.estate;
   const used = holdings.filter(({ use }) => use !== 'reserve');
   return used.reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
 }
 
 /** Partitions two halves for five minutes, while both change. Returns the milliseconds that they need to converge. */
-export function partition(crowd: Crowd): number | undefined {
+export function measurePartitionHealing(crowd: LargeCluster): number | undefined {
   const { living } = crowd;
   const { links } = crowd.cluster;
   links.divide(new Set(living.filter(({ index }) => index % 2 === 0)));
@@ -86,7 +89,7 @@ export function partition(crowd: Crowd): number | undefined {
 }
 
 /** The state of the survivors after many nodes have failed at once. */
-export interface Remains {
+export interface SurvivorStats {
   readonly isOnePiece: boolean;
   /** Share of the living that gave a container an address within five seconds. */
   readonly serving: number;
@@ -95,19 +98,21 @@ export interface Remains {
 }
 
 /** So large a share of the nodes dies at once. */
-export function loseMany(crowd: Crowd, share: number): Remains {
+export function measureMassFailure(crowd: LargeCluster, share: number): SurvivorStats {
   const { living } = crowd;
   const count = Math.round(living.length * share);
   for (const node of living.filter((_, at) => (at * count) % living.length < count))
     bury(node, 'die');
-  const left = crowd.living;
+  const survivors = crowd.living;
   const isOnePiece = crowd.isOnePiece();
-  const before = new Map(left.map((node) => [node, node.containers.running.length]));
-  for (const node of left) node.containers.add();
+  const before = new Map(survivors.map((node) => [node, node.containers.running.length]));
+  for (const node of survivors) node.containers.add();
   crowd.pass(5_000);
-  const serves = left.filter((node) => node.containers.running.length > (before.get(node) ?? 0));
-  const { ms: changeMs } = changeOne(crowd);
-  return { isOnePiece, serving: serves.length / left.length, changeMs };
+  const allocatingNodes = survivors.filter(
+    (node) => node.containers.running.length > (before.get(node) ?? 0),
+  );
+  const { ms: changeMs } = measureOneChange(crowd);
+  return { isOnePiece, serving: allocatingNodes.length / survivors.length, changeMs };
 }
 
 function pick(nodes: readonly SimNode[], share: number): SimNode {

@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { createCallServer } from '../../packages/node-agent/src/integrations/docker/serve.ts';
 import { textOrEmpty } from '../../packages/node-agent/src/support/files.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
-import { progress } from '../page.ts';
+import { logProgress } from '../page.ts';
 import type { Side } from './sides.ts';
 
 const name = 'instant';
 
 /** Gives the second host of Docker's side a bridge with that driver. The driver runs in this process, outside the host's cgroup. */
-export async function createFloor(cleanup: Cleanup, docker: Side): Promise<Side> {
+export async function createBaselineSide(cleanup: Cleanup, docker: Side): Promise<Side> {
   const host = docker.other;
   let count = 0;
   const calls: Readonly<Record<string, () => object>> = {
@@ -24,7 +24,7 @@ export async function createFloor(cleanup: Cleanup, docker: Side): Promise<Side>
   };
   const server = createCallServer(
     async (path) => calls[path]?.() ?? {},
-    (error) => progress(String(error)),
+    (error) => logProgress(String(error)),
   );
   await host.sh('mkdir -p /run/docker/plugins');
   const daemon = host.processes().find((pid) => textOrEmpty(`/proc/${pid}/comm`) === 'dockerd\n');

@@ -6,45 +6,48 @@ import { textOrEmpty } from '../../packages/node-agent/src/support/files.ts';
 import type { BareHost } from '../../tests/packages/bareHost.ts';
 import type { Side } from './sides.ts';
 
-const sleeper = '--stop-signal KILL busybox sleep 86400';
+const sleepContainerArgs = '--stop-signal KILL busybox sleep 86400';
 /** The CPU count includes this time after the last command, for work that Hedgerow defers. */
-const deferredMs = 1200;
+const deferredWorkMs = 1200;
 
 /** Returns when a command began and ended, without the time to enter the host. */
-async function timesOf(host: BareHost, command: string): Promise<{ beganMs: number; ms: number }> {
+async function timeCommand(
+  host: BareHost,
+  command: string,
+): Promise<{ beganMs: number; ms: number }> {
   const printed = await host.sh(`began=$EPOCHREALTIME; ${command} >&2; echo $began $EPOCHREALTIME`);
   const [began = 0, ended = 0] = printed.split(' ').map(Number);
   return { beganMs: began * 1000, ms: (ended - began) * 1000 };
 }
 
 /** Starts containers until `count` run. */
-export async function fill({ host, bridge }: Side, count: number): Promise<void> {
+export async function startContainersUpTo({ host, bridge }: Side, count: number): Promise<void> {
   for (let running = Number(await host.sh('docker ps -q | wc -l')); running < count; running++)
-    await host.sh(`docker run -d --network ${bridge} ${sleeper}`);
+    await host.sh(`docker run -d --network ${bridge} ${sleepContainerArgs}`);
 }
 
 /** Leaves the stopped container that `timeStart` starts. */
 export async function prepareStart({ host, bridge }: Side): Promise<void> {
   await host.sh(
-    `docker run -d --name again --network ${bridge} ${sleeper}; sleep 2; docker stop again`,
+    `docker run -d --name again --network ${bridge} ${sleepContainerArgs}; sleep 2; docker stop again`,
   );
 }
 
 /** Times the start of a container that has run before. */
 export async function timeStart({ host }: Side): Promise<number> {
-  const { ms } = await timesOf(host, 'docker start again');
+  const { ms } = await timeCommand(host, 'docker start again');
   await host.sh('docker stop again');
   return ms;
 }
 
 /** Returns the CPU time of the whole host for one container's life. */
-export async function cpuOfLife({ host, bridge }: Side): Promise<number> {
+export async function lifecycleCpuMs({ host, bridge }: Side): Promise<number> {
   const usedMs = async (): Promise<number> =>
     Number(/usage_usec (\d+)/.exec(await host.sh('cat /sys/fs/cgroup/cpu.stat'))?.[1]) / 1000;
   const beforeMs = await usedMs();
-  await host.sh(`id=$(docker run -d --network ${bridge} ${sleeper})
+  await host.sh(`id=$(docker run -d --network ${bridge} ${sleepContainerArgs})
     for verb in stop start stop rm; do docker $verb $id; done`);
-  await sleep(deferredMs);
+  await sleep(deferredWorkMs);
   return (await usedMs()) - beforeMs;
 }
 
@@ -57,14 +60,15 @@ export async function timeCompose({ host, bridge }: Side, run: number): Promise<
     networks: { default: { name: bridge, external: true } },
   };
   await host.sh(`echo '${JSON.stringify(file)}' >compose.yaml`);
-  const { ms } = await timesOf(host, 'docker compose up -d');
+  const { ms } = await timeCommand(host, 'docker compose up -d');
   await host.sh('docker compose down');
   return ms;
 }
 
 /** Starts a container on the shared network of both hosts, so that `timeName` finds it set up. */
 export async function prepareNames({ host, other, shared }: Side): Promise<void> {
-  for (const each of [host, other]) await each.sh(`docker run -d --network ${shared} ${sleeper}`);
+  for (const each of [host, other])
+    await each.sh(`docker run -d --network ${shared} ${sleepContainerArgs}`);
 }
 
 /** Times a new container from the call of `docker start` until the container of the other host resolves its name. */
@@ -73,7 +77,7 @@ export async function timeName(
   run: number,
 ): Promise<number> {
   const name = `db${run}`;
-  await host.sh(`docker create --name ${name} --network ${shared} ${sleeper}`);
+  await host.sh(`docker create --name ${name} --network ${shared} ${sleepContainerArgs}`);
   const client = other.processes().find((pid) => textOrEmpty(`/proc/${pid}/comm`) === 'sleep\n');
   const lookup = [process.execPath, `${import.meta.dirname}/lookup.mjs`, name + suffix];
   const { stdout } = spawn('nsenter', [`--net=/proc/${client}/ns/net`, ...lookup], {
@@ -82,9 +86,9 @@ export async function timeName(
   });
   const lines = createInterface(stdout)[Symbol.asyncIterator]();
   await lines.next();
-  const { beganMs } = await timesOf(host, `docker start ${name}`);
-  const answered = await lines.next();
-  if (answered.done) throw new Error(`${name}${suffix} did not resolve`);
+  const { beganMs } = await timeCommand(host, `docker start ${name}`);
+  const answerLine = await lines.next();
+  if (answerLine.done) throw new Error(`${name}${suffix} did not resolve`);
   await host.sh(`docker rm -f ${name}`);
-  return Number(answered.value) - beganMs;
+  return Number(answerLine.value) - beganMs;
 }

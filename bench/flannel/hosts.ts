@@ -10,11 +10,11 @@ import { until } from '../../tests/support/until.ts';
 import type { Container } from '../manualTunnels.ts';
 
 /** A client and a server, on two hosts. */
-export type Path = readonly [Container, Container];
+export type ContainerPair = readonly [Container, Container];
 
 function dockerRules(bridge: string): string {
   const [first, second] = ['DOCKER-ISOLATION-STAGE-1', 'DOCKER-ISOLATION-STAGE-2'];
-  const ofBridge = (name: string): readonly string[] => [
+  const bridgeRules = (name: string): readonly string[] => [
     `-A FORWARD -o ${name} -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT`,
     `-A FORWARD -o ${name} -j DOCKER`,
     `-A FORWARD -i ${name} ! -o ${name} -j ACCEPT`,
@@ -26,7 +26,7 @@ function dockerRules(bridge: string): string {
     '-P FORWARD DROP',
     ...['DOCKER', 'DOCKER-USER', first, second].map((chain) => `-N ${chain}`),
     ...['DOCKER-USER', first].map((chain) => `-A FORWARD -j ${chain}`),
-    ...[bridge, 'docker0'].flatMap(ofBridge),
+    ...[bridge, 'docker0'].flatMap(bridgeRules),
     ...['DOCKER-USER', first, second].map((chain) => `-A ${chain} -j RETURN`),
     '-t nat -N DOCKER',
     '-t nat -A PREROUTING -m addrtype --dst-type LOCAL -j DOCKER',
@@ -60,11 +60,11 @@ async function addHosts(cleanup: Cleanup, bridge: string): Promise<readonly [Hos
 }
 
 /** Connects two hosts with the options that `up` gives its agents. `pools` are added to the cluster. */
-export async function hedgerowPath(
+export async function connectWithHedgerow(
   cleanup: Cleanup,
   programs: Programs,
   pools: readonly string[] = [],
-): Promise<Path> {
+): Promise<ContainerPair> {
   const site = await Site.createWithoutCapture(cleanup, ['default=10.244.0.0/16', ...pools]);
   const options = ['vxlan', '--forwarding', 'on', '--dns', 'on'];
   const members: Member[] = [];
@@ -87,7 +87,7 @@ export async function hedgerowPath(
 }
 
 /** Connects two hosts as flannel's VXLAN backend does: a subnet for each host, static entries, and two rules that accept. */
-export async function flannelPath(cleanup: Cleanup): Promise<Path> {
+export async function connectWithFlannel(cleanup: Cleanup): Promise<ContainerPair> {
   const [a, b] = await addHosts(cleanup, 'cni0');
   const path = [await flannelHost(cleanup, a, b), await flannelHost(cleanup, b, a)] as const;
   await untilReached(...path);

@@ -20,7 +20,7 @@ export interface Reading {
   readonly turnMs: number;
 }
 
-export interface Subject {
+export interface ProbedAgent {
   readonly allocated: number;
   /** What the agent used since the previous reading, or since its start. */
   read(): Promise<Reading>;
@@ -34,12 +34,12 @@ export interface Subject {
 const pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' } as const;
 
 /** Founds a cluster of one and fills it. The result starts the agent again, and resolves when it is ready. */
-export async function prepare(
+export async function prepareFilledAgent(
   cleanup: Cleanup,
   home: string,
   programs: Programs,
   allocated: number,
-): Promise<() => Promise<Subject>> {
+): Promise<() => Promise<ProbedAgent>> {
   const node = await createNode(cleanup, home, 'n');
   node.install(programs);
   await node.init(`default=${pool.prefix}`);
@@ -66,7 +66,7 @@ export async function prepare(
     await agent.untilReady();
     return {
       allocated,
-      read: () => read(agent.pid, file),
+      read: () => readProbe(agent.pid, file),
       ask: (path, body) =>
         httpRequest(
           path === '/metrics'
@@ -111,7 +111,7 @@ async function fill(runDir: string, namespaces: readonly string[]): Promise<void
 }
 
 /** Takes a reading of the probe in this process. */
-export async function read(pid: number, file: string): Promise<Reading> {
+export async function readProbe(pid: number, file: string): Promise<Reading> {
   const before = readFileSync(file, 'utf8').length;
   process.kill(pid, 'SIGUSR2');
   for (let tries = 0; tries < 12_000; tries += 1) {
@@ -122,10 +122,10 @@ export async function read(pid: number, file: string): Promise<Reading> {
   throw new Error('the probe in the agent does not answer');
 }
 
-async function httpRequest(where: object, path: string, body: unknown): Promise<string> {
+async function httpRequest(endpoint: object, path: string, body: unknown): Promise<string> {
   const method = body === undefined ? 'GET' : 'POST';
   const headers = { 'content-type': 'application/json' };
-  const call = request({ ...where, path, method, headers, agent: false });
+  const call = request({ ...endpoint, path, method, headers, agent: false });
   call.end(body === undefined ? undefined : JSON.stringify(body));
   const [response] = (await once(call, 'response')) as [IncomingMessage];
   const answer = await text(response);

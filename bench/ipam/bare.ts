@@ -8,7 +8,7 @@ import type { BareHost } from './bareHost.ts';
 import type { LinkName } from './bareLinks.ts';
 import type { Allocator } from './subject.ts';
 
-export async function startBare(
+export async function startMinimalReplicas(
   cleanup: Cleanup,
   home: string,
   link: LinkName,

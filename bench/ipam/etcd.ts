@@ -13,11 +13,11 @@ import { type Member, newName, newValue, timeCalls } from './subject.ts';
 
 /** etcd does not retry a call that it forwarded to a dead leader, so the caller retries after this time. */
 const retryMs = 250;
-let addresses = 0;
+let addressCount = 0;
 
 function newAddress(): string {
-  addresses++;
-  return `10.${8 + (addresses >> 16)}.${(addresses >> 8) & 255}.${addresses & 255}`;
+  addressCount++;
+  return `10.${8 + (addressCount >> 16)}.${(addressCount >> 8) & 255}.${addressCount & 255}`;
 }
 
 export async function startEtcd(
@@ -26,14 +26,14 @@ export async function startEtcd(
   program: string,
 ): Promise<readonly Member[]> {
   const newUrl = async () => `http://127.0.0.1:${await freePort()}`;
-  const places = await Promise.all(
+  const endpoints = await Promise.all(
     ['e1', 'e2', 'e3'].map(async (name) => ({
       name,
       peers: await newUrl(),
       clients: await newUrl(),
     })),
   );
-  const members = places.map(({ name, peers, clients }) => {
+  const members = endpoints.map(({ name, peers, clients }) => {
     const args = flags({
       name,
       'data-dir': join(home, name),
@@ -41,7 +41,7 @@ export async function startEtcd(
       'advertise-client-urls': clients,
       'listen-peer-urls': peers,
       'initial-advertise-peer-urls': peers,
-      'initial-cluster': places.map((place) => `${place.name}=${place.peers}`).join(),
+      'initial-cluster': endpoints.map((place) => `${place.name}=${place.peers}`).join(),
       'log-level': 'error',
     });
     const member = createMember(program, args, clients);

@@ -46,14 +46,14 @@ export function bind(
       'grpc-timeout': `${timeoutMs}m`,
       te: 'trailers',
     });
-    let last: IncomingHttpHeaders = {};
-    const keep = (headers: IncomingHttpHeaders): void => {
-      last = headers;
+    let lastHeaders: IncomingHttpHeaders = {};
+    const saveHeaders = (headers: IncomingHttpHeaders): void => {
+      lastHeaders = headers;
     };
-    stream.on('response', keep).on('trailers', keep).on('error', reject);
+    stream.on('response', saveHeaders).on('trailers', saveHeaders).on('error', reject);
     stream.on('close', () => {
-      if (last['grpc-status'] === '0') resolve();
-      else reject(new Error(`etcd refused the transaction: ${last['grpc-message']}`));
+      if (lastHeaders['grpc-status'] === '0') resolve();
+      else reject(new Error(`etcd refused the transaction: ${lastHeaders['grpc-message']}`));
     });
     stream.resume().end(Buffer.concat([prefix, message]));
   });

@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { usageOf } from '../../tests/support/processUsage.ts';
-import { median, progress } from '../page.ts';
+import { logProgress, median } from '../page.ts';
 import type { Allocator, Member } from './subject.ts';
 
-export const callers = 64;
+export const concurrentCallers = 64;
 /** How many allocations a single caller makes through each member. */
-export const singles = 100;
+export const singleCallCount = 100;
 
 /** The cost of one allocation, summed over the members and the callers. */
 interface Cost {
@@ -43,7 +43,9 @@ export async function measureSpeed(members: readonly Allocator[], names: number)
   async function fillTo(goal: number): Promise<readonly number[]> {
     const share = (total: number, at: number): number => Math.floor((total + at) / members.length);
     const times = await Promise.all(
-      members.map((member, at) => member.allocate(share(goal - allocated, at), share(callers, at))),
+      members.map((member, at) =>
+        member.allocate(share(goal - allocated, at), share(concurrentCallers, at)),
+      ),
     );
     allocated = goal;
     return times.flat();
@@ -51,17 +53,17 @@ export async function measureSpeed(members: readonly Allocator[], names: number)
 
   async function allocateAlone(): Promise<readonly number[]> {
     const times: number[] = [];
-    for (const member of members) times.push(...(await member.allocate(singles, 1)));
+    for (const member of members) times.push(...(await member.allocate(singleCallCount, 1)));
     allocated += times.length;
     return times;
   }
 
   // The window covers half of all allocations, so that it includes occasional work such as snapshots.
   async function costsAt(size: number): Promise<Costs> {
-    progress(`filling to ${size} names`);
+    logProgress(`filling to ${size} names`);
     await fillTo(Math.floor(size / 2));
-    const concurrent = await costOf(members, () => fillTo(size));
-    return { concurrent, alone: await costOf(members, allocateAlone) };
+    const concurrent = await measureCost(members, () => fillTo(size));
+    return { concurrent, alone: await measureCost(members, allocateAlone) };
   }
 
   const small = await costsAt(Math.floor(names / 10));
@@ -81,7 +83,7 @@ export async function measure(
   // A leader stays until it dies, so one of these kills strikes it.
   let takeoverMs = 0;
   for (const victim of members) {
-    progress('killing a member');
+    logProgress('killing a member');
     const survivors = members.filter((member) => member !== victim);
     const startMs = performance.now();
     await victim.kill();
@@ -101,7 +103,7 @@ export async function measure(
   return { ...speed, allocated, takeoverMs };
 }
 
-async function costOf(
+async function measureCost(
   members: readonly Allocator[],
   work: () => Promise<readonly number[]>,
 ): Promise<Cost> {

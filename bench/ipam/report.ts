@@ -2,7 +2,7 @@
 
 import { table } from '../tables.ts';
 import type { Stall } from './host.ts';
-import { callers, type Figures, type Speed } from './measure.ts';
+import { concurrentCallers, type Figures, type Speed } from './measure.ts';
 
 const format = (value: number): string =>
   value.toLocaleString('en', { maximumSignificantDigits: 3 });
@@ -23,7 +23,7 @@ export function speedTable(ours: Figures, etcd: Figures): string {
     ['<work', 'Hedgerow', 'etcd', 'ratio', '<goal'],
     [
       row(
-        `allocations a second, ${callers} callers`,
+        `allocations a second, ${concurrentCallers} callers`,
         ({ large }) => large.concurrent.perSecond,
         "at least twice etcd's",
         (a, b) => a >= 2 * b,
@@ -44,22 +44,26 @@ export function speedTable(ours: Figures, etcd: Figures): string {
   );
 }
 
-export function floorText(floor: Speed, plain: Speed, { large: etcd }: Speed): string {
+export function baselineText(
+  libp2pBaseline: Speed,
+  tcpBaseline: Speed,
+  { large: etcd }: Speed,
+): string {
   const ratios = ({ large: { concurrent, alone } }: Speed): string =>
     `${format(concurrent.perSecond / etcd.concurrent.perSecond)} | ${format(alone.medianMs / etcd.alone.medianMs)}`;
   return `The floor is three Node processes that only exchange the name log's messages and store its rows. They have no table, election, retry or API.
 
 | floor, as a ratio to etcd | allocations a second | one allocation alone |
 | --- | ---: | ---: |
-| over libp2p, encrypted and validated as in Hedgerow | ${ratios(floor)} |
-| over plain TCP, neither encrypted nor validated | ${ratios(plain)} |`;
+| over libp2p, encrypted and validated as in Hedgerow | ${ratios(libp2pBaseline)} |
+| over plain TCP, neither encrypted nor validated | ${ratios(tcpBaseline)} |`;
 }
 
 export function growthTable(ours: Figures, etcd: Figures, names: number): string {
   const rows = [
-    [`CPU ms, ${callers} callers`, 'concurrent', 'cpuMs'],
+    [`CPU ms, ${concurrentCallers} callers`, 'concurrent', 'cpuMs'],
     ['CPU ms, alone', 'alone', 'cpuMs'],
-    [`kB written, ${callers} callers`, 'concurrent', 'writtenKb'],
+    [`kB written, ${concurrentCallers} callers`, 'concurrent', 'writtenKb'],
     ['kB written, alone', 'alone', 'writtenKb'],
   ] as const;
   const sizes = [names / 10, names].map(format);

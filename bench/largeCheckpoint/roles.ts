@@ -17,33 +17,43 @@ import type { Replica } from '../../packages/core/src/replica/index.ts';
 import { decodeUpdate, encodeUpdate, encodeVector } from '../../packages/core/src/replica/wire.ts';
 import { usageOf } from '../../tests/support/processUsage.ts';
 import { until } from '../../tests/support/until.ts';
-import type { MadeUp } from '../synthetic.ts';
-import { type Cost, type Joined, type Subject, startSubject, waitTimeoutMs } from './subject.ts';
-import { joinedAt, replicaOf, updateOf, type Voters } from './voters.ts';
+import type { SyntheticMember } from '../synthetic.ts';
+import {
+  type Cost,
+  type JoinedNode,
+  type MeasuredAgent,
+  startMeasuredAgent,
+  waitTimeoutMs,
+} from './subject.ts';
+import { encodeLogUpdate, loadReplica, logLengthAfterJoin, type Voters } from './voters.ts';
 
 /** How many votes are on their way at a time. */
-const votesAtOnce = 20;
+const voteBatchSize = 20;
 const partBytes = 256 * 1024;
 
 /** Starts an agent that has all logs, and waits for its announcement. The returned replica follows its log. */
 async function startMember(
-  joined: Joined,
+  node: JoinedNode,
   voters: Voters,
   flags: readonly string[],
-): Promise<{ subject: Subject; replica: Replica }> {
-  joined.store(voters.updates);
-  const replica = replicaOf(voters);
-  const subject = await startSubject(joined, voters, flags, (message) => {
+): Promise<{ subject: MeasuredAgent; replica: Replica }> {
+  node.store(voters.updates);
+  const replica = loadReplica(voters);
+  const subject = await startMeasuredAgent(node, voters, flags, (message) => {
     if (message.type === 'syncUpdate') replica.receive(message.update);
   });
   await subject.ping();
-  await syncUntil(subject, replica, () => replica.members.has(joined.member));
+  await syncUntil(subject, replica, () => replica.members.has(node.member));
   await settle(subject);
   return { subject, replica };
 }
 
 /** Waits for an entry of the agent. It usually arrives by gossip, so the costly request is rare. */
-async function syncUntil(subject: Subject, replica: Replica, isDone: () => boolean): Promise<void> {
+async function syncUntil(
+  subject: MeasuredAgent,
+  replica: Replica,
+  isDone: () => boolean,
+): Promise<void> {
   let nextSyncAtMs = performance.now() + 3_000;
   await until(
     'the agent publishes',
@@ -65,43 +75,47 @@ async function syncUntil(subject: Subject, replica: Replica, isDone: () => boole
 }
 
 /** Waits until the agent has finished its current step, and the work that it defers by a moment. */
-async function settle(subject: Subject): Promise<void> {
+async function settle(subject: MeasuredAgent): Promise<void> {
   await subject.ping();
   await sleep(2_000);
   await subject.ping();
 }
 
-async function gossip(subject: Subject, updates: readonly Uint8Array[]): Promise<void> {
-  for (let at = 0; at < updates.length; at += votesAtOnce) {
-    for (const update of updates.slice(at, at + votesAtOnce)) subject.transport.gossip(update);
+async function gossip(subject: MeasuredAgent, updates: readonly Uint8Array[]): Promise<void> {
+  for (let at = 0; at < updates.length; at += voteBatchSize) {
+    for (const update of updates.slice(at, at + voteBatchSize)) subject.transport.gossip(update);
     await sleep(20);
     await subject.ping();
   }
 }
 
 /** The agent checks a proposal, receives every member's support and vote, and takes the checkpoint. */
-export async function asVoter(
-  joined: Joined,
+export async function measureVoter(
+  node: JoinedNode,
   voters: Voters,
 ): Promise<{ cost: Cost; checkpoint: Checkpoint }> {
   const { network, members } = voters;
   // With so high a threshold, the agent proposes nothing itself.
   const flags = ['--checkpoint-interval', '1s', '--checkpoint-entries', '1000000'];
-  const { subject, replica } = await startMember(joined, voters, flags);
+  const { subject, replica } = await startMember(node, voters, flags);
   const base = baseAt(replica, wholeCut(replica)) as Base;
   const choice = { generation: 1, round: 1, id: baseId(base) };
-  const [proposer, ...others] = members as [MadeUp, ...MadeUp[]];
+  const [proposer, ...others] = members as [SyntheticMember, ...SyntheticMember[]];
   const cut = signCut(proposer.signer, network, choice, encodeVector(wholeCut(replica)));
   const supports = others.map((each) =>
-    updateOf(each, joinedAt, [signSupport(each.signer, network, choice)]),
+    encodeLogUpdate(each, logLengthAfterJoin, [signSupport(each.signer, network, choice)]),
   );
   const votes = others.map((each) =>
-    updateOf(each, joinedAt + 1, [signVote(each.signer, network, choice)]),
+    encodeLogUpdate(each, logLengthAfterJoin + 1, [signVote(each.signer, network, choice)]),
   );
   await settle(subject);
   const cost = await subject.measure(async () => {
-    subject.send({ type: 'syncUpdate', update: updateOf(proposer, joinedAt, cut), more: false });
-    await syncUntil(subject, replica, () => replica.proposals?.roundOf(joined.member) === 1);
+    subject.send({
+      type: 'syncUpdate',
+      update: encodeLogUpdate(proposer, logLengthAfterJoin, cut),
+      more: false,
+    });
+    await syncUntil(subject, replica, () => replica.proposals?.roundOf(node.member) === 1);
     await gossip(subject, [...supports, ...votes]);
     await subject.untilLogged('took a checkpoint');
     await settle(subject);
@@ -109,17 +123,17 @@ export async function asVoter(
   const { checkpoint: taken } = await subject.agent.status();
   const { entries = 0 } = taken as { entries?: number };
   // A stall that ends the connection loses the votes that are on their way.
-  if (taken?.id !== choice.id || entries < 2 * others.length - 5 * votesAtOnce)
+  if (taken?.id !== choice.id || entries < 2 * others.length - 5 * voteBatchSize)
     throw new Error(`the agent missed votes: ${JSON.stringify(taken)}`);
   const quorum = members.slice(0, checkpointQuorum(base.voters.length));
-  const signed = quorum.map(
+  const signatures = quorum.map(
     ({ member, signer }) => [member, signer.sign(voteBytes(network, choice))] as const,
   );
-  return { cost, checkpoint: checkpointOf(base, 1, new Map(signed)) };
+  return { cost, checkpoint: checkpointOf(base, 1, new Map(signatures)) };
 }
 
 /** The agent computes and publishes a proposal. From then on, a proposer does the same as a voter. */
-export async function asProposer(joined: Joined, voters: Voters): Promise<Cost> {
+export async function measureProposer(node: JoinedNode, voters: Voters): Promise<Cost> {
   // The last member's feature level is held back, so that the agent proposes only once it is measured.
   const last = voters.updates.at(-1) as Uint8Array;
   const updates = [
@@ -127,21 +141,21 @@ export async function asProposer(joined: Joined, voters: Voters): Promise<Cost> 
     encodeUpdate(must(decodeUpdate(last)).slice(0, -1)),
   ];
   const flags = ['--checkpoint-interval', '1s', '--checkpoint-entries', '16'];
-  const { subject, replica } = await startMember(joined, { ...voters, updates }, flags);
+  const { subject, replica } = await startMember(node, { ...voters, updates }, flags);
   return subject.measure(async () => {
     subject.send({ type: 'syncUpdate', update: last, more: false });
-    await syncUntil(subject, replica, () => replica.proposals?.roundOf(joined.member) === 1);
+    await syncUntil(subject, replica, () => replica.proposals?.roundOf(node.member) === 1);
     await settle(subject);
   });
 }
 
 /** An agent without entries downloads, verifies and takes the checkpoint. */
-export async function asJoining(
-  joined: Joined,
+export async function measureJoiner(
+  node: JoinedNode,
   voters: Voters,
   { id, bytes }: Checkpoint,
 ): Promise<Cost> {
-  const subject = await startSubject(joined, voters, [], (message) => {
+  const subject = await startMeasuredAgent(node, voters, [], (message) => {
     if (message.type !== 'checkpointRequest') return;
     const { offset } = message;
     const part = bytes.subarray(offset, offset + partBytes);
@@ -156,8 +170,8 @@ export async function asJoining(
 }
 
 /** Restarts the node, and returns its resident memory in MB once it has had time to collect garbage. */
-export async function residentAfterRestart(joined: Joined, idleMs: number): Promise<number> {
-  const agent = joined.node.start('--hold-down-probe', 'off');
+export async function residentAfterRestart(node: JoinedNode, idleMs: number): Promise<number> {
+  const agent = node.node.start('--hold-down-probe', 'off');
   await until('the agent answers', () => agent.status(), waitTimeoutMs);
   await sleep(idleMs);
   return usageOf(agent.pid).residentMb;

@@ -14,7 +14,7 @@ import type { Voters } from './voters.ts';
 export const waitTimeoutMs = 1_800_000;
 
 /** A node that has joined, and whose agent has not run yet. */
-export interface Joined {
+export interface JoinedNode {
   readonly node: TestNode;
   readonly member: string;
   readonly program: string;
@@ -29,7 +29,7 @@ export interface Cost {
   readonly peakMb: number;
 }
 
-export interface Subject {
+export interface MeasuredAgent {
   readonly agent: AgentProcess;
   readonly transport: Transport;
   send(message: Message): void;
@@ -40,17 +40,17 @@ export interface Subject {
 }
 
 /** Starts the node's agent and connects to it. `onMessage` gets its messages. */
-export async function startSubject(
-  { node: { place, address }, member, program, cleanup }: Joined,
+export async function startMeasuredAgent(
+  { node: { place, address }, member, program, cleanup }: JoinedNode,
   { founder, network }: Voters,
   flags: readonly string[],
   onMessage: (message: Message) => void,
-): Promise<Subject> {
+): Promise<MeasuredAgent> {
   const stallFile = `${place.logFile}.stalls`;
   const probe = new URL('probe.mjs', import.meta.url);
   const prefix = ['env', `NODE_OPTIONS=--import=${probe}`, `STALL_FILE=${stallFile}`];
-  const own = ['--listen', address, '--advertise', address, '--hold-down-probe', 'off'];
-  const agent = startAgent(program, { ...place, prefix }, [...own, ...flags]);
+  const baseFlags = ['--listen', address, '--advertise', address, '--hold-down-probe', 'off'];
+  const agent = startAgent(program, { ...place, prefix }, [...baseFlags, ...flags]);
   cleanup.add(place.name, () => agent.kill());
   const untilLogged = (message: string): Promise<unknown> =>
     until(
@@ -74,7 +74,7 @@ export async function startSubject(
     send({ type: 'hello', network, bootNonce: '0'.repeat(32), hash: '0'.repeat(64), about });
   }
   /** False if the connection ends first, as it can in a long stall. */
-  async function isAnswered(): Promise<boolean> {
+  async function pingOnce(): Promise<boolean> {
     if (!isConnected()) await connect();
     const before = answers;
     send({ type: 'errand', owner: member, errand: { want: 'read', accepted: 0 } });
@@ -86,7 +86,7 @@ export async function startSubject(
     transport,
     send,
     untilLogged,
-    ping: async () => void (await until('the agent answers', isAnswered, waitTimeoutMs)),
+    ping: async () => void (await until('the agent answers', pingOnce, waitTimeoutMs)),
     measure: (work) => measure(agent.pid, stallFile, work),
   };
 }

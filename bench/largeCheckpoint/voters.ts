@@ -14,15 +14,15 @@ import { encodeUpdate } from '../../packages/core/src/replica/wire.ts';
 import { storedGenesis } from '../../packages/node-agent/src/agent/runtime/storedSet.ts';
 import { keyFromSeed, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import type { State } from '../../packages/node-agent/src/store/index.ts';
-import { joining, type MadeUp } from '../synthetic.ts';
+import { joinEntries, type SyntheticMember } from '../synthetic.ts';
 
 /** The length of a synthetic member's log once it has joined. */
-export const joinedAt = 5;
+export const logLengthAfterJoin = 5;
 
 export interface Voters {
   readonly founder: State;
   readonly network: string;
-  readonly members: readonly MadeUp[];
+  readonly members: readonly SyntheticMember[];
   /** The logs of the founder and of the synthetic members. */
   readonly updates: readonly Uint8Array[];
 }
@@ -31,7 +31,7 @@ export interface Voters {
 export function createVoters(founder: State, count: number, idLowerBound: string): Voters {
   const { network } = founder.store.identity;
   const { estate } = must(founder.store.loadRegister());
-  const members: MadeUp[] = [];
+  const members: SyntheticMember[] = [];
   while (members.length < count) {
     const signer = signerOf(keyFromSeed(randomBytes(32)));
     const store = randomBytes(founder.store.storeId.length / 2).toString('hex');
@@ -39,14 +39,14 @@ export function createVoters(founder: State, count: number, idLowerBound: string
   }
   const logs = members.map((member, at) => {
     const level = signLevel(member.signer, network, featureLevel);
-    return updateOf(member, 0, [...joining(founder, estate, members, at), level]);
+    return encodeLogUpdate(member, 0, [...joinEntries(founder, estate, members, at), level]);
   });
   return { founder, network, members, updates: [...must(founder.store.loadUpdates()), ...logs] };
 }
 
 /** The update that puts entries into a member's log, from the position `first`. */
-export function updateOf(
-  { signer, store }: MadeUp,
+export function encodeLogUpdate(
+  { signer, store }: SyntheticMember,
   first: number,
   entries: readonly SignedEntry[],
 ): Uint8Array {
@@ -60,7 +60,7 @@ export function updateOf(
 }
 
 /** A replica with all logs. It verifies no signature, to save time. */
-export function replicaOf({ founder, network, updates }: Voters): YjsReplica {
+export function loadReplica({ founder, network, updates }: Voters): YjsReplica {
   const { identity, storeId } = founder.store;
   const trust = storedGenesis(identity.genesis, network);
   const verify = (): boolean => true;

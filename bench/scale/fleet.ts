@@ -6,8 +6,8 @@ import { must } from '../../packages/core/src/index.ts';
 import { openAllocator } from '../../packages/node-agent/src/allocator/index.ts';
 import type { Cleanup } from '../../tests/support/cleanup.ts';
 import { createNode } from '../../tests/support/testNode.ts';
-import { median, progress } from '../page.ts';
-import { isolated, Member, operationTimeoutMs } from './member.ts';
+import { logProgress, median } from '../page.ts';
+import { Member, operationTimeoutMs, pidNamespacePrefix } from './member.ts';
 
 /** The size of a block, so that every round makes each agent write its register. */
 export const addressesPerRound = 16;
@@ -15,25 +15,25 @@ export const addressesPerRound = 16;
  * The most agents that join together. Larger waves starve the agents on two cores, which then repeat handshakes and
  * requests for space that have timed out.
  */
-export const largestWave = 8;
+export const maxWaveSize = 8;
 /** One in so many members is a sponsor. */
 export const membersPerSponsor = 12;
 /** The agents' files are in memory, because real hosts do not wait for each other's disk. */
 export const filesRoot = '/dev/shm';
 /** How many `join` commands, departures or allocations run at a time. */
-const atOnce = 8;
+const concurrency = 8;
 const retryPauseMs = 3000;
 const pool = 'default=10.0.0.0/14,block=28,rest=1s';
 
 type Operation = 'join' | 'start' | 'allocate' | 'leave' | 'forget';
 
-/** Works through the items with `atOnce` workers. */
+/** Works through the items with `concurrency` workers. */
 async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   const remaining = items.values();
   const worker = async (): Promise<void> => {
     for (const item of remaining) await work(item);
   };
-  await Promise.all(Array.from({ length: atOnce }, worker));
+  await Promise.all(Array.from({ length: concurrency }, worker));
 }
 
 async function createToken({ node }: Member, ...flags: readonly string[]): Promise<string> {
@@ -88,7 +88,7 @@ export class Fleet {
     const remaining = [...this.#oldestThird()];
     const killed = remaining.filter((_, at) => at % 20 === 0);
     while (remaining.length > 0) {
-      const wave = remaining.splice(0, largestWave);
+      const wave = remaining.splice(0, maxWaveSize);
       await inParallel(wave, (member) =>
         killed.includes(member) ? this.#forget(member) : this.#leave(member),
       );
@@ -165,7 +165,7 @@ export class Fleet {
       } catch (error) {
         const isLate = performance.now() > deadlineMs;
         const reason = (error as Error).message.split('\n').at(-1)?.slice(-300);
-        progress(`${name}: ${operation} ${isLate ? 'FAILED' : 'is retried'}: ${reason}`);
+        logProgress(`${name}: ${operation} ${isLate ? 'FAILED' : 'is retried'}: ${reason}`);
         (isLate ? this.failed : this.retried).push(operation);
         if (isLate) return false;
       }
@@ -176,7 +176,8 @@ export class Fleet {
 
   /** Plain members get a lower priority. With an equal share of the CPUs, a sponsor's handshakes would time out. */
   async #create(role: 'sponsor' | 'member'): Promise<Member> {
-    const prefix = role === 'sponsor' ? isolated : ['nice', '-n', '5', ...isolated];
+    const prefix =
+      role === 'sponsor' ? pidNamespacePrefix : ['nice', '-n', '5', ...pidNamespacePrefix];
     const name = `n${this.#created.length}`;
     const member = new Member(await createNode(this.#cleanup, this.#home, name, prefix));
     this.#created.push(member);
@@ -196,7 +197,7 @@ export class Fleet {
       const token = tokens[this.#created.indexOf(member) % tokens.length] ?? '';
       if (await this.#retry('join', member, () => member.join(token))) admitted.push(member);
     });
-    progress(`${admitted.length} nodes are admitted`);
+    logProgress(`${admitted.length} nodes are admitted`);
     return admitted;
   }
 
@@ -207,10 +208,10 @@ export class Fleet {
     tokens: readonly string[],
   ): Promise<void> {
     for (let remaining = count; remaining > 0; ) {
-      const wave = Math.min(remaining, largestWave, 2 * this.#members.size);
+      const wave = Math.min(remaining, maxWaveSize, 2 * this.#members.size);
       await this.#start(await this.#admit(wave, role, tokens));
       remaining -= wave;
-      progress(
+      logProgress(
         `${this.#members.size} members, ${(this.cpuMs() / 1000).toFixed(0)} s of CPU so far`,
       );
     }
@@ -221,7 +222,7 @@ export class Fleet {
     const start = async (member: Member): Promise<void> => {
       this.#members.add(member);
       if (await this.#retry('start', member, () => member.start(this.#flags)))
-        progress(`${member.name} is ready, ${++ready} of ${wave.length}`);
+        logProgress(`${member.name} is ready, ${++ready} of ${wave.length}`);
     };
     await Promise.all(wave.map(start));
   }
@@ -251,7 +252,7 @@ export class Fleet {
     const allocator = must(openAllocator({ runDir: node.place.runDir, network: 'pods' }));
     for (const attachment of addresses.keys()) must(allocator.release({ attachment }));
     this.#remove(member);
-    if (await this.#retry('leave', member, () => member.leave())) progress(`${name} has left`);
+    if (await this.#retry('leave', member, () => member.leave())) logProgress(`${name} has left`);
   }
 
   async #forget(member: Member): Promise<void> {
@@ -261,6 +262,6 @@ export class Fleet {
     // The command is refused until the founder has noticed the disconnection.
     const forget = async () =>
       founder?.node.json('forget', member.name, '--now', '--yes', '--wait');
-    if (await this.#retry('forget', member, forget)) progress(`${member.name} is forgotten`);
+    if (await this.#retry('forget', member, forget)) logProgress(`${member.name} is forgotten`);
   }
 }

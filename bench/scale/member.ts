@@ -9,9 +9,9 @@ import { hedgerow, type TestNode } from '../../tests/support/testNode.ts';
 /** How long one operation may take before it counts as failed. */
 export const operationTimeoutMs = 300_000;
 /** Gives a program its own PID namespace, so that it does not scan the processes of the other agents. */
-export const isolated: Prefix = ['unshare', '--pid', '--kill-child', '--mount-proc'];
+export const pidNamespacePrefix: Prefix = ['unshare', '--pid', '--kill-child', '--mount-proc'];
 
-/** A node whose programs run behind the prefix `isolated`. */
+/** A node whose programs run behind the prefix `pidNamespacePrefix`. */
 export class Member {
   readonly node: TestNode;
   readonly name: string;
@@ -31,7 +31,13 @@ export class Member {
   /** Makes one attempt, so that the caller can count retries. */
   async join(token: string): Promise<void> {
     const { stateDir, runDir } = this.node.place;
-    const [command = hedgerow, ...args] = [...isolated, hedgerow, 'join', token, '--if-needed'];
+    const [command = hedgerow, ...args] = [
+      ...pidNamespacePrefix,
+      hedgerow,
+      'join',
+      token,
+      '--if-needed',
+    ];
     await mustRun(command, [...args, '--state', stateDir, '--run', runDir]);
   }
 

@@ -13,7 +13,7 @@ const faultSets: readonly Faults[] = [
 ];
 
 /** Ten minutes of faults on 3 to 8 nodes. Announcements fill the set, so that checkpoints fall due. */
-export function runOf(seed: number): { script: Script; options: ClusterOptions } {
+export function scenarioForSeed(seed: number): { script: Script; options: ClusterOptions } {
   const random = new Random(seed, 1);
   const actions = Array.from({ length: 60 }, () => ({
     atMs: random.below(lastsMs),

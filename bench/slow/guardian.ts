@@ -6,7 +6,7 @@ import type { Programs } from '../../tests/support/testNode.ts';
 import { until } from '../../tests/support/until.ts';
 import { median } from '../page.ts';
 
-export const syncMs = 500;
+export const syncDelayMs = 500;
 export const earlierWrites = 40;
 
 /** Resolves to the seconds of the first write after the healthy guardian's death, and the median of five more. */
@@ -16,7 +16,7 @@ export async function timeWrites(
   pauseMs: number,
 ): Promise<readonly number[]> {
   const { disk, healthy, write } = await startSlowGuardian(cleanup, programs);
-  disk.setDelay(syncMs);
+  disk.setDelay(syncDelayMs);
   for (let n = 0; n < earlierWrites; n += 1) {
     await write(`device${n}`);
     await sleep(pauseMs);

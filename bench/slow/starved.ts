@@ -9,26 +9,26 @@ import { createHome, createNode, type Programs } from '../../tests/support/testN
 import { until } from '../../tests/support/until.ts';
 
 export const agentCount = 9;
-export const runMs = 100;
+export const runSliceMs = 100;
 export const maxStopMs = 6000;
 export const starvedMs = 120_000;
 
 /** Resolves to the number of dials while the agents starved, and the number of pairs that were connected in the end. */
 export async function countDials(cleanup: Cleanup, programs: Programs): Promise<readonly number[]> {
   const dials: Socket[] = [];
-  const agents = await form(cleanup, programs, dials);
+  const agents = await formRelayedCluster(cleanup, programs, dials);
   const pairs = (agentCount * (agentCount - 1)) / 2;
   await until('all are connected', async () => (await connectedPairs(agents)) === pairs);
-  const over = new AbortController();
-  const starving = agents.map(({ pid }) => starve(pid, over.signal));
+  const stopController = new AbortController();
+  const starvationLoops = agents.map(({ pid }) => starve(pid, stopController.signal));
   try {
     await sleep(maxStopMs);
     for (const socket of dials.splice(0)) socket.destroy();
     await sleep(starvedMs);
     return [dials.length, await connectedPairs(agents)];
   } finally {
-    over.abort();
-    await Promise.all(starving);
+    stopController.abort();
+    await Promise.all(starvationLoops);
   }
 }
 
@@ -37,7 +37,7 @@ async function starve(pid: number, signal: AbortSignal): Promise<void> {
     process.kill(pid, 'SIGSTOP');
     await sleep(Math.random() * maxStopMs);
     process.kill(pid, 'SIGCONT');
-    await sleep(runMs);
+    await sleep(runSliceMs);
   }
 }
 
@@ -49,7 +49,7 @@ async function connectedPairs(agents: readonly AgentProcess[]): Promise<number> 
   return ends.length - new Set(ends).size;
 }
 
-async function form(
+async function formRelayedCluster(
   cleanup: Cleanup,
   programs: Programs,
   dials: Socket[],
@@ -76,12 +76,12 @@ async function form(
 
 /** Starts a relay that adds each of its connections to `dials`, and resolves to its port. */
 async function relayTo(cleanup: Cleanup, port: number, dials: Socket[]): Promise<number> {
-  const server = createServer({ noDelay: true }, (near) => {
-    dials.push(near);
-    const far = connect({ port, host: '127.0.0.1', noDelay: true });
-    near.on('error', () => {}).on('close', () => far.destroy());
-    far.on('error', () => {}).on('close', () => near.destroy());
-    near.pipe(far).pipe(near);
+  const server = createServer({ noDelay: true }, (inbound) => {
+    dials.push(inbound);
+    const outbound = connect({ port, host: '127.0.0.1', noDelay: true });
+    inbound.on('error', () => {}).on('close', () => outbound.destroy());
+    outbound.on('error', () => {}).on('close', () => inbound.destroy());
+    inbound.pipe(outbound).pipe(inbound);
   }).listen(0, '127.0.0.1');
   cleanup.add('a relay', () => void server.close());
   await once(server, 'listening');

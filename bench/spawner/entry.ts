@@ -9,13 +9,13 @@ const sigkill = 9;
 
 globalThis.run = () => {
   const plan: Plan = JSON.parse(std.getenv('PLAN') ?? '{}');
-  if (plan.kind === 'burst') burst(plan);
-  else sequence(plan);
+  if (plan.kind === 'burst') runBurst(plan);
+  else runSequence(plan);
   std.out.flush();
   std.exit(0);
 };
 
-function sequence(plan: Plan & Sequence): void {
+function runSequence(plan: Plan & Sequence): void {
   const endMs = os.now() + plan.limitMs;
   const order = [...plan.programs.keys()];
   for (let container = 0; container < plan.count && os.now() < endMs; container += 1) {
@@ -32,11 +32,11 @@ function sequence(plan: Plan & Sequence): void {
   }
 }
 
-function burst(plan: Plan & Burst): void {
+function runBurst(plan: Plan & Burst): void {
   const input = std.loadFile(plan.programs[0]?.input ?? '') ?? '';
   const bytes = Uint8Array.from(input, (character) => character.charCodeAt(0));
   const running = new Map<number, number>();
-  const gates = Array.from({ length: plan.count }, (_, container) => {
+  const stdinWriters = Array.from({ length: plan.count }, (_, container) => {
     const [stdin, stdinWriter] = os.pipe() ?? [-1, -1];
     os.write(stdinWriter, bytes.buffer, 0, bytes.length);
     running.set(start(plan, 0, plan.verb, container, stdin).pid, container);
@@ -45,19 +45,19 @@ function burst(plan: Plan & Burst): void {
   for (const pid of running.keys()) while (isBusy(pid)) os.sleep(5);
   const timer = os.exec(['/bin/sleep', `${plan.limitMs / 1000}`], { block: false });
   const startMs = os.now();
-  for (const stdinWriter of gates) os.close(stdinWriter);
-  const ended = new Map<number, { ms: number; status: number | null }>();
+  for (const stdinWriter of stdinWriters) os.close(stdinWriter);
+  const exits = new Map<number, { ms: number; status: number | null }>();
   while (running.size > 0) {
     const [pid, status] = os.waitpid(-1, 0);
     if (pid === timer) break;
-    ended.set(running.get(pid) ?? -1, { ms: os.now() - startMs, status });
+    exits.set(running.get(pid) ?? -1, { ms: os.now() - startMs, status });
     running.delete(pid);
   }
-  const left = running.size === 0 ? [timer] : [...running.keys()];
-  for (const pid of left) os.kill(pid, sigkill);
-  for (const pid of left) os.waitpid(pid, 0);
-  for (const container of gates.keys()) {
-    const end = ended.get(container) ?? { ms: plan.limitMs, status: null };
+  const pidsToKill = running.size === 0 ? [timer] : [...running.keys()];
+  for (const pid of pidsToKill) os.kill(pid, sigkill);
+  for (const pid of pidsToKill) os.waitpid(pid, 0);
+  for (const container of stdinWriters.keys()) {
+    const end = exits.get(container) ?? { ms: plan.limitMs, status: null };
     report({ program: 0, verb: plan.verb, ...end }, plan, container);
   }
 }

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { withFigures } from '../../bench/readme.ts';
-import { summaryOf } from '../../bench/summary.ts';
+import { renderSummary } from '../../bench/summary.ts';
 
 const read = (path: string): string =>
   readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
@@ -39,7 +39,7 @@ it('updating the README fails if the benchmark report lacks a figure', () => {
 });
 
 it('the manual has the figures of the benchmark report', async () => {
-  await expect(summaryOf(page)).toMatchFileSnapshot('../../docs/reference/benchmarks.md');
+  await expect(renderSummary(page)).toMatchFileSnapshot('../../docs/reference/benchmarks.md');
 });
 
 it('the index of the benchmark report links to every section', () => {
@@ -53,7 +53,9 @@ it('the index of the benchmark report links to every section', () => {
 
 it('changed figures in the benchmark report are copied to the manual', () => {
   const changed = page.replace(/(?<=^\| 0 \| Hedgerow \| )\S+/m, '98.76');
-  expect(summaryOf(changed)).toContain('| one ADD with 0 addresses allocated, median ms | 98.76 |');
+  expect(renderSummary(changed)).toContain(
+    '| one ADD with 0 addresses allocated, median ms | 98.76 |',
+  );
 });
 
 it('the README and the manual give the same memory for an idle agent', () => {
@@ -62,17 +64,17 @@ it('the README and the manual give the same memory for an idle agent', () => {
     '777',
   );
   expect(withFigures(readme, changed)).toContain('uses 777 MB');
-  expect(summaryOf(changed)).toContain('uses 777 MB');
+  expect(renderSummary(changed)).toContain('uses 777 MB');
 });
 
 it('the manual has no column for an allocator that was not measured', () => {
   const changed = page.replaceAll(/^.*\| whereabouts \|.*\n/gm, '');
-  expect(summaryOf(changed)).toContain('| measure | Hedgerow | host-local |\n');
+  expect(renderSummary(changed)).toContain('| measure | Hedgerow | host-local |\n');
 });
 
 it.each(['ADD p50', '## Agents by cluster size', 'Machine: '])(
   'summarizing a benchmark report without "%s" fails',
   (text) => {
-    expect(() => summaryOf(page.replaceAll(text, ''))).toThrow('The benchmark page has no');
+    expect(() => renderSummary(page.replaceAll(text, ''))).toThrow('The benchmark page has no');
   },
 );

@@ -2,7 +2,7 @@
 // each machine is switched off seconds after its last pod has ended. No operator types a command.
 import { prefixOf, sizeOf } from '@hedgerow/core/address';
 import { allCheckers, bury, Cluster, Random, type SimNode } from '@hedgerow/core/testing';
-import { sharingBases } from '../../../bench/churn/sharedBases.ts';
+import { createBaseSharer } from '../../../bench/churn/sharedBases.ts';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import {
   cooldownsTravel,
@@ -30,7 +30,7 @@ export function upgradeNodeGroup(seed: number, { nodes, rounds }: Upgrades): Clu
       ...allCheckers().filter(({ invariant }) => checked.has(invariant)),
       openBlocksKept(),
       cooldownsTravel(),
-      sharingBases(),
+      createBaseSharer(),
     ],
     checkpoints: { entries: 1_024, everyMs: 60_000 },
     offlineBlocks: random.chance(0.25) ? 1 : 0,
