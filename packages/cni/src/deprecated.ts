@@ -13,14 +13,14 @@ export interface MinimalPort extends Omit<Port, 'answer' | 'append' | 'nowMs'> {
  * itself and reads nothing.
  */
 export function main(port: Port | MinimalPort): number {
-  return run(completed(port));
+  return run(completePort(port));
 }
 
 /**
  * Supplies the methods that an older port lacks. Without `append`, the plugin records no timings. Without `nowMs`, it
  * measures a wait by the time that it has slept.
  */
-function completed(port: MinimalPort & Partial<Pick<Port, 'append' | 'nowMs'>>): Port {
+function completePort(port: MinimalPort & Partial<Pick<Port, 'append' | 'nowMs'>>): Port {
   let sleptMs = 0;
   const added: Partial<Port> = {
     answer: (text) => port.answer(text) !== false,

@@ -5,9 +5,9 @@ import { chainedResult } from './contract/chain.ts';
 import { type CniError, type CniResult, cniError, errorCode } from './contract/errors.ts';
 import { type JsonObject, readText } from './contract/fields.ts';
 import { readConfig } from './contract/input.ts';
-import { sourceOf } from './contract/source.ts';
+import { describeNetwork } from './contract/source.ts';
 import {
-  about,
+  aboutText,
   atLeast,
   type CniVersion,
   isSupported,
@@ -44,7 +44,7 @@ const verbs: ReadonlyMap<string, KnownVerb> = new Map([
  */
 export function main(port: Port): number {
   if ((port.env('CNI_COMMAND') ?? '') === '') {
-    port.log(about);
+    port.log(aboutText);
     return 0;
   }
   const call: Call = { version: newestVersion, undo: () => undefined };
@@ -77,7 +77,7 @@ interface Call {
 }
 
 function runVerb(port: Port, call: Call): CniResult<JsonObject | undefined> {
-  const beganMs = port.nowMs();
+  const startedAtMs = port.nowMs();
   const command = port.env('CNI_COMMAND') ?? '';
   const config = readConfig(port, command === 'VERSION');
   if (!config.ok) return config;
@@ -97,15 +97,15 @@ function runVerb(port: Port, call: Call): CniResult<JsonObject | undefined> {
       `${command} needs CNI ${verb.since}`,
       `the request has cniVersion ${version}`,
     );
-  const before = verb.isChained ? chainedResult(config.value, command) : undefined;
-  if (before !== undefined) return ok(command === 'ADD' ? before : undefined);
+  const prevResult = verb.isChained ? chainedResult(config.value, command) : undefined;
+  if (prevResult !== undefined) return ok(command === 'ADD' ? prevResult : undefined);
   const onUndelivered = (undo: () => void): void => {
     call.undo = undo;
   };
-  const result = verb.run({ port, version, config: config.value, beganMs, onUndelivered });
+  const result = verb.run({ port, version, config: config.value, startedAtMs, onUndelivered });
   if (result.ok || result.error.code !== errorCode.config) return result;
   const { msg, details } = result.error;
-  return cniError('config', msg, details + sourceOf(port.files, config.value));
+  return cniError('config', msg, details + describeNetwork(port.files, config.value));
 }
 
 /** Answers VERSION. The CNI specification treats a configuration without a version as CNI 0.1.0. */

@@ -5,7 +5,7 @@ import { type CniResult, cniError, type errorCode } from './contract/errors.ts';
 
 type Codes = Readonly<Record<HostRefusal['code'], keyof typeof errorCode>>;
 
-const usual: Codes = {
+const defaultCodes: Codes = {
   'unsafe-run-directory': 'unsafeRunDirectory',
   'other-layout': 'otherLayout',
   io: 'io',
@@ -15,13 +15,16 @@ const usual: Codes = {
 };
 
 /** Converts a refusal to a CNI error. `codes` overrides the default codes, which are those of ADD. */
-export function inCni<T>(result: Result<T, HostRefusal>, codes: Partial<Codes> = {}): CniResult<T> {
+export function toCniResult<T>(
+  result: Result<T, HostRefusal>,
+  codes: Partial<Codes> = {},
+): CniResult<T> {
   if (result.ok) return result;
   const { code, message, advice } = result.error;
-  return cniError(codes[code] ?? usual[code], message, advice);
+  return cniError(codes[code] ?? defaultCodes[code], message, advice);
 }
 
 /** Returns the CNI error for a failed file operation. */
-export function ioError(doing: string, code: FileErrorCode): CniResult<never> {
-  return inCni<never>(ioProblem(doing, code));
+export function ioError(action: string, code: FileErrorCode): CniResult<never> {
+  return toCniResult<never>(ioProblem(action, code));
 }

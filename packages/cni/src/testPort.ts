@@ -51,7 +51,7 @@ export function createTestNode(...blocks: readonly string[]): TestNode {
     clock,
     isStdoutOpen: true,
     onSleep: () => undefined,
-    call: (env, input) => callOn(node, env, input),
+    call: (env, input) => callPlugin(node, env, input),
     publish(...more) {
       for (const block of more) publishBlock(files, place, poolOf(block), prefixOf(block));
     },
@@ -102,9 +102,9 @@ const readyAgent: Omit<AgentFile, 'layout'> = {
   pools: {},
 };
 
-let claims = 0;
+let claimCount = 0;
 
-function callOn(node: TestNode, env: Readonly<Record<string, string>>, input: unknown): Answer {
+function callPlugin(node: TestNode, env: Readonly<Record<string, string>>, input: unknown): Answer {
   let out = '';
   let log = '';
   const text = typeof input === 'string' ? input : JSON.stringify(input);
@@ -120,8 +120,8 @@ function callOn(node: TestNode, env: Readonly<Record<string, string>>, input: un
       log += `${line}\n`;
     },
     append(path, line) {
-      const there = node.files.readText(path, maxNotesBytes);
-      if (typeof there !== 'string') node.files.writeText(path, there.text + line);
+      const existing = node.files.readText(path, maxNotesBytes);
+      if (typeof existing !== 'string') node.files.writeText(path, existing.text + line);
     },
     nowMs: () => node.clock.passedMs,
     wallMs: () => node.clock.passedMs,
@@ -134,7 +134,7 @@ function callOn(node: TestNode, env: Readonly<Record<string, string>>, input: un
       const read = node.files.readText(path, maxNotesBytes);
       return typeof read === 'string' ? '' : read.text;
     },
-    randomId: () => (claims++).toString(16).padStart(32, '0'),
+    randomId: () => (claimCount++).toString(16).padStart(32, '0'),
     uid: () => 0,
     bootId: () => testBootId,
   };

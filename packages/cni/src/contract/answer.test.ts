@@ -1,7 +1,7 @@
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
 import { describe, expect, test } from 'vitest';
-import { type AllocatedAddress, addAnswer, listAddresses, versionAnswer } from './answer.ts';
+import { type AllocatedAddress, buildAddResult, listAddresses, versionAnswer } from './answer.ts';
 import type { IpamConfig } from './ipam.ts';
 import { supportedVersions } from './versions.ts';
 
@@ -37,7 +37,7 @@ describe('the result of ADD', () => {
     const fields = { dst: '10.0.0.0/8', gw: '10.0.0.9', mtu: 1400 };
     const bare = { dst: '0.0.0.0/0', priority: 1 };
     const routes = [fields, bare].map((each) => ({ family: 4 as const, fields: each }));
-    const answer = addAnswer(version, [four], { ...plain, routes });
+    const answer = buildAddResult(version, [four], { ...plain, routes });
     const ip = { address: '10.0.0.5/16', gateway: '10.0.0.1' };
     const isOld = version.startsWith('0.');
     expect(answer).toEqual({
@@ -52,7 +52,7 @@ describe('the result of ADD', () => {
   });
 
   test('lists the addresses in the order in which they were requested', () => {
-    const { ips } = addAnswer('0.4.0', [six, four], plain);
+    const { ips } = buildAddResult('0.4.0', [six, four], plain);
     expect(ips).toMatchObject([{ version: '6' }, { version: '4' }]);
   });
 
@@ -61,11 +61,11 @@ describe('the result of ADD', () => {
       { family: 4 as const, fields: { dst: '0.0.0.0/0' } },
       { family: 6 as const, fields: { dst: '::/0' } },
     ];
-    expect(addAnswer('1.0.0', [six], { ...plain, routes }).routes).toEqual([{ dst: '::/0' }]);
+    expect(buildAddResult('1.0.0', [six], { ...plain, routes }).routes).toEqual([{ dst: '::/0' }]);
   });
 
   test('has no gateway if ipam.gateway is "none"', () => {
-    const { ips } = addAnswer('1.0.0', [four], { ...plain, gateway: 'none' });
+    const { ips } = buildAddResult('1.0.0', [four], { ...plain, gateway: 'none' });
     expect(ips).toEqual([{ address: '10.0.0.5/16' }]);
   });
 });

@@ -4,7 +4,7 @@ import { ipEntry } from '@hedgerow/core/book';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
 import { shorten } from '@hedgerow/core/internal/noSpace';
 import { type CniError, errorCode } from './errors.ts';
-import { type Chain, gatewayIn, routesIn } from './fallbacks.ts';
+import { gatewayForPool, type PoolChain, routesForPool } from './fallbacks.ts';
 import type { JsonObject } from './fields.ts';
 import type { IpamConfig, Route } from './ipam.ts';
 import { linkEntry } from './subnets.ts';
@@ -15,11 +15,11 @@ export interface AllocatedAddress {
   readonly held: HeldAddress;
   readonly pool: OpenPool;
   /** The address's pool and its alternatives (fallbacks, and pools of other zones), if there are any. */
-  readonly chain?: Chain | undefined;
+  readonly chain?: PoolChain | undefined;
 }
 
 /** Builds the result of ADD, which has `ips`, `routes` and `dns`, but no interfaces. */
-export function addAnswer(
+export function buildAddResult(
   version: CniVersion,
   allocated: readonly AllocatedAddress[],
   ipam: IpamConfig,
@@ -28,9 +28,9 @@ export function addAnswer(
   const entries = [
     ...allocated.map(({ held: { address }, pool, chain }) => {
       const link = ipam.subnets?.find(({ prefix }) => contains(prefix, address));
-      const gateway = chain ? gatewayIn(pool, chain, ipam) : ipam.gateway;
+      const gateway = chain ? gatewayForPool(pool, chain, ipam) : ipam.gateway;
       const entry = link ? linkEntry(link, address) : ipEntry(pool, address, gateway);
-      if (chain) all = routesIn(pool, chain, all, entry.gateway);
+      if (chain) all = routesForPool(pool, chain, all, entry.gateway);
       return { family: address.family, entry };
     }),
     ...(ipam.staticAddresses ?? []).map((link) => ({
@@ -46,13 +46,13 @@ export function addAnswer(
   return {
     cniVersion: version,
     ips,
-    routes: routes.map((route) => routeFor(version, route)),
+    routes: routes.map((route) => formatRoute(version, route)),
     dns: ipam.dns,
   };
 }
 
 /** Formats a route for a CNI version. Before CNI 1.1.0, a route has only a destination and a gateway. */
-function routeFor(version: CniVersion, { fields }: Route): JsonObject {
+function formatRoute(version: CniVersion, { fields }: Route): JsonObject {
   if (atLeast(version, '1.1.0')) return fields;
   return fields.gw === undefined ? { dst: fields.dst } : { dst: fields.dst, gw: fields.gw };
 }
@@ -63,17 +63,19 @@ export function versionAnswer(requestedVersion: string): JsonObject {
 }
 
 /** The length limit of an error's details. They must fit into one Kubernetes Event, after the runtime's own text. */
-const maxDetails = 400;
+const maxDetailsLength = 400;
 /** The error codes whose details quote the agent's list of reasons, which can be long. */
-const quotingAgent: readonly number[] = [
+const codesWithAgentDetails: readonly number[] = [
   errorCode.tryAgain,
   errorCode.notAvailable,
   errorCode.limited,
 ];
 
 export function errorAnswer(version: CniVersion, { code, msg, details }: CniError): JsonObject {
-  const short = quotingAgent.includes(code) ? shorten(details, maxDetails) : details;
-  return { cniVersion: version, code, msg, details: short };
+  const shortDetails = codesWithAgentDetails.includes(code)
+    ? shorten(details, maxDetailsLength)
+    : details;
+  return { cniVersion: version, code, msg, details: shortDetails };
 }
 
 /** Addresses as text, for messages. */

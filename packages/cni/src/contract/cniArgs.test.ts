@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { podIn, readCniArgs } from './cniArgs.ts';
+import { readCniArgs, readPodName } from './cniArgs.ts';
 
 test('readCniArgs parses KEY=VALUE pairs, and returns undefined if one is malformed', () => {
   expect(readCniArgs('A=1;B=x=y;')).toEqual([
@@ -17,5 +17,5 @@ test.each([
   ['K8S_POD_NAME', undefined],
   ['', undefined],
 ])('the pod name in CNI_ARGS=%s is %s', (args, pod) => {
-  expect(podIn(args)).toBe(pod);
+  expect(readPodName(args)).toBe(pod);
 });

@@ -16,7 +16,7 @@ interface CniArg {
 }
 
 /** Caches the last result of a parser, because one ADD parses the same string several times. */
-function remembered<T>(parse: (text: string) => T): (text: string) => T {
+function memoizeLast<T>(parse: (text: string) => T): (text: string) => T {
   let last: { readonly text: string; readonly value: T } | undefined;
   return (text) => {
     if (last?.text !== text) last = { text, value: parse(text) };
@@ -25,7 +25,7 @@ function remembered<T>(parse: (text: string) => T): (text: string) => T {
 }
 
 /** Parses `CNI_ARGS`, which has the form `KEY=VALUE;KEY=VALUE`. Returns undefined if the text is malformed. */
-export const readCniArgs: (text: string) => readonly CniArg[] | undefined = remembered(parseArgs);
+export const readCniArgs: (text: string) => readonly CniArg[] | undefined = memoizeLast(parseArgs);
 
 function parseArgs(text: string): readonly CniArg[] | undefined {
   const args: CniArg[] = [];
@@ -41,7 +41,7 @@ function parseArgs(text: string): readonly CniArg[] | undefined {
  * The container's display name in `CNI_ARGS`: `namespace/pod` in Kubernetes, or the bare name that Podman passes under
  * the same key. Undefined if it is missing or invalid.
  */
-export const podIn: (text: string) => string | undefined = remembered(parsePod);
+export const readPodName: (text: string) => string | undefined = memoizeLast(parsePod);
 
 function parsePod(text: string): string | undefined {
   const args = readCniArgs(text) ?? [];
@@ -77,7 +77,7 @@ export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   const ipam = readObject(config.ipam, 'ipam');
   const configured = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;
   if (!configured.ok) return configured;
-  const pod = podIn(port.env('CNI_ARGS') ?? '');
+  const pod = readPodName(port.env('CNI_ARGS') ?? '');
   // The sticky name includes the interface, because a container may have several interfaces on one network.
   const name = configured.value ?? (pod && lastingName(pod));
   const stickyName = `${name}:${port.env('CNI_IFNAME')}`;

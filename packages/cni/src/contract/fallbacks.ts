@@ -20,7 +20,7 @@ import type { IpamConfig, Route } from './ipam.ts';
 import { allPoolNames } from './podPools.ts';
 
 /** The pools that may supply one address, in the order in which they are tried. */
-export type Chain = readonly OpenPool[];
+export type PoolChain = readonly OpenPool[];
 
 /** Lists the names of the chosen pools, each followed by the names of its fallback pools. */
 export function withFallbackNames(
@@ -34,43 +34,50 @@ export function withFallbackNames(
  * Groups `pools`, in the order of `withFallbackNames`, into one chain for each chosen pool. A fallback of another
  * address family joins the first chain of its own family, so that Podman's single list serves a dual-stack network.
  */
-export function chainsOf(chosen: readonly string[], pools: readonly OpenPool[]): readonly Chain[] {
+export function buildPoolChains(
+  chosen: readonly string[],
+  pools: readonly OpenPool[],
+): readonly PoolChain[] {
   const chains = pools.filter(({ name }) => chosen.includes(name)).map((pool) => [pool]);
   let at = -1;
   for (const pool of pools) {
-    const fits = (chain?: Chain): boolean => chain?.[0]?.prefix.family === pool.prefix.family;
+    const isSameFamily = (chain?: PoolChain): boolean =>
+      chain?.[0]?.prefix.family === pool.prefix.family;
     if (chosen.includes(pool.name)) at += 1;
-    else ((fits(chains[at]) ? undefined : chains.find(fits)) ?? chains[at])?.push(pool);
+    else
+      ((isSameFamily(chains[at]) ? undefined : chains.find(isSameFamily)) ?? chains[at])?.push(
+        pool,
+      );
   }
   return chains;
 }
 
 /** Returns `ipam.gateway` for an address of `pool`, or undefined if that gateway lies in another pool of the chain. */
-export function gatewayIn(
+export function gatewayForPool(
   pool: OpenPool,
-  chain: Chain,
+  chain: PoolChain,
   { gateway }: IpamConfig,
 ): IpamConfig['gateway'] {
   return typeof gateway === 'object' && otherPoolOf(gateway, pool, chain) ? undefined : gateway;
 }
 
 /** Returns the routes for an address of `pool`. `gateway` replaces any next hop in another pool of the chain. */
-export function routesIn(
+export function routesForPool(
   pool: OpenPool,
-  chain: Chain,
+  chain: PoolChain,
   routes: readonly Route[],
   gateway: unknown,
 ): readonly Route[] {
-  const moved = routes.map((route) => {
+  const adapted = routes.map((route) => {
     const hop = nextHopOf(route);
-    const isOthers = hop && otherPoolOf(hop, pool, chain);
-    return isOthers ? { ...route, fields: { ...route.fields, gw: gateway } } : route;
+    const isInOtherPool = hop && otherPoolOf(hop, pool, chain);
+    return isInOtherPool ? { ...route, fields: { ...route.fields, gw: gateway } } : route;
   });
   // Remove duplicates, which the kernel refuses. They arise if the network lists the same route for each pool.
-  return [...new Map(moved.map((route) => [JSON.stringify(route.fields), route])).values()];
+  return [...new Map(adapted.map((route) => [JSON.stringify(route.fields), route])).values()];
 }
 
-function otherPoolOf(address: Address, pool: OpenPool, chain: Chain): OpenPool | undefined {
+function otherPoolOf(address: Address, pool: OpenPool, chain: PoolChain): OpenPool | undefined {
   return chain.find(({ name, prefix }) => name !== pool.name && contains(prefix, address));
 }
 
@@ -82,7 +89,7 @@ function nextHopOf({ fields: { gw } }: Route): Address | undefined {
 /** Refuses fallbacks that would never be used, or would not work. */
 export function checkFallbacks(
   config: JsonObject,
-  chains: readonly Chain[],
+  chains: readonly PoolChain[],
   ipam: IpamConfig,
 ): CniResult<undefined> {
   if (ipam.fallbackPools === undefined) return ok(undefined);
@@ -94,9 +101,10 @@ export function checkFallbacks(
   }
   for (const chain of chains) {
     for (const pool of chain.slice(1)) {
-      const misfit = pluginMisfit(config, chain, pool) ?? routingMisfit(config, chain, pool, ipam);
-      if (misfit === undefined) continue;
-      const [why, advice] = misfit;
+      const problem =
+        findPluginProblem(config, chain, pool) ?? findRoutingProblem(config, chain, pool, ipam);
+      if (problem === undefined) continue;
+      const [why, advice] = problem;
       const field = ipam.rangeSets ? 'ipam.ranges' : 'ipam.fallbackPools';
       const msg = `${field}: pool ${pool.name} cannot stand in for ${chain[0]?.name}, because ${why}`;
       return cniError('config', msg, `${advice}, or remove the fallback; nothing was allocated`);
@@ -105,9 +113,13 @@ export function checkFallbacks(
   return ok(undefined);
 }
 
-type Misfit = readonly [why: string, advice: string] | undefined;
+type Incompatibility = readonly [why: string, advice: string] | undefined;
 
-function pluginMisfit(config: JsonObject, [first]: Chain, pool: OpenPool): Misfit {
+function findPluginProblem(
+  config: JsonObject,
+  [first]: PoolChain,
+  pool: OpenPool,
+): Incompatibility {
   const family = first?.prefix.family;
   if (pool.prefix.family !== family)
     return [`it is not an IPv${family} pool`, `name an IPv${family} pool`];
@@ -121,17 +133,22 @@ function pluginMisfit(config: JsonObject, [first]: Chain, pool: OpenPool): Misfi
   ];
 }
 
-function routingMisfit(config: JsonObject, chain: Chain, pool: OpenPool, ipam: IpamConfig): Misfit {
+function findRoutingProblem(
+  config: JsonObject,
+  chain: PoolChain,
+  pool: OpenPool,
+  ipam: IpamConfig,
+): Incompatibility {
   const routes = ipam.routes.filter(({ family }) => family === pool.prefix.family);
   let needsRouter = config.type === 'ptp' || typeof ipam.gateway === 'object';
   for (const route of routes) {
     const hop = nextHopOf(route);
-    const home = hop && chain.find(({ prefix }) => contains(prefix, hop));
-    needsRouter ||= hop === undefined || home !== undefined;
-    if (hop === undefined || home === undefined) continue;
-    if (routersOf(home, chain, ipam).some((router) => router?.value === hop.value)) continue;
+    const hopPool = hop && chain.find(({ prefix }) => contains(prefix, hop));
+    needsRouter ||= hop === undefined || hopPool !== undefined;
+    if (hop === undefined || hopPool === undefined) continue;
+    if (routersOf(hopPool, chain, ipam).some((router) => router?.value === hop.value)) continue;
     return [
-      `the route to ${route.fields.dst} goes through ${formatAddress(hop)}, which only containers of ${home.name} can reach`,
+      `the route to ${route.fields.dst} goes through ${formatAddress(hop)}, which only containers of ${hopPool.name} can reach`,
       `omit "gw", and set each pool's router with \`hedgerow pool set NAME gateway=ADDRESS\``,
     ];
   }
@@ -149,13 +166,14 @@ function routingMisfit(config: JsonObject, chain: Chain, pool: OpenPool, ipam: I
  */
 function routersOf(
   pool: OpenPool,
-  chain: Chain,
+  chain: PoolChain,
   ipam: IpamConfig,
 ): readonly (Address | undefined)[] {
   const links = ipam.subnets?.filter(({ prefix }) => overlaps(prefix, pool.prefix)) ?? [];
   if (links.length > 0) return links.map(({ gateway }) => gateway);
-  const named = gatewayIn(pool, chain, ipam);
-  if (typeof named === 'object' && named.family === pool.prefix.family) return [named];
-  if (named === 'none' || pool.gateway === 'none') return [undefined];
+  const configured = gatewayForPool(pool, chain, ipam);
+  if (typeof configured === 'object' && configured.family === pool.prefix.family)
+    return [configured];
+  if (configured === 'none' || pool.gateway === 'none') return [undefined];
   return [gatewayOf(pool, { ...pool.prefix, length: pool.blockLength })];
 }

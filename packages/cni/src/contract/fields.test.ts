@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isObject, readObject, readText, readTexts } from './fields.ts';
+import { isObject, readObject, readStringList, readText } from './fields.ts';
 import { outcomeOf } from './testInput.ts';
 
 test('isObject rejects arrays, null, strings and numbers', () => {
@@ -27,7 +27,7 @@ test.each([
   [['a', 1], '7: ips must be a list of strings'],
   ['a', '7: ips must be a list of strings'],
 ])('reading %o as a list of strings returns %o', (value, expected) => {
-  expect(outcomeOf(readTexts(value, 'ips'))).toEqual(expected);
+  expect(outcomeOf(readStringList(value, 'ips'))).toEqual(expected);
 });
 
 test.each([

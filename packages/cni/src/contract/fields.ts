@@ -18,18 +18,18 @@ export function parseObject(text: string): JsonObject {
   }
 }
 
-/** Returns the CNI error (code 7) for an invalid field. `must` describes a valid value. */
-export function badField(field: string, must: string): ReturnType<typeof cniError> {
-  return cniError('config', `${field} must be ${must}`, 'correct the network configuration');
+/** Returns the CNI error (code 7) for an invalid field. `expected` describes a valid value. */
+export function badField(field: string, expected: string): ReturnType<typeof cniError> {
+  return cniError('config', `${field} must be ${expected}`, 'correct the network configuration');
 }
 
 /** Converts a numeric string to a number, because templates often quote numbers. Returns other values unchanged. */
-export function numberOf(value: unknown): unknown {
+export function coerceNumber(value: unknown): unknown {
   return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
 }
 
-/** Like `numberOf`, for `"true"` and `"false"`. */
-export function booleanOf(value: unknown): unknown {
+/** Like `coerceNumber`, for `"true"` and `"false"`. */
+export function coerceBoolean(value: unknown): unknown {
   return value === 'true' || value === 'false' ? value === 'true' : value;
 }
 
@@ -40,7 +40,10 @@ export function readObject(value: unknown, field: string): CniResult<JsonObject>
 }
 
 /** A list of strings. A missing value and null read as undefined. */
-export function readTexts(value: unknown, field: string): CniResult<readonly string[] | undefined> {
+export function readStringList(
+  value: unknown,
+  field: string,
+): CniResult<readonly string[] | undefined> {
   if (value === undefined || value === null) return ok(undefined);
   const texts = Array.isArray(value) ? value.filter((item) => typeof item === 'string') : [];
   if (Array.isArray(value) && texts.length === value.length) return ok(texts);
@@ -54,16 +57,16 @@ export function readText(value: unknown, field: string): CniResult<string | unde
 }
 
 /** Normalizes a key, so that `range_start`, `rangeStart` and `RangeStart` are equal. */
-export function plain(key: string): string {
+export function normalizeKey(key: string): string {
   return key.toLowerCase().replaceAll('-', '').replaceAll('_', '');
 }
 
 /** True if the strings are equal or differ by one typo: a missing, extra, wrong or transposed letter. */
-export function isSlip(text: string, right: string): boolean {
-  if (Math.abs(text.length - right.length) > 1) return false;
+export function isWithinOneTypo(text: string, expected: string): boolean {
+  if (Math.abs(text.length - expected.length) > 1) return false;
   let at = 0;
-  while (at < text.length && text[at] === right[at]) at++;
-  const [rest, wanted] = [text.slice(at), right.slice(at)];
+  while (at < text.length && text[at] === expected[at]) at++;
+  const [rest, wanted] = [text.slice(at), expected.slice(at)];
   return (
     rest === wanted ||
     rest.slice(1) === wanted.slice(1) ||

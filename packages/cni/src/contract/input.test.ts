@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readAttachment, readConfig, readNetwork, readRunDir } from './input.ts';
-import { outcomeOf, portOf } from './testInput.ts';
+import { createTestPort, outcomeOf } from './testInput.ts';
 
 /** What an attachment list of a whole node needs at most. */
 const maxInputBytes = 4 * 1024 * 1024;
@@ -15,13 +15,13 @@ describe('standard input', () => {
     ['[]', '6: standard input is not a JSON object'],
     ['null', '6: standard input is not a JSON object'],
   ])('%o reads as %o', (text, expected) => {
-    expect(outcomeOf(readConfig(portOf({}, text)))).toEqual(expected);
+    expect(outcomeOf(readConfig(createTestPort({}, text)))).toEqual(expected);
   });
 
   test('is accepted up to 4 MiB, and refused beyond that', () => {
     const padded = (length: number): string => `{}${' '.repeat(length - 2)}`;
-    expect(outcomeOf(readConfig(portOf({}, padded(maxInputBytes))))).toEqual({});
-    const long = readConfig(portOf({}, padded(maxInputBytes + 1)));
+    expect(outcomeOf(readConfig(createTestPort({}, padded(maxInputBytes))))).toEqual({});
+    const long = readConfig(createTestPort({}, padded(maxInputBytes + 1)));
     expect(outcomeOf(long)).toBe('6: standard input is too long');
   });
 });
@@ -29,7 +29,7 @@ describe('standard input', () => {
 describe('reading the attachment of a call', () => {
   const env = { CNI_CONTAINERID: 'c1', CNI_IFNAME: 'eth0', CNI_NETNS: '/run/netns/c1' };
   const read = (change: Partial<typeof env>, netns = true): unknown =>
-    outcomeOf(readAttachment(portOf({ ...env, ...change }), { name: 'pods' }, { netns }));
+    outcomeOf(readAttachment(createTestPort({ ...env, ...change }), { name: 'pods' }, { netns }));
 
   test('returns the network, the container id and the interface name', () => {
     expect(read({})).toEqual({ network: 'pods', containerId: 'c1', ifname: 'eth0' });

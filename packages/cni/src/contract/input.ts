@@ -44,7 +44,7 @@ export function readConfig(port: Port, mayBeEmpty: boolean = false): CniResult<J
 }
 
 /** The extra CNI variables that a verb requires. No verb requires `CNI_PATH`. */
-export interface Needs {
+export interface RequiredVariables {
   readonly netns: boolean;
 }
 
@@ -52,7 +52,7 @@ export interface Needs {
 export function readAttachment(
   port: Port,
   config: JsonObject,
-  needs: Needs,
+  needs: RequiredVariables,
 ): CniResult<Attachment> {
   const names = ['CNI_CONTAINERID', 'CNI_IFNAME', ...(needs.netns ? ['CNI_NETNS'] : [])];
   const missing = names.filter((name) => (port.env(name) ?? '') === '');
@@ -66,8 +66,8 @@ export function readAttachment(
   const ifname = port.env('CNI_IFNAME') ?? '';
   const checked = checkAttachment({ network: network.value, containerId, ifname });
   if (checked.ok) return checked;
-  const isIfname = checkContainerId(containerId).ok && !checkIfname(ifname).ok;
-  return badVariable(isIfname ? 'CNI_IFNAME' : 'CNI_CONTAINERID', checked.error.message);
+  const isIfnameInvalid = checkContainerId(containerId).ok && !checkIfname(ifname).ok;
+  return badVariable(isIfnameInvalid ? 'CNI_IFNAME' : 'CNI_CONTAINERID', checked.error.message);
 }
 
 function badVariable(name: string, details: string): ReturnType<typeof cniError> {
@@ -91,6 +91,6 @@ export function readRunDir(config: JsonObject): CniResult<string> {
   const text = readText(ipam.value.runDir, 'ipam.runDir');
   if (!text.ok) return text;
   const path = (text.value ?? defaultRunDir).replace(/\/+$/, '');
-  const sound = /^(\/[^/\0]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path);
-  return sound ? ok(path) : badField('ipam.runDir', 'an absolute path without "." and ".."');
+  const isValid = /^(\/[^/\0]+)+$/.test(path) && !/\/\.\.?(\/|$)/.test(path);
+  return isValid ? ok(path) : badField('ipam.runDir', 'an absolute path without "." and ".."');
 }

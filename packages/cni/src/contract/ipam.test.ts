@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { readIpam } from './ipam.ts';
-import { poolList } from './podPools.ts';
-import { outcomeOf, portOf } from './testInput.ts';
+import { poolListRule } from './podPools.ts';
+import { createTestPort, outcomeOf } from './testInput.ts';
 
 function read(ipam: unknown, more: object = {}, env: Readonly<Record<string, string>> = {}) {
-  return outcomeOf(readIpam(portOf(env), { name: 'pods', ipam, ...more }));
+  return outcomeOf(readIpam(createTestPort(env), { name: 'pods', ipam, ...more }));
 }
 
 test('an empty ipam section defaults to one address of the pool "default", and a wait of 5 s', () => {
@@ -36,9 +36,9 @@ describe('the parser of the ipam section', () => {
 
   test.each([
     ['x', '7: ipam must be an object'],
-    [{ pools: [] }, `7: ipam.pools must be ${poolList}`],
-    [{ pools: ['a', 'a'] }, `7: ipam.pools must be ${poolList}`],
-    [{ pools: ['Default'] }, `7: ipam.pools must be ${poolList}`],
+    [{ pools: [] }, `7: ipam.pools must be ${poolListRule}`],
+    [{ pools: ['a', 'a'] }, `7: ipam.pools must be ${poolListRule}`],
+    [{ pools: ['Default'] }, `7: ipam.pools must be ${poolListRule}`],
     [{ pools: 'default' }, '7: ipam.pools must be a list of strings'],
     [{ dns: [] }, '7: ipam.dns must be an object'],
     [{ dns: { nameservers: '10.0.0.10' } }, '7: ipam.dns.nameservers must be a list of strings'],

@@ -9,19 +9,19 @@ import { readCniArgs } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
 import {
   badField,
-  booleanOf,
+  coerceBoolean,
+  coerceNumber,
   isObject,
   type JsonObject,
-  numberOf,
   readObject,
+  readStringList,
   readText,
-  readTexts,
 } from './fields.ts';
 import { checkIpamKeys } from './ipamKeys.ts';
 import { checkOldLeases } from './oldLeases.ts';
 import { readPoolList } from './podPools.ts';
 import { type RangeSets, readRangeSets } from './ranges.ts';
-import { withRouting } from './routing.ts';
+import { normalizeRouting } from './routing.ts';
 import { withHostDomains } from './searchDomains.ts';
 import { type Link, readLinks } from './subnets.ts';
 
@@ -62,7 +62,7 @@ export interface IpamConfig {
  * a subnet that host-local still uses.
  */
 export function readCheckedIpam(port: Port, config: JsonObject): CniResult<IpamConfig> {
-  const routed = withRouting(config, port.env('CNI_IFNAME') ?? '');
+  const routed = normalizeRouting(config, port.env('CNI_IFNAME') ?? '');
   if (!routed.ok) return routed;
   const keys = checkIpamKeys(routed.value);
   if (!keys.ok) return keys;
@@ -86,7 +86,7 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
   if (!dns.ok) return dns;
   const gateway = readGateway(ipam.value.gateway);
   if (!gateway.ok) return gateway;
-  const waitMs = numberOf(ipam.value.waitMs ?? defaultWaitMs);
+  const waitMs = coerceNumber(ipam.value.waitMs ?? defaultWaitMs);
   if (!Number.isInteger(waitMs) || Number(waitMs) < 0 || Number(waitMs) > maxWaitMs)
     return badField('ipam.waitMs', `a whole number of milliseconds from 0 to ${maxWaitMs}`);
   const excluded = readExcluded(ipam.value.exclude);
@@ -115,7 +115,7 @@ function readExtras(
 ): CniResult<
   Pick<IpamConfig, 'subnets' | 'staticAddresses' | 'fallbackPools' | 'previousAddress'>
 > {
-  const previousAddress = booleanOf(ipam.previousAddress ?? false);
+  const previousAddress = coerceBoolean(ipam.previousAddress ?? false);
   if (typeof previousAddress !== 'boolean')
     return badField('ipam.previousAddress', 'true or false');
   const subnets = readLinks(ipam.subnets, 'ipam.subnets', 'subnet');
@@ -164,7 +164,7 @@ function readDns(value: unknown): CniResult<JsonObject> {
   const dns = readObject(value, 'ipam.dns');
   if (!dns.ok) return dns;
   for (const key of ['nameservers', 'search', 'options']) {
-    const texts = readTexts(dns.value[key], `ipam.dns.${key}`);
+    const texts = readStringList(dns.value[key], `ipam.dns.${key}`);
     if (!texts.ok) return texts;
   }
   const domain = readText(dns.value.domain, 'ipam.dns.domain');
@@ -181,7 +181,7 @@ function readGateway(value: unknown): CniResult<Address | 'none' | undefined> {
 }
 
 function readExcluded(value: unknown): CniResult<readonly Prefix[]> {
-  const texts = readTexts(value, 'ipam.exclude');
+  const texts = readStringList(value, 'ipam.exclude');
   if (!texts.ok) return texts;
   const parsed = parseExcluded(texts.value ?? []);
   if (!parsed.ok) return cniError('config', 'ipam.exclude is not valid', parsed.error.message);
@@ -197,20 +197,20 @@ function readRequested(port: Port, config: JsonObject): CniResult<readonly strin
   if (!args.ok) return args;
   const cni = readObject(args.value.cni, 'args.cni');
   if (!cni.ok) return cni;
-  const byRuntime = readTexts(runtime.value.ips, 'runtimeConfig.ips');
-  if (!byRuntime.ok) return byRuntime;
-  const byArgs = readTexts(cni.value.ips, 'args.cni.ips');
-  if (!byArgs.ok) return byArgs;
-  const byEnvironment = byArgs.value ?? requestedIn(port.env('CNI_ARGS') ?? '');
-  if (byEnvironment === undefined) {
+  const runtimeIps = readStringList(runtime.value.ips, 'runtimeConfig.ips');
+  if (!runtimeIps.ok) return runtimeIps;
+  const argsIps = readStringList(cni.value.ips, 'args.cni.ips');
+  if (!argsIps.ok) return argsIps;
+  const argsOrEnvIps = argsIps.value ?? parseRequestedIps(port.env('CNI_ARGS') ?? '');
+  if (argsOrEnvIps === undefined) {
     const details = 'it must be a list like KEY=VALUE;KEY=VALUE';
     return cniError('environment', 'CNI_ARGS is not valid', details);
   }
-  return ok([...(byRuntime.value ?? []), ...byEnvironment]);
+  return ok([...(runtimeIps.value ?? []), ...argsOrEnvIps]);
 }
 
 /** Returns the addresses that `IP=` requests in `CNI_ARGS`, or undefined if `CNI_ARGS` is malformed. */
-function requestedIn(text: string): readonly string[] | undefined {
+function parseRequestedIps(text: string): readonly string[] | undefined {
   const found = readCniArgs(text)?.flatMap(({ key, value }) =>
     key === 'IP' ? value.split(',') : [],
   );

@@ -4,10 +4,10 @@
  */
 import { ok } from '@hedgerow/core';
 import { type CniResult, cniError } from './errors.ts';
-import { isObject, isSlip, type JsonObject, plain, readObject } from './fields.ts';
+import { isObject, isWithinOneTypo, type JsonObject, normalizeKey, readObject } from './fields.ts';
 import { hasRanges } from './ranges.ts';
 
-const ours: readonly string[] = [
+const knownKeys: readonly string[] = [
   'type',
   'pools',
   'poolsByNamespace',
@@ -26,27 +26,27 @@ const ours: readonly string[] = [
   'runDir',
 ];
 
-const poolsInstead = 'addresses come from the pools in `ipam.pools`';
-const requestInstead = 'request an address with the `ips` capability or `args.cni.ips`';
+const usePoolsAdvice = 'addresses come from the pools in `ipam.pools`';
+const useIpsAdvice = 'request an address with the `ips` capability or `args.cni.ips`';
 
 /**
  * Patterns for the keys of host-local, whereabouts, static, Calico and Spiderpool, each with what to write instead.
- * They match keys normalized by `plain`, because Go plugins ignore case. The first match counts. Keys that begin like
+ * They match keys normalized by `normalizeKey`, because Go plugins ignore case. The first match counts. Keys that begin like
  * `pools` or `allowedPools` are left to the check for typos.
  */
-const others: readonly (readonly [RegExp, string])[] = [
+const foreignKeyAdvice: readonly (readonly [RegExp, string])[] = [
   [/^(exclud|omit)/, 'write `exclude`'],
-  [/^((ip)?address(es)?|ips?)$/, requestInstead],
+  [/^((ip)?address(es)?|ips?)$/, useIpsAdvice],
   [/^fall(back|over)/, 'write `fallbackPools`, as in {"POOL": ["NEXT"]}'],
   [
     /^(ip)?range/,
-    `${poolsInstead}; limit a pool with \`hedgerow pool set NAME range=FIRST-LAST\`, or this network with \`exclude\``,
+    `${usePoolsAdvice}; limit a pool with \`hedgerow pool set NAME range=FIRST-LAST\`, or this network with \`exclude\``,
   ],
-  [/^(?!pools|allowed).*(range|subnet|cidr|pool)/, poolsInstead],
+  [/^(?!pools|allowed).*(range|subnet|cidr|pool)/, usePoolsAdvice],
 ];
 
 /** Keys of `ipam` that no main plugin has, so they would be ignored outside `ipam`. */
-const onlyInside = [
+const ipamOnlyKeys = [
   'pools',
   'poolsByNamespace',
   'allowedPools',
@@ -58,36 +58,42 @@ const onlyInside = [
 /** Refuses the first key that it would be harmful to ignore. */
 export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   // Refuse `ipam` in another letter case. A Go main plugin accepts `IPAM`, but this plugin would see no settings.
-  const shouted = Object.keys(config).find((key) => key !== 'ipam' && plain(key) === 'ipam');
-  if (shouted !== undefined)
-    return cniError('config', `hedgerow-ipam does not read ${shouted}`, 'write `ipam`');
+  const miscasedKey = Object.keys(config).find(
+    (key) => key !== 'ipam' && normalizeKey(key) === 'ipam',
+  );
+  if (miscasedKey !== undefined)
+    return cniError('config', `hedgerow-ipam does not read ${miscasedKey}`, 'write `ipam`');
   const ipam = readObject(config.ipam, 'ipam');
   if (!ipam.ok) return ipam;
-  const outside = onlyInside.find((key) => config[key] !== undefined);
-  if (outside !== undefined)
-    return cniError('config', `${outside} is outside ipam`, `move it into \`ipam\``);
+  const misplacedKey = ipamOnlyKeys.find((key) => config[key] !== undefined);
+  if (misplacedKey !== undefined)
+    return cniError('config', `${misplacedKey} is outside ipam`, `move it into \`ipam\``);
   // Refuse `ipRanges`, which a runtime passes for host-local if the network has that capability.
   if (isObject(config.runtimeConfig) && config.runtimeConfig.ipRanges !== undefined)
     return cniError(
       'config',
       'hedgerow-ipam does not support runtimeConfig.ipRanges',
-      poolsInstead,
+      usePoolsAdvice,
     );
   // host-local's bounds have a meaning only together with a subnet.
-  const hostLocal = [
+  const hostLocalKeys = [
     'subnet',
     'ranges',
     ...(hasRanges(ipam.value) ? ['rangeStart', 'rangeEnd'] : []),
   ];
   for (const key of Object.keys(ipam.value)) {
-    if (ours.includes(key) || hostLocal.includes(key)) continue;
-    const meant = hostLocal.find((known) => plain(key) === plain(known));
-    if (meant !== undefined) return unknownKey(key, `write \`${meant}\``);
-    const near = [...hostLocal, ...ours].find((known) => isSlip(plain(key), plain(known)));
-    const other = others.find(([keys]) => keys.test(plain(key)));
-    const instead =
-      other?.[1] ?? (near && `write \`${near}\``) ?? routingAdvice(key, ipam.value[key], config);
-    if (instead !== undefined) return unknownKey(key, instead);
+    if (knownKeys.includes(key) || hostLocalKeys.includes(key)) continue;
+    const intendedKey = hostLocalKeys.find((known) => normalizeKey(key) === normalizeKey(known));
+    if (intendedKey !== undefined) return unknownKey(key, `write \`${intendedKey}\``);
+    const similarKey = [...hostLocalKeys, ...knownKeys].find((known) =>
+      isWithinOneTypo(normalizeKey(key), normalizeKey(known)),
+    );
+    const other = foreignKeyAdvice.find(([keys]) => keys.test(normalizeKey(key)));
+    const advice =
+      other?.[1] ??
+      (similarKey && `write \`${similarKey}\``) ??
+      routingAdvice(key, ipam.value[key], config);
+    if (advice !== undefined) return unknownKey(key, advice);
   }
   return ok(undefined);
 }

@@ -15,14 +15,14 @@ export function checkOldLeases(
   const folder = `${(isObject(ipam) && ipam.dataDir) || '/var/lib/cni/networks'}/${name}`;
   const names = files.readdir(folder);
   if (typeof names === 'string') return ok(undefined);
-  const leased = names.find((text) => {
+  const leasedAddress = names.find((text) => {
     const address = parseAddress(text);
     return address.ok && sets.flat().some(({ subnet }) => contains(subnet, address.value));
   });
-  if (leased === undefined) return ok(undefined);
+  if (leasedAddress === undefined) return ok(undefined);
   return cniError(
     'config',
-    `host-local still has a lease of ${leased}, which could be allocated twice`,
+    `host-local still has a lease of ${leasedAddress}, which could be allocated twice`,
     `set ipam.type back, and run \`hedgerow import host-local --conf FILE\`. If its containers are gone, remove ${folder}`,
   );
 }

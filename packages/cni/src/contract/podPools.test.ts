@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fits } from './podPools.ts';
+import { matchesGlob } from './podPools.ts';
 
 test.each([
   ['kube-system', 'kube-system', true],
@@ -13,7 +13,7 @@ test.each([
   ['a*a', 'a', false],
   ['', 'a', false],
 ])('matching the namespace pattern %j against %j returns %s', (pattern, name, isOne) => {
-  expect(fits(pattern, name)).toBe(isOne);
+  expect(matchesGlob(pattern, name)).toBe(isOne);
 });
 
 test('a namespace pattern matches the same names as the equivalent regular expression', () => {
@@ -21,7 +21,9 @@ test('a namespace pattern matches the same names as the equivalent regular expre
     fc.string({ unit: fc.constantFrom('a', 'b', ...more), maxLength: 7 });
   fc.assert(
     fc.property(letters('*'), letters('-'), (pattern, name) => {
-      expect(fits(pattern, name)).toBe(new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name));
+      expect(matchesGlob(pattern, name)).toBe(
+        new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(name),
+      );
     }),
   );
 });

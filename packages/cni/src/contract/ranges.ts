@@ -36,48 +36,56 @@ export function hasRanges({ subnet, ranges }: JsonObject): boolean {
 /** Reads the sets in host-local's order, `subnet` first. Returns undefined if the network has neither key. */
 export function readRangeSets(ipam: JsonObject): CniResult<RangeSets | undefined> {
   if (!hasRanges(ipam)) return ok(undefined);
-  const compatible = checkOtherKeys(ipam);
-  if (!compatible.ok) return compatible;
-  const listed = readListed(ipam.ranges ?? []);
+  const keysCheck = checkOtherKeys(ipam);
+  if (!keysCheck.ok) return keysCheck;
+  const listed = readRangesField(ipam.ranges ?? []);
   if (!listed.ok) return listed;
   if (ipam.subnet === undefined)
-    return listed.value.length > 0 ? listed : badField('ipam.ranges', listOfSets);
+    return listed.value.length > 0 ? listed : badField('ipam.ranges', rangeSetsRule);
   const gateway = ipam.gateway === 'none' ? undefined : ipam.gateway;
   const first = readRange({ ...ipam, gateway }, 'ipam');
   return first.ok ? ok([[first.value], ...listed.value]) : first;
 }
 
 function checkOtherKeys(ipam: JsonObject): CniResult<undefined> {
-  const own = ipam.subnet === undefined ? 'ranges' : 'subnet';
-  const rival = ['pools', 'fallbackPools', 'subnets'].find((key) => ipam[key]);
-  if (rival !== undefined)
-    return cniError('config', `ipam.${own} conflicts with ipam.${rival}`, 'keep one of them');
+  const rangeKey = ipam.subnet === undefined ? 'ranges' : 'subnet';
+  const conflictingKey = ['pools', 'fallbackPools', 'subnets'].find((key) => ipam[key]);
+  if (conflictingKey !== undefined)
+    return cniError(
+      'config',
+      `ipam.${rangeKey} conflicts with ipam.${conflictingKey}`,
+      'keep one of them',
+    );
   const misplaced = rangeKeys.find((key) => ipam[key] && ipam[key] !== 'none');
-  if (own === 'ranges' && misplaced !== undefined)
+  if (rangeKey === 'ranges' && misplaced !== undefined)
     return cniError('config', `ipam.${misplaced} is outside ipam.ranges`, 'move it into its range');
   if (!ipam.resolvConf) return ok(undefined);
   const advice = 'write its settings into `ipam.dns`, as in {"nameservers": ["192.0.2.53"]}';
   return cniError('config', 'hedgerow-ipam does not support ipam.resolvConf', advice);
 }
 
-const listOfSets = 'a list of lists of ranges, as in [[{"subnet": "10.244.0.0/16"}]]';
+const rangeSetsRule = 'a list of lists of ranges, as in [[{"subnet": "10.244.0.0/16"}]]';
 
-function readListed(value: unknown): CniResult<RangeSets> {
-  const isSet = (set: unknown): set is JsonObject[] =>
+function readRangesField(value: unknown): CniResult<RangeSets> {
+  const isRangeSet = (set: unknown): set is JsonObject[] =>
     Array.isArray(set) && set.length > 0 && set.every(isObject);
-  if (!Array.isArray(value) || !value.every(isSet)) return badField('ipam.ranges', listOfSets);
+  if (!Array.isArray(value) || !value.every(isRangeSet))
+    return badField('ipam.ranges', rangeSetsRule);
   const sets: (readonly Range[])[] = [];
-  for (const [at, written] of value.entries()) {
-    const set = readSet(written, `ipam.ranges[${at}]`);
+  for (const [at, rawRanges] of value.entries()) {
+    const set = readRangeSet(rawRanges, `ipam.ranges[${at}]`);
     if (!set.ok) return set;
     sets.push(set.value);
   }
   return ok(sets);
 }
 
-function readSet(written: readonly JsonObject[], field: string): CniResult<readonly Range[]> {
+function readRangeSet(
+  rawRanges: readonly JsonObject[],
+  field: string,
+): CniResult<readonly Range[]> {
   const set: Range[] = [];
-  for (const [at, fields] of written.entries()) {
+  for (const [at, fields] of rawRanges.entries()) {
     const unknown = Object.keys(fields).find((key) => !rangeKeys.includes(key) && !isComment(key));
     if (unknown !== undefined) {
       const msg = `${field}[${at}].${unknown} is not a key of a range`;

@@ -6,13 +6,29 @@
 import { ok } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { type CniResult, cniError } from './errors.ts';
-import { badField, isObject, isSlip, type JsonObject, numberOf, plain } from './fields.ts';
+import {
+  badField,
+  coerceNumber,
+  isObject,
+  isWithinOneTypo,
+  type JsonObject,
+  normalizeKey,
+} from './fields.ts';
 
 /** Main plugins that are known to have no `gateway` or `routes` key of their own. */
-const reference = ['bridge', 'ptp', 'macvlan', 'ipvlan', 'vlan', 'host-device', 'tap', 'dummy'];
+const standardPlugins = [
+  'bridge',
+  'ptp',
+  'macvlan',
+  'ipvlan',
+  'vlan',
+  'host-device',
+  'tap',
+  'dummy',
+];
 
 /** Common valid keys, which skip the patterns below. Matching every key against those would slow each ADD. */
-const usual = {
+const commonKeys = {
   beside: new Set(
     'cniVersion name type ipam bridge master mode dns args capabilities runtimeConfig'.split(' '),
   ),
@@ -20,41 +36,46 @@ const usual = {
 };
 
 /** A value, and the field in which it was written. */
-type Found = readonly [field: string, value: unknown];
+type FieldValue = readonly [field: string, value: unknown];
 
 /**
  * Returns the configuration with its nonstandard routing keys moved to `ipam.gateway` and `ipam.routes`. `ifname` is
  * the container's interface, or '' if that is unknown.
  */
-export function withRouting(config: JsonObject, ifname: string): CniResult<JsonObject> {
-  if (!isObject(config.ipam) || isUsual(config, config.ipam)) return ok(config);
+export function normalizeRouting(config: JsonObject, ifname: string): CniResult<JsonObject> {
+  if (!isObject(config.ipam) || hasOnlyCommonKeys(config, config.ipam)) return ok(config);
   const ipam: Record<string, unknown> = { ...config.ipam };
-  const gateways = take(ipam, 'ipam.', isGatewayKey);
-  const lists: Found[] = [['ipam.routes', ipam.routes ?? []]];
+  const gateways = extractFields(ipam, 'ipam.', isGatewayKey);
+  const lists: FieldValue[] = [['ipam.routes', ipam.routes ?? []]];
   // An unknown main plugin may have its own `gateway` or `routes` key. Use such a key only if its value has the format
   // that this plugin expects.
-  const isOurs = reference.includes(String(config.type));
+  const isStandardPlugin = standardPlugins.includes(String(config.type));
   for (const [key, value] of Object.entries(config)) {
-    if (typeof value === 'string' && value !== '' && isGatewayKey(plain(key))) {
-      if (isOurs || parseAddress(value).ok) gateways.push([key, value]);
-    } else if (typeof value === 'object' && value !== null && isSlip(plain(key), 'routes')) {
+    if (typeof value === 'string' && value !== '' && isGatewayKey(normalizeKey(key))) {
+      if (isStandardPlugin || parseAddress(value).ok) gateways.push([key, value]);
+    } else if (
+      typeof value === 'object' &&
+      value !== null &&
+      isWithinOneTypo(normalizeKey(key), 'routes')
+    ) {
       const list: readonly unknown[] = [value].flat();
-      if (isOurs || list.every((each) => isObject(each) && 'dst' in each)) lists.push([key, list]);
+      if (isStandardPlugin || list.every((each) => isObject(each) && 'dst' in each))
+        lists.push([key, list]);
     }
   }
-  const gateway = agreed(gateways);
+  const gateway = commonValue(gateways);
   if (!gateway.ok) return gateway;
   const routes = mergeRoutes(lists, ifname);
   if (!routes.ok) return routes;
   return ok({ ...config, ipam: { ...ipam, gateway: gateway.value, routes: routes.value } });
 }
 
-function isUsual(config: JsonObject, ipam: JsonObject): boolean {
+function hasOnlyCommonKeys(config: JsonObject, ipam: JsonObject): boolean {
   for (const key in config) {
     const type = typeof config[key];
-    if (type !== 'boolean' && type !== 'number' && !usual.beside.has(key)) return false;
+    if (type !== 'boolean' && type !== 'number' && !commonKeys.beside.has(key)) return false;
   }
-  for (const key in ipam) if (!usual.ipam.has(key)) return false;
+  for (const key in ipam) if (!commonKeys.ipam.has(key)) return false;
   for (const route of Array.isArray(ipam.routes) ? ipam.routes : []) {
     for (const key in route) if (key !== 'dst' && key !== 'gw') return false;
   }
@@ -66,24 +87,24 @@ function isGatewayKey(key: string): boolean {
 }
 
 /** Removes the matching keys from `fields`, and returns those that have a value. */
-function take(
+function extractFields(
   fields: Record<string, unknown>,
-  at: string,
+  parent: string,
   matches: (plainKey: string) => boolean,
-): Found[] {
-  const found: Found[] = [];
+): FieldValue[] {
+  const found: FieldValue[] = [];
   for (const [key, value] of Object.entries(fields)) {
-    if (!matches(plain(key))) continue;
+    if (!matches(normalizeKey(key))) continue;
     delete fields[key];
     // Treat `false` as unset, as in `"via": false`. `ipam.gateway` is exempt, so that its wrong type is reported.
-    const isUnset = (value ?? '') === '' || (value === false && at + key !== 'ipam.gateway');
-    if (!isUnset) found.push([at + key, value]);
+    const isUnset = (value ?? '') === '' || (value === false && parent + key !== 'ipam.gateway');
+    if (!isUnset) found.push([parent + key, value]);
   }
   return found;
 }
 
 /** The common value of these synonymous fields. Refuses if they differ. */
-function agreed([first, ...others]: readonly Found[]): CniResult<unknown> {
+function commonValue([first, ...others]: readonly FieldValue[]): CniResult<unknown> {
   const other = others.find(([, value]) => value !== first?.[1]);
   if (first === undefined || other === undefined) return ok(first?.[1]);
   const values = `${JSON.stringify(first[1])} and ${JSON.stringify(other[1])}`;
@@ -91,7 +112,10 @@ function agreed([first, ...others]: readonly Found[]): CniResult<unknown> {
 }
 
 /** Merges the routes inside `ipam` with those at the top level. A route that is in both lists appears once. */
-function mergeRoutes(lists: readonly Found[], ifname: string): CniResult<readonly JsonObject[]> {
+function mergeRoutes(
+  lists: readonly FieldValue[],
+  ifname: string,
+): CniResult<readonly JsonObject[]> {
   const routes: JsonObject[] = [];
   for (const [name, list] of lists) {
     if (!Array.isArray(list)) return badField(name, 'a list');
@@ -117,21 +141,29 @@ function readRoute(fields: unknown, field: string, ifname: string): CniResult<Js
   if (!isObject(fields) || typeof fields.dst !== 'string')
     return badField(field, 'an object with "dst"');
   const route: Record<string, unknown> = { ...fields };
-  const gw = agreed(take(route, `${field}.`, (key) => isGatewayKey(key) || isSlip(key, 'gateway')));
+  const gw = commonValue(
+    extractFields(
+      route,
+      `${field}.`,
+      (key) => isGatewayKey(key) || isWithinOneTypo(key, 'gateway'),
+    ),
+  );
   if (!gw.ok) return gw;
-  const priority = agreed(take(route, `${field}.`, (key) => /^(priority|metric)$/.test(key)));
+  const priority = commonValue(
+    extractFields(route, `${field}.`, (key) => /^(priority|metric)$/.test(key)),
+  );
   if (!priority.ok) return priority;
   for (const [key, value] of Object.entries(route)) {
-    const isImpossible = /^(dev|device|interface)$/i.test(key)
+    const isUnsupported = /^(dev|device|interface)$/i.test(key)
       ? ifname !== '' && value !== ifname
       : /^(src|source|from)$/i.test(key) || (key === 'type' && value !== 'unicast');
-    if (value && isImpossible)
+    if (value && isUnsupported)
       return cniError('config', `${field}.${key} is not supported by CNI routes`, 'remove it');
   }
   if (gw.value !== undefined) route.gw = gw.value;
   if (priority.value !== undefined) route.priority = priority.value;
   // Convert quoted numbers, because the main plugin rejects a result in which a number is a string.
   for (const key of ['priority', 'mtu', 'advmss', 'table', 'scope'])
-    if (key in route) route[key] = numberOf(route[key]);
+    if (key in route) route[key] = coerceNumber(route[key]);
   return ok(route);
 }

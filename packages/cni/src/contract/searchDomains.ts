@@ -1,7 +1,7 @@
 /** Builds the DNS search list of a container that resolves the names of other containers. */
 import { dnsDomain } from '@hedgerow/core/internal/podNames';
 import type { Port } from '../port.ts';
-import { podIn } from './cniArgs.ts';
+import { readPodName } from './cniArgs.ts';
 import { isObject, type JsonObject } from './fields.ts';
 import { networkFiles } from './source.ts';
 
@@ -22,7 +22,7 @@ export function searchList(port: Pick<Port, 'readText'>): readonly string[] {
  */
 function podmanDomains(port: Port): readonly string[] {
   // Podman passes a name without a namespace.
-  const name = podIn(port.env('CNI_ARGS') ?? '');
+  const name = readPodName(port.env('CNI_ARGS') ?? '');
   if (name === undefined || name.includes('/')) return [];
   return networkFiles(port.files)
     .flatMap(({ config }) => config.plugins)
@@ -35,7 +35,7 @@ function podmanDomains(port: Port): readonly string[] {
 /** Adds the domains of Podman and the host to an `ipam.dns` that searches only the domain of containers. */
 export function withHostDomains(port: Port, dns: JsonObject): JsonObject {
   const { search } = dns;
-  const isOnlyOurs = Array.isArray(search) && search.length === 1 && search[0] === dnsDomain;
-  if (!isOnlyOurs) return dns;
+  const hasOnlyOwnDomain = Array.isArray(search) && search.length === 1 && search[0] === dnsDomain;
+  if (!hasOnlyOwnDomain) return dns;
   return { ...dns, search: [...new Set([...podmanDomains(port), ...searchList(port)])] };
 }

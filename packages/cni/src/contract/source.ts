@@ -25,7 +25,7 @@ export function networkFiles(files: Files): readonly NetworkFile[] {
 }
 
 /** The network's name, and its file if that is in the usual directory. Empty for a configuration without a name. */
-export function sourceOf(files: Files, { name }: JsonObject): string {
+export function describeNetwork(files: Files, { name }: JsonObject): string {
   if (typeof name !== 'string' || !/^[\w.-]{1,253}$/.test(name)) return '';
   const paths = networkFiles(files).flatMap(({ path, config }) =>
     config.name === name ? path : [],

@@ -29,7 +29,7 @@ export function readLinks(
   key: 'subnet' | 'address',
 ): CniResult<readonly Link[] | undefined> {
   if (list === undefined || list === null) return ok(undefined);
-  const links = Array.isArray(list) ? list.flatMap((each) => linkOf(each, key) ?? []) : [];
+  const links = Array.isArray(list) ? list.flatMap((each) => parseLink(each, key) ?? []) : [];
   if (Array.isArray(list) && links.length === list.length) return ok(links);
   return badField(
     field,
@@ -37,16 +37,16 @@ export function readLinks(
   );
 }
 
-function linkOf(fields: unknown, key: string): Link | undefined {
+function parseLink(fields: unknown, key: string): Link | undefined {
   if (!isObject(fields)) return undefined;
-  const { [key]: text, gateway: named, ...others } = fields;
+  const { [key]: text, gateway: gatewayText, ...others } = fields;
   const [, length] = String(text).split('/');
   const address = parseRequested(text as string);
   if (!address.ok || length === undefined || Object.keys(others).length > 0) return undefined;
   const prefix = enclosingPrefix(address.value, Number(length));
-  const parsed = parseAddress(named as string);
+  const parsed = parseAddress(gatewayText as string);
   const gateway = parsed.ok ? parsed.value : undefined;
-  if (named !== undefined && gateway?.family !== prefix.family) return undefined;
+  if (gatewayText !== undefined && gateway?.family !== prefix.family) return undefined;
   if (key === 'subnet' && prefix.value !== address.value.value) return undefined;
   return { address: address.value, prefix, gateway };
 }
@@ -56,9 +56,9 @@ function linkOf(fields: unknown, key: string): Link | undefined {
  * overlaps the pool.
  */
 export function outsideSubnets(pool: Prefix, subnets: readonly Link[] = []): readonly Prefix[] {
-  const own = subnets.filter(({ prefix }) => overlaps(prefix, pool));
-  if (own.length === 0) return [];
-  const reserved = own.flatMap(({ prefix, gateway }) => [
+  const poolSubnets = subnets.filter(({ prefix }) => overlaps(prefix, pool));
+  if (poolSubnets.length === 0) return [];
+  const reserved = poolSubnets.flatMap(({ prefix, gateway }) => [
     prefix,
     ...(prefix.family === 4 ? [lastAddress(prefix)] : []),
     ...(gateway ? [gateway] : []),
@@ -66,7 +66,7 @@ export function outsideSubnets(pool: Prefix, subnets: readonly Link[] = []): rea
   return [
     ...subtract(
       pool,
-      own.map(({ prefix }) => prefix),
+      poolSubnets.map(({ prefix }) => prefix),
     ),
     ...reserved.map((each) => enclosingPrefix(each, bitsOf(each.family))),
   ];

@@ -5,7 +5,7 @@ import type { Port } from '../port.ts';
 import type { CniError } from './errors.ts';
 
 /** A port with this environment and standard input, and nothing else. */
-export function portOf(env: Readonly<Record<string, string>>, input: string = ''): Port {
+export function createTestPort(env: Readonly<Record<string, string>>, input: string = ''): Port {
   return {
     files: createMemoryFiles({ nowMs: () => 0 }),
     env: (name) => env[name],

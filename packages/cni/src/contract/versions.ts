@@ -22,5 +22,5 @@ export const version = '0.5.0';
  * The plugin prints this text when it runs without a verb, as the reference plugins do. Nomad reads the plugin's
  * version from the text.
  */
-export const about: string = `CNI hedgerow-ipam plugin v${version}
+export const aboutText: string = `CNI hedgerow-ipam plugin v${version}
 CNI protocol versions supported: ${supportedVersions.join(', ')}`;

@@ -4,7 +4,7 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JsonObject } from '../contract/fields.ts';
-import { type Connection, type Network, textIn } from './said.ts';
+import { type Connection, type Network, stringField } from './said.ts';
 
 /** The configuration of one plugin. */
 export interface PluginConfig extends JsonObject {
@@ -12,7 +12,7 @@ export interface PluginConfig extends JsonObject {
 }
 
 /** The `-o` options of `podman network create`, each with the main plugins that support it. */
-const known: Readonly<Record<string, readonly string[]>> = {
+const pluginsByOption: Readonly<Record<string, readonly string[]>> = {
   type: ['ptp', 'bridge', 'macvlan'],
   pools: ['ptp', 'bridge', 'macvlan'],
   fallback: ['ptp', 'bridge', 'macvlan'],
@@ -29,15 +29,17 @@ const cniVersion = '1.0.0';
 export function mainPlugin(network: Network): Result<PluginConfig> {
   const { options, interfaceName, name } = network;
   const type = options['type'] ?? 'ptp';
-  if (!known['type']?.includes(type)) {
+  if (!pluginsByOption['type']?.includes(type)) {
     return refuse('options', `-o type must be ptp, bridge or macvlan, not ${quoted(type)}.`);
   }
   for (const key of Object.keys(options)) {
-    if (known[key]?.includes(type)) continue;
-    const takes = Object.keys(known).filter((each) => known[each]?.includes(type));
+    if (pluginsByOption[key]?.includes(type)) continue;
+    const supported = Object.keys(pluginsByOption).filter((each) =>
+      pluginsByOption[each]?.includes(type),
+    );
     return refuse(
       'options',
-      `A network of type ${type} does not support -o ${key}. It supports ${takes.join(', ')}.`,
+      `A network of type ${type} does not support -o ${key}. It supports ${supported.join(', ')}.`,
     );
   }
   const routes = routesOf(network);
@@ -64,17 +66,18 @@ export function mainPlugin(network: Network): Result<PluginConfig> {
 
 /** Converts the options `pools`, `fallback` and `exclude` to keys of `ipam`. The fallbacks apply to the first pool. */
 function addressKeys({ pools = 'default', fallback, exclude }: Network['options']): JsonObject {
-  const listOf = (text: string): readonly string[] => text.split(/[+,]/).map((item) => item.trim());
-  const [first = ''] = listOf(pools);
+  const splitList = (text: string): readonly string[] =>
+    text.split(/[+,]/).map((item) => item.trim());
+  const [first = ''] = splitList(pools);
   return {
-    pools: listOf(pools),
-    ...(fallback === undefined ? {} : { fallbackPools: { [first]: listOf(fallback) } }),
-    ...(exclude === undefined ? {} : { exclude: listOf(exclude) }),
+    pools: splitList(pools),
+    ...(fallback === undefined ? {} : { fallbackPools: { [first]: splitList(fallback) } }),
+    ...(exclude === undefined ? {} : { exclude: splitList(exclude) }),
   };
 }
 
 /** True if the network masquerades its containers' outbound connections. */
-export function isMasked({ options, isInternal }: Network): boolean {
+export function isMasqueraded({ options, isInternal }: Network): boolean {
   return options['type'] !== 'macvlan' && !isInternal && options['masquerade'] !== 'false';
 }
 
@@ -84,7 +87,7 @@ const missingInterface: Readonly<Record<string, string>> = {
 };
 
 /** All plugins for one container, in the order of ADD. Codes: those of `mainPlugin`. */
-export function chainOf(connection: Connection): Result<readonly PluginConfig[]> {
+export function buildPluginChain(connection: Connection): Result<readonly PluginConfig[]> {
   const main = mainPlugin(connection.network);
   if (!main.ok) return main;
   const { addresses: ips, mac, aliases } = connection;
@@ -98,7 +101,7 @@ export function chainOf(connection: Connection): Result<readonly PluginConfig[]>
   const chain: PluginConfig[] = [{ ...main.value, runtimeConfig }];
   // ptp always generates a MAC address, so the tuning plugin must set the requested one.
   if (type === 'ptp' && mac !== '') chain.push({ ...common, type: 'tuning', runtimeConfig });
-  const portMappings = connection.ports.flatMap(mappingsOf);
+  const portMappings = connection.ports.flatMap(expandPortMapping);
   // macvlan needs no port mapping: its containers are on the LAN, and the host cannot reach them.
   if (type !== 'macvlan' && portMappings.length > 0)
     chain.push({ ...common, type: 'portmap', runtimeConfig: { portMappings } });
@@ -106,9 +109,9 @@ export function chainOf(connection: Connection): Result<readonly PluginConfig[]>
 }
 
 /** Expands one Podman port mapping, which can have several ports and protocols, into one CNI mapping for each pair. */
-function mappingsOf(mapping: JsonObject): readonly JsonObject[] {
-  const protocols = (textIn(mapping, 'protocol') || 'tcp').split(',');
-  const hostIP = textIn(mapping, 'host_ip');
+function expandPortMapping(mapping: JsonObject): readonly JsonObject[] {
+  const protocols = (stringField(mapping, 'protocol') || 'tcp').split(',');
+  const hostIP = stringField(mapping, 'host_ip');
   const count = Math.max(1, Number(mapping['range'] ?? 1));
   return Array.from({ length: count }, (_, at) => at).flatMap((at) =>
     protocols.map((protocol) => ({
@@ -121,21 +124,21 @@ function mappingsOf(mapping: JsonObject): readonly JsonObject[] {
 }
 
 function routesOf({ routes, isInternal }: Network): Result<readonly JsonObject[]> {
-  const strange = routes.find(
+  const unsupported = routes.find(
     ({ metric, route_type: type }) => metric || (type ?? 'unicast') !== 'unicast',
   );
-  if (strange !== undefined) {
-    const text = `--route ${textIn(strange, 'destination')} must be a destination and a gateway`;
+  if (unsupported !== undefined) {
+    const text = `--route ${stringField(unsupported, 'destination')} must be a destination and a gateway`;
     return refuse(
       'route',
       `${text}: CNI ${cniVersion} does not support route metrics or other route types.`,
     );
   }
-  const own = routes.map((route) => ({
-    dst: textIn(route, 'destination'),
-    gw: textIn(route, 'gateway'),
+  const customRoutes = routes.map((route) => ({
+    dst: stringField(route, 'destination'),
+    gw: stringField(route, 'gateway'),
   }));
-  return ok([...(isInternal ? [] : [{ dst: '0.0.0.0/0' }, { dst: '::/0' }]), ...own]);
+  return ok([...(isInternal ? [] : [{ dst: '0.0.0.0/0' }, { dst: '::/0' }]), ...customRoutes]);
 }
 
 function quoted(text: string): string {

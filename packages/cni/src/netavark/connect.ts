@@ -1,12 +1,12 @@
 /** Implements `setup`, which gives a container its interface and addresses, and `teardown`, which removes them. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JsonObject } from '../contract/fields.ts';
-import { chainOf, isMasked, type PluginConfig } from './chain.ts';
-import { mask, unmask } from './masquerade.ts';
+import { buildPluginChain, isMasqueraded, type PluginConfig } from './chain.ts';
+import { addMasquerade, removeMasquerade } from './masquerade.ts';
 import { fetchLabels, searchDomains } from './names.ts';
-import { callPlugin, type Subject } from './plugins.ts';
+import { callPlugin, type TargetContainer } from './plugins.ts';
 import type { DriverPort } from './port.ts';
-import { type Connection, objectsIn, textIn } from './said.ts';
+import { type Connection, objectListField, stringField } from './said.ts';
 
 /**
  * Runs ADD for each plugin in turn. If a plugin fails, runs DEL for it and for the plugins before it. Podman does not
@@ -16,40 +16,41 @@ import { type Connection, objectsIn, textIn } from './said.ts';
  * running container.
  */
 export function setUp(port: DriverPort, connection: Connection, netns: string): Result<JsonObject> {
-  const chain = chainOf(connection);
+  const chain = buildPluginChain(connection);
   if (!chain.ok) return chain;
-  const subject = { ...connection, netns };
-  const mayRun = mayHave(port, netns, connection.interfaceName);
+  const target = { ...connection, netns };
+  const mayBeConnected = mayHaveInterface(port, netns, connection.interfaceName);
   // Begin before the ADD, so that the agent never sees the container's names without waiting for its project.
   fetchLabels(port, connection);
   let prevResult: JsonObject = {};
   for (const [at, config] of chain.value.entries()) {
     const input = at === 0 ? config : { ...config, prevResult };
-    const added = callPlugin(port, 'ADD', input, subject);
+    const added = callPlugin(port, 'ADD', input, target);
     if (!added.ok) {
-      const isOthers = at === 0 && (mayRun || added.error.code === heldAlready);
-      if (!isOthers) removeAll(port, chain.value.slice(0, at + 1), subject);
+      const isPreexisting =
+        at === 0 && (mayBeConnected || added.error.code === alreadyAllocatedCode);
+      if (!isPreexisting) removeAll(port, chain.value.slice(0, at + 1), target);
       return added;
     }
     prevResult = added.value;
   }
-  const cidrs = objectsIn(prevResult, 'ips').map((each) => textIn(each, 'address'));
-  const masked = isMasked(connection.network)
-    ? mask(port, cidrs, ownerOf(connection))
+  const cidrs = objectListField(prevResult, 'ips').map((each) => stringField(each, 'address'));
+  const masqueraded = isMasqueraded(connection.network)
+    ? addMasquerade(port, cidrs, ownerOf(connection))
     : ok(undefined);
-  if (masked.ok) return statusOf(prevResult, connection, searchDomains(port, connection));
-  removeAll(port, chain.value, subject);
-  return masked;
+  if (masqueraded.ok) return statusOf(prevResult, connection, searchDomains(port, connection));
+  removeAll(port, chain.value, target);
+  return masqueraded;
 }
 
 /** The error code of `hedgerow-ipam` for an attachment that already has an address. */
-const heldAlready = 'cni-105';
+const alreadyAllocatedCode = 'cni-105';
 
-const enterers = ['/usr/bin/nsenter', '/bin/nsenter', '/usr/local/bin/nsenter'];
+const nsenterPaths = ['/usr/bin/nsenter', '/bin/nsenter', '/usr/local/bin/nsenter'];
 
 /** True if the namespace already has this interface, or if that cannot be checked. */
-function mayHave(port: DriverPort, netns: string, interfaceName: string): boolean {
-  const nsenter = enterers.find((path) => port.isProgram(path));
+function mayHaveInterface(port: DriverPort, netns: string, interfaceName: string): boolean {
+  const nsenter = nsenterPaths.find((path) => port.isExecutable(path));
   if (nsenter === undefined) return true;
   const list = [nsenter, `--net=${netns}`, 'cat', '/proc/self/net/dev'];
   const { status, output } = port.run(list, {}, '');
@@ -67,30 +68,36 @@ export function tearDown(
   connection: Connection,
   netns: string,
 ): Result<undefined> {
-  const chain = chainOf(connection);
+  const chain = buildPluginChain(connection);
   if (!chain.ok) return chain;
   const { network } = connection;
-  const unmasked = isMasked(network) ? unmask(port, ownerOf(connection)) : ok(undefined);
+  const unmasqueraded = isMasqueraded(network)
+    ? removeMasquerade(port, ownerOf(connection))
+    : ok(undefined);
   const removed = removeAll(port, chain.value, { ...connection, netns });
-  return removed.ok ? unmasked : removed;
+  return removed.ok ? unmasqueraded : removed;
 }
 
 /** Runs DEL for each plugin, in reverse order. */
 function removeAll(
   port: DriverPort,
   chain: readonly PluginConfig[],
-  subject: Subject,
+  target: TargetContainer,
 ): Result<undefined> {
   let result: Result<undefined> = ok(undefined);
   for (const config of chain.toReversed()) {
-    const removed = remove(port, config, subject);
+    const removed = remove(port, config, target);
     if (!removed.ok) result = removed;
   }
   return result;
 }
 
-function remove(port: DriverPort, config: PluginConfig, subject: Subject): Result<undefined> {
-  const removed = callPlugin(port, 'DEL', config, subject);
+function remove(
+  port: DriverPort,
+  config: PluginConfig,
+  target: TargetContainer,
+): Result<undefined> {
+  const removed = callPlugin(port, 'DEL', config, target);
   if (removed.ok) return ok(undefined);
   // Skip the tuning plugin. Its DEL only restores the settings of an interface that is being removed, and fails if that
   // interface is already gone.
@@ -105,18 +112,20 @@ function statusOf(
   { interfaceName }: Connection,
   search: readonly string[],
 ): Result<JsonObject> {
-  const own = objectsIn(result, 'interfaces').find(
-    (each) => textIn(each, 'name') === interfaceName && textIn(each, 'sandbox') !== '',
+  const containerInterface = objectListField(result, 'interfaces').find(
+    (each) => stringField(each, 'name') === interfaceName && stringField(each, 'sandbox') !== '',
   );
-  if (own === undefined)
+  if (containerInterface === undefined)
     return refuse('plugin', `The CNI plugin did not create the interface ${interfaceName}.`);
-  const subnets = objectsIn(result, 'ips').map((each) => ({
-    ipnet: textIn(each, 'address'),
-    gateway: textIn(each, 'gateway') || null,
+  const subnets = objectListField(result, 'ips').map((each) => ({
+    ipnet: stringField(each, 'address'),
+    gateway: stringField(each, 'gateway') || null,
   }));
   return ok({
     dns_search_domains: search,
     dns_server_ips: [],
-    interfaces: { [interfaceName]: { mac_address: textIn(own, 'mac'), subnets } },
+    interfaces: {
+      [interfaceName]: { mac_address: stringField(containerInterface, 'mac'), subnets },
+    },
   });
 }

@@ -1,6 +1,6 @@
 /** How the driver interprets Podman's requests, and which plugins it calls. */
 import { describe, expect, it } from 'vitest';
-import { drive } from './driver.ts';
+import { runDriver } from './driver.ts';
 import type { DriverPort } from './port.ts';
 
 interface Called {
@@ -53,7 +53,7 @@ function call(
     args: () => words,
     exists: () => hasDns,
     readText: () => 'search old.test\nsearch a.test . b.test # note\nnameserver 192.0.2.1\n',
-    isProgram: (path) =>
+    isExecutable: (path) =>
       /^\/usr\/(lib\/cni\/|sbin\/nft|bin\/nsenter)/.test(path) &&
       !path.endsWith(`/${lacks || '?'}`),
     run([path = '', ...words], { CNI_COMMAND: verb = '' }, input) {
@@ -74,7 +74,7 @@ function call(
       return { status: 0, output: verb === 'ADD' ? JSON.stringify(given) : '' };
     },
   };
-  const status = drive(port);
+  const status = runDriver(port);
   const steps = called.map(({ plugin, verb }) => `${verb} ${plugin}`);
   return {
     status,

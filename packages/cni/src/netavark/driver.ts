@@ -6,16 +6,16 @@ import { mainPlugin } from './chain.ts';
 import { setUp, tearDown } from './connect.ts';
 import { callPlugin } from './plugins.ts';
 import type { DriverPort } from './port.ts';
-import { objectsIn, readConnection, readNetwork, textIn } from './said.ts';
+import { objectListField, readConnection, readNetwork, stringField } from './said.ts';
 
 /** The size limit of standard input. It fits the longest list of ports that Podman accepts. */
 const maxInputBytes = 16 * 1024 * 1024;
 
 /** Returns the exit status: 0, or 1 with `{"error":"text"}` as the answer. */
-export function drive(port: DriverPort): number {
+export function runDriver(port: DriverPort): number {
   let result: Result<object | undefined>;
   try {
-    result = answer(port);
+    result = runCommand(port);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     result = refuse('internal', `The driver failed; please report it: ${why}`);
@@ -26,7 +26,7 @@ export function drive(port: DriverPort): number {
   return result.ok ? 0 : 1;
 }
 
-function answer(port: DriverPort): Result<object | undefined> {
+function runCommand(port: DriverPort): Result<object | undefined> {
   const [verb = 'info', netns = ''] = port.args();
   if (verb === 'info') return ok({ version, api_version: '1.0.0' });
   if (verb !== 'create' && verb !== 'setup' && verb !== 'teardown')
@@ -62,12 +62,12 @@ const rootlessText =
 function create(port: DriverPort, input: unknown): Result<JsonObject> {
   const network = readNetwork(input);
   if (!network.ok) return network;
-  const { all } = network.value;
-  if (objectsIn(all, 'subnets').length > 0) {
+  const { raw } = network.value;
+  if (objectListField(raw, 'subnets').length > 0) {
     const why = 'Containers get their addresses from the pools of the cluster';
     return refuse('subnet', `${why}: omit --subnet, and select pools with -o pools=default.`);
   }
-  const ipam = isObject(all['ipam_options']) ? textIn(all['ipam_options'], 'driver') : '';
+  const ipam = isObject(raw['ipam_options']) ? stringField(raw['ipam_options'], 'driver') : '';
   if (ipam !== '' && ipam !== 'none') {
     return refuse('ipam', `Hedgerow allocates the addresses: omit --ipam-driver ${ipam}.`);
   }
@@ -75,18 +75,18 @@ function create(port: DriverPort, input: unknown): Result<JsonObject> {
   if (!main.ok) return main;
   const pools = checkPools(port, network.value.name, main.value['ipam']);
   if (!pools.ok) return pools;
-  const { subnets: _, ...otherFields } = all;
+  const { subnets: _, ...otherFields } = raw;
   // These settings turn off Podman's own address allocation and its DNS server.
   return ok({ ...otherFields, dns_enabled: false, ipam_options: { driver: 'none' } });
 }
 
 /** The errors that reject a network: the IPAM plugin is missing, or reports a bad configuration (see `errorCode`). */
-const wrong: ReadonlySet<string> = new Set(['no-plugin', 'cni-7']);
+const fatalCodes: ReadonlySet<string> = new Set(['no-plugin', 'cni-7']);
 
 /** Validates the pools with a STATUS call. A full node or a stopped agent is no reason to refuse the network. */
 function checkPools(port: DriverPort, name: string, ipam: unknown): Result<void> {
   const type = 'hedgerow-ipam';
   const config = { cniVersion: '1.1.0', name, type, ipam };
   const status = callPlugin(port, 'STATUS', config);
-  return !status.ok && wrong.has(status.error.code) ? status : ok(undefined);
+  return !status.ok && fatalCodes.has(status.error.code) ? status : ok(undefined);
 }

@@ -11,8 +11,8 @@ import {
   parseAddress,
 } from '@hedgerow/core/address';
 import { isObject, type JsonObject } from '../contract/fields.ts';
-import type { DriverPort, Ended } from './port.ts';
-import { objectsIn, textIn } from './said.ts';
+import type { DriverPort, ProcessResult } from './port.ts';
+import { objectListField, stringField } from './said.ts';
 
 const table = 'inet hedgerow';
 
@@ -23,7 +23,11 @@ const families = {
 } as const;
 
 /** Masquerades a container. `cidrs`: its addresses with their pool's prefix length. Traffic within a pool is exempt. */
-export function mask(port: DriverPort, cidrs: readonly string[], owner: string): Result<undefined> {
+export function addMasquerade(
+  port: DriverPort,
+  cidrs: readonly string[],
+  owner: string,
+): Result<undefined> {
   const lines = [`add table ${table}`, chain, `flush chain ${table} postrouting`];
   for (const [family, { ip, type, multicast }] of Object.entries(families)) {
     lines.push(
@@ -38,61 +42,63 @@ export function mask(port: DriverPort, cidrs: readonly string[], owner: string):
     if (!address.ok) return address;
     const { family } = address.value;
     const pool = enclosingPrefix(address.value, Number(length ?? bitsOf(family)));
-    const [masked, one] = [`${table} masked${family}`, formatAddress(address.value)];
+    const [setName, element] = [`${table} masked${family}`, formatAddress(address.value)];
     lines.push(
       `add element ${table} inside${family} { ${formatPrefix(pool)} }`,
       // Replace any stale element, whose comment names another owner. The first `add` keeps `delete` from failing.
-      `add element ${masked} { ${one} }`,
-      `delete element ${masked} { ${one} }`,
-      `add element ${masked} { ${one} comment "${commentOf(owner)}" }`,
+      `add element ${setName} { ${element} }`,
+      `delete element ${setName} { ${element} }`,
+      `add element ${setName} { ${element} comment "${commentOf(owner)}" }`,
     );
   }
-  return change(port, lines);
+  return applyNftScript(port, lines);
 }
 
 const chain = `add chain ${table} postrouting { type nat hook postrouting priority srcnat; }`;
 
-/** Stops masquerading the addresses that `mask` added for the same `owner`, if there are any. */
-export function unmask(port: DriverPort, owner: string): Result<undefined> {
+/** Stops masquerading the addresses that `addMasquerade` added for the same `owner`, if there are any. */
+export function removeMasquerade(port: DriverPort, owner: string): Result<undefined> {
   const listed = nft(port, ['-j', 'list', 'table', ...table.split(' ')], '');
   // If the firewall was flushed, the table is gone and there is nothing to remove.
   if (listed === undefined || listed.status !== 0) return ok(undefined);
   const all: unknown = JSON.parse(listed.output);
-  const sets = objectsIn(isObject(all) ? all : {}, 'nftables').flatMap(({ set }) =>
+  const sets = objectListField(isObject(all) ? all : {}, 'nftables').flatMap(({ set }) =>
     isObject(set) ? [set] : [],
   );
   const lines = sets.flatMap((set) =>
     elementsOf(set, owner).map(
-      (one) => `delete element ${table} ${textIn(set, 'name')} { ${one} }`,
+      (element) => `delete element ${table} ${stringField(set, 'name')} { ${element} }`,
     ),
   );
-  return lines.length === 0 ? ok(undefined) : change(port, lines);
+  return lines.length === 0 ? ok(undefined) : applyNftScript(port, lines);
 }
 
 function elementsOf(set: JsonObject, owner: string): readonly string[] {
-  const elements = objectsIn(set, 'elem').flatMap(({ elem }) => (isObject(elem) ? [elem] : []));
+  const elements = objectListField(set, 'elem').flatMap(({ elem }) =>
+    isObject(elem) ? [elem] : [],
+  );
   return elements
     .filter(({ comment }) => comment === commentOf(owner))
-    .map((one) => textIn(one, 'val'));
+    .map((element) => stringField(element, 'val'));
 }
 
 /** Escapes the owner for an nftables script, because an interface name can contain almost any character. */
 function commentOf(owner: string): string {
-  return owner.replace(/[^\w:.-]/g, (one) => `%${one.charCodeAt(0).toString(16)}`);
+  return owner.replace(/[^\w:.-]/g, (char) => `%${char.charCodeAt(0).toString(16)}`);
 }
 
 /** Applies the nftables commands as one transaction. Code: `nft`. */
-function change(port: DriverPort, lines: readonly string[]): Result<undefined> {
-  const ended = nft(port, ['-f', '-'], `${lines.join('\n')}\n`);
-  if (ended?.status === 0) return ok(undefined);
+function applyNftScript(port: DriverPort, lines: readonly string[]): Result<undefined> {
+  const result = nft(port, ['-f', '-'], `${lines.join('\n')}\n`);
+  if (result?.status === 0) return ok(undefined);
   const why =
-    ended === undefined ? 'The nft program was not found: install nftables' : 'nft failed';
+    result === undefined ? 'The nft program was not found: install nftables' : 'nft failed';
   return refuse('nft', `${why}. A network with -o masquerade=false does not need it.`);
 }
 
-const programs = ['/usr/sbin/nft', '/sbin/nft', '/usr/bin/nft', '/usr/local/sbin/nft'];
+const nftPaths = ['/usr/sbin/nft', '/sbin/nft', '/usr/bin/nft', '/usr/local/sbin/nft'];
 
-function nft(port: DriverPort, args: readonly string[], input: string): Ended | undefined {
-  const path = programs.find((each) => port.isProgram(each));
+function nft(port: DriverPort, args: readonly string[], input: string): ProcessResult | undefined {
+  const path = nftPaths.find((each) => port.isExecutable(each));
   return path === undefined ? undefined : port.run([path, ...args], {}, input);
 }

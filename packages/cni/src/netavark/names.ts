@@ -8,9 +8,9 @@ import type { Connection } from './said.ts';
 /** The domain in which Podman's DNS server resolves the containers of Podman's own networks. */
 const podmanDomain = 'dns.podman';
 /** Podman records the addresses of its own networks here, by container id, before it calls any driver. */
-const podmanAddresses = '/run/containers/networks/ipam.db';
+const podmanIpamPath = '/run/containers/networks/ipam.db';
 
-function areNamesOn(port: DriverPort): boolean {
+function isDnsEnabled(port: DriverPort): boolean {
   return port.exists(dnsProbePath(defaultRunDir));
 }
 
@@ -24,22 +24,22 @@ export function searchDomains(
   port: DriverPort,
   { network, containerId }: Connection,
 ): readonly string[] {
-  if (network.options['type'] === 'macvlan' || network.isInternal || !areNamesOn(port)) return [];
-  const hasOwnNetwork =
-    port.exists(podmanAddresses) &&
-    port.run(['/bin/sh', '-c', 'grep -qF "$0" "$1"', containerId, podmanAddresses], {}, '')
+  if (network.options['type'] === 'macvlan' || network.isInternal || !isDnsEnabled(port)) return [];
+  const hasPodmanNetwork =
+    port.exists(podmanIpamPath) &&
+    port.run(['/bin/sh', '-c', 'grep -qF "$0" "$1"', containerId, podmanIpamPath], {}, '')
       .status === 0;
-  return [...(hasOwnNetwork ? [podmanDomain] : []), ...searchList(port)];
+  return [...(hasPodmanNetwork ? [podmanDomain] : []), ...searchList(port)];
 }
 
 /** One line each. The labels also get a file of their own, which is all that the agent of 0.4.0 reads. */
-const format = ['.Config.Labels', '.Mounts', '.NetworkSettings.Networks']
+const inspectFormat = ['.Config.Labels', '.Mounts', '.NetworkSettings.Networks']
   .map((field) => `{{json ${field}}}`)
   .join('{{println}}');
 
 /** This runs in the background, because Podman answers only once the container has started. */
 const fetchScript = `exec </dev/null >/dev/null 2>&1; true >"$1.pending" || exit
-{ timeout 60 podman container inspect --format '${format}' "$0" >"$1.details"
+{ timeout 60 podman container inspect --format '${inspectFormat}' "$0" >"$1.details"
   head -n 1 "$1.details" >"$1.pending"; mv "$1.pending" "$1"; } &`;
 
 /**
@@ -47,7 +47,7 @@ const fetchScript = `exec </dev/null >/dev/null 2>&1; true >"$1.pending" || exit
  * alias is its id, since Compose adds the service as an alias. If the fetch fails, the container has no project.
  */
 export function fetchLabels(port: DriverPort, { containerId, aliases }: Connection): void {
-  if (aliases.every((alias) => containerId.startsWith(alias)) || !areNamesOn(port)) return;
+  if (aliases.every((alias) => containerId.startsWith(alias)) || !isDnsEnabled(port)) return;
   const path = podmanLabelsPath(defaultRunDir, containerId);
   port.run(['/bin/sh', '-c', fetchScript, containerId, path], {}, '');
 }

@@ -3,10 +3,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { type JsonObject, parseObject } from '../contract/fields.ts';
 import type { PluginConfig } from './chain.ts';
 import type { DriverPort } from './port.ts';
-import { type Connection, textIn } from './said.ts';
+import { type Connection, stringField } from './said.ts';
 
 /** Where Debian, Fedora, Kubernetes and Hedgerow install CNI plugins. */
-const folders = [
+const pluginDirs = [
   '/opt/cni/bin',
   '/usr/lib/cni',
   '/usr/libexec/cni',
@@ -15,7 +15,10 @@ const folders = [
 ];
 
 /** Which container a call is about. */
-export type Subject = Pick<Connection, 'containerId' | 'containerName' | 'interfaceName'> & {
+export type TargetContainer = Pick<
+  Connection,
+  'containerId' | 'containerName' | 'interfaceName'
+> & {
   readonly netns: string;
 };
 
@@ -24,26 +27,28 @@ export function callPlugin(
   port: DriverPort,
   verb: 'ADD' | 'DEL' | 'STATUS',
   config: PluginConfig,
-  subject?: Subject,
+  target?: TargetContainer,
 ): Result<JsonObject> {
   const { type } = config;
-  const path = folders.map((folder) => `${folder}/${type}`).find((each) => port.isProgram(each));
-  if (path === undefined) return refuse('no-plugin', missingText(type));
-  const variables = { CNI_COMMAND: verb, CNI_PATH: folders.join(':'), ...variablesOf(subject) };
+  const path = pluginDirs
+    .map((folder) => `${folder}/${type}`)
+    .find((each) => port.isExecutable(each));
+  if (path === undefined) return refuse('no-plugin', missingPluginText(type));
+  const variables = { CNI_COMMAND: verb, CNI_PATH: pluginDirs.join(':'), ...cniVariables(target) };
   const { status, output } = port.run([path], variables, JSON.stringify(config));
   const answer = parseObject(output);
   if (status === 0) return ok(answer);
   // Drop the file path from the error: a CNI file with this network's name belongs to another runtime.
-  const errorParts = [textIn(answer, 'msg'), textIn(answer, 'details')]
+  const errorParts = [stringField(answer, 'msg'), stringField(answer, 'details')]
     .filter((text) => text !== '')
     .map((text) => text.replace(/(\(network [\w.-]+), in [^)]*/, '$1'));
   const why = errorParts.join(': ') || `it exited with status ${status}`;
   return refuse(`cni-${Number(answer['code'] ?? 0)}`, `${type}: ${why}`);
 }
 
-function variablesOf(subject: Subject | undefined): Readonly<Record<string, string>> {
-  if (subject === undefined) return {};
-  const { containerId, containerName, interfaceName, netns } = subject;
+function cniVariables(target: TargetContainer | undefined): Readonly<Record<string, string>> {
+  if (target === undefined) return {};
+  const { containerId, containerName, interfaceName, netns } = target;
   return {
     CNI_CONTAINERID: containerId,
     CNI_IFNAME: interfaceName,
@@ -53,10 +58,10 @@ function variablesOf(subject: Subject | undefined): Readonly<Record<string, stri
   };
 }
 
-function missingText(type: string): string {
-  const from =
+function missingPluginText(type: string): string {
+  const advice =
     type === 'hedgerow-ipam'
       ? 'install it with `hedgerow install --bin-dir /opt/cni/bin`'
       : 'install the standard CNI plugins (the package containernetworking-plugins with apt or dnf, otherwise cni-plugins)';
-  return `There is no plugin ${type} in ${folders.join(', ')}: ${from}.`;
+  return `There is no plugin ${type} in ${pluginDirs.join(', ')}: ${advice}.`;
 }

@@ -1,7 +1,7 @@
 import type { Port } from '../port.ts';
 
 /** The result of a finished child process. */
-export interface Ended {
+export interface ProcessResult {
   /** The exit status; 0 means success. */
   readonly status: number;
   /** The complete standard output of the process. */
@@ -15,7 +15,11 @@ export interface DriverPort
   args(): readonly string[];
   exists(path: string): boolean;
   /** True for a file that may be run. */
-  isProgram(path: string): boolean;
+  isExecutable(path: string): boolean;
   /** Runs the command `argv`, with `variables` added to the environment. It inherits standard error. */
-  run(argv: readonly string[], variables: Readonly<Record<string, string>>, input: string): Ended;
+  run(
+    argv: readonly string[],
+    variables: Readonly<Record<string, string>>,
+    input: string,
+  ): ProcessResult;
 }

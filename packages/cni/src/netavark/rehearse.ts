@@ -1,7 +1,7 @@
 /**
  * Warms up the driver at build time, so that what QuickJS creates on first use is part of the executable's snapshot.
  */
-import { drive } from './driver.ts';
+import { runDriver } from './driver.ts';
 import type { DriverPort } from './port.ts';
 
 const network = { name: 'n', driver: 'hedgerow', options: {}, internal: false };
@@ -18,7 +18,7 @@ const sampleResult = {
 };
 
 /** Runs `setup` and `teardown` on a fake port. Throws if one fails, because that would warm up the wrong code. */
-export function rehearse(): void {
+export function warmUp(): void {
   for (const verb of ['setup', 'teardown']) {
     const port: DriverPort = {
       env: () => undefined,
@@ -29,9 +29,9 @@ export function rehearse(): void {
       args: () => [verb, '/n'],
       exists: () => false,
       readText: () => '',
-      isProgram: () => true,
+      isExecutable: () => true,
       run: () => ({ status: 0, output: JSON.stringify(verb === 'setup' ? sampleResult : {}) }),
     };
-    if (drive(port) !== 0) throw new Error(`the rehearsal of ${verb} failed`);
+    if (runDriver(port) !== 0) throw new Error(`the rehearsal of ${verb} failed`);
   }
 }

@@ -14,7 +14,7 @@ export interface Network {
   readonly isInternal: boolean;
   readonly routes: readonly JsonObject[];
   /** The original JSON, so that unknown fields return to Podman unchanged. */
-  readonly all: JsonObject;
+  readonly raw: JsonObject;
 }
 
 /** The input of `setup` and `teardown`: one container on one network. */
@@ -32,15 +32,16 @@ export interface Connection {
 
 /** Parses Podman's JSON for a network. Refuses malformed input with the code `said`. */
 export function readNetwork(value: unknown): Result<Network> {
-  if (!isObject(value) || textIn(value, 'name') === '') return strange('a network with a name');
+  if (!isObject(value) || stringField(value, 'name') === '')
+    return refuseInput('a network with a name');
   const options = Object.entries(isObject(value.options) ? value.options : {});
   return ok({
-    name: textIn(value, 'name'),
+    name: stringField(value, 'name'),
     options: Object.fromEntries(options.map(([key, text]) => [key, String(text)])),
-    interfaceName: textIn(value, 'network_interface'),
+    interfaceName: stringField(value, 'network_interface'),
     isInternal: value.internal === true,
-    routes: objectsIn(value, 'routes'),
-    all: value,
+    routes: objectListField(value, 'routes'),
+    raw: value,
   });
 }
 
@@ -50,36 +51,36 @@ export function readConnection(value: unknown): Result<Connection> {
   const options = isObject(input.network_options) ? input.network_options : {};
   const network = readNetwork(input.network);
   if (!network.ok) return network;
-  const containerId = textIn(input, 'container_id');
-  const interfaceName = textIn(options, 'interface_name');
+  const containerId = stringField(input, 'container_id');
+  const interfaceName = stringField(options, 'interface_name');
   if (containerId === '' || interfaceName === '')
-    return strange('a container with the name of its interface');
+    return refuseInput('a container with the name of its interface');
   const { static_ips: addresses, aliases } = options;
   return ok({
     network: network.value,
     containerId,
-    containerName: textIn(input, 'container_name'),
+    containerName: stringField(input, 'container_name'),
     aliases: Array.isArray(aliases) ? aliases.map(String) : [],
     interfaceName,
     addresses: Array.isArray(addresses) ? addresses.map(String) : [],
-    mac: textIn(options, 'static_mac'),
-    ports: objectsIn(input, 'port_mappings'),
+    mac: stringField(options, 'static_mac'),
+    ports: objectListField(input, 'port_mappings'),
   });
 }
 
-function strange(wanted: string): ReturnType<typeof refuse> {
-  const means = 'This program is a network driver that Podman 4.5 or later runs';
-  return refuse('said', `Standard input must be ${wanted}. ${means}.`);
+function refuseInput(expected: string): ReturnType<typeof refuse> {
+  const explanation = 'This program is a network driver that Podman 4.5 or later runs';
+  return refuse('said', `Standard input must be ${expected}. ${explanation}.`);
 }
 
 /** The string in field `name`, or '' if it is missing or not a string. */
-export function textIn(object: JsonObject, name: string): string {
+export function stringField(object: JsonObject, name: string): string {
   const value = object[name];
   return typeof value === 'string' ? value : '';
 }
 
 /** The objects in the list in field `name`. Empty if it is not a list. */
-export function objectsIn(object: JsonObject, name: string): readonly JsonObject[] {
+export function objectListField(object: JsonObject, name: string): readonly JsonObject[] {
   const value = object[name];
   return Array.isArray(value) ? value.filter(isObject) : [];
 }

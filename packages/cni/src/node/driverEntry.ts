@@ -1,14 +1,14 @@
 /** Entry of the driver for Podman where it runs on Node. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
-import { drive } from '../netavark/driver.ts';
+import { runDriver } from '../netavark/driver.ts';
 import { nodePort } from './port.ts';
 
-process.exitCode = drive({
+process.exitCode = runDriver({
   ...nodePort,
   args: () => process.argv.slice(2),
   exists: existsSync,
-  isProgram(path) {
+  isExecutable(path) {
     const stat = statSync(path, { throwIfNoEntry: false });
     return stat?.isFile() === true && (stat.mode & 0o111) !== 0;
   },

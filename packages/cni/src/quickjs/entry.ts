@@ -5,7 +5,7 @@
 import * as std from 'quickjs:std';
 import { main } from '../main.ts';
 import { quickjsPort } from './port.ts';
-import { rehearse } from './rehearse.ts';
+import { warmUp } from './rehearse.ts';
 
 declare global {
   var run: () => void;
@@ -13,6 +13,6 @@ declare global {
   var rehearsal: () => void;
 }
 
-rehearse();
-globalThis.rehearsal = rehearse;
+warmUp();
+globalThis.rehearsal = warmUp;
 globalThis.run = () => std.exit(main(quickjsPort));

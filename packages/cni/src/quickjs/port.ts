@@ -18,11 +18,11 @@ export function readText(path: string): string {
 
 function drainInput(): void {
   const buffer = new ArrayBuffer(65_536);
-  let left = drainBytes;
-  while (left > 0) {
+  let remainingBytes = drainBytes;
+  while (remainingBytes > 0) {
     const count = os.read(0, buffer, 0, buffer.byteLength);
     if (count <= 0) return;
-    left -= count;
+    remainingBytes -= count;
   }
 }
 
@@ -31,16 +31,16 @@ function drainInput(): void {
  * that has no reader.
  */
 function openTicket(path: string): PortTicket | undefined {
-  const prepared = `${path}.new`;
-  const fd = system.openFifo(prepared);
-  if (fd >= 0 && os.rename(prepared, path) === 0) {
+  const tempPath = `${path}.new`;
+  const fd = system.openFifo(tempPath);
+  if (fd >= 0 && os.rename(tempPath, path) === 0) {
     return {
       sleepMs: (ms) => system.awaitInput(fd, Math.ceil(ms)),
       close: () => os.close(fd),
     };
   }
   if (fd >= 0) os.close(fd);
-  os.remove(prepared);
+  os.remove(tempPath);
   return undefined;
 }
 

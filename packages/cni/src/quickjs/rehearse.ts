@@ -33,7 +33,7 @@ function lstat(path: string): ReturnType<Port['files']['lstat']> {
   return { kind, nlink: 2, mtimeMs: 0, mode: 0o755, uid: 0, id: `${path.length}:1` };
 }
 
-function portFor(verb: string): Port {
+function createFakePort(verb: string): Port {
   return {
     files: {
       readdir: () => (verb === 'ADD' ? 'ENOENT' : ['0123456789abcdef']),
@@ -67,7 +67,7 @@ function portFor(verb: string): Port {
 }
 
 /** Runs ADD and DEL on the fake port. Throws if one fails, because that would warm up the wrong code. */
-export function rehearse(): void {
+export function warmUp(): void {
   for (const verb of ['ADD', 'DEL'])
-    if (main(portFor(verb)) !== 0) throw new Error(`the rehearsal of ${verb} failed`);
+    if (main(createFakePort(verb)) !== 0) throw new Error(`the rehearsal of ${verb} failed`);
 }

@@ -23,34 +23,34 @@ import { attach } from '@hedgerow/core/internal/allocation';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { readAliases } from '../contract/aliases.ts';
-import { type AllocatedAddress, addAnswer } from '../contract/answer.ts';
+import { type AllocatedAddress, buildAddResult } from '../contract/answer.ts';
 import { readNames } from '../contract/cniArgs.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
-import { chainsOf, checkFallbacks, withFallbackNames } from '../contract/fallbacks.ts';
+import { buildPoolChains, checkFallbacks, withFallbackNames } from '../contract/fallbacks.ts';
 import { badField } from '../contract/fields.ts';
 import { readAttachment } from '../contract/input.ts';
 import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
-import { choosePools, hasChoice, isPoolList, type PoolChoice } from '../contract/podPools.ts';
+import { choosePools, hasPerPodPools, isPoolList, type PoolChoice } from '../contract/podPools.ts';
 import { type Link, outsideSubnets } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
-import { inCni } from '../runDirectory.ts';
+import { toCniResult } from '../runDirectory.ts';
 import { outsideBridgeBlock } from './bridgeBlock.ts';
-import { type Entered, enterServed } from './enter.ts';
-import { findGuest } from './findGuest.ts';
+import { type OpenedRunDir, openReadyRunDir } from './enter.ts';
+import { locateVm } from './findGuest.ts';
 import { readPools } from './pools.ts';
 import { withRangePools } from './rangePools.ts';
-import { orHeld, refusalOf } from './refusal.ts';
+import { preferHeldError, toAddError } from './refusal.ts';
 import type { Request, Verb } from './request.ts';
 import { bridgeAddresses, checkRouter } from './router.ts';
-import { type Waiting, waiter } from './waiter.ts';
+import { createSpaceWaiter, type WaitState } from './waiter.ts';
 
-const pauseMs = 2;
+const pollIntervalMs = 2;
 
 /**
  * Waits briefly for the agent to tell other nodes of a new sticky name, because the container may start on one of them
  * next. It waits only in pools whose sticky addresses move between nodes.
  */
-function announce(
+function announceStickyName(
   port: Port,
   { place, attachment, stickyName }: AttachContext,
   agent: AgentFile | undefined,
@@ -61,45 +61,50 @@ function announce(
   const addresses = allocated.map(({ held, pool }) => ({ pool, address: held.address }));
   const isListed = announceName(port.files, place, nameKey(attachment, stickyName), addresses);
   if (isListed() || !isRunning(port, agent)) return;
-  for (let waitedMs = 0; waitedMs < listNameMs && !isListed(); waitedMs += pauseMs)
-    port.sleepMs(pauseMs);
+  for (let waitedMs = 0; waitedMs < listNameMs && !isListed(); waitedMs += pollIntervalMs)
+    port.sleepMs(pollIntervalMs);
 }
 
 /** For each address of an ADD, the pool requests that are tried in turn. */
-type Chains = readonly (readonly PoolWish[])[];
+type RequestChains = readonly (readonly PoolWish[])[];
 
 /** The pool requests of an ADD, and the network's pools that serve other zones. */
 interface PoolRequests {
-  readonly chains: Chains;
+  readonly chains: RequestChains;
   readonly skipped: readonly OpenPool[];
 }
 
-const codes = { never: 'tryAgain', silent: 'tryAgain' } as const;
+const codes = { neverStarted: 'tryAgain', agentSilent: 'tryAgain' } as const;
 
 export const add: Verb = (request) => {
   const { port, version, config } = request;
   const attachment = readAttachment(port, config, { netns: true });
   if (!attachment.ok) return attachment;
-  const written = readCheckedIpam(port, config);
-  if (!written.ok) return written;
+  const configured = readCheckedIpam(port, config);
+  if (!configured.ok) return configured;
   const names = readNames(port, config);
   if (!names.ok) return names;
-  const entered = enterServed(request, codes, written.value.waitMs, written.value.isDefaultWait);
-  if (!entered.ok) return entered;
-  const { place, agent, waitedMs, onlyBlocks } = entered.value;
-  const plain = inCni(checkPlain(port, wayToAttachment(place, attachment.value)));
-  if (!plain.ok) return plain;
-  const ipam = withRangePools(request, entered.value, written.value);
-  if (!ipam.ok) return orHeld(port, place, attachment.value, ipam);
+  const runDir = openReadyRunDir(
+    request,
+    codes,
+    configured.value.waitMs,
+    configured.value.isDefaultWait,
+  );
+  if (!runDir.ok) return runDir;
+  const { place, agent, waitedMs, onlyBlocks } = runDir.value;
+  const pathCheck = toCniResult(checkPlain(port, wayToAttachment(place, attachment.value)));
+  if (!pathCheck.ok) return pathCheck;
+  const ipam = withRangePools(request, runDir.value, configured.value);
+  if (!ipam.ok) return preferHeldError(port, place, attachment.value, ipam);
   const choice = choosePools(port, config, ipam.value.pools);
   const requests = choice.ok
-    ? buildPoolRequests(request, entered.value, choice.value, ipam.value)
+    ? buildPoolRequests(request, runDir.value, choice.value, ipam.value)
     : choice;
-  if (!requests.ok) return orHeld(port, place, attachment.value, requests);
+  if (!requests.ok) return preferHeldError(port, place, attachment.value, requests);
   const { chains, skipped } = requests.value;
   // Track the latest version of each pool, because an authority may change pools while the ADD waits for a block.
-  const now = new Map(chains.flat().map(({ pool }) => [pool.name, pool]));
-  const waiting: Waiting = { port, place, agent, mayExtend: ipam.value.isDefaultWait === true };
+  const latestPools = new Map(chains.flat().map(({ pool }) => [pool.name, pool]));
+  const waiting: WaitState = { port, place, agent, mayExtend: ipam.value.isDefaultWait === true };
   const context: AttachContext = {
     files: port.files,
     place,
@@ -107,12 +112,12 @@ export const add: Verb = (request) => {
     netns: port.env('CNI_NETNS') ?? '',
     newAdd: () => port.randomId(),
     wallMs: () => port.wallMs(),
-    waitForSpace: waiter(waiting, ipam.value.waitMs - waitedMs),
+    waitForSpace: createSpaceWaiter(waiting, ipam.value.waitMs - waitedMs),
     isAgentRunning: () => isRunning(port, agent),
     poolNow(pool) {
-      const read = readPools(port, place, { pools: [pool.name], by: '' }, agent);
+      const read = readPools(port, place, { pools: [pool.name], setting: '' }, agent);
       const found = read.ok ? (read.value[0] ?? pool) : pool;
-      now.set(pool.name, found);
+      latestPools.set(pool.name, found);
       return found;
     },
     onlyBlocks,
@@ -120,15 +125,15 @@ export const add: Verb = (request) => {
     previousName: previousNameOf(ipam.value, names.value.stickyName, attachment.value),
     ...readAliases(config),
   };
-  const guest = findGuest(port, context, agent, [...now.values()], skipped);
+  const guest = locateVm(port, context, agent, [...latestPools.values()], skipped);
   const held = attach({ ...context, guest }, chains.map(withFallbacks));
   waiting.budget?.requester.end();
-  noteAdd(request, place, held.ok);
-  if (!held.ok) return refused(waiting, held.error, chains);
+  recordAddDuration(request, place, held.ok);
+  if (!held.ok) return buildAddError(waiting, held.error, chains);
   request.onUndelivered(() => takeBack(port.files, place, attachment.value, held.value));
-  const allocated = withPools(held.value, now, requests.value, ipam.value);
-  announce(port, context, agent, allocated);
-  return ok(addAnswer(version, allocated, ipam.value));
+  const allocated = withPools(held.value, latestPools, requests.value, ipam.value);
+  announceStickyName(port, context, agent, allocated);
+  return ok(buildAddResult(version, allocated, ipam.value));
 };
 
 /** Pairs each allocated address with the latest version of its pool, and with that pool's alternatives. */
@@ -143,8 +148,8 @@ function withPools(
     // Treat the pools of other zones like fallback pools. If the network's configured gateway lies in such a pool, the
     // result then has the gateway of the address's own pool instead.
     const others = skipped.filter(({ prefix }) => prefix.family === one.address.family);
-    const hasOthers = ipam.fallbackPools !== undefined || others.length > 0;
-    const chain = hasOthers
+    const hasOtherPools = ipam.fallbackPools !== undefined || others.length > 0;
+    const chain = hasOtherPools
       ? chains[at]?.map((poolRequest) => poolRequest.pool).concat(others)
       : undefined;
     return pool === undefined ? [] : [{ held: one, pool, chain }];
@@ -161,51 +166,52 @@ function previousNameOf(
 }
 
 /** The answer to an ADD that got no address. */
-function refused(
-  { port, place, budget }: Waiting,
+function buildAddError(
+  { port, place, budget }: WaitState,
   error: AttachRefusal,
-  chains: Chains,
+  chains: RequestChains,
 ): CniResult<never> {
   const poolRequest = chains
     .flat()
     .find(({ pool, requested }) => pool.name === error.pool && !requested);
   const shortage = poolRequest && budget?.shortageOf(place, poolRequest);
-  return refusalOf(port, place, error, chains, shortage);
+  return toAddError(port, place, error, chains, shortage);
 }
 
 /** Validates the configuration against the pools, and builds a request for each chosen pool and its fallbacks. */
 function buildPoolRequests(
   { port, config }: Request,
-  { place, agent }: Entered,
+  { place, agent }: OpenedRunDir,
   choice: PoolChoice,
   ipam: IpamConfig,
 ): CniResult<PoolRequests> {
   const names = withFallbackNames(choice.pools, ipam);
-  const way = names.flatMap((name) => wayToBlocks(place, name));
-  const plain = inCni(checkPlain(port, way));
-  if (!plain.ok) return plain;
-  const by = names.length > choice.pools.length ? `${choice.by} or ipam.fallbackPools` : choice.by;
-  const pools = readPools(port, place, { ...choice, pools: names, by }, agent);
+  const paths = names.flatMap((name) => wayToBlocks(place, name));
+  const pathCheck = toCniResult(checkPlain(port, paths));
+  if (!pathCheck.ok) return pathCheck;
+  const setting =
+    names.length > choice.pools.length ? `${choice.setting} or ipam.fallbackPools` : choice.setting;
+  const pools = readPools(port, place, { ...choice, pools: names, setting }, agent);
   if (!pools.ok) return pools;
-  const here = chooseInZone(chainsOf(choice.pools, pools.value), ipam.requested);
-  if (!here.ok) return cniError('config', here.error.message, zoneAdvice);
-  const { chains, requested, skipped } = here.value;
-  const served = chains.flat();
-  if (!isPoolList(served.map(({ name }) => name)))
+  const inZone = chooseInZone(buildPoolChains(choice.pools, pools.value), ipam.requested);
+  if (!inZone.ok) return cniError('config', inZone.error.message, zoneAdvice);
+  const { chains, requested, skipped } = inZone.value;
+  const zonePools = chains.flat();
+  if (!isPoolList(zonePools.map(({ name }) => name)))
     return badField('ipam.fallbackPools', 'without a pool that is in use already');
-  const fitting = checkFallbacks(config, chains, ipam);
-  if (!fitting.ok) return fitting;
-  const isPooled = ({ address }: Link): boolean =>
+  const fallbackCheck = checkFallbacks(config, chains, ipam);
+  if (!fallbackCheck.ok) return fallbackCheck;
+  const isInPool = ({ address }: Link): boolean =>
     pools.value.some(({ prefix }) => contains(prefix, address));
-  if (ipam.staticAddresses?.some(isPooled))
+  if (ipam.staticAddresses?.some(isInPool))
     return badField('ipam.staticAddresses', 'outside the pools');
-  if (!hasChoice(config) && ipam.subnets?.every(isPooled) === false)
+  if (!hasPerPodPools(config) && ipam.subnets?.every(isInPool) === false)
     return badField('ipam.subnets', 'inside the pools');
-  const router = checkRouter(port, place, served, ipam);
+  const router = checkRouter(port, place, zonePools, ipam);
   if (!router.ok) return router;
-  const requests = requestsForPools(served, { ...ipam, requested }, [
-    ...bridgeAddresses(config, served, ipam),
-    ...outsideBridgeBlock({ port, config }, served),
+  const requests = requestsForPools(zonePools, { ...ipam, requested }, [
+    ...bridgeAddresses(config, zonePools, ipam),
+    ...outsideBridgeBlock({ port, config }, zonePools),
   ]);
   if (!requests.ok) return requests;
   const requestsFor = (pool: OpenPool): PoolWish[] =>
@@ -223,8 +229,8 @@ function requestsForPools(
   ipam: IpamConfig,
   bridges: readonly Prefix[],
 ): CniResult<readonly PoolWish[]> {
-  const outside = pools.flatMap(({ prefix }) => outsideSubnets(prefix, ipam.subnets));
-  const excluded = [...ipam.excluded, ...gatewayOf(ipam), ...bridges, ...outside];
+  const excludedPrefixes = pools.flatMap(({ prefix }) => outsideSubnets(prefix, ipam.subnets));
+  const excluded = [...ipam.excluded, ...gatewayExclusion(ipam), ...bridges, ...excludedPrefixes];
   const requested = checkRequested(pools, ipam.requested, excluded);
   if (!requested.ok) {
     const code = requested.error.code === 'bad-request' ? 'config' : 'requestRefused';
@@ -241,16 +247,19 @@ function requestsForPools(
 }
 
 /** The configured gateway as an exclusion, so that no container gets its address. */
-function gatewayOf({ gateway }: IpamConfig): readonly Prefix[] {
+function gatewayExclusion({ gateway }: IpamConfig): readonly Prefix[] {
   if (gateway === undefined || gateway === 'none') return [];
   return [enclosingPrefix(gateway, gateway.family === 4 ? 32 : 128)];
 }
 
 /** Logs the ADD's duration for the agent's metrics. Costs one short write, or one failed open if they are off. */
-function noteAdd(
-  { port, beganMs }: Pick<Request, 'port' | 'beganMs'>,
+function recordAddDuration(
+  { port, startedAtMs }: Pick<Request, 'port' | 'startedAtMs'>,
   place: RunPlace,
   isAllocated: boolean,
 ): void {
-  port.append(addsPath(place), addNoteText({ isGiven: isAllocated, ms: port.nowMs() - beganMs }));
+  port.append(
+    addsPath(place),
+    addNoteText({ isGiven: isAllocated, ms: port.nowMs() - startedAtMs }),
+  );
 }

@@ -17,9 +17,9 @@ import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { badField, isObject, type JsonObject } from '../contract/fields.ts';
 import { readAttachment } from '../contract/input.ts';
 import { readIpam } from '../contract/ipam.ts';
-import { hasChoice } from '../contract/podPools.ts';
+import { hasPerPodPools } from '../contract/podPools.ts';
 import { ioError } from '../runDirectory.ts';
-import { enter } from './enter.ts';
+import { openRunDir } from './enter.ts';
 import { readPools } from './pools.ts';
 import { withRangePools } from './rangePools.ts';
 import type { Verb } from './request.ts';
@@ -28,37 +28,42 @@ export const check: Verb = (request) => {
   const { port, config } = request;
   const attachment = readAttachment(port, config, { netns: true });
   if (!attachment.ok) return attachment;
-  const expected = readPrevious(config);
+  const expected = readPrevResultIps(config);
   if (!expected.ok) return expected;
   const ipam = readIpam(port, config);
   if (!ipam.ok) return ipam;
-  const entered = enter(request);
-  if (!entered.ok) return entered;
-  if (entered.value === 'absent')
+  const runDir = openRunDir(request);
+  if (!runDir.ok) return runDir;
+  if (runDir.value === 'absent')
     return mismatch('it has no address: the run directory does not exist');
-  const { place, agent } = entered.value;
-  const selected = withRangePools(request, entered.value, ipam.value);
-  const named = selected.ok ? selected.value.pools : [];
+  const { place, agent } = runDir.value;
+  const selected = withRangePools(request, runDir.value, ipam.value);
+  const configuredPools = selected.ok ? selected.value.pools : [];
   const claims = claimsOf(port.files, place, attachment.value);
   if (typeof claims === 'string') return ioError('read the attachment', claims);
   const held = heldBy({ files: port.files, place, attachment: attachment.value }, claims);
   if (held.length === 0) {
-    const now = readPools(port, place, { pools: named, by: 'ipam.pools' }, agent);
+    const currentPools = readPools(
+      port,
+      place,
+      { pools: configuredPools, setting: 'ipam.pools' },
+      agent,
+    );
     // Report a pool that cannot be read. For an unknown pool, report the missing address instead.
-    const isUnreadable = !now.ok && now.error.code !== errorCode.config;
-    return isUnreadable ? now : mismatch('it has no address');
+    const isUnreadable = !currentPools.ok && currentPools.error.code !== errorCode.config;
+    return isUnreadable ? currentPools : mismatch('it has no address');
   }
   const names = [...openPoolNames(port.files, place), ...held.map(({ pool }) => pool)];
-  const all = { pools: [...new Set(names)], by: 'ipam.pools' };
+  const all = { pools: [...new Set(names)], setting: 'ipam.pools' };
   const pools = readPools(port, place, all, agent);
   if (!pools.ok) return pools;
   // Check the pools that the attachment was allocated from, even if an ADD would choose others now.
-  const concerned = pools.value.filter(({ name, prefix }) => {
-    const isNamed = hasChoice(config) || named.includes(name);
+  const relevantPools = pools.value.filter(({ name, prefix }) => {
+    const isNamed = hasPerPodPools(config) || configuredPools.includes(name);
     const isExpected = expected.value.some((address) => contains(prefix, address));
     return held.some(({ pool }) => pool === name) || (isNamed && isExpected);
   });
-  return compare(concerned, held, expected.value);
+  return compare(relevantPools, held, expected.value);
 };
 
 function compare(
@@ -69,16 +74,18 @@ function compare(
   const has = (list: readonly Address[], address: Address): boolean =>
     list.some((one) => one.family === address.family && one.value === address.value);
   for (const { name, prefix } of pools) {
-    const ours = held.filter(({ pool }) => pool === name);
-    if (ours.length === 0) return mismatch(`it has no address in pool ${name}`);
-    const first = ours.find(({ address }) => !has(expected, address));
-    if (first !== undefined)
-      return mismatch(`it has ${formatAddress(first.address)}, which prevResult does not list`);
-    const other = expected.filter((address) => contains(prefix, address));
-    const foreign = other.find((address) => !ours.some((one) => has([one.address], address)));
+    const heldInPool = held.filter(({ pool }) => pool === name);
+    if (heldInPool.length === 0) return mismatch(`it has no address in pool ${name}`);
+    const unlisted = heldInPool.find(({ address }) => !has(expected, address));
+    if (unlisted !== undefined)
+      return mismatch(`it has ${formatAddress(unlisted.address)}, which prevResult does not list`);
+    const expectedInPool = expected.filter((address) => contains(prefix, address));
+    const foreign = expectedInPool.find(
+      (address) => !heldInPool.some((one) => has([one.address], address)),
+    );
     if (foreign !== undefined)
       return mismatch(
-        `prevResult has ${formatAddress(foreign)}, but the attachment has ${listAddresses(ours)}`,
+        `prevResult has ${formatAddress(foreign)}, but the attachment has ${listAddresses(heldInPool)}`,
       );
   }
   return ok(undefined);
@@ -89,7 +96,7 @@ function mismatch(details: string): ReturnType<typeof cniError> {
 }
 
 /** The addresses of `prevResult.ips`. */
-function readPrevious(config: JsonObject): CniResult<readonly Address[]> {
+function readPrevResultIps(config: JsonObject): CniResult<readonly Address[]> {
   if (config.prevResult === undefined || config.prevResult === null)
     return badField('prevResult', 'present for CHECK');
   const result = config.prevResult;

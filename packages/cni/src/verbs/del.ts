@@ -13,8 +13,8 @@ import {
 } from '@hedgerow/core/claims';
 import { type CniError, type CniResult, errorCode } from '../contract/errors.ts';
 import { readAttachment, readRunDir } from '../contract/input.ts';
-import { inCni, ioError } from '../runDirectory.ts';
-import { enter } from './enter.ts';
+import { ioError, toCniResult } from '../runDirectory.ts';
+import { openRunDir } from './enter.ts';
 import type { Request, Verb } from './request.ts';
 
 export const del: Verb = (request) => {
@@ -22,19 +22,19 @@ export const del: Verb = (request) => {
   const attachment = readAttachment(port, config, { netns: false });
   // Input without a name is not a network configuration that any runtime has used, so report the error.
   if (!attachment.ok)
-    return config.name === undefined ? attachment : unlessMiswritten(request, attachment.error);
-  const freed = free(request, attachment.value);
-  return freed.ok ? freed : unlessMiswritten(request, freed.error);
+    return config.name === undefined ? attachment : ignoreInvalidInput(request, attachment.error);
+  const released = releaseAttachment(request, attachment.value);
+  return released.ok ? released : ignoreInvalidInput(request, released.error);
 };
 
-function free(request: Request, attachment: Attachment): CniResult<undefined> {
+function releaseAttachment(request: Request, attachment: Attachment): CniResult<undefined> {
   const { port } = request;
-  const entered = enter(request, 'without');
-  if (!entered.ok) return unlessNothing(request, attachment, entered.error);
-  if (entered.value === 'absent') return ok(undefined);
-  const { place } = entered.value;
-  const plain = inCni(checkPlain(port, wayToAttachment(place, attachment)));
-  if (!plain.ok) return plain;
+  const runDir = openRunDir(request, 'without');
+  if (!runDir.ok) return ignoreIfUnallocated(request, attachment, runDir.error);
+  if (runDir.value === 'absent') return ok(undefined);
+  const { place } = runDir.value;
+  const pathCheck = toCniResult(checkPlain(port, wayToAttachment(place, attachment)));
+  if (!pathCheck.ok) return pathCheck;
   const error = detach(port.files, place, attachment);
   return error === undefined ? ok(undefined) : ioError('release the attachment', error);
 }
@@ -43,16 +43,18 @@ function free(request: Request, attachment: Attachment): CniResult<undefined> {
  * Turns an error about an invalid configuration or name into success, because no ADD allocates with such input. If the
  * configuration broke after the ADD, the agent releases the container's addresses.
  */
-function unlessMiswritten({ port }: Request, error: CniError): CniResult<undefined> {
-  const isNamed = ['CNI_CONTAINERID', 'CNI_IFNAME'].every((name) => (port.env(name) ?? '') !== '');
-  const isRefusedName = error.code === errorCode.environment && isNamed;
+function ignoreInvalidInput({ port }: Request, error: CniError): CniResult<undefined> {
+  const hasAttachmentEnv = ['CNI_CONTAINERID', 'CNI_IFNAME'].every(
+    (name) => (port.env(name) ?? '') !== '',
+  );
+  const isRefusedName = error.code === errorCode.environment && hasAttachmentEnv;
   if (error.code !== errorCode.config && !isRefusedName) return { ok: false, error };
   port.log(`hedgerow-ipam: DEL released nothing: ${error.msg}: ${error.details}`);
   return ok(undefined);
 }
 
 /** Lets a DEL succeed in an unsafe run directory, which it must not change, if the attachment has nothing there. */
-function unlessNothing(
+function ignoreIfUnallocated(
   { port, config }: Request,
   attachment: Attachment,
   error: CniError,

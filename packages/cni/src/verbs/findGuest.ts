@@ -23,26 +23,26 @@ import { agentSocketPath, wasJustStarted } from '@hedgerow/core/internal/noSpace
 import type { Port } from '../port.ts';
 
 /** How long an ADD waits for the agent's report on a VM, which usually arrives within 2 s. */
-const answerMs = 3_000;
+const reportTimeoutMs = 3_000;
 /**
  * How long an ADD waits for a VM report if the agent is starting, or still listens on its socket. Such an agent may be
  * connecting to its peers, or short of CPU.
  */
-const busyAgentMs = 15_000;
+const busyAgentTimeoutMs = 15_000;
 const maxPauseMs = 100;
 
 /**
  * Asks the agent where the VM of a KubeVirt launcher pod runs. Returns undefined if the ADD does not need to know.
- * `served` are the network's pools in this node's zone, and `skipped` are its other pools.
+ * `zonePools` are the network's pools in this node's zone, and `skipped` are its other pools.
  */
-export function findGuest(
+export function locateVm(
   port: Port,
   { place, attachment, isVm, pod, stickyName }: AttachContext,
   agent: AgentFile | undefined,
-  served: readonly OpenPool[],
+  zonePools: readonly OpenPool[],
   skipped: readonly OpenPool[],
 ): Guest | undefined {
-  const pools = [...served, ...skipped];
+  const pools = [...zonePools, ...skipped];
   if (!isVm || !pod || !stickyName || !pools.some(followsNames)) return undefined;
   const { files } = port;
   const id = port.randomId();
@@ -60,19 +60,21 @@ export function findGuest(
   };
   const isAlive = (): boolean =>
     port.isListening?.(agentSocketPath(place.root)) === true || wasJustStarted(port, place.root);
-  let report = isRunning(port, agent) || isAlive() ? poll(port, readReport, answerMs) : undefined;
+  let report =
+    isRunning(port, agent) || isAlive() ? poll(port, readReport, reportTimeoutMs) : undefined;
   // Wait longer if the agent is alive. Check that after the first wait, because a starting agent writes heartbeats
   // before it listens on its socket.
-  if (report === undefined && isAlive()) report = poll(port, readReport, busyAgentMs - answerMs);
+  if (report === undefined && isAlive())
+    report = poll(port, readReport, busyAgentTimeoutMs - reportTimeoutMs);
   endVmQuestion(files, place, id);
   return { ...(report ?? { doubt: 'no-agent', addresses: [] }), skipped };
 }
 
 function poll<T>(port: Port, check: () => T | undefined, limitMs: number): T | undefined {
-  const untilMs = port.nowMs() + limitMs;
+  const deadlineMs = port.nowMs() + limitMs;
   for (let pauseMs = 2; ; pauseMs = Math.min(maxPauseMs, pauseMs * 1.5)) {
     const found = check();
-    if (found !== undefined || port.nowMs() >= untilMs) return found;
+    if (found !== undefined || port.nowMs() >= deadlineMs) return found;
     port.sleepMs(pauseMs);
   }
 }

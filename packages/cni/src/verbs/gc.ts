@@ -16,36 +16,36 @@ import { type CniResult, cniError } from '../contract/errors.ts';
 import { badField, isObject, type JsonObject } from '../contract/fields.ts';
 import { readNetwork } from '../contract/input.ts';
 import type { Port } from '../port.ts';
-import { inCni, ioError } from '../runDirectory.ts';
-import { enter } from './enter.ts';
+import { ioError, toCniResult } from '../runDirectory.ts';
+import { openRunDir } from './enter.ts';
 import type { Verb } from './request.ts';
 
 /**
  * The keys under which a runtime lists the valid attachments for GC. The first is that of CNI specification 1.1. The
  * second comes from an earlier text of the specification, and libcni writes both.
  */
-const keys = ['cni.dev/valid-attachments', 'cni.dev/attachments'] as const;
+const attachmentListKeys = ['cni.dev/valid-attachments', 'cni.dev/attachments'] as const;
 
 /** How many failures the error lists individually. */
-const shownFailures = 5;
+const maxShownFailures = 5;
 
 export const gc: Verb = (request) => {
   const { port, config } = request;
   const network = readNetwork(config);
   if (!network.ok) return network;
-  const valid = readValid(config);
+  const valid = readValidAttachments(config);
   if (!valid.ok) return valid;
-  const entered = enter(request, 'without');
-  if (!entered.ok) return entered;
-  if (entered.value === 'absent') return ok(undefined);
-  const { place } = entered.value;
+  const runDir = openRunDir(request, 'without');
+  if (!runDir.ok) return runDir;
+  if (runDir.value === 'absent') return ok(undefined);
+  const { place } = runDir.value;
   // Refuse a run directory of another layout version. Older layouts do not record namespaces, so GC could not tell
   // which unlisted containers still run.
   const agent = readAgent(port, place);
-  if (!agent.ok && agent.error.code === 'other-layout') return inCni(agent);
-  const way = [place.boot, attachmentsPath(place)];
-  const plain = inCni(checkPlain(port, [...way, networkPath(place, network.value)]));
-  if (!plain.ok) return plain;
+  if (!agent.ok && agent.error.code === 'other-layout') return toCniResult(agent);
+  const paths = [place.boot, attachmentsPath(place)];
+  const pathCheck = toCniResult(checkPlain(port, [...paths, networkPath(place, network.value)]));
+  if (!pathCheck.ok) return pathCheck;
   const isValid = (attachment: Attachment): boolean => valid.value.has(attachmentName(attachment));
   const { files } = port;
   const isAlive = (netns: string): boolean => isNamespace(port, netns);
@@ -53,7 +53,7 @@ export const gc: Verb = (request) => {
   if (typeof collected === 'string') return ioError('list the attachments', collected);
   const { failed, freed } = collected;
   if (failed.length === 0) return ok(undefined);
-  const list = failed.slice(0, shownFailures);
+  const list = failed.slice(0, maxShownFailures);
   const shown = list.map(({ attachment, error }) => `${attachmentName(attachment)}: ${error}`);
   const more = failed.length > shown.length ? ', ...' : '';
   const details = `${shown.join(', ')}${more}; ${freed} others were released`;
@@ -76,10 +76,10 @@ function isNamespace({ files }: Port, path: string): boolean {
  * Reads the names of the attachments that the runtime lists as valid. A missing list is an error, and `null` counts as
  * an empty list.
  */
-function readValid(config: JsonObject): CniResult<ReadonlySet<string>> {
-  const present = keys.filter((key) => config[key] !== undefined);
+function readValidAttachments(config: JsonObject): CniResult<ReadonlySet<string>> {
+  const present = attachmentListKeys.filter((key) => config[key] !== undefined);
   if (present.length === 0)
-    return badField(keys[0], 'present for GC: nothing is released without it');
+    return badField(attachmentListKeys[0], 'present for GC: nothing is released without it');
   const names = new Set<string>();
   for (const key of present) {
     const list = config[key] ?? [];

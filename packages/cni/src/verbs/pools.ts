@@ -8,10 +8,10 @@ import {
 import { type CniResult, cniError } from '../contract/errors.ts';
 import type { PoolChoice } from '../contract/podPools.ts';
 import type { Port } from '../port.ts';
-import { inCni } from '../runDirectory.ts';
+import { toCniResult } from '../runDirectory.ts';
 
 /**
- * Reads the chosen pools, and fails if one is missing. `whileStarting` is the error code to use if the agent is
+ * Reads the chosen pools, and fails if one is missing. `startupCode` is the error code to use if the agent is
  * starting, and may still write the missing pool's file.
  */
 export function readPools(
@@ -19,12 +19,16 @@ export function readPools(
   place: RunPlace,
   choice: PoolChoice,
   agent: AgentFile | undefined,
-  whileStarting: 'tryAgain' | 'notAvailable' = 'tryAgain',
+  startupCode: 'tryAgain' | 'notAvailable' = 'tryAgain',
 ): CniResult<readonly OpenPool[]> {
   const pools = readOpenPools(port.files, place, choice.pools, agent);
   if (pools.ok || pools.error.code !== 'unknown-pool')
-    return inCni(pools, { 'not-started': whileStarting });
+    return toCniResult(pools, { 'not-started': startupCode });
   const { message, advice } = pools.error;
-  const who = choice.pod === undefined ? '' : `pod ${choice.pod}: `;
-  return cniError('config', who + message, `${advice}; correct ${choice.by} or add the pool`);
+  const podLabel = choice.pod === undefined ? '' : `pod ${choice.pod}: `;
+  return cniError(
+    'config',
+    podLabel + message,
+    `${advice}; correct ${choice.setting} or add the pool`,
+  );
 }

@@ -12,36 +12,36 @@ import { type CniResult, cniError } from '../contract/errors.ts';
 import type { IpamConfig } from '../contract/ipam.ts';
 import type { Range } from '../contract/ranges.ts';
 import type { Link } from '../contract/subnets.ts';
-import type { Entered } from './enter.ts';
+import type { OpenedRunDir } from './enter.ts';
 import { readPools } from './pools.ts';
 import type { Request } from './request.ts';
 
 /** A range with its pool, and the index of its set. */
-interface Selected extends Range {
+interface PoolRange extends Range {
   readonly pool: OpenPool;
   readonly set: number;
 }
 
 /**
- * Returns the configuration with the pools that its ranges select. One without ranges stays as it is. `whileStarting`
+ * Returns the configuration with the pools that its ranges select. One without ranges stays as it is. `startupCode`
  * is the error code to use if the agent may still write a missing pool's file.
  */
 export function withRangePools(
   request: Pick<Request, 'port' | 'config'>,
-  entered: Pick<Entered, 'place' | 'agent'>,
+  runDir: Pick<OpenedRunDir, 'place' | 'agent'>,
   ipam: IpamConfig,
-  whileStarting: 'tryAgain' | 'notAvailable' = 'tryAgain',
+  startupCode: 'tryAgain' | 'notAvailable' = 'tryAgain',
 ): CniResult<IpamConfig> {
   if (ipam.rangeSets === undefined) return ok(ipam);
   const { port } = request;
-  const { place } = entered;
+  const { place } = runDir;
   const names = openPoolNames(port.files, place);
   const pools = names.flatMap((name) => readPool(port.files, place, name) ?? []);
-  const selected: Selected[] = [];
+  const selected: PoolRange[] = [];
   for (const [set, ranges] of ipam.rangeSets.entries()) {
     for (const range of ranges) {
       const pool = pools.find((each) => isSelectedBy(range, each));
-      if (pool === undefined) return noPool(request, entered, range, whileStarting);
+      if (pool === undefined) return missingPoolError(request, runDir, range, startupCode);
       const usable = checkRange({ ...range, pool, set }, selected);
       if (!usable.ok) return usable;
       selected.push(usable.value);
@@ -55,26 +55,26 @@ function isSelectedBy({ subnet }: Range, { prefix, grownFrom = [] }: OpenPool): 
 }
 
 /** The error for a range without a pool. It blames the network only if the run directory has all pools. */
-function noPool(
+function missingPoolError(
   { port, config }: Pick<Request, 'port' | 'config'>,
-  { place, agent }: Pick<Entered, 'place' | 'agent'>,
+  { place, agent }: Pick<OpenedRunDir, 'place' | 'agent'>,
   { field, subnet, gateway }: Range,
-  whileStarting: 'tryAgain' | 'notAvailable',
+  startupCode: 'tryAgain' | 'notAvailable',
 ): CniResult<never> {
   if (agent?.wasReady !== true) {
     const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';
-    return cniError(whileStarting, 'the agent has not been ready since it started', why);
+    return cniError(startupCode, 'the agent has not been ready since it started', why);
   }
   const announced = Object.keys(agent.pools).filter((name) => !agent.pools[name]?.isDurableOnly);
   const names = [...new Set([...openPoolNames(port.files, place), ...announced])];
-  const pools = readPools(port, place, { pools: names, by: field }, agent, whileStarting);
+  const pools = readPools(port, place, { pools: names, setting: field }, agent, startupCode);
   if (!pools.ok) return pools;
-  const near = pools.value.find(({ prefix }) => overlaps(prefix, subnet));
+  const overlapping = pools.value.find(({ prefix }) => overlaps(prefix, subnet));
   const text = formatPrefix(subnet);
   const name = newPoolName(String(config.name ?? ''), [...names, ...Object.keys(agent.pools)]);
   const settings = gateway === undefined ? '' : `,gateway=${formatAddress(gateway)}`;
-  const advice = near
-    ? `write ${formatPrefix(near.prefix)} on every host, which is the whole pool ${near.name}`
+  const advice = overlapping
+    ? `write ${formatPrefix(overlapping.prefix)} on every host, which is the whole pool ${overlapping.name}`
     : `write a prefix from \`hedgerow pool ls\`, or run \`hedgerow pool add ${name}=${text}${settings}\``;
   return cniError('config', `${field}.subnet ${text} is not the prefix of a pool`, advice);
 }
@@ -92,7 +92,7 @@ function newPoolName(network: string, used: readonly string[]): string {
 }
 
 /** Refuses a gateway other than the pool's. The agent would treat a bridge with it as a LAN, and write no routes. */
-function checkGateway({ field, pool, gateway }: Selected): CniResult<undefined> {
+function checkGateway({ field, pool, gateway }: PoolRange): CniResult<undefined> {
   if (gateway === undefined) return ok(undefined);
   if (pool.subnet === 'block') {
     const msg = `${field}.gateway cannot apply to pool ${pool.name}, whose blocks each have their own gateway`;
@@ -105,23 +105,23 @@ function checkGateway({ field, pool, gateway }: Selected): CniResult<undefined> 
 }
 
 /** Refuses a range that its pool cannot serve, alone or together with the earlier ranges. */
-function checkRange(range: Selected, earlier: readonly Selected[]): CniResult<Selected> {
+function checkRange(range: PoolRange, earlier: readonly PoolRange[]): CniResult<PoolRange> {
   const { field, pool, gateway, subnet } = range;
-  const routed = checkGateway(range);
-  if (!routed.ok) return routed;
+  const gatewayCheck = checkGateway(range);
+  if (!gatewayCheck.ok) return gatewayCheck;
   const other = earlier.find((each) => each.pool === pool);
   if (other === undefined) return ok(range);
-  const both = `${other.field} and ${field} select pool ${pool.name}`;
+  const conflictText = `${other.field} and ${field} select pool ${pool.name}`;
   if (other.set !== range.set) {
-    const msg = `${both}, but a container gets only one address of a pool`;
+    const msg = `${conflictText}, but a container gets only one address of a pool`;
     return cniError('config', msg, 'put both ranges into one list');
   }
   if (other.gateway?.value === gateway?.value && other.subnet.length === subnet.length)
     return ok(range);
-  return cniError('config', `${both}, but differ in subnet or gateway`, 'make them equal');
+  return cniError('config', `${conflictText}, but differ in subnet or gateway`, 'make them equal');
 }
 
-function configOf(selected: readonly Selected[], ipam: IpamConfig): IpamConfig {
+function configOf(selected: readonly PoolRange[], ipam: IpamConfig): IpamConfig {
   const onePerPool = [...new Map(selected.map((range) => [range.pool, range])).values()];
   // The first pool of each set has the others as its fallbacks.
   const fallbacks = new Map<string, readonly string[]>();
@@ -147,7 +147,7 @@ function configOf(selected: readonly Selected[], ipam: IpamConfig): IpamConfig {
 }
 
 /** The prefix length and gateway of a range's containers, or undefined if those of the pool apply. */
-function linkOf({ pool, subnet, gateway }: Selected, ipam: IpamConfig): Link | undefined {
+function linkOf({ pool, subnet, gateway }: PoolRange, ipam: IpamConfig): Link | undefined {
   const hasGrown = subnet.length !== pool.prefix.length;
   if (pool.subnet === 'block' || (gateway === undefined && !hasGrown)) return undefined;
   const router = gateway ?? ipam.gateway ?? pool.gateway ?? gatewayOf(pool);

@@ -21,7 +21,7 @@ type Refused = { readonly ok: false; readonly error: CniError };
  * Replaces a refusal with `held` if the attachment already has addresses. The request may have become invalid only
  * since then, through a change of the namespace's pools or the pod's annotation.
  */
-export function orHeld(
+export function preferHeldError(
   port: Port,
   place: RunPlace,
   attachment: Attachment,
@@ -31,7 +31,7 @@ export function orHeld(
   const claims = claimsOf(files, place, attachment);
   const held = typeof claims === 'string' ? [] : heldBy({ files, place, attachment }, claims);
   if (held.length === 0) return refused;
-  return refusalOf(
+  return toAddError(
     port,
     place,
     heldAlready(attachment, podOf(files, place, attachment), held).error,
@@ -42,7 +42,7 @@ export function orHeld(
  * The CNI error of a failed ADD. `chains`: each pool request with its fallbacks. `shortage`: what the agent found on
  * other nodes.
  */
-export function refusalOf(
+export function toAddError(
   port: Port,
   place: RunPlace,
   refused: AttachRefusal,

@@ -9,7 +9,7 @@ export interface Request {
   readonly version: CniVersion;
   readonly config: JsonObject;
   /** When the call began, by `port.nowMs`. */
-  readonly beganMs: number;
+  readonly startedAtMs: number;
   /** Registers a function to run if the result cannot be written to standard output. */
   onUndelivered(undo: () => void): void;
 }

@@ -34,13 +34,13 @@ export function checkRouter(
     return [{ pool, own, router: own ?? routerOf(pool) }];
   });
   for (const { pool, own, router } of routers) {
-    const isHere = router !== undefined && contains(pool.prefix, router);
-    const owner = isHere ? takenBy(files, place, pool, router) : undefined;
+    const isInPool = router !== undefined && contains(pool.prefix, router);
+    const owner = isInPool ? takenBy(files, place, pool, router) : undefined;
     if (router === undefined || owner === undefined) continue;
     const text = formatAddress(router);
     return own === undefined
-      ? taken(pool.name, `the gateway ${text} of pool ${pool.name}`, owner, 'ADDRESS')
-      : taken(pool.name, `ipam.gateway ${text}`, owner, text);
+      ? gatewayInUseError(pool.name, `the gateway ${text} of pool ${pool.name}`, owner, 'ADDRESS')
+      : gatewayInUseError(pool.name, `ipam.gateway ${text}`, owner, text);
   }
   return ok(undefined);
 }
@@ -56,8 +56,8 @@ export function bridgeAddresses(
 ): readonly Prefix[] {
   if (config.isGateway !== true && config.isDefaultGateway !== true) return [];
   return pools.flatMap((pool) => {
-    const isNamed = typeof gateway === 'object' && gateway.family === pool.prefix.family;
-    const first = pool.gateway === 'none' && !isNamed ? gatewayOf(pool) : undefined;
+    const hasExplicitGateway = typeof gateway === 'object' && gateway.family === pool.prefix.family;
+    const first = pool.gateway === 'none' && !hasExplicitGateway ? gatewayOf(pool) : undefined;
     return first === undefined ? [] : [enclosingPrefix(first, bitsOf(first.family))];
   });
 }
@@ -68,7 +68,12 @@ function routerOf(pool: OpenPool): Address | undefined {
 }
 
 /** The error for a gateway in use. It advises `pool set`, because only a pool can reserve an address everywhere. */
-function taken(pool: string, what: string, owner: string, router: string): CniResult<undefined> {
+function gatewayInUseError(
+  pool: string,
+  what: string,
+  owner: string,
+  router: string,
+): CniResult<undefined> {
   return cniError(
     'config',
     `${what} is the address of a container: ${owner}`,

@@ -21,41 +21,41 @@ import { isFull } from '@hedgerow/core/internal/allocation';
 import { allocatesNothing, withoutFence } from '@hedgerow/core/internal/fencedPool';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
-import { chainsOf, withFallbackNames } from '../contract/fallbacks.ts';
-import { badField, booleanOf, type JsonObject, readObject } from '../contract/fields.ts';
+import { buildPoolChains, withFallbackNames } from '../contract/fallbacks.ts';
+import { badField, coerceBoolean, type JsonObject, readObject } from '../contract/fields.ts';
 import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
 import { allChoices, type PoolChoice } from '../contract/podPools.ts';
 import { outsideSubnets } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
-import { inCni, ioError } from '../runDirectory.ts';
-import { type Entered, enterServed } from './enter.ts';
+import { ioError, toCniResult } from '../runDirectory.ts';
+import { type OpenedRunDir, openReadyRunDir } from './enter.ts';
 import { readPools } from './pools.ts';
 import { withRangePools } from './rangePools.ts';
 import type { Verb } from './request.ts';
 
 /** CNI code 50 means that no pod can start. Code 51 adds that running pods may lose their addresses. */
-const codes = { never: 'notAvailable', silent: 'limited' } as const;
+const codes = { neverStarted: 'notAvailable', agentSilent: 'limited' } as const;
 
 export const status: Verb = (request) => {
   const { port, config } = request;
-  const written = readCheckedIpam(port, config);
-  if (!written.ok) return written;
-  const notReadyWhenFull = readWhenFull(port, config);
+  const configured = readCheckedIpam(port, config);
+  if (!configured.ok) return configured;
+  const notReadyWhenFull = readNotReadyWhenFull(port, config);
   if (!notReadyWhenFull.ok) return notReadyWhenFull;
-  const entered = inStatus(enterServed(request, codes));
-  if (!entered.ok) return entered;
-  const { place } = entered.value;
-  const way = [place.boot, attachmentsPath(place), poolsPath(place)];
-  const plain = inStatus(inCni(checkPlain(port, way)));
-  if (!plain.ok) return plain;
-  const missing = way.find((path) => port.files.lstat(path) === 'ENOENT');
+  const runDir = toStatusResult(openReadyRunDir(request, codes));
+  if (!runDir.ok) return runDir;
+  const { place } = runDir.value;
+  const paths = [place.boot, attachmentsPath(place), poolsPath(place)];
+  const pathCheck = toStatusResult(toCniResult(checkPlain(port, paths)));
+  if (!pathCheck.ok) return pathCheck;
+  const missing = paths.find((path) => port.files.lstat(path) === 'ENOENT');
   if (missing !== undefined)
     return cniError(
       'notAvailable',
       `${missing} is gone`,
       'check that the agent is running with `hedgerow status`',
     );
-  const ipam = withRangePools(request, entered.value, written.value, 'notAvailable');
+  const ipam = withRangePools(request, runDir.value, configured.value, 'notAvailable');
   if (!ipam.ok) return ipam;
   const choices = allChoices(config, ipam.value.pools);
   if (!choices.ok) return choices;
@@ -64,20 +64,20 @@ export const status: Verb = (request) => {
   if (error !== undefined)
     return cniError('notAvailable', 'this host cannot allocate addresses', unwritableText(error));
   const options = { ...ipam.value, notReadyWhenFull: notReadyWhenFull.value };
-  const checked = choices.value.map((choice) => checkChoice(port, entered.value, choice, options));
+  const checked = choices.value.map((choice) => checkChoice(port, runDir.value, choice, options));
   // One usable choice of pools is enough: a shortage in one namespace must not evict all other pods.
   return checked.find((each) => each.ok) ?? checked[0] ?? ok(undefined);
 };
 
 /** Reports an unsafe run directory as "not available", instead of with the code that other verbs use. */
-function inStatus<T>(result: CniResult<T>): CniResult<T> {
+function toStatusResult<T>(result: CniResult<T>): CniResult<T> {
   if (result.ok || result.error.code !== errorCode.unsafeRunDirectory) return result;
   return { ok: false, error: { ...result.error, code: errorCode.notAvailable } };
 }
 
 function checkChoice(
   port: Port,
-  { place, agent }: Entered,
+  { place, agent }: OpenedRunDir,
   choice: PoolChoice,
   options: IpamConfig & CheckOptions,
 ): CniResult<undefined> {
@@ -85,21 +85,21 @@ function checkChoice(
   const names = withFallbackNames(choice.pools, options);
   const pools = readPools(port, place, { ...choice, pools: names }, agent, 'notAvailable');
   if (!pools.ok) return pools;
-  const here = chooseInZone(chainsOf(choice.pools, pools.value), []);
+  const inZone = chooseInZone(buildPoolChains(choice.pools, pools.value), []);
   // By default, STATUS succeeds even if no pool serves this zone: a change of zones must not evict running pods.
-  if (!here.ok)
+  if (!inZone.ok)
     return notReadyWhenFull
-      ? cniError('notAvailable', here.error.message, zoneAdvice)
+      ? cniError('notAvailable', inZone.error.message, zoneAdvice)
       : ok(undefined);
-  for (const chain of here.value.chains) {
+  for (const chain of inZone.value.chains) {
     const checked = chain.map((pool) =>
       checkPool(port, place, pool, agent, {
         notReadyWhenFull,
         excluded: [...excluded, ...outsideSubnets(pool.prefix, subnets)],
       }),
     );
-    const fine = checked.find((each) => each.ok) ?? checked[0];
-    if (fine?.ok === false) return fine;
+    const bestResult = checked.find((each) => each.ok) ?? checked[0];
+    if (bestResult?.ok === false) return bestResult;
   }
   return ok(undefined);
 }
@@ -107,11 +107,11 @@ function checkChoice(
 type CheckOptions = Pick<IpamConfig, 'excluded'> & { readonly notReadyWhenFull: boolean };
 
 /** `ipam.notReadyWhenFull`: a node without a free address in one of its pools is not ready. */
-function readWhenFull(port: Port, config: JsonObject): CniResult<boolean> {
+function readNotReadyWhenFull(port: Port, config: JsonObject): CniResult<boolean> {
   const ipam = readObject(config.ipam, 'ipam');
   if (!ipam.ok) return ipam;
   const { reportFull } = ipam.value;
-  const notReadyWhenFull = booleanOf(ipam.value.notReadyWhenFull ?? false);
+  const notReadyWhenFull = coerceBoolean(ipam.value.notReadyWhenFull ?? false);
   if (reportFull !== undefined)
     port.log('hedgerow-ipam: ipam.reportFull no longer has an effect; see notReadyWhenFull');
   if (typeof notReadyWhenFull === 'boolean') return ok(notReadyWhenFull);
@@ -138,11 +138,13 @@ function checkPool(
   if (typeof blocks === 'string') return ioError(`read pool ${pool.name}`, blocks);
   const open = blocks.filter(({ area, isMarked }) => area === 'blocks' && isMarked);
   const why = agent?.pools[pool.name]?.reason ?? agent?.reasons.join('; ');
-  const unmarked = blocks.find(({ isMarked }) => !isMarked);
-  const tidied = unmarked && unmarkedText(unmarked.block);
+  const blockWithoutMarker = blocks.find(({ isMarked }) => !isMarked);
+  const lostMarkerText = blockWithoutMarker && unmarkedText(blockWithoutMarker.block);
   const details =
-    tidied ?? (why || 'the agent is requesting one from other hosts; see `hedgerow status`');
-  const isOnDemand = agent?.pools[pool.name]?.isOnDemand === true && unmarked === undefined;
+    lostMarkerText ??
+    (why || 'the agent is requesting one from other hosts; see `hedgerow status`');
+  const isOnDemand =
+    agent?.pools[pool.name]?.isOnDemand === true && blockWithoutMarker === undefined;
   if (open.length === 0 && !isOnDemand)
     return cniError('notAvailable', `this host has no block of pool ${pool.name}`, details);
   if (!options.notReadyWhenFull) return ok(undefined);

@@ -5,7 +5,7 @@ import { ticketsPath } from '@hedgerow/core/internal/noSpace';
 import { expect, test } from 'vitest';
 import type { Port } from '../port.ts';
 import { createTestNode } from '../testPort.ts';
-import { type Waiting, waiter } from './waiter.ts';
+import { createSpaceWaiter, type WaitState } from './waiter.ts';
 
 const pool = { name: 'default', prefix: prefixOf('10.244.0.0/16'), blockLength: 30 };
 const request = { pool, excluded: [] } as unknown as PoolWish;
@@ -30,7 +30,7 @@ function stage(hasTickets: boolean) {
     randomId: () => 'ab',
     openTicket: (path) => (files.writeText(path, '') ? undefined : { sleepMs, close: () => {} }),
   };
-  const waiting: Waiting = { port: port as Port, place, agent: undefined };
+  const waiting: WaitState = { port: port as Port, place, agent: undefined };
   const tickets = () => files.readdir(ticketsPath(place));
   return { files, place, clock, sleeps, waiting, tickets };
 }
@@ -43,7 +43,7 @@ test.each([
   const { files, place, sleeps, waiting } = stage(true);
   for (let at = 0; at < others; at++) files.writeText(`${ticketsPath(place)}/default@1-${at}`, '');
   const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
-  const wait = waiter({ ...waiting, agent, mayExtend }, 5_000);
+  const wait = createSpaceWaiter({ ...waiting, agent, mayExtend }, 5_000);
   while (wait(request, none));
   expect(sleeps).toEqual(all);
 });
@@ -53,7 +53,7 @@ test.each([
   ['a fixed address does not extend its wait', { ...request, requested: pool.prefix }, 5_000],
 ])('while blocks open for others, the last ADD of a burst for %s', (_, wanted, totalMs) => {
   const { files, place, sleeps, waiting } = stage(true);
-  const wait = waiter({ ...waiting, mayExtend: true }, 5_000);
+  const wait = createSpaceWaiter({ ...waiting, mayExtend: true }, 5_000);
   wait(wanted, none);
   files.touch(areaPath(place, pool.name, 'blocks'));
   while (wait(wanted, none));
@@ -62,7 +62,7 @@ test.each([
 
 test('without a running agent, a waiting ADD polls once a second, and finally leaves the wait queue', () => {
   const { sleeps, waiting, tickets } = stage(true);
-  const wait = waiter(waiting, 2_500);
+  const wait = createSpaceWaiter(waiting, 2_500);
   while (wait(request, none)) expect(tickets()).toEqual(['default@1000000-ab']);
   waiting.budget?.requester.end();
   expect([sleeps, tickets()]).toEqual([[1_000, 1_000, 500], []]);
@@ -70,7 +70,7 @@ test('without a running agent, a waiting ADD polls once a second, and finally le
 
 test('a waiting ADD recreates its expired queue ticket, and keeps its place in the queue', () => {
   const { files, place, waiting, tickets } = stage(true);
-  const wait = waiter(waiting, 5_000);
+  const wait = createSpaceWaiter(waiting, 5_000);
   wait(request, none);
   files.unlink(`${ticketsPath(place)}/default@1000000-ab`);
   wait(request, none);
@@ -79,14 +79,14 @@ test('a waiting ADD recreates its expired queue ticket, and keeps its place in t
 
 test('an ADD polls at short intervals if the agent is too old to have a wait queue', () => {
   const { sleeps, waiting } = stage(false);
-  const wait = waiter(waiting, 1_000);
+  const wait = createSpaceWaiter(waiting, 1_000);
   while (wait(request, none));
   expect([sleeps[0], Math.max(...sleeps)]).toEqual([2, 50]);
 });
 
 test('an ADD that was suspended past its deadline searches for an address once more', () => {
   const { clock, waiting } = stage(true);
-  const wait = waiter(waiting, 5_000);
+  const wait = createSpaceWaiter(waiting, 5_000);
   wait(request, none);
   clock.passedMs += 10_000;
   expect([wait(request, none), wait(request, none)]).toEqual([true, false]);
@@ -100,7 +100,7 @@ test.each([
   (mayExtend, seconds) => {
     const { files, place, sleeps, waiting } = stage(true);
     const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
-    const wait = waiter({ ...waiting, agent, mayExtend }, 5_000);
+    const wait = createSpaceWaiter({ ...waiting, agent, mayExtend }, 5_000);
     while (wait({ ...request, requested: pool.prefix, isMoving: true }, none));
     expect(sleeps).toEqual(Array(seconds).fill(1_000));
   },

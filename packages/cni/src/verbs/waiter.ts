@@ -28,7 +28,7 @@ const burstSize = 32;
 const burstWaitMs = 30_000;
 
 /** The state that one ADD keeps across all its waits for a block. */
-export interface Waiting {
+export interface WaitState {
   readonly port: Port;
   readonly place: RunPlace;
   readonly agent: AgentFile | undefined;
@@ -42,27 +42,27 @@ export interface Waiting {
 }
 
 /** Returns a function that sleeps and returns true, or returns false when `WaitBudget` ends the wait. `waitMs` covers all pools of one ADD. */
-export function waiter(
-  waiting: Waiting,
+export function createSpaceWaiter(
+  waitState: WaitState,
   waitMs: number,
 ): (request: PoolWish, shortage: Shortage) => boolean {
-  const { port, place, agent } = waiting;
+  const { port, place, agent } = waitState;
   let pauseMs = firstPauseMs;
-  let mayExtend = waiting.mayExtend;
-  let isServed: boolean | undefined;
+  let mayExtend = waitState.mayExtend;
+  let willBeWoken: boolean | undefined;
   return (request, shortage) => {
-    waiting.budget ??= new WaitBudget(port, () => port.nowMs(), new BlockRequester(port), waitMs);
-    const { budget } = waiting;
+    waitState.budget ??= new WaitBudget(port, () => port.nowMs(), new BlockRequester(port), waitMs);
+    const { budget } = waitState;
     const pause = budget.pause(place, agent, request, shortage);
     if (!pause) return false;
     const { ticket, dueInMs, leftMs } = pause;
-    isServed ??= agent?.wakesWaiters === true && isRunning(port, agent);
-    const sleepMs = isServed && !request.requested ? maxSleepMs : dueInMs;
+    willBeWoken ??= agent?.wakesWaiters === true && isRunning(port, agent);
+    const sleepMs = willBeWoken && !request.requested ? maxSleepMs : dueInMs;
     if (leftMs > 0) (ticket ?? port).sleepMs(Math.min(ticket ? sleepMs : pauseMs, leftMs));
     pauseMs = Math.min(maxPauseMs, pauseMs * 1.25);
     if (budget.woke() >= waitMs && mayExtend) {
       mayExtend = false;
-      if (isBurst(waiting, request, waitMs)) budget.waitMs = burstWaitMs;
+      if (shouldExtendWait(waitState, request, waitMs)) budget.waitMs = burstWaitMs;
     }
     return true;
   };
@@ -73,16 +73,16 @@ export function waiter(
  * to this node, or if other ADDs took the blocks that opened meanwhile. The agent must also be running, and must have
  * reported no obstacle.
  */
-function isBurst(
-  { port, place }: Waiting,
+function shouldExtendWait(
+  { port, place }: WaitState,
   { pool, requested, isMoving }: PoolWish,
   waitMs: number,
 ): boolean {
   const tickets = port.files.readdir(ticketsPath(place));
   const blocks = port.files.lstat(areaPath(place, pool.name, 'blocks'));
   if (typeof tickets === 'string' || typeof blocks === 'string') return false;
-  const isComing = requested ? isMoving : port.wallMs() - blocks.mtimeMs < waitMs;
-  if (tickets.length < burstSize && !isComing) return false;
+  const isSpaceExpected = requested ? isMoving : port.wallMs() - blocks.mtimeMs < waitMs;
+  if (tickets.length < burstSize && !isSpaceExpected) return false;
   const read = readAgent(port, place);
   const agent = read.ok ? read.value : undefined;
   const { isBlocked, shortage } = agent?.pools[pool.name] ?? {};
