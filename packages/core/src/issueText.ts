@@ -22,11 +22,11 @@ export function issueText(issue: z.core.$ZodRawIssue): string {
       if (issue.input === undefined) return 'is missing';
       return `must be ${kinds[issue.expected] ?? issue.expected}`;
     case 'invalid_value':
-      return `must be ${listed(issue.values.map(String))}`;
+      return `must be ${joinWithOr(issue.values.map(String))}`;
     case 'too_small':
-      return sized(issue.origin, issue.minimum, 'or more');
+      return describeBound(issue.origin, issue.minimum, 'or more');
     case 'too_big':
-      return sized(issue.origin, issue.maximum, 'or less');
+      return describeBound(issue.origin, issue.maximum, 'or less');
     case 'unrecognized_keys':
       return `has unknown keys: ${issue.keys.map((key) => `"${key}"`).join(', ')}`;
     default:
@@ -34,7 +34,7 @@ export function issueText(issue: z.core.$ZodRawIssue): string {
   }
 }
 
-function sized(origin: string, bound: number | bigint, direction: string): string {
+function describeBound(origin: string, bound: number | bigint, direction: string): string {
   if (origin === 'string')
     return `must have ${bound} ${bound === 1 ? 'character' : 'characters'} ${direction}`;
   if (origin === 'array')
@@ -42,7 +42,7 @@ function sized(origin: string, bound: number | bigint, direction: string): strin
   return `must be ${bound} ${direction}`;
 }
 
-function listed(values: readonly string[]): string {
+function joinWithOr(values: readonly string[]): string {
   if (values.length < 2) return values.join();
   return `${values.slice(0, -1).join(', ')} or ${values.at(-1)}`;
 }

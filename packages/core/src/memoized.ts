@@ -5,29 +5,29 @@
  * cached.
  */
 export function memoized<T>(maxEntries: number, compute: (text: string) => T): (text: string) => T {
-  const known = new Map<string, T>();
+  const cache = new Map<string, T>();
   return (text) => {
-    let result = known.get(text);
+    let result = cache.get(text);
     if (result !== undefined) return result;
     result = compute(text);
-    if (known.size >= maxEntries) known.clear();
-    if (result !== undefined) known.set(text, result);
+    if (cache.size >= maxEntries) cache.clear();
+    if (result !== undefined) cache.set(text, result);
     return result;
   };
 }
 
 /** A map, weak or not. */
-interface Memory<K, T> {
+interface Cache<K, T> {
   get(key: K): T | undefined;
   set(key: K, value: T): unknown;
 }
 
-/** Returns the value cached in `known` for this key. On a miss, computes it with `make` and caches it. */
-export function once<K, T>(known: Memory<K, T>, key: K, make: (key: K) => T): T {
-  let value = known.get(key);
+/** Returns the value cached in `cache` for this key. On a miss, computes it with `compute` and caches it. */
+export function getOrCompute<K, T>(cache: Cache<K, T>, key: K, compute: (key: K) => T): T {
+  let value = cache.get(key);
   if (value === undefined) {
-    value = make(key);
-    known.set(key, value);
+    value = compute(key);
+    cache.set(key, value);
   }
   return value;
 }

@@ -48,21 +48,22 @@ export function checkOptions<T extends object>(
   options: T,
   expected: OptionKinds<T>,
 ): Result<T, Refusal<'bad-option'>> {
-  if (!isObject(options)) return refuse('bad-option', wrongKind('options', 'an object', options));
+  if (!isObject(options))
+    return refuse('bad-option', wrongTypeMessage('options', 'an object', options));
   for (const [name, kindSpec] of Object.entries<string>(expected)) {
     const value: unknown = options[name as keyof T];
     const kind = kindSpec.replace('?', '') as OptionKind;
     if (isOfKind[kind](value) || (value === undefined && kind !== kindSpec)) continue;
-    return refuse('bad-option', wrongKind(name, kind, value));
+    return refuse('bad-option', wrongTypeMessage(name, kind, value));
   }
   return ok(options);
 }
 
 /** The error message for an option whose value has the wrong type. */
-export function wrongKind(name: string, kind: OptionKind, value: unknown): string {
+export function wrongTypeMessage(name: string, kind: OptionKind, value: unknown): string {
   if (kind === 'a list of texts' && Array.isArray(value)) {
     const at = value.findIndex((each) => !isText(each));
-    return wrongKind(`${name}[${at}]`, 'a text', value[at]);
+    return wrongTypeMessage(`${name}[${at}]`, 'a text', value[at]);
   }
   return `\`${name}\` must be ${kind.replace('text', 'string')}, not ${quote(value)}`;
 }

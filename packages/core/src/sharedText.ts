@@ -5,7 +5,7 @@
  * still garbage-collected, so untrusted input cannot pile up. A slice is copied, which frees the string that it came
  * from.
  */
-export function sharedText(text: string): string {
+export function internString(text: string): string {
   const holder: Record<string, true> = Object.create(null);
   holder[text] = true;
   return Object.keys(holder)[0] as string;

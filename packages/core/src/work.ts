@@ -4,7 +4,7 @@
 export type Work<T> = Generator<number, T, void>;
 
 /** Runs a computation to its end. */
-export function finish<T>(work: Work<T>): T {
+export function runToEnd<T>(work: Work<T>): T {
   for (;;) {
     const step = work.next();
     if (step.done) return step.value;
@@ -12,7 +12,7 @@ export function finish<T>(work: Work<T>): T {
 }
 
 /** Runs a computation until it has handled at least `items` items. Returns its result if it ends before that. */
-export function advance<T>(work: Work<T>, items: number): { readonly value: T } | undefined {
+export function runSlice<T>(work: Work<T>, items: number): { readonly value: T } | undefined {
   for (let left = items; left > 0; ) {
     const step = work.next();
     if (step.done) return step;

@@ -1,6 +1,6 @@
 // Parses, formats and compares single addresses. Parsing never throws: a refusal says what is wrong and what to write.
 
-import { wrongKind } from '../options.ts';
+import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { explainAddress } from './explain.ts';
 import { readIpv4, writeIpv4 } from './ipv4.ts';
@@ -17,7 +17,8 @@ export function bitsOf(family: Family): 32 | 128 {
  * with code `bad-address`.
  */
 export function parseAddress(text: string): Result<Address, Refusal<'bad-address'>> {
-  if (typeof text !== 'string') return refuse('bad-address', wrongKind('address', 'a text', text));
+  if (typeof text !== 'string')
+    return refuse('bad-address', wrongTypeMessage('address', 'a text', text));
   const address = readAddress(text, text.length);
   return address ? ok(address) : refuse('bad-address', explainAddress(text));
 }

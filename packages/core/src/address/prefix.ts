@@ -1,7 +1,7 @@
 // CIDR prefixes: text, order, bounds. Every Prefix made here has its host bits clear.
 
 import { memoized } from '../memoized.ts';
-import { wrongKind } from '../options.ts';
+import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { bitsOf, compareAddress, formatAddress, readAddress } from './address.ts';
 import { explainAddress, quote } from './explain.ts';
@@ -15,7 +15,8 @@ export type PrefixRefusal = Refusal<'bad-prefix' | 'host-bits'>;
  * with code `host-bits`, and the message suggests the intended prefix.
  */
 export function parsePrefix(text: string): Result<Prefix, PrefixRefusal> {
-  if (typeof text !== 'string') return refuse('bad-prefix', wrongKind('prefix', 'a text', text));
+  if (typeof text !== 'string')
+    return refuse('bad-prefix', wrongTypeMessage('prefix', 'a text', text));
   const slash = text.indexOf('/');
   if (slash < 0)
     return refuse('bad-prefix', `${quote(text)} has no prefix length, as in 10.0.0.0/24`);

@@ -11,7 +11,7 @@ import {
 } from '../address/index.ts';
 import { formatSpan, parseSpan, prefixesOf } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
-import { wrongKind } from '../options.ts';
+import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { reservedReason } from './candidates.ts';
 import { blockOf } from './subnet.ts';
@@ -41,7 +41,7 @@ export function parseExcluded(
  */
 export function parseRequested(text: string): Result<Address, Refusal<'bad-request'>> {
   if (typeof text !== 'string')
-    return refuse('bad-request', wrongKind('requested address', 'a text', text));
+    return refuse('bad-request', wrongTypeMessage('requested address', 'a text', text));
   const [head = '', length, rest] = text.split('/', 3);
   const parsed = parseAddress(head);
   if (!parsed.ok) return refuse('bad-request', `requested address: ${parsed.error.message}`);

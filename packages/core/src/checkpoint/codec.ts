@@ -11,10 +11,10 @@ import { concat, type MemberId, sha256Hex } from '../crypto/index.ts';
 import { decodeEntry, entryId, type RecordId } from '../entries/index.ts';
 import { idShape, memberShape, networkShape } from '../entries/shapeFields.ts';
 import type { Guardian } from '../estate/types.ts';
-import { once } from '../memoized.ts';
+import { getOrCompute } from '../memoized.ts';
 import { isCanonicalPrefix } from '../pool/table.ts';
 import { must, ok, type Refusal, type Result, refuse } from '../result.ts';
-import { finish, type Work } from '../work.ts';
+import { runToEnd, type Work } from '../work.ts';
 import { encodingList, encodingMap, header, Reader } from './cbor.ts';
 import { EncodedEntries } from './encodedEntries.ts';
 import { Tombstones, tombstoneLength } from './tombstones.ts';
@@ -31,7 +31,7 @@ const encodedFields = new WeakMap<Base, Uint8Array>();
 
 /** The hash that names a base. */
 export function baseId(base: Base): string {
-  return ids.get(base) ?? finish(hashingBase(base));
+  return ids.get(base) ?? runToEnd(hashingBase(base));
 }
 
 /** `baseId`, with pauses. */
@@ -48,12 +48,12 @@ export function* hashingBase(base: Base): Work<string> {
 export function checkpointOf(base: Base, round: number, votes: Checkpoint['votes']): Checkpoint {
   const id = baseId(base);
   const { encoded } = EncodedEntries.from(base.entries);
-  const fields = encodedFields.get(base) ?? finish(encodingMap(fieldsOf(base)));
+  const fields = encodedFields.get(base) ?? runToEnd(encodingMap(fieldsOf(base)));
   const head = [header('array', 5), encode(tag), fields, header('array', encoded.size)];
-  const tail = [encode(round), finish(encodingList([...votes]))];
+  const tail = [encode(round), runToEnd(encodingList([...votes]))];
   const headers = new Map<number, Uint8Array>();
   const headerOf = ({ length }: Uint8Array): Uint8Array =>
-    once(headers, length, () => header('bytes', length));
+    getOrCompute(headers, length, () => header('bytes', length));
   const parts = [...head, ...encoded.values(), ...Array.from(encoded.values(), headerOf), ...tail];
   const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
   let end = 0;
@@ -77,7 +77,7 @@ type Read = Result<Checkpoint, Refusal<'malformed-checkpoint'>>;
 
 /** Decodes a checkpoint, and checks its form but no signature. The result keeps `bytes`, which must not change. */
 export function readCheckpoint(bytes: Uint8Array): Read {
-  return finish(readingCheckpoint(bytes));
+  return runToEnd(readingCheckpoint(bytes));
 }
 
 /** `readCheckpoint`, with pauses. */

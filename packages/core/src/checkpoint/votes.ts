@@ -16,7 +16,7 @@ import {
 import { bytesField, type Envelope, readEnvelope, signEnvelope } from '../entries/envelope.ts';
 import type { SignedRegister } from '../entries/index.ts';
 import { idShape } from '../entries/shapeFields.ts';
-import { once } from '../memoized.ts';
+import { getOrCompute } from '../memoized.ts';
 import type { Work } from '../work.ts';
 import type { Checkpoint } from './types.ts';
 
@@ -190,7 +190,7 @@ export class Proposals {
    * generation.
    */
   add({ body }: SignedRegister): void {
-    const read = once(statements, body.certificate, readStatement);
+    const read = getOrCompute(statements, body.certificate, readStatement);
     if (read?.fields[0] !== this.#generation) return;
     const { member, signature } = read;
     const [generation, round, id, statement] = read.fields;

@@ -2,7 +2,7 @@
 // bounded and never throws. Ids and signatures do not depend on these bytes, only on the fields.
 import { type DecodeOptions, decode, encode } from 'cborg';
 import { type Refusal, type Result, refuse } from '../result.ts';
-import { sharedText } from '../sharedText.ts';
+import { internString } from '../sharedText.ts';
 import { checkEntry } from './entryShape.ts';
 import type { SignedEntry } from './types.ts';
 
@@ -56,6 +56,6 @@ function shrink(decoded: object): void {
   const fields = decoded as Record<string, unknown>;
   for (const [name, value] of Object.entries(fields)) {
     if (Array.isArray(value)) fields[name] = value.slice();
-    else if (typeof value === 'string' && names.has(name)) fields[name] = sharedText(value);
+    else if (typeof value === 'string' && names.has(name)) fields[name] = internString(value);
   }
 }

@@ -7,7 +7,7 @@
  */
 import { prefixOf, sizeOf } from '../address/index.ts';
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
-import { once } from '../memoized.ts';
+import { getOrCompute } from '../memoized.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import type { Changed, ChangeRefusal, DurableBinding, DurableChange } from './changes.ts';
 import type { Bound, Estate, Holding } from './types.ts';
@@ -59,7 +59,7 @@ const weights = new WeakMap<Bound, number>();
 /** How many durable addresses these holdings or transfers have. */
 export function countIn(blocks: readonly Bound[]): number {
   let sum = 0;
-  for (const block of blocks) sum += once(counts, block, () => entriesOf(block).length);
+  for (const block of blocks) sum += getOrCompute(counts, block, () => entriesOf(block).length);
   return sum;
 }
 
@@ -75,7 +75,7 @@ const bindingBytes = 16;
 /** The size of these holdings with their durable addresses and names, in units of one plain holding. */
 export function weightIn(blocks: readonly Bound[]): number {
   let bytes = 0;
-  for (const block of blocks) if (block.durableKeys) bytes += once(weights, block, bytesOf);
+  for (const block of blocks) if (block.durableKeys) bytes += getOrCompute(weights, block, bytesOf);
   return blocks.length + bytes / holdingBytes;
 }
 

@@ -16,7 +16,7 @@ import {
   supernet,
 } from '../address/index.ts';
 import type { Cidr, Prefix } from '../address/types.ts';
-import { once } from '../memoized.ts';
+import { getOrCompute } from '../memoized.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
 /**
@@ -175,6 +175,6 @@ export function mergedPrefixes(holdings: readonly Holding[]): readonly Prefix[] 
 /** `Map.groupBy`, which ES2023 lacks. */
 export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
-  for (const item of items) once(groups, keyOf(item), (): T[] => []).push(item);
+  for (const item of items) getOrCompute(groups, keyOf(item), (): T[] => []).push(item);
   return groups;
 }

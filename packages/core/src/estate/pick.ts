@@ -18,7 +18,7 @@ import type { Cidr, Prefix } from '../address/types.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { maxPredecessors } from '../entries/entryShape.ts';
 import type { RecordBody } from '../entries/types.ts';
-import { once } from '../memoized.ts';
+import { getOrCompute } from '../memoized.ts';
 import type { Pool } from '../pool/types.ts';
 import { exactReserveBlocks, ofUse, overlapping } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';
@@ -28,8 +28,8 @@ const merged = new WeakMap<readonly Holding[], Map<string, readonly Prefix[]>>()
 
 /** A pool's reserve, merged into the largest possible prefixes regardless of records. */
 function aggregates({ holdings }: Estate, pool: string): readonly Prefix[] {
-  const known = once(merged, holdings, () => new Map<string, readonly Prefix[]>());
-  return once(known, pool, () =>
+  const known = getOrCompute(merged, holdings, () => new Map<string, readonly Prefix[]>());
+  return getOrCompute(known, pool, () =>
     mergePrefixes(ofUse(holdings, pool, 'reserve').map((h) => prefixOf(h.prefix))),
   );
 }

@@ -10,7 +10,7 @@ import {
 } from '../address/index.ts';
 import { listItems, parseSpan, prefixesOf } from '../address/spans.ts';
 import type { Cidr } from '../address/types.ts';
-import { wrongKind } from '../options.ts';
+import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 
 /** Maximum excluded prefixes per pool. The plugin reads them all at every ADD. */
@@ -44,7 +44,7 @@ export function editExclusions(
 
 /** Why a pool with this prefix cannot have these exclusions, or undefined. */
 export function exclusionsProblem(exclude: readonly Cidr[], prefix: Prefix): string | undefined {
-  if (!Array.isArray(exclude)) return wrongKind('exclude', 'a list', exclude);
+  if (!Array.isArray(exclude)) return wrongTypeMessage('exclude', 'a list', exclude);
   if (exclude.length === 0 || exclude.length > maxExcluded) {
     return `exclude has ${exclude.length} prefixes and must have 1 to ${maxExcluded}; use fewer, larger prefixes`;
   }

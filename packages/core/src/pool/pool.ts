@@ -13,7 +13,7 @@ import {
   quote,
   specialRange,
 } from '../address/index.ts';
-import { wrongKind } from '../options.ts';
+import { wrongTypeMessage } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import {
   conflictProblem,
@@ -60,7 +60,7 @@ function clashOf(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined {
 /** Validates one pool, which may be untrusted input. Does not compare it with other pools. */
 export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   if (typeof pool?.name !== 'string')
-    return refuse('bad-pool', wrongKind('pool.name', 'a text', pool?.name));
+    return refuse('bad-pool', wrongTypeMessage('pool.name', 'a text', pool?.name));
   if (!/^[a-z0-9-]{1,63}$/.test(pool.name)) {
     return badPool(pool.name, 'the name must have 1 to 63 of the characters a-z, 0-9 and "-"');
   }

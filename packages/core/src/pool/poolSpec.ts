@@ -9,7 +9,7 @@ import {
   quote,
 } from '../address/index.ts';
 import { parseSpan, prefixesOf } from '../address/spans.ts';
-import { wrongKind } from '../options.ts';
+import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
 import { badPool, checkPool, type PoolRefusal } from './pool.ts';
@@ -92,7 +92,7 @@ export function namesBlock(text: string): boolean {
 type Written = Omit<Pool, 'blockLength'> & Partial<Pick<Pool, 'blockLength'>>;
 
 function readSpec(text: string): Result<Written, PoolRefusal> {
-  if (typeof text !== 'string') return refuse('bad-pool', wrongKind('pool', 'a text', text));
+  if (typeof text !== 'string') return refuse('bad-pool', wrongTypeMessage('pool', 'a text', text));
   const [head = '', ...tail] = text.split(',');
   const [name = '', cidr] = head.split(/=(.*)/s, 2).map((part) => part.trim());
   if (cidr === undefined) return badPool(text, 'write NAME=CIDR, as in default=10.244.0.0/16');

@@ -12,7 +12,7 @@ import {
   spansOverlap,
   withoutSpans,
 } from '../address/spans.ts';
-import { wrongKind } from '../options.ts';
+import { wrongTypeMessage } from '../options.ts';
 import { must, ok, type Result, refuse } from '../result.ts';
 
 /** Most items in `range`, and in `static`. The plugin reads them at every ADD. */
@@ -84,7 +84,7 @@ export function rangesProblem(
   items: readonly string[],
   prefix: Prefix,
 ): string | undefined {
-  if (!Array.isArray(items)) return wrongKind(key, 'a list', items);
+  if (!Array.isArray(items)) return wrongTypeMessage(key, 'a list', items);
   if (items.length === 0 || items.length > maxRanges)
     return `${key} has ${items.length} items and must have 1 to ${maxRanges}; use fewer, larger ranges`;
   for (const [at, item] of items.entries()) {

@@ -14,8 +14,8 @@ import type { MemberId, NetworkId } from '../crypto/types.ts';
 import type { GiveUpOrder, GiveUpTrust } from '../entries/order.ts';
 import type { SignedEntry, SignedRecord, SignedRegister } from '../entries/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
-import { once } from '../memoized.ts';
-import { sharedText } from '../sharedText.ts';
+import { getOrCompute } from '../memoized.ts';
+import { internString } from '../sharedText.ts';
 import { appended } from '../shortLists.ts';
 import {
   type Certificate,
@@ -74,7 +74,7 @@ class KnownStops {
     // Drop old reconfigurations to bound memory: a long-lived member changes guardians often, and each reconfiguration
     // has several votes.
     const others = known.filter((each) => !isOld(each.epoch, latest));
-    this.stops.set(sharedText(owner), appended(others, { epoch, digestPrefix, place }));
+    this.stops.set(internString(owner), appended(others, { epoch, digestPrefix, place }));
   }
 
   of(owner: MemberId, epoch: number, latest: number): readonly StopProof[] {
@@ -205,14 +205,14 @@ class Book implements RegisterBook {
 
   private end(owner: MemberId): void {
     if (!this.departed.has(owner)) this.sets.end(owner);
-    this.departed.add(sharedText(owner));
+    this.departed.add(internString(owner));
   }
 
   /** Applies an override, which ends a register or makes its owner its only guardian. True if that is new. */
   private overrule(override: Override): boolean {
     const { owner, next, order } = override;
     if (!this.trust.authorities.has(order.by)) {
-      once(this.unordered, order.by, () => []).push(override);
+      getOrCompute(this.unordered, order.by, () => []).push(override);
       return false;
     }
     if (!this.isSigned(override)) return false;
@@ -271,7 +271,7 @@ class Book implements RegisterBook {
 
   private wait(item: CertificateEntry): void {
     const { owner, epoch } = item.certificate;
-    once(this.waiting, keyOf(owner, epoch), () => []).push(item);
+    getOrCompute(this.waiting, keyOf(owner, epoch), () => []).push(item);
   }
 
   private woken(owner: MemberId, epoch: number): readonly CertificateEntry[] {

@@ -12,7 +12,7 @@ import { recordId } from '../entries/names.ts';
 import type { GiveUpOrder } from '../entries/order.ts';
 import type { RecordBody, RecordId } from '../entries/types.ts';
 import type { Estate, GuardianSet } from '../estate/types.ts';
-import { once } from '../memoized.ts';
+import { getOrCompute } from '../memoized.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import type { Cell, Digest } from './cell.ts';
 import { digestOfHead, type Head, headOf, statementBytes, vouchedRecords } from './estateRules.ts';
@@ -62,10 +62,10 @@ export function isCertified(
   set: GuardianSet,
 ): boolean {
   if (set.epoch !== certificate.epoch) return false;
-  const known = once(answers, verify, () => new WeakMap());
-  const bySet = once(known, certificate, () => new Map());
+  const known = getOrCompute(answers, verify, () => new WeakMap());
+  const bySet = getOrCompute(known, certificate, () => new Map());
   const key = `${network} ${newSetText(set)}`;
-  return once(bySet, key, () => isVoted(network, verify, certificate, set));
+  return getOrCompute(bySet, key, () => isVoted(network, verify, certificate, set));
 }
 
 /** Cache of `digestShown` by cluster id. In a simulation, all members of one process compute the same digests. */
@@ -74,8 +74,8 @@ const digests = new WeakMap<Certificate, Map<NetworkId, Digest>>();
 /** The digest of the cell that a certificate shows. */
 export function digestShown(network: NetworkId, certificate: Certificate): Digest {
   const { owner, epoch, head } = certificate;
-  const known = once(digests, certificate, () => new Map());
-  return once(known, network, () => digestOfHead(network, owner, epoch, head));
+  const known = getOrCompute(digests, certificate, () => new Map());
+  return getOrCompute(known, network, () => digestOfHead(network, owner, epoch, head));
 }
 
 function isVoted(
@@ -101,8 +101,8 @@ export function vouchesFor(certificate: Certificate, body: RecordBody): boolean 
   const { head, path } = certificate;
   if (body.kind === 'take-back') return head.sealed;
   if (body.kind !== 'reclaim' || path === undefined) return false;
-  const known = once(vouched, certificate, () => new WeakMap());
-  return once(known, body, () => isOnPath(head.records, recordId(body), path));
+  const known = getOrCompute(vouched, certificate, () => new WeakMap());
+  return getOrCompute(known, body, () => isOnPath(head.records, recordId(body), path));
 }
 
 /** Cache of Merkle path checks, because a record that waits for its proof is checked repeatedly. */
@@ -172,7 +172,7 @@ const proofs = new WeakMap<Uint8Array, Decoded<Certificate | Override>>();
 
 /** Decodes a certificate or an override, without verifying signatures. Code: `malformed-certificate`. */
 export function decodeProof(bytes: Uint8Array): Decoded<Certificate | Override> {
-  return once(proofs, bytes, () => decodeAs(proofShape, bytes));
+  return getOrCompute(proofs, bytes, () => decodeAs(proofShape, bytes));
 }
 
 type Decoded<T> = Result<T, Refusal<'malformed-certificate'>>;

@@ -12,7 +12,7 @@ import type { RecordId } from '../entries/types.ts';
 import { applyChange } from '../estate/change.ts';
 import type { Change } from '../estate/changes.ts';
 import type { Estate, GuardianSet } from '../estate/types.ts';
-import { once } from '../memoized.ts';
+import { getOrCompute } from '../memoized.ts';
 import type { Cell, Digest, Rules, Statement } from './cell.ts';
 import { estateBytes } from './estateBytes.ts';
 import { merkleRoot } from './merkle.ts';
@@ -42,7 +42,7 @@ export interface Head {
  * Ids of the reclaim records in the outbox. Their previous owner did not sign them, so the guardians' votes prove them.
  */
 export function vouchedRecords(estate: Estate): readonly RecordId[] {
-  return once(vouched, estate.outbox, (outbox) =>
+  return getOrCompute(vouched, estate.outbox, (outbox) =>
     outbox
       .filter(({ record }) => record.body.kind === 'reclaim')
       .map(({ record }) => recordId(record.body)),
@@ -61,7 +61,7 @@ interface Named {
 }
 
 function nameOf(value: Estate): Named {
-  return once(named, value, () => {
+  return getOrCompute(named, value, () => {
     const bytes = estateBytes(value);
     const hashes = { estate: sha256Hex(bytes), records: merkleRoot(vouchedRecords(value)) };
     return { hashes, length: bytes.length };

@@ -7,7 +7,7 @@
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian } from '../estate/types.ts';
-import { once } from '../memoized.ts';
+import { getOrCompute } from '../memoized.ts';
 import { guardianKey } from './quorum.ts';
 
 /** A member that may become a guardian. */
@@ -129,8 +129,8 @@ function weightOf(seed: string, member: MemberId): string {
   }
   weighed += 1;
   const make = (): string => sha256Hex(utf8(`hedgerow/guardian/1\n${seed}\n${member}`));
-  return once(
-    once(weights, seed, () => new Map<MemberId, string>()),
+  return getOrCompute(
+    getOrCompute(weights, seed, () => new Map<MemberId, string>()),
     member,
     make,
   );

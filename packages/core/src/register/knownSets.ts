@@ -8,8 +8,8 @@
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
-import { once } from '../memoized.ts';
-import { sharedText } from '../sharedText.ts';
+import { getOrCompute } from '../memoized.ts';
+import { internString } from '../sharedText.ts';
 import { inserted } from '../shortLists.ts';
 import { compareTexts } from './ballot.ts';
 import { guardianKey, newSetText } from './quorum.ts';
@@ -105,7 +105,7 @@ export class KnownSets {
   }
 
   private chainOf(owner: MemberId): Chain {
-    return once(this.chains, sharedText(owner), () => {
+    return getOrCompute(this.chains, internString(owner), () => {
       return { epochs: [], sets: [], latest: undefined, isOver: false };
     });
   }
@@ -140,7 +140,7 @@ export class KnownSets {
     if (known !== undefined) return known;
     this.numbers.set(key, this.guardians.length);
     this.keys.push(key);
-    const [member, store] = [sharedText(guardian.member), sharedText(guardian.store)];
+    const [member, store] = [internString(guardian.member), internString(guardian.store)];
     return this.guardians.push({ member, store }) - 1;
   }
 }

@@ -18,7 +18,7 @@ import {
 } from '../entries/index.ts';
 import { isPinStatement, memberOfPins } from '../membership/pins.ts';
 import { setText } from '../register/quorum.ts';
-import { finish, type Work } from '../work.ts';
+import { runToEnd, type Work } from '../work.ts';
 import { basePlaces } from './basePlaces.ts';
 import { type Content, OwnContent } from './content.ts';
 import { livingIn, matters } from './fold.ts';
@@ -123,7 +123,7 @@ export function* changesNothing(before: Held, base: Base): Work<boolean> {
   const successor = yield* Successor.build(before, trial);
   yield* successor.catchUp();
   // Both sides must have the same entries, so no pause comes between the next two lines.
-  finish(successor.catchUp());
+  runToEnd(successor.catchUp());
   const [view, members] = [before.set.ledger.view.canonicalBytes(), membersOf(before.set)];
   yield base.records.length;
   const { set } = successor.content;

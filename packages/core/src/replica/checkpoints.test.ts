@@ -21,7 +21,7 @@ import {
 } from '../entries/index.ts';
 import { certificateOf, proofOf, setOf } from '../register/fixtures.ts';
 import { must } from '../result.ts';
-import { advance, type Work } from '../work.ts';
+import { runSlice, type Work } from '../work.ts';
 import {
   adoptCheckpoint,
   adoptSuccessor,
@@ -104,7 +104,7 @@ describe.each(kinds)('a %s replica', (_, make) => {
     const grow = () => publish(a, grant(++count));
     function interrupted<T>(work: Work<T>): T {
       for (;;) {
-        const ended = advance(work, 8);
+        const ended = runSlice(work, 8);
         grow();
         if (ended) return ended.value;
       }

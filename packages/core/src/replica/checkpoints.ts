@@ -6,7 +6,7 @@ import { type Base, type Checkpoint, decidedBy, hashingBase } from '../checkpoin
 import type { MemberId, Verify } from '../crypto/index.ts';
 import { entryId, type RecordId, type SignedEntry, verifyEntry } from '../entries/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
-import { finish, type Work } from '../work.ts';
+import { runToEnd, type Work } from '../work.ts';
 import { changesNothing, Successor } from './adopt.ts';
 import { readingOr } from './bodies.ts';
 import { ReplicaCore } from './core.ts';
@@ -55,7 +55,7 @@ export function hasCut(replica: Replica, cut: Cut): boolean {
 
 /** The next base at a cut. Undefined if entries are missing or unreadable, or addresses are disputed. */
 export function baseAt(replica: Replica, cut: Cut): Base | undefined {
-  return finish(computingBase(replica, cut));
+  return runToEnd(computingBase(replica, cut));
 }
 
 /** `baseAt`, with pauses. It also computes the base's id, so that `baseId` returns at once. */
@@ -82,7 +82,7 @@ export function strandedBy(replica: Replica, successor: Successor): readonly Rec
   for (const { publisher, id } of core.log.missing(cutOf(checkpoint.base)))
     if (checkpoint.base.tombstones.has(publisher)) late.add(id);
   if (late.size === 0) return [];
-  const lost = finish(readingOr(successor.lostEntries(), []));
+  const lost = runToEnd(readingOr(successor.lostEntries(), []));
   return lost.map((entry) => entryId(entry)).filter((id) => late.has(id));
 }
 
@@ -98,7 +98,7 @@ export interface Carried {
  */
 export function carriedTo(replica: Replica, successor: Successor): Carried | undefined {
   const core = CoreReplica.coreOf(replica);
-  const lost = finish(readingOr(successor.lostEntries(), []));
+  const lost = runToEnd(readingOr(successor.lostEntries(), []));
   const clock = successor.content.log.next(core.client);
   if (clock === 0) return undefined;
   if (lost.length > 0) return { update: ReplicaCore.packAt(core, clock, lost) };

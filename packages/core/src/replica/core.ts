@@ -3,7 +3,7 @@
 import type { Digest } from '../crypto/index.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
 import { type Refusal, refuse } from '../result.ts';
-import { finish } from '../work.ts';
+import { runToEnd } from '../work.ts';
 import type { Successor } from './adopt.ts';
 import { type Content, type LeftOut, OwnContent, type Taken } from './content.ts';
 import type { Ledger } from './ledger.ts';
@@ -87,7 +87,7 @@ export class ReplicaCore {
   ): { dropped: readonly Place[]; lost: readonly SignedEntry[] } {
     const content = core.#content;
     if (!(content instanceof OwnContent)) throw new Error('shared replicas take no checkpoints');
-    const lost = finish(after.lostEntries());
+    const lost = runToEnd(after.lostEntries());
     const published = content.log.next(core.client);
     core.#isFromPast ||= published > 0 && after.content.log.next(core.client) > published;
     content.set = after.content.set;

@@ -13,7 +13,7 @@ import type { Rulings } from '../membership/rulings.ts';
 import type { OwnershipView } from '../ownership/index.ts';
 import type { RegisterBook } from '../register/types.ts';
 import { type Refusal, refuse } from '../result.ts';
-import { finish } from '../work.ts';
+import { runToEnd } from '../work.ts';
 import { Successor } from './adopt.ts';
 import { type Accepted, ReplicaCore } from './core.ts';
 import { defaultDiffBytes, maxLogs, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
@@ -46,7 +46,7 @@ export abstract class CoreReplica implements Replica {
     prepared?: Successor,
   ): readonly SignedEntry[] {
     const core = CoreReplica.coreOf(replica);
-    const successor = prepared ?? finish(Successor.build(core, checkpoint));
+    const successor = prepared ?? runToEnd(Successor.build(core, checkpoint));
     const { dropped, lost } = ReplicaCore.adopt(core, successor);
     (replica as CoreReplica).dropBodies?.(dropped);
     return lost;

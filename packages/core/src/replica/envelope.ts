@@ -16,7 +16,7 @@ import {
 } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { maxEntryBytes, type RecordId } from '../entries/index.ts';
-import { sharedText } from '../sharedText.ts';
+import { internString } from '../sharedText.ts';
 import type { Place } from './types.ts';
 
 const clientTag = 'hedgerow/client/1';
@@ -55,7 +55,7 @@ export function keyOf({ id, client, clock }: Pick<Place, 'id' | 'client' | 'cloc
 
 /** Extracts the entry id from a key, as a separate string. A plain slice would keep the whole key in memory. */
 export function idOfKey(key: string): RecordId {
-  return sharedText(key.slice(0, 2 * digestLength));
+  return internString(key.slice(0, 2 * digestLength));
 }
 
 /** The bytes that a publisher signs. They bind the encoded entry to this log position and cluster. */
@@ -104,7 +104,7 @@ export function readEnvelope(value: Uint8Array): Envelope | undefined {
   if (typeof storeId !== 'string' || !storeShape.test(storeId)) return undefined;
   if (!(signature instanceof Uint8Array) || signature.length !== signatureLength) return undefined;
   if (!(payload instanceof Uint8Array) || payload.length > maxEntryBytes) return undefined;
-  return { publisher: sharedText(publisher), storeId, signature, payload };
+  return { publisher: internString(publisher), storeId, signature, payload };
 }
 
 /** True when the envelope's publisher owns this client id and signed this log position. */

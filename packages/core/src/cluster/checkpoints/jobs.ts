@@ -3,7 +3,7 @@
  * in between, so a job only computes: a later step decides with its result, on the state of that moment.
  */
 
-import { advance, type Work } from '../../work.ts';
+import { runSlice, type Work } from '../../work.ts';
 import type { Job, Turn } from '../state/index.ts';
 import { checkpointsOf } from './state.ts';
 
@@ -28,7 +28,7 @@ export function isComputing(turn: Turn): boolean {
 /** Does one step's share of the oldest computation. */
 export function advanceJob(turn: Turn): void {
   const { jobs, itemsPerStep } = checkpointsOf(turn);
-  const ended = jobs[0] && advance(jobs[0] as Job<Turn>, itemsPerStep);
+  const ended = jobs[0] && runSlice(jobs[0] as Job<Turn>, itemsPerStep);
   if (ended === undefined) return;
   jobs.shift();
   ended.value(turn);

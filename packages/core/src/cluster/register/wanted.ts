@@ -3,7 +3,7 @@
 import { toHex, utf8 } from '../../crypto/index.ts';
 import type { MemberId, Signer } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
-import { memoized, once } from '../../memoized.ts';
+import { getOrCompute, memoized } from '../../memoized.ts';
 import { fillGuardians, largeSet, smallSet } from '../../register/guardians.ts';
 import { type Candidate, chooseGuardians, quorumOf, sameSet } from '../../register/index.ts';
 import { mayMoveForDrain } from '../guarding/index.ts';
@@ -127,7 +127,7 @@ const seeds = new WeakMap<Signer, (text: string) => string>();
  * will be drawn.
  */
 function seatsOf({ state, env }: Turn, owner: MemberId): string {
-  const signed = once(seeds, env.signer, (signer) =>
+  const signed = getOrCompute(seeds, env.signer, (signer) =>
     memoized(16, (text) => toHex(signer.sign(utf8(text)))),
   );
   return signed(`hedgerow/guardian-seats/1\n${state.network}\n${owner}`);
