@@ -2,7 +2,7 @@
 
 import { readIpv4 } from './ipv4.ts';
 
-const SHOWN = 60;
+const maxQuotedLength = 60;
 
 /**
  * Quotes a string for an error message, escapes control characters and truncates long input. Other values are described
@@ -12,16 +12,18 @@ export function quote(text: unknown): string {
   if (Array.isArray(text)) return 'a list';
   if (typeof text === 'object' && text !== null) return 'an object';
   if (typeof text !== 'string') return typeof text === 'function' ? 'a function' : String(text);
-  return JSON.stringify(text.length > SHOWN ? `${text.slice(0, SHOWN)}...` : text);
+  return JSON.stringify(
+    text.length > maxQuotedLength ? `${text.slice(0, maxQuotedLength)}...` : text,
+  );
 }
 
 /** Explains why a string is not a valid address. */
 export function explainAddress(text: string): string {
-  const shown = quote(text);
+  const quoted = quote(text);
   const slash = text.indexOf('/');
-  if (slash >= 0) return `${shown} has a prefix length; write the address alone`;
+  if (slash >= 0) return `${quoted} has a prefix length; write the address alone`;
   const problem = text.includes(':') ? ipv6Problem(text) : ipv4Problem(text);
-  return `${shown} is not an IP address: ${problem}`;
+  return `${quoted} is not an IP address: ${problem}`;
 }
 
 function ipv6Problem(text: string): string {
@@ -32,9 +34,9 @@ function ipv6Problem(text: string): string {
 
 function ipv4Problem(text: string): string {
   const octets = text.split('.', 5);
-  const zero = octets.find((octet) => /^0\d/.test(octet));
-  if (zero !== undefined && readIpv4(octets.map(dropZeros).join('.')) !== undefined) {
-    return `${quote(zero)} has a leading zero, which some programs read as octal; remove the zero`;
+  const paddedOctet = octets.find((octet) => /^0\d/.test(octet));
+  if (paddedOctet !== undefined && readIpv4(octets.map(dropZeros).join('.')) !== undefined) {
+    return `${quote(paddedOctet)} has a leading zero, which some programs read as octal; remove the zero`;
   }
   return 'write four numbers from 0 to 255 as in 10.0.0.1, or IPv6 as in fd00::1';
 }

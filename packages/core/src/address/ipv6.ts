@@ -9,29 +9,30 @@ const LOW_32 = 0xffff_ffffn;
 /** The address, or undefined when `text[0, to)` is not an IPv6 address. */
 export function readIpv6(text: string, to: number = text.length): bigint | undefined {
   const groups: number[] = [];
-  let gap = -1;
+  let gapIndex = -1;
   let at = 0;
   if (text.charCodeAt(0) === COLON) {
     if (text.charCodeAt(1) !== COLON) return undefined;
-    gap = 0;
+    gapIndex = 0;
     at = 2;
   }
   while (at < to) {
     if (groups.length === 8) return undefined;
     const end = groupEnd(text, at, to);
     const group = readGroup(text, at, end);
-    if (group === undefined) return end === to ? withIpv4(text, at, to, groups, gap) : undefined;
+    if (group === undefined)
+      return end === to ? readIpv4Tail(text, at, to, groups, gapIndex) : undefined;
     groups.push(group);
     if (end === to) break;
     at = end + 1;
     if (at === to) return undefined;
     if (text.charCodeAt(at) === COLON) {
-      if (gap >= 0) return undefined;
-      gap = groups.length;
+      if (gapIndex >= 0) return undefined;
+      gapIndex = groups.length;
       at++;
     }
   }
-  return join(groups, gap);
+  return joinGroups(groups, gapIndex);
 }
 
 function groupEnd(text: string, from: number, to: number): number {
@@ -59,29 +60,29 @@ function hexDigit(code: number): number {
 }
 
 /** Parses the end of an IPv6 address whose last 32 bits are written as a dotted quad. */
-function withIpv4(
+function readIpv4Tail(
   text: string,
   from: number,
   to: number,
   groups: number[],
-  gap: number,
+  gapIndex: number,
 ): bigint | undefined {
   const low = readIpv4(text, from, to);
   if (low === undefined) return undefined;
   groups.push(low >>> 16, low & 0xffff);
-  return join(groups, gap);
+  return joinGroups(groups, gapIndex);
 }
 
 /**
- * Combines 16-bit groups into an address. `gap` is the index at which `::` stands for one or more zero groups, or -1 if
+ * Combines 16-bit groups into an address. `gapIndex` is the index at which `::` stands for one or more zero groups, or -1 if
  * the address has no `::`.
  */
-function join(groups: readonly number[], gap: number): bigint | undefined {
+function joinGroups(groups: readonly number[], gapIndex: number): bigint | undefined {
   const zeros = 8 - groups.length;
-  if (gap < 0 ? zeros !== 0 : zeros < 1) return undefined;
+  if (gapIndex < 0 ? zeros !== 0 : zeros < 1) return undefined;
   const group = (index: number): number => {
-    if (gap < 0 || index < gap) return groups[index] ?? 0;
-    return index < gap + zeros ? 0 : (groups[index - zeros] ?? 0);
+    if (gapIndex < 0 || index < gapIndex) return groups[index] ?? 0;
+    return index < gapIndex + zeros ? 0 : (groups[index - zeros] ?? 0);
   };
   const high = (group(0) * 0x10000 + group(1)) * 0x10000 + group(2);
   const middle = (group(3) * 0x10000 + group(4)) * 0x10000 + group(5);

@@ -30,8 +30,11 @@ export function parsePrefix(text: string): Result<Prefix, PrefixRefusal> {
   }
   const prefix = enclosingPrefix(address, length);
   if (prefix.value === address.value) return ok(prefix);
-  const meant = `write ${formatPrefix(prefix)} for the prefix, ${formatAddress(address)}/${bits} for the address`;
-  return refuse('host-bits', `${quote(text)} has bits set beyond its first ${length}: ${meant}`);
+  const suggestion = `write ${formatPrefix(prefix)} for the prefix, ${formatAddress(address)}/${bits} for the address`;
+  return refuse(
+    'host-bits',
+    `${quote(text)} has bits set beyond its first ${length}: ${suggestion}`,
+  );
 }
 
 /** Parses the rest of `text` as a prefix length: at most three decimal digits, without leading zeros. */
@@ -61,11 +64,11 @@ export function parseCidr(text: Cidr): Result<Prefix, PrefixRefusal> {
 }
 
 /** A cached `parseCidr`. Estates and records store prefixes as strings, which are parsed repeatedly. */
-const read = memoized(8192, parseCidr);
+const parseCidrCached = memoized(8192, parseCidr);
 
 /** Parses a prefix that has already been validated. Throws if it is not in canonical form. */
 export function prefixOf(cidr: Cidr): Prefix {
-  const parsed = read(cidr);
+  const parsed = parseCidrCached(cidr);
   if (parsed.ok) return parsed.value;
   throw new Error(`${parsed.error.code}: ${parsed.error.message}`);
 }
@@ -80,8 +83,8 @@ export function enclosingPrefix(address: Address, length: number): Prefix {
   const { family, value } = address;
   const bits = bitsOf(family);
   const clamped = Math.min(Math.max(length, 0), bits);
-  const host = BigInt(bits - clamped);
-  return { family, value: (value >> host) << host, length: clamped };
+  const hostBits = BigInt(bits - clamped);
+  return { family, value: (value >> hostBits) << hostBits, length: clamped };
 }
 
 /** Total order: family, value, length (the larger prefix before those inside it). */
@@ -113,14 +116,14 @@ export function lastAddress(prefix: Prefix): Address {
 /** The address at this offset from the start of the prefix, or undefined if that is outside the prefix. */
 export function addressAt(prefix: Prefix, offset: number | bigint): Address | undefined {
   if (typeof offset === 'number' && !Number.isSafeInteger(offset)) return undefined;
-  const places = BigInt(offset);
-  if (places < 0n || places >= sizeOf(prefix)) return undefined;
-  return { family: prefix.family, value: prefix.value + places };
+  const distance = BigInt(offset);
+  if (distance < 0n || distance >= sizeOf(prefix)) return undefined;
+  return { family: prefix.family, value: prefix.value + distance };
 }
 
 /** The offset of an address from the start of the prefix, or undefined if it is outside the prefix. */
 export function offsetOf(prefix: Prefix, address: Address): bigint | undefined {
   if (prefix.family !== address.family) return undefined;
-  const places = address.value - prefix.value;
-  return places >= 0n && places < sizeOf(prefix) ? places : undefined;
+  const distance = address.value - prefix.value;
+  return distance >= 0n && distance < sizeOf(prefix) ? distance : undefined;
 }

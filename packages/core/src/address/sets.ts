@@ -11,20 +11,20 @@ import type { Prefix } from './types.ts';
  * `prefix`.
  */
 export function subtract(prefix: Prefix, inner: readonly Prefix[]): Prefix[] {
-  const left: Prefix[] = [];
-  collectUncovered(prefix, inner, left);
-  return left;
+  const uncovered: Prefix[] = [];
+  collectUncovered(prefix, inner, uncovered);
+  return uncovered;
 }
 
-function collectUncovered(prefix: Prefix, inner: readonly Prefix[], left: Prefix[]): void {
-  const touching = inner.filter((piece) => overlaps(piece, prefix));
-  if (touching.length === 0) {
-    left.push(prefix);
+function collectUncovered(prefix: Prefix, inner: readonly Prefix[], uncovered: Prefix[]): void {
+  const overlapping = inner.filter((piece) => overlaps(piece, prefix));
+  if (overlapping.length === 0) {
+    uncovered.push(prefix);
     return;
   }
-  if (touching.some((piece) => covers(piece, prefix))) return;
+  if (overlapping.some((piece) => covers(piece, prefix))) return;
   // The prefix is only partly covered, so it has more than one address and can be halved.
-  for (const half of halves(prefix) ?? []) collectUncovered(half, touching, left);
+  for (const half of halves(prefix) ?? []) collectUncovered(half, overlapping, uncovered);
 }
 
 /** The union of the prefixes: nested prefixes are dropped and siblings are merged. IPv4 and IPv6 may be mixed. */
@@ -52,26 +52,30 @@ function pushJoined(merged: Prefix[], prefix: Prefix): void {
 
 /** Selects prefixes in list order, skipping each that would bring the total above `most` addresses. */
 export function noMoreThan(prefixes: readonly Prefix[], most: number): readonly Prefix[] {
-  let left = most;
+  let remaining = most;
   return prefixes.filter((prefix) => {
     const size = sizeNumber(prefix);
-    if (size > left) return false;
-    left -= size;
+    if (size > remaining) return false;
+    remaining -= size;
     return true;
   });
 }
 
 /**
- * Shortens a list of prefixes by widening the longest ones and merging them. Stops when `isSmall` accepts the list, or
+ * Shortens a list of prefixes by widening the longest ones and merging them. Stops when `isShortEnough` accepts the list, or
  * when only `whole` is left.
  */
 export function coarsen(
   whole: Prefix,
   prefixes: readonly Prefix[],
-  isSmall: (list: readonly Prefix[]) => boolean,
+  isShortEnough: (list: readonly Prefix[]) => boolean,
 ): readonly Prefix[] {
   let list = prefixes;
-  for (let length = bitsOf(whole.family) - 1; length >= whole.length && !isSmall(list); length--)
+  for (
+    let length = bitsOf(whole.family) - 1;
+    length >= whole.length && !isShortEnough(list);
+    length--
+  )
     list = mergePrefixes(list.map((each) => enclosingPrefix(each, Math.min(each.length, length))));
   return list;
 }

@@ -18,32 +18,32 @@ export interface Span {
  * its last group.
  */
 export function parseSpan(text: string): Result<Span> {
-  if (typeof text !== 'string' || !text.includes('-')) return parseAligned(text);
+  if (typeof text !== 'string' || !text.includes('-')) return parsePrefixOrAddress(text);
   const [from = '', to = ''] = text.split(/-(.*)/s, 2).map((part) => part.trim());
   if (from === '' || to === '' || text.includes('/'))
-    return notRange(text, 'write FIRST-LAST, as two addresses without a prefix length');
+    return refuseRange(text, 'write FIRST-LAST, as two addresses without a prefix length');
   const first = parseAddress(from);
   if (!first.ok) return first;
-  const last = parseAddress(inFull(from, to));
+  const last = parseAddress(expandRangeEnd(from, to));
   if (!last.ok) return last;
   const { family, value } = first.value;
   if (family !== last.value.family || value > last.value.value)
-    return notRange(text, 'write two addresses of one family, the lower one first');
+    return refuseRange(text, 'write two addresses of one family, the lower one first');
   return ok({ family, first: value, last: last.value.value });
 }
 
 /** Expands the abbreviated end of a range, such as the `50` in `192.0.2.10-50`, to a whole address. */
-function inFull(from: string, to: string): string {
+function expandRangeEnd(from: string, to: string): string {
   const isDotted = from.includes('.');
   if (isDotted && /^\.?\d+$/.test(to)) return from.replace(/\d+$/, to.replace('.', ''));
   return !isDotted && /^[\da-f]{1,4}$/i.test(to) ? from.replace(/[\da-f]*$/i, to) : to;
 }
 
-function notRange(text: string, advice: string): Result<never> {
+function refuseRange(text: string, advice: string): Result<never> {
   return refuse('bad-range', `${quote(text)} is not a range: ${advice}`);
 }
 
-function parseAligned(text: string): Result<Span> {
+function parsePrefixOrAddress(text: string): Result<Span> {
   if (typeof text === 'string' && text.includes('/')) {
     const prefix = parsePrefix(text);
     return prefix.ok ? ok(spanOf(prefix.value)) : prefix;
@@ -81,8 +81,8 @@ export function spansOverlap(a: Span, b: Span): boolean {
 /** Returns `spans` in the same order, without the addresses of `removed`. */
 export function withoutSpans(spans: readonly Span[], removed: readonly Span[]): readonly Span[] {
   return removed.reduce(
-    (left, cut) =>
-      left.flatMap((span) =>
+    (remaining, cut) =>
+      remaining.flatMap((span) =>
         spansOverlap(span, cut)
           ? [
               { ...span, last: cut.first - 1n },
@@ -116,6 +116,6 @@ export function prefixesOf({ family, first, last }: Span): readonly Prefix[] {
 }
 
 /** Splits a list that a user wrote into its items, at spaces, commas and semicolons. */
-export function listItems(text: string): readonly string[] {
+export function splitList(text: string): readonly string[] {
   return text.replace(/\s*[-–]\s*/g, '-').split(/[\s,;]+/);
 }

@@ -2,9 +2,9 @@
 
 export {
   formatSpan,
-  listItems,
   parseSpan,
   prefixesOf,
   spanOf,
   spansOverlap,
+  splitList,
 } from '../address/spans.ts';

@@ -8,7 +8,7 @@ import {
   prefixOf,
   subtract,
 } from '../address/index.ts';
-import { listItems, parseSpan, prefixesOf } from '../address/spans.ts';
+import { parseSpan, prefixesOf, splitList } from '../address/spans.ts';
 import type { Cidr } from '../address/types.ts';
 import { wrongTypeMessage } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
@@ -19,7 +19,7 @@ export const maxExcluded = 64;
 /** Prefixes, addresses and ranges (`FIRST-LAST`), separated by spaces or commas, as merged prefixes in order. */
 export function parseExclusions(text: string): Result<readonly Cidr[]> {
   const prefixes: Prefix[] = [];
-  for (const item of listItems(text)) {
+  for (const item of splitList(text)) {
     const span = parseSpan(item);
     if (!span.ok) return span;
     prefixes.push(...prefixesOf(span.value));

@@ -5,11 +5,11 @@
 import { formatPrefix, type Prefix, parsePrefix } from '../address/index.ts';
 import {
   formatSpan,
-  listItems,
   parseSpan,
   type Span,
   spanOf,
   spansOverlap,
+  splitList,
   withoutSpans,
 } from '../address/spans.ts';
 import { wrongTypeMessage } from '../options.ts';
@@ -21,7 +21,7 @@ export const maxRanges = 32;
 /** Parses a list of ranges, prefixes and addresses from the command line. Merges items that overlap. */
 export function parseRanges(text: string): Result<readonly string[]> {
   let items: readonly string[] = [];
-  for (const typed of listItems(text)) {
+  for (const typed of splitList(text)) {
     const item = canonical(typed);
     if (!item.ok) return item;
     items = withItem(items, item.value);

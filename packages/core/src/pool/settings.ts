@@ -1,6 +1,6 @@
 /** The `KEY=VALUE` settings of a pool, as typed after its prefix or after `pool set`. */
 import { quote } from '../address/index.ts';
-import { listItems } from '../address/spans.ts';
+import { splitList } from '../address/spans.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { maxExcluded } from './exclusions.ts';
 import { maxRanges } from './ranges.ts';
@@ -116,7 +116,7 @@ function tooMany(key: string, count: number): Result<never> {
 export function checkLengths(typed: readonly Typed[]): Result<void> {
   const lists = new Map<string, number>();
   for (const { key, value = '' } of typed)
-    lists.set(key, (lists.get(key) ?? 0) + Math.max(1, listItems(value).length));
+    lists.set(key, (lists.get(key) ?? 0) + Math.max(1, splitList(value).length));
   const counts = new Map<string, number>();
   for (const [written, count] of lists) {
     const { key, edit } = findSetting(written) ?? {};

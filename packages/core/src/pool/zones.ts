@@ -1,6 +1,6 @@
 /** The zones of a pool. They decide which nodes ask for its space, and never how space moves. */
 import { quote } from '../address/index.ts';
-import { listItems } from '../address/spans.ts';
+import { splitList } from '../address/spans.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import type { Pool } from './types.ts';
 
@@ -33,7 +33,7 @@ export function zonesProblem(zones: unknown): string | undefined {
 
 /** Reads the text after `zone=`. */
 export function parseZones(text: string): Result<Zones> {
-  return editZones([], '+', listItems(text).filter(Boolean));
+  return editZones([], '+', splitList(text).filter(Boolean));
 }
 
 /** Applies `zone+=` or `zone-=`. Removing the last zone is refused, because the pool would then serve all nodes. */

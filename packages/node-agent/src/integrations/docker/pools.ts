@@ -3,10 +3,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import {
   formatSpan,
-  listItems,
   parseSpan,
   spanOf,
   spansOverlap,
+  splitList,
 } from '@hedgerow/core/internal/spans';
 import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
@@ -125,7 +125,7 @@ function excludedIn(
 ): Result<readonly string[]> {
   const keys = Object.keys(options).filter((key) => /^exclu(de[sd]?|sions?)$/i.test(key));
   const excluded: string[] = [];
-  for (const item of keys.flatMap((key) => listItems(textIn(options, key).trim()))) {
+  for (const item of keys.flatMap((key) => splitList(textIn(options, key).trim()))) {
     const span = parseSpan(item);
     if (!span.ok) return refuse('bad-exclude', `--ipam-opt exclude: ${span.error.message}`);
     const touches = (prefix: Prefix): boolean => spansOverlap(span.value, spanOf(prefix));
