@@ -3,7 +3,7 @@
 import { bitsOf, overlaps } from '../address/index.ts';
 import { countSpans, type Span, spanOf, withoutSpans } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
-import { blockOf, rolesIn } from './subnet.ts';
+import { blockOf, reservedRoles } from './subnet.ts';
 import type { BookPool } from './types.ts';
 
 /**
@@ -15,27 +15,27 @@ export function countAllocatable(
   area: Prefix,
   excluded: readonly Prefix[] = [],
 ): bigint {
-  const cuts = [...(pool.excluded ?? []), ...excluded].filter((each) => overlaps(each, area));
-  const allowed = withoutSpans([spanOf(area)], cuts.map(spanOf));
+  const exclusions = [...(pool.excluded ?? []), ...excluded].filter((each) => overlaps(each, area));
+  const allowed = withoutSpans([spanOf(area)], exclusions.map(spanOf));
   const unlisted = withoutSpans(allowed, [...(pool.ranges ?? []), ...(pool.statics ?? [])]);
   const spans = [...withoutSpans(allowed, unlisted), ...(pool.ranges ? [] : unlisted)];
-  return spans.reduce((sum, span) => sum - countRoles(pool, span), countSpans(spans));
+  return spans.reduce((sum, span) => sum - countReserved(pool, span), countSpans(spans));
 }
 
 /**
  * Counts the addresses of a span that subnets reserve, such as gateways. The span must lie wholly inside or wholly
  * outside the pool's ranges and static area (`isListed`), so that all its blocks reserve the same offsets.
  */
-function countRoles(pool: BookPool, { family, first, last }: Span): bigint {
+function countReserved(pool: BookPool, { family, first, last }: Span): bigint {
   if (pool.subnet === 'pool') {
-    const roles = [...rolesIn(pool, pool.prefix).keys()];
+    const roles = [...reservedRoles(pool, pool.prefix).keys()];
     return BigInt(roles.filter((value) => first <= value && value <= last).length);
   }
   const size = 1n << BigInt(bitsOf(family) - pool.blockLength);
   let count = 0n;
   for (const offset of new Set([0n, 1n % size, size - 1n])) {
     const value = first + ((offset + size - (first % size)) % size);
-    if (value <= last && rolesIn(pool, blockOf(pool, { family, value })).has(value))
+    if (value <= last && reservedRoles(pool, blockOf(pool, { family, value })).has(value))
       count += (last - value) / size + 1n;
   }
   return count;

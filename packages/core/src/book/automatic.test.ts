@@ -13,7 +13,7 @@ import { formatPoolFile, maxPoolFileBytes, parsePoolFile } from '../claims/layou
 import { parsePoolSpec } from '../pool/poolSpec.ts';
 import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
-import { automaticIn, usableBlocks } from './automatic.ts';
+import { automaticSpans, usableBlocks } from './automatic.ts';
 import { bookPool, candidates, checkRequested, usableCount } from './index.ts';
 import type { BookPool } from './types.ts';
 
@@ -35,7 +35,7 @@ test.each([
   ['range=192.0.2.10-20,exclude=192.0.2.18-30', '10-192.0.2.17'],
 ])('%s allocates 192.0.2.%s', (settings, span) => {
   const book = bookPool(poolOf(settings));
-  expect(automaticIn(book, book.prefix).map(formatSpan)).toEqual([`192.0.2.${span}`]);
+  expect(automaticSpans(book, book.prefix).map(formatSpan)).toEqual([`192.0.2.${span}`]);
 });
 
 test('a fixed address is accepted only in a range or the static area', () => {
@@ -66,7 +66,7 @@ test('automaticIn, candidates, usableCount and usableBlocks agree on which addre
   fc.assert(
     fc.property(anyPool, (pool) => {
       const book = bookPool(pool);
-      const spans = automaticIn(book, book.prefix);
+      const spans = automaticSpans(book, book.prefix);
       const each = [...splitInto(book.prefix, 32)].filter((one) => inSpans(spans, one));
       expect(allOf(book)).toEqual(each.map(formatAddress));
       const [usable, unusable] = [usableBlocks(book), subtract(book.prefix, usableBlocks(book))];
@@ -103,6 +103,6 @@ test('many unaligned IPv6 ranges fit into pool.json, and its exclusions still co
   expect(must(parsePoolFile(text)).ranges?.map(formatSpan)).toEqual(ranges);
   const told: Pool = JSON.parse(text);
   const old = bookPool({ ...pool, exclude: told.exclude ?? [], range: [pool.prefix] });
-  expect(automaticIn(old, prefixOf('fd00::1:1:1:0/128'))).toEqual([]);
+  expect(automaticSpans(old, prefixOf('fd00::1:1:1:0/128'))).toEqual([]);
   expect(usableBlocks(old, usableBlocks(bookPool(pool))).map(formatPrefix)).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { bitsOf, enclosingPrefix, formatAddress, mergePrefixes } from '../addres
 import { countSpans, prefixesOf, type Span, spanOf, withoutSpans } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
-import { bookPool, isListed, rolesIn } from './subnet.ts';
+import { bookPool, isListed, reservedRoles } from './subnet.ts';
 import type { BookPool } from './types.ts';
 
 /**
@@ -14,14 +14,14 @@ import type { BookPool } from './types.ts';
  * the whole pool. With `subnet=block`, a block's gateway, first and last addresses are left out only if `area` is one
  * block. `excluded` are one network's exclusions.
  */
-export function automaticIn(
+export function automaticSpans(
   pool: BookPool,
   area: Prefix,
   excluded: readonly Prefix[] = [],
 ): readonly Span[] {
   const { family } = area;
-  const hasRoles = pool.subnet === 'pool' || area.length === pool.blockLength;
-  const roles = hasRoles ? [...rolesIn(pool, area).keys()] : [];
+  const hasReservedAddresses = pool.subnet === 'pool' || area.length === pool.blockLength;
+  const roles = hasReservedAddresses ? [...reservedRoles(pool, area).keys()] : [];
   return withoutSpans(
     [spanOf(area)],
     [
@@ -47,19 +47,19 @@ export function withheldSpans({
   return ranges === undefined ? statics : [...withoutSpans(whole, ranges), ...statics];
 }
 
-const usableOfPools = new WeakMap<BookPool, readonly Prefix[]>();
+const usableBlocksCache = new WeakMap<BookPool, readonly Prefix[]>();
 
 /** The blocks that have an address for automatic allocation, as merged prefixes in address order. */
 export function usableBlocks(pool: BookPool, excluded: readonly Prefix[] = []): readonly Prefix[] {
   if (excluded.length > 0) return findUsable(pool, excluded);
-  const usable = usableOfPools.get(pool) ?? findUsable(pool, excluded);
-  usableOfPools.set(pool, usable);
+  const usable = usableBlocksCache.get(pool) ?? findUsable(pool, excluded);
+  usableBlocksCache.set(pool, usable);
   return usable;
 }
 
 function findUsable(pool: BookPool, excluded: readonly Prefix[]): readonly Prefix[] {
   return mergePrefixes(
-    automaticIn(pool, pool.prefix, excluded)
+    automaticSpans(pool, pool.prefix, excluded)
       .flatMap(prefixesOf)
       .map((each) => enclosingPrefix(each, Math.min(each.length, pool.blockLength))),
   );
@@ -70,25 +70,25 @@ function findUsable(pool: BookPool, excluded: readonly Prefix[]): readonly Prefi
  * name.
  */
 export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[] {
-  const book = bookPool(pool);
-  const { family } = book.prefix;
+  const parsed = bookPool(pool);
+  const { family } = parsed.prefix;
   const bits = bitsOf(family);
   const warnings: string[] = [];
-  for (const [value, role] of pool.subnet === 'pool' ? rolesIn(book, book.prefix) : []) {
-    const isGuessed = role === 'gateway' && pool.gateway === undefined;
-    if (!isGuessed || !isListed(book, { family, value })) continue;
+  for (const [value, role] of pool.subnet === 'pool' ? reservedRoles(parsed, parsed.prefix) : []) {
+    const isDefaultGateway = role === 'gateway' && pool.gateway === undefined;
+    if (!isDefaultGateway || !isListed(parsed, { family, value })) continue;
     warnings.push(
       `${formatAddress({ family, value })} is listed, but is not allocated, because it is the default gateway; to allocate it, set gateway=ADDRESS or gateway=none`,
     );
   }
   const isRanged = pool.range !== undefined || pool.static !== undefined;
-  if (isRanged && automaticIn(book, book.prefix).length === 0)
+  if (isRanged && automaticSpans(parsed, parsed.prefix).length === 0)
     warnings.push(
       'no address is left for automatic allocation, so every container must request one',
     );
-  if (book.statics !== undefined && pool.blockLength < bits && !pool.durable) {
+  if (parsed.statics !== undefined && pool.blockLength < bits && !pool.durable) {
     warnings.push(
-      `its ${countSpans(book.statics)} static addresses lie in blocks of /${pool.blockLength}, and while a container uses a block, other hosts cannot allocate from it; ` +
+      `its ${countSpans(parsed.statics)} static addresses lie in blocks of /${pool.blockLength}, and while a container uses a block, other hosts cannot allocate from it; ` +
         `to request any static address on any host, use a pool with block=${bits}`,
     );
   }

@@ -5,7 +5,7 @@
 import { compareAddress, contains, overlaps, sizeNumber } from '../address/index.ts';
 import { inSpans } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
-import { isListed, rolesIn } from './subnet.ts';
+import { isListed, reservedRoles } from './subnet.ts';
 import type { BookPool, ReservedReason } from './types.ts';
 
 /** The default cooldown of a released address, in milliseconds. */
@@ -29,7 +29,7 @@ export function reservedReason(
   address: Address,
   excluded: readonly Prefix[] = [],
 ): ReservedReason | undefined {
-  const role = rolesIn(pool, block).get(address.value);
+  const role = reservedRoles(pool, block).get(address.value);
   if (role) return role;
   const first = pool.excluded?.find((prefix) => contains(prefix, address));
   if (first !== undefined) return pool.fenced?.includes(first) ? 'fenced' : 'pool-excluded';
@@ -70,13 +70,14 @@ export function* candidates(
 ): IterableIterator<Address> {
   const { family } = block;
   const size = sizeNumber(block);
-  const near = excludedNear(pool, block, excluded);
+  const exclusions = excludedNear(pool, block, excluded);
   const start = cursor && contains(block, cursor) ? Number(cursor.value - block.value) + 1 : 0;
-  const roles = rolesIn(pool, block);
+  const roles = reservedRoles(pool, block);
   const mayWithhold = isRestricted(pool);
   for (let step = 0; step < size; step++) {
     const address = { family, value: block.value + BigInt((start + step) % size) };
-    if (roles.has(address.value) || near.some((prefix) => contains(prefix, address))) continue;
+    if (roles.has(address.value) || exclusions.some((prefix) => contains(prefix, address)))
+      continue;
     if (mayWithhold && isWithheld(pool, address)) continue;
     yield address;
   }
@@ -95,7 +96,8 @@ export function usableCount(
   }
   const { family } = block;
   let count = sizeNumber(block);
-  for (const value of rolesIn(pool, block).keys()) if (contains(block, { family, value })) count--;
+  for (const value of reservedRoles(pool, block).keys())
+    if (contains(block, { family, value })) count--;
   return count;
 }
 

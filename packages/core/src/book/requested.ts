@@ -46,13 +46,13 @@ export function parseRequested(text: string): Result<Address, Refusal<'bad-reque
   const parsed = parseAddress(head);
   if (!parsed.ok) return refuse('bad-request', `requested address: ${parsed.error.message}`);
   const bits = bitsOf(parsed.value.family);
-  const sound =
+  const isValidLength =
     length === undefined || (/^(0|[1-9]\d{0,2})$/.test(length) && Number(length) <= bits);
-  if (sound && rest === undefined) return ok(parsed.value);
-  const wanted = `write ${head} alone or with a prefix length from 0 to ${bits}`;
+  if (isValidLength && rest === undefined) return ok(parsed.value);
+  const advice = `write ${head} alone or with a prefix length from 0 to ${bits}`;
   return refuse(
     'bad-request',
-    `requested address ${quote(text)} has no valid prefix length: ${wanted}`,
+    `requested address ${quote(text)} has no valid prefix length: ${advice}`,
   );
 }
 
@@ -71,10 +71,10 @@ export function checkRequested(
     if (!parsed.ok) return parsed;
     const address = parsed.value;
     if (places.some((place) => isSame(place.address, address))) continue;
-    const found = placeOf(pools, address, excluded);
+    const found = locateAddress(pools, address, excluded);
     if (!found.ok) return found;
-    const rival = places.find((place) => place.pool === found.value.pool);
-    if (rival) return refuseRival(found.value, rival);
+    const conflicting = places.find((place) => place.pool === found.value.pool);
+    if (conflicting) return refuseTwoInOnePool(found.value, conflicting);
     places.push(found.value);
   }
   return ok(places);
@@ -84,7 +84,7 @@ function isSame(a: Address, b: Address): boolean {
   return a.family === b.family && a.value === b.value;
 }
 
-function placeOf(
+function locateAddress(
   pools: readonly BookPool[],
   address: Address,
   excluded: readonly Prefix[],
@@ -93,10 +93,10 @@ function placeOf(
   const pool = pools.find(({ prefix }) => contains(prefix, address));
   if (!pool) {
     const known = pools.map(({ name, prefix }) => `${name} (${formatPrefix(prefix)})`).join(', ');
-    const meaning = `${text} is outside the pools of this network: ${known || 'none'}`;
+    const problem = `${text} is outside the pools of this network: ${known || 'none'}`;
     return refuse(
       'outside',
-      `${meaning}; request an address in one of these, or add its pool to the network or the request`,
+      `${problem}; request an address in one of these, or add its pool to the network or the request`,
     );
   }
   const block = blockOf(pool, address);
@@ -110,18 +110,18 @@ function placeOf(
 export function explainReserved(pool: BookPool, block: Prefix, reason: ReservedReason): string {
   if (reason === 'excluded')
     return 'this network excludes it; request another, or change the exclusions';
-  const whole = `pool ${pool.name} (${formatPrefix(pool.prefix)})`;
+  const poolText = `pool ${pool.name} (${formatPrefix(pool.prefix)})`;
   if (reason === 'pool-excluded')
-    return `a container or machine uses it without an allocation, or ${whole} excludes it for all networks; \`hedgerow addr show ADDRESS\` says which; request another`;
+    return `a container or machine uses it without an allocation, or ${poolText} excludes it for all networks; \`hedgerow addr show ADDRESS\` says which; request another`;
   if (reason === 'outside-range')
-    return `it is outside the ranges of ${whole}, which are ${pool.ranges?.map(formatSpan).join(', ')}; request another, or add it to the static area with \`hedgerow pool set ${pool.name} static+=ADDRESS\``;
+    return `it is outside the ranges of ${poolText}, which are ${pool.ranges?.map(formatSpan).join(', ')}; request another, or add it to the static area with \`hedgerow pool set ${pool.name} static+=ADDRESS\``;
   if (reason === 'gateway' && pool.gateway === 'none')
-    return `a bridge takes the first address of ${whole} as its own, even with gateway=none; request another, or, if no bridge uses it, run \`hedgerow pool set ${pool.name} static+=ADDRESS\``;
+    return `a bridge takes the first address of ${poolText} as its own, even with gateway=none; request another, or, if no bridge uses it, run \`hedgerow pool set ${pool.name} static+=ADDRESS\``;
   if (reason === 'fenced')
-    return `it is fenced, because ${whole} is being migrated and the old allocator may use it; request another, or see \`hedgerow migration status\``;
+    return `it is fenced, because ${poolText} is being migrated and the old allocator may use it; request another, or see \`hedgerow migration status\``;
   if (reason === 'perhaps-router')
-    return `routers often use this address, and ${whole} has no gateway set: run \`hedgerow pool set ${pool.name} gateway=ADDRESS\`, or request another`;
-  const owner = pool.subnet === 'pool' ? whole : `block ${formatPrefix(block)} of ${whole}`;
+    return `routers often use this address, and ${poolText} has no gateway set: run \`hedgerow pool set ${pool.name} gateway=ADDRESS\`, or request another`;
+  const owner = pool.subnet === 'pool' ? poolText : `block ${formatPrefix(block)} of ${poolText}`;
   const role = {
     network: 'network address',
     broadcast: 'broadcast address',
@@ -132,8 +132,8 @@ export function explainReserved(pool: BookPool, block: Prefix, reason: ReservedR
   return `it is the ${role} of ${owner}; request another`;
 }
 
-function refuseRival(place: Place, rival: Place): Result<never, RequestRefusal> {
-  const both = `${formatAddress(rival.address)} and ${formatAddress(place.address)}`;
-  const meaning = `${both} are both in pool ${place.pool.name}, and an attachment gets one address per pool`;
-  return refuse('two-in-one-pool', `${meaning}; request one of them`);
+function refuseTwoInOnePool(place: Place, conflicting: Place): Result<never, RequestRefusal> {
+  const addressPairText = `${formatAddress(conflicting.address)} and ${formatAddress(place.address)}`;
+  const problem = `${addressPairText} are both in pool ${place.pool.name}, and an attachment gets one address per pool`;
+  return refuse('two-in-one-pool', `${problem}; request one of them`);
 }

@@ -17,19 +17,19 @@ import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
 import type { BookPool, ReservedReason } from './types.ts';
 
-const bookPools = new WeakMap<Pool, BookPool>();
+const parsedPoolCache = new WeakMap<Pool, BookPool>();
 
 /** Parses a pool into the form that address selection uses. The pool must be valid; a malformed address throws. */
 export function bookPool(pool: Pool): BookPool {
-  if (!bookPools.has(pool)) bookPools.set(pool, parsePool(pool));
-  return bookPools.get(pool) as BookPool;
+  if (!parsedPoolCache.has(pool)) parsedPoolCache.set(pool, parsePool(pool));
+  return parsedPoolCache.get(pool) as BookPool;
 }
 
 function parsePool(pool: Pool): BookPool {
   const { name, prefix, blockLength, subnet, gateway, exclude } = pool;
   const router =
     gateway === undefined || gateway === 'none' ? gateway : must(parseAddress(gateway));
-  const book: BookPool = {
+  const parsed: BookPool = {
     name,
     prefix: prefixOf(prefix),
     blockLength,
@@ -40,7 +40,7 @@ function parsePool(pool: Pool): BookPool {
     ...(pool.static === undefined ? {} : { statics: spansOf(pool.static) }),
     ...(pool.disabled === true ? { isDisabled: true } : {}),
   };
-  return pool.durable && gateway === 'none' ? withoutBridge(book) : book;
+  return pool.durable && gateway === 'none' ? withoutBridge(parsed) : parsed;
 }
 
 /**
@@ -48,7 +48,7 @@ function parsePool(pool: Pool): BookPool {
  * use it without an allocation.
  */
 function withoutBridge(pool: BookPool): BookPool {
-  const first = gatewayIn(pool, pool.prefix);
+  const first = subnetGateway(pool, pool.prefix);
   if (first === undefined || isListed(pool, first)) return pool;
   if (pool.ranges !== undefined) return { ...pool, hasNoBridge: true };
   const span = { family: first.family, first: first.value, last: first.value };
@@ -77,7 +77,7 @@ function subnetOf(pool: BookPool, block: Prefix): Prefix {
  * Returns the pool's configured gateway, or else the subnet's first usable address. Undefined for a subnet of one
  * address.
  */
-function gatewayIn({ gateway }: BookPool, subnet: Prefix): Address | undefined {
+function subnetGateway({ gateway }: BookPool, subnet: Prefix): Address | undefined {
   if (typeof gateway === 'object') return gateway;
   const size = sizeNumber(subnet);
   return size === 1 ? undefined : addressAt(subnet, size === 2 ? 0 : 1);
@@ -91,33 +91,33 @@ function gatewayIn({ gateway }: BookPool, subnet: Prefix): Address | undefined {
  * `gateway=none` does not change the result, because the `bridge` plugin then takes the first address anyway.
  */
 export function gatewayOf(pool: BookPool, block?: Prefix): Address | undefined {
-  if (pool.subnet === 'pool') return gatewayIn(pool, pool.prefix);
-  return block && gatewayIn(pool, block);
+  if (pool.subnet === 'pool') return subnetGateway(pool, pool.prefix);
+  return block && subnetGateway(pool, block);
 }
 
 /** Why a subnet reserves an address, for example as its gateway or broadcast address. */
 export type SubnetRole = Exclude<ReservedReason, 'excluded' | 'pool-excluded' | 'outside-range'>;
 
 /** A pool with fewer addresses is assumed not to be a LAN with its own router. */
-const smallestLan = 16;
+const minLanSize = 16;
 
 /**
  * The last usable address of a pool that may be a LAN and has no configured gateway. Routers usually have the first or
  * the last usable address, so both are reserved: a container with the router's address would cut off the whole LAN.
  */
-function perhapsRouter({ subnet, gateway, prefix }: BookPool): Address | undefined {
-  const isLan = subnet === 'pool' && prefix.family === 4 && sizeNumber(prefix) >= smallestLan;
+function possibleRouter({ subnet, gateway, prefix }: BookPool): Address | undefined {
+  const isLan = subnet === 'pool' && prefix.family === 4 && sizeNumber(prefix) >= minLanSize;
   return isLan && gateway === undefined ? addressAt(prefix, sizeNumber(prefix) - 2) : undefined;
 }
 
-/** Cache of `rolesIn` for pools that are a single subnet. */
-const ofPools = new WeakMap<BookPool, ReadonlyMap<bigint, SubnetRole>>();
+/** Cache of `reservedRoles` for pools that are a single subnet. */
+const rolesCache = new WeakMap<BookPool, ReadonlyMap<bigint, SubnetRole>>();
 
 /** The addresses that a block's subnet reserves, at most four, each with its reason. Some may lie in other blocks. */
-export function rolesIn(pool: BookPool, block: Prefix): ReadonlyMap<bigint, SubnetRole> {
+export function reservedRoles(pool: BookPool, block: Prefix): ReadonlyMap<bigint, SubnetRole> {
   if (pool.subnet === 'block') return findRoles(pool, block);
-  const known = ofPools.get(pool) ?? findRoles(pool, pool.prefix);
-  ofPools.set(pool, known);
+  const known = rolesCache.get(pool) ?? findRoles(pool, pool.prefix);
+  rolesCache.set(pool, known);
   return known;
 }
 
@@ -129,14 +129,14 @@ function findRoles(pool: BookPool, subnet: Prefix): ReadonlyMap<bigint, SubnetRo
     const last = family === 4 ? 'broadcast' : 'last';
     if (family === 4 || pool.subnet === 'block') roles.set(lastAddress(subnet).value, last);
   }
-  const gateway = gatewayIn(pool, subnet);
+  const gateway = subnetGateway(pool, subnet);
   // An address that is reserved only as a precaution becomes allocatable once a range or the static area includes it.
   if (
     gateway !== undefined &&
     !(pool.gateway === 'none' && (pool.hasNoBridge || isListed(pool, gateway)))
   )
     roles.set(gateway.value, 'gateway');
-  const router = perhapsRouter(pool);
+  const router = possibleRouter(pool);
   if (router !== undefined && !isListed(pool, router)) roles.set(router.value, 'perhaps-router');
   return roles;
 }
@@ -154,11 +154,12 @@ export interface IpEntry {
 export function ipEntry(pool: BookPool, address: Address, gateway?: Address | 'none'): IpEntry {
   const block = blockOf(pool, address);
   const text = `${formatAddress(address)}/${subnetOf(pool, block).length}`;
-  const named = gateway === 'none' ? gateway : (ofFamily(gateway, address) ?? pool.gateway);
-  const chosen = named === 'none' ? undefined : (named ?? gatewayOf(pool, block));
+  const configured =
+    gateway === 'none' ? gateway : (sameFamilyGateway(gateway, address) ?? pool.gateway);
+  const chosen = configured === 'none' ? undefined : (configured ?? gatewayOf(pool, block));
   return chosen ? { address: text, gateway: formatAddress(chosen) } : { address: text };
 }
 
-function ofFamily(gateway: Address | undefined, address: Address): Address | undefined {
+function sameFamilyGateway(gateway: Address | undefined, address: Address): Address | undefined {
   return gateway?.family === address.family ? gateway : undefined;
 }

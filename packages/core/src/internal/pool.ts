@@ -12,7 +12,7 @@ export {
   withoutSpans,
 } from '../address/spans.ts';
 export { countAllocatable } from '../book/allocatable.ts';
-export { automaticIn, rangeWarnings, usableBlocks, withheldSpans } from '../book/automatic.ts';
+export { automaticSpans, rangeWarnings, usableBlocks, withheldSpans } from '../book/automatic.ts';
 export { formatPoolFile } from '../claims/layout/poolFile.ts';
 export { addedPrefixes } from '../entries/addition.ts';
 export { Pools } from '../membership/pools.ts';

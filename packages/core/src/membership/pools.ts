@@ -17,7 +17,7 @@ import {
   sizeOf,
 } from '../address/index.ts';
 import type { Cidr, Prefix } from '../address/types.ts';
-import { bookPool, gatewayOf, rolesIn } from '../book/subnet.ts';
+import { bookPool, gatewayOf, reservedRoles } from '../book/subnet.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type {
   AdditionBody,
@@ -314,5 +314,5 @@ export function withFormerSubnets(pool: Pool): Pool {
 /** Ignores `durable`, so that a first address that `gateway=none` frees only for requests never becomes automatic. */
 function reservedBy({ durable: _, ...pool }: Pool, prefix: Cidr): readonly bigint[] {
   const book = bookPool({ ...pool, prefix });
-  return [...rolesIn(book, book.prefix).keys()];
+  return [...reservedRoles(book, book.prefix).keys()];
 }

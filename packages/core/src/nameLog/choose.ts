@@ -2,8 +2,8 @@
 import { formatAddress, parseAddress } from '../address/index.ts';
 import { inSpans, type Span } from '../address/spans.ts';
 import type { Address, AddressText, Prefix } from '../address/types.ts';
-import { automaticIn } from '../book/automatic.ts';
-import { blockOf, rolesIn } from '../book/subnet.ts';
+import { automaticSpans } from '../book/automatic.ts';
+import { blockOf, reservedRoles } from '../book/subnet.ts';
 import type { BookPool } from '../book/types.ts';
 import { must } from '../result.ts';
 import type { Draft } from './draft.ts';
@@ -22,8 +22,8 @@ export function chooseAddress(
 }
 
 function permittedSpans(pool: BookPool, excluded: readonly Prefix[]): readonly Span[] {
-  if (excluded.length > 0) return automaticIn(pool, pool.prefix, excluded);
-  const spans = spansOfPools.get(pool) ?? automaticIn(pool, pool.prefix);
+  if (excluded.length > 0) return automaticSpans(pool, pool.prefix, excluded);
+  const spans = spansOfPools.get(pool) ?? automaticSpans(pool, pool.prefix);
   spansOfPools.set(pool, spans);
   return spans;
 }
@@ -68,5 +68,5 @@ function* releasedInOrder(draft: Draft, pool: string): Generator<AddressText> {
  * `subnet=block`, because the allocatable ranges of the whole pool include such addresses.
  */
 function hasRoleInBlock(pool: BookPool, address: Address): boolean {
-  return pool.subnet === 'block' && rolesIn(pool, blockOf(pool, address)).has(address.value);
+  return pool.subnet === 'block' && reservedRoles(pool, blockOf(pool, address)).has(address.value);
 }

@@ -3,7 +3,7 @@
 import { bitsOf, sizeNumber } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import { warningText } from '@hedgerow/core/internal/diagnostics';
-import { automaticIn, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
+import { automaticSpans, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import { smallPool } from './text/scattered.ts';
 
@@ -23,7 +23,7 @@ const coarseBlocks = 16;
 function measure({ disabled: _, ...pool }: Pool): Record<'addresses' | 'blocks' | 'size', number> {
   const book = bookPool(pool);
   return {
-    addresses: Number(countSpans(automaticIn(book, book.prefix))),
+    addresses: Number(countSpans(automaticSpans(book, book.prefix))),
     blocks: usableBlocks(book).reduce(
       (sum, { length }) => sum + 2 ** (pool.blockLength - length),
       0,

@@ -3,7 +3,7 @@
 import { overlaps, sizeOf, subtract } from '../../address/index.ts';
 import { prefixesOf } from '../../address/spans.ts';
 import type { Prefix } from '../../address/types.ts';
-import { automaticIn, withheldSpans } from '../../book/automatic.ts';
+import { automaticSpans, withheldSpans } from '../../book/automatic.ts';
 import { isRestricted } from '../../book/candidates.ts';
 import { blockOf, reservedReason } from '../../book/index.ts';
 import { unmarkedBlocks, unmarkedText } from '../layout/marks.ts';
@@ -165,7 +165,7 @@ function whyExcluded(
 
 /** True for a pool that is disabled, or whose ranges and static area leave nothing to allocate automatically. */
 export function allocatesNothing(pool: OpenPool): boolean {
-  return isRestricted(pool) && automaticIn(pool, pool.prefix).length === 0;
+  return isRestricted(pool) && automaticSpans(pool, pool.prefix).length === 0;
 }
 
 /** The refusal of an ADD that no block of the pool can serve, or undefined. Such an ADD fails without waiting. */

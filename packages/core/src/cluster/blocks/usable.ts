@@ -5,7 +5,7 @@
 import { covers, prefixOf, sizeOf, subtract } from '../../address/index.ts';
 import { countSpans } from '../../address/spans.ts';
 import type { Prefix } from '../../address/types.ts';
-import { automaticIn, usableBlocks } from '../../book/automatic.ts';
+import { automaticSpans, usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
@@ -36,7 +36,7 @@ export function capacityOf(pool: Pool): Capacity {
     usable,
     unusable: subtract(book.prefix, usable),
     blocks: usable.reduce((sum, { length }) => sum + 2 ** (pool.blockLength - length), 0),
-    addresses: Number(countSpans(automaticIn(book, book.prefix))),
+    addresses: Number(countSpans(automaticSpans(book, book.prefix))),
   };
   capacities.set(pool, capacity);
   return capacity;

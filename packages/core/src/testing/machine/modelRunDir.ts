@@ -4,7 +4,7 @@ import { prefixesOf } from '../../address/spans.ts';
 import type { Cidr } from '../../address/types.ts';
 import { withheldSpans } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
-import { rolesIn } from '../../book/subnet.ts';
+import { reservedRoles } from '../../book/subnet.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import {
@@ -311,7 +311,7 @@ function unallocatableRanges(space: Space, pools: PoolsByName): readonly BlockRa
     books.map(({ prefix }) => prefix),
   ).map((prefix) => space.numbersOf(spare.name, formatPrefix(prefix)));
   const reserved = books.flatMap((book) =>
-    [...rolesIn(book, book.prefix).keys()].map((value) => {
+    [...reservedRoles(book, book.prefix).keys()].map((value) => {
       const from = space.numberOf(spare.name, formatAddress({ family: book.prefix.family, value }));
       return { from, to: from + 1 };
     }),

@@ -6,7 +6,7 @@
  */
 import { parseCidr, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
-import { automaticIn, countSpans } from '@hedgerow/core/internal/pool';
+import { automaticSpans, countSpans } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
@@ -89,7 +89,7 @@ export function ownSummary(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
  */
 function usableIn(pool: Pool | undefined, prefix: string, size: number): number {
   if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined) return size;
-  return Math.min(size, Number(countSpans(automaticIn(bookPool(pool), prefixOf(prefix)))));
+  return Math.min(size, Number(countSpans(automaticSpans(bookPool(pool), prefixOf(prefix)))));
 }
 
 /** Decodes a member's report. Undefined if it is malformed. */
