@@ -3,8 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type Base,
   baseId,
+  buildCheckpoint,
   type Checkpoint,
-  checkpointOf,
   checkpointQuorum,
   signCut,
   signSupport,
@@ -129,7 +129,7 @@ export async function measureVoter(
   const signatures = quorum.map(
     ({ member, signer }) => [member, signer.sign(voteBytes(network, choice))] as const,
   );
-  return { cost, checkpoint: checkpointOf(base, 1, new Map(signatures)) };
+  return { cost, checkpoint: buildCheckpoint(base, 1, new Map(signatures)) };
 }
 
 /** The agent computes and publishes a proposal. From then on, a proposer does the same as a voter. */

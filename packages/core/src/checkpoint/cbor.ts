@@ -6,38 +6,41 @@ import { strictCbor } from '../entries/index.ts';
 import type { Work } from '../work.ts';
 
 /** The major types of CBOR (RFC 8949, section 3.1) whose headers this module writes itself. */
-const major = { bytes: 2, array: 4, map: 5 } as const;
+const majorTypes = { bytes: 2, array: 4, map: 5 } as const;
 
 /** A header is encoded like its length as an integer, with the major type in the top three bits. */
-export function header(type: keyof typeof major, length: number): Uint8Array {
+export function header(type: keyof typeof majorTypes, length: number): Uint8Array {
   return Uint8Array.from(encode(length), (byte, at) =>
-    at === 0 ? byte | (major[type] << 5) : byte,
+    at === 0 ? byte | (majorTypes[type] << 5) : byte,
   );
 }
 
 /** How many items of a list are encoded at once. The encoder needs many times the memory of its output. */
-const itemsAtOnce = 128;
+const itemsPerBatch = 128;
 
 /** Encoding this many items of a list counts as much work as handling one entry. */
-const itemsPerEntry = 8;
+const itemsPerWorkUnit = 8;
 
 /** The same bytes as `encode(items)`. */
-export function* encodingList(items: readonly unknown[]): Work<Uint8Array> {
+export function* encodeListInSlices(items: readonly unknown[]): Work<Uint8Array> {
   const parts = [header('array', items.length)];
-  for (let at = 0; at < items.length; at += itemsAtOnce) {
-    const some = items.slice(at, at + itemsAtOnce);
-    parts.push(encode(some).subarray(header('array', some.length).length));
-    yield some.length / itemsPerEntry;
+  for (let at = 0; at < items.length; at += itemsPerBatch) {
+    const batch = items.slice(at, at + itemsPerBatch);
+    parts.push(encode(batch).subarray(header('array', batch.length).length));
+    yield batch.length / itemsPerWorkUnit;
   }
   return concat(...parts);
 }
 
 /** The same bytes as `encode(map)`, which sorts keys by length first. Keys must be ASCII. */
-export function* encodingMap(map: object): Work<Uint8Array> {
+export function* encodeMapInSlices(map: object): Work<Uint8Array> {
   const fields = Object.entries(map).sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1));
   const parts = [header('map', fields.length)];
   for (const [name, value] of fields)
-    parts.push(encode(name), Array.isArray(value) ? yield* encodingList(value) : encode(value));
+    parts.push(
+      encode(name),
+      Array.isArray(value) ? yield* encodeListInSlices(value) : encode(value),
+    );
   return concat(...parts);
 }
 

@@ -15,7 +15,7 @@ import { getOrCompute } from '../memoized.ts';
 import { isCanonicalPrefix } from '../pool/table.ts';
 import { must, ok, type Refusal, type Result, refuse } from '../result.ts';
 import { runToEnd, type Work } from '../work.ts';
-import { encodingList, encodingMap, header, Reader } from './cbor.ts';
+import { encodeListInSlices, encodeMapInSlices, header, Reader } from './cbor.ts';
 import { EncodedEntries } from './encodedEntries.ts';
 import { Tombstones, tombstoneLength } from './tombstones.ts';
 import type { Base, Checkpoint } from './types.ts';
@@ -26,31 +26,31 @@ const tag = 'hedgerow/checkpoint/1';
 export const maxCheckpointBytes: number = 128 * 1024 * 1024;
 
 /** Caches of each base's id and encoded fields. A base is immutable, and both are needed several times. */
-const ids = new WeakMap<Base, string>();
+const baseIds = new WeakMap<Base, string>();
 const encodedFields = new WeakMap<Base, Uint8Array>();
 
 /** The hash that names a base. */
 export function baseId(base: Base): string {
-  return ids.get(base) ?? runToEnd(hashingBase(base));
+  return baseIds.get(base) ?? runToEnd(hashBaseInSlices(base));
 }
 
 /** `baseId`, with pauses. */
-export function* hashingBase(base: Base): Work<string> {
-  const fields = yield* encodingMap(fieldsOf(base));
-  const entries = yield* encodingList([...base.entries.keys()].sort());
+export function* hashBaseInSlices(base: Base): Work<string> {
+  const fields = yield* encodeMapInSlices(baseToFields(base));
+  const entries = yield* encodeListInSlices([...base.entries.keys()].sort());
   const id = sha256Hex(concat(header('array', 3), encode(tag), fields, entries));
-  ids.set(base, id);
+  baseIds.set(base, id);
   encodedFields.set(base, fields);
   return id;
 }
 
 /** A base with the votes that decided it. The result has an equal base, whose entries share memory with `bytes`. */
-export function checkpointOf(base: Base, round: number, votes: Checkpoint['votes']): Checkpoint {
+export function buildCheckpoint(base: Base, round: number, votes: Checkpoint['votes']): Checkpoint {
   const id = baseId(base);
   const { encoded } = EncodedEntries.from(base.entries);
-  const fields = encodedFields.get(base) ?? runToEnd(encodingMap(fieldsOf(base)));
+  const fields = encodedFields.get(base) ?? runToEnd(encodeMapInSlices(baseToFields(base)));
   const head = [header('array', 5), encode(tag), fields, header('array', encoded.size)];
-  const tail = [encode(round), runToEnd(encodingList([...votes]))];
+  const tail = [encode(round), runToEnd(encodeListInSlices([...votes]))];
   const headers = new Map<number, Uint8Array>();
   const headerOf = ({ length }: Uint8Array): Uint8Array =>
     getOrCompute(headers, length, () => header('bytes', length));
@@ -61,60 +61,61 @@ export function checkpointOf(base: Base, round: number, votes: Checkpoint['votes
     bytes.set(part, end);
     end += part.length;
   };
-  const shared = new Map<RecordId, Uint8Array>();
+  const entryViews = new Map<RecordId, Uint8Array>();
   head.forEach(append);
   for (const [key, entry] of encoded) {
     append(headerOf(entry));
     append(entry);
-    shared.set(key, bytes.subarray(end - entry.length, end));
+    entryViews.set(key, bytes.subarray(end - entry.length, end));
   }
   tail.forEach(append);
-  const entries = new EncodedEntries(shared);
+  const entries = new EncodedEntries(entryViews);
   return { id, generation: base.generation, base: { ...base, entries }, round, votes, bytes };
 }
 
-type Read = Result<Checkpoint, Refusal<'malformed-checkpoint'>>;
+type ReadResult = Result<Checkpoint, Refusal<'malformed-checkpoint'>>;
 
 /** Decodes a checkpoint, and checks its form but no signature. The result keeps `bytes`, which must not change. */
-export function readCheckpoint(bytes: Uint8Array): Read {
-  return runToEnd(readingCheckpoint(bytes));
+export function readCheckpoint(bytes: Uint8Array): ReadResult {
+  return runToEnd(readCheckpointInSlices(bytes));
 }
 
 /** `readCheckpoint`, with pauses. */
-export function* readingCheckpoint(bytes: Uint8Array): Work<Read> {
-  builtShape ??= shape();
+export function* readCheckpointInSlices(bytes: Uint8Array): Work<ReadResult> {
+  cachedSchemas ??= buildSchemas();
   try {
     const reader = new Reader(bytes);
     if (reader.arrayLength() !== 5 || reader.value() !== tag)
       throw new Error('its format is unknown');
-    const plain = reader.value();
-    yield reader.offset / bytesPerItem;
-    const fields = builtShape.fields.parse(plain);
-    yield reader.offset / bytesPerItem;
+    const rawFields = reader.value();
+    yield reader.offset / bytesPerWorkUnit;
+    const fields = cachedSchemas.fields.parse(rawFields);
+    yield reader.offset / bytesPerWorkUnit;
     const encoded = new Map<RecordId, Uint8Array>();
     for (let left = reader.arrayLength(); left > 0; left -= 1) {
       const entry = reader.bytes();
       encoded.set(entryId(must(decodeEntry(entry))), entry);
       yield 1;
     }
-    const [round, votes] = builtShape.decision.parse([reader.value(), reader.value()]);
+    const [round, votes] = cachedSchemas.decision.parse([reader.value(), reader.value()]);
     if (reader.offset < bytes.length) throw new Error('bytes follow its end');
-    const base = baseOf(fields, new EncodedEntries(encoded));
-    const id = yield* hashingBase(base);
+    const base = baseFromFields(fields, new EncodedEntries(encoded));
+    const id = yield* hashBaseInSlices(base);
     encodedFields.delete(base);
     return ok({ id, generation: base.generation, base, round, votes: new Map(votes), bytes });
   } catch (error) {
-    const why = error instanceof z.ZodError ? error.issues[0]?.message : (error as Error).message;
-    return refuse('malformed-checkpoint', `the checkpoint cannot be read: ${why}`);
+    const reason =
+      error instanceof z.ZodError ? error.issues[0]?.message : (error as Error).message;
+    return refuse('malformed-checkpoint', `the checkpoint cannot be read: ${reason}`);
   }
 }
 
 /** Decoding this many bytes of a base's fields counts as one item of work. */
-const bytesPerItem = 1024;
+const bytesPerWorkUnit = 1024;
 
-let builtShape: ReturnType<typeof shape> | undefined;
+let cachedSchemas: ReturnType<typeof buildSchemas> | undefined;
 
-function shape() {
+function buildSchemas() {
   const count = z.int().min(0);
   const id = z.string().regex(idShape);
   const member = z.string().regex(memberShape);
@@ -139,13 +140,13 @@ function shape() {
   return { fields, decision: z.tuple([count, z.array(z.tuple([member, bytes]))]) };
 }
 
-type Fields = z.infer<ReturnType<typeof shape>['fields']>;
+type Fields = z.infer<ReturnType<typeof buildSchemas>['fields']>;
 
 /**
  * Converts a base to its encoded fields. A guardian is in many guardian sets, so it is listed once in `stores`, and the
  * sets refer to it by index.
  */
-function fieldsOf(base: Base): Fields {
+function baseToFields(base: Base): Fields {
   const stores: [MemberId, string][] = [];
   const indexes = new Map<string, number>();
   const indexOf = ({ member, store }: Guardian): number => {
@@ -176,7 +177,7 @@ function fieldsOf(base: Base): Fields {
   };
 }
 
-function baseOf({ stores, ...fields }: Fields, entries: Base['entries']): Base {
+function baseFromFields({ stores, ...fields }: Fields, entries: Base['entries']): Base {
   const guardianAt = (index: number): Guardian => {
     const [member, store] = stores[index] ?? [];
     if (member === undefined || store === undefined) throw new Error('a guardian is missing');

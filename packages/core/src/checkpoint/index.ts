@@ -4,25 +4,25 @@
  */
 export {
   baseId,
-  checkpointOf,
-  hashingBase,
+  buildCheckpoint,
+  hashBaseInSlices,
   maxCheckpointBytes,
   readCheckpoint,
-  readingCheckpoint,
+  readCheckpointInSlices,
 } from './codec.ts';
 export { EncodedEntries } from './encodedEntries.ts';
 export { Tombstones } from './tombstones.ts';
 export type { Base, Checkpoint, LogCut } from './types.ts';
 export {
-  type Choice,
   checkpointQuorum,
-  decidedBy,
   minVoters,
   type Proposal,
+  type ProposalRef,
   Proposals,
   signCut,
   signSupport,
   signVote,
+  verifyQuorum,
   voteBytes,
-  voteCarrier,
+  voteEnvelopeOwner,
 } from './votes.ts';

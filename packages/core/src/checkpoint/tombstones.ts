@@ -24,22 +24,22 @@ export class Tombstones {
 
   has(member: MemberId): boolean {
     if (this.size === 0) return false;
-    let isThere = this.#cache.get(member);
-    if (isThere === undefined) {
+    let isPresent = this.#cache.get(member);
+    if (isPresent === undefined) {
       const hash = hashOf(member);
-      const at = this.#firstFrom(hash);
-      isThere = at < this.size && compareBytes(this.#at(at), hash) === 0;
+      const at = this.#lowerBound(hash);
+      isPresent = at < this.size && compareBytes(this.#hashAt(at), hash) === 0;
       if (this.#cache.size >= maxCached) this.#cache.clear();
-      this.#cache.set(member, isThere);
+      this.#cache.set(member, isPresent);
     }
-    return isThere;
+    return isPresent;
   }
 
   /** True if this set contains every key of `other`. */
   includes(other: Tombstones): boolean {
     for (let index = 0; index < other.size; index += 1) {
-      const hash = other.#at(index);
-      if (compareBytes(this.#at(this.#firstFrom(hash)), hash) !== 0) return false;
+      const hash = other.#hashAt(index);
+      if (compareBytes(this.#hashAt(this.#lowerBound(hash)), hash) !== 0) return false;
     }
     return true;
   }
@@ -49,7 +49,7 @@ export class Tombstones {
     const parts: Uint8Array[] = [];
     let from = 0;
     for (const hash of Array.from(members, hashOf).sort(compareBytes)) {
-      const to = this.#firstFrom(hash) * tombstoneLength;
+      const to = this.#lowerBound(hash) * tombstoneLength;
       parts.push(concat(this.bytes.subarray(from, to), hash));
       from = to;
     }
@@ -62,15 +62,15 @@ export class Tombstones {
     return new Tombstones(bytes);
   }
 
-  #at(index: number): Uint8Array {
+  #hashAt(index: number): Uint8Array {
     return this.bytes.subarray(index * tombstoneLength, (index + 1) * tombstoneLength);
   }
 
-  #firstFrom(hash: Uint8Array): number {
+  #lowerBound(hash: Uint8Array): number {
     let [low, high] = [0, this.size];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (compareBytes(this.#at(middle), hash) < 0) low = middle + 1;
+      if (compareBytes(this.#hashAt(middle), hash) < 0) low = middle + 1;
       else high = middle;
     }
     return low;

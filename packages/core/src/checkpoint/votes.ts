@@ -21,7 +21,7 @@ import type { Work } from '../work.ts';
 import type { Checkpoint } from './types.ts';
 
 /** The placeholder `owner` that marks a register entry as a checkpoint proposal, support or vote. */
-export const voteCarrier = 'checkpoint-vote';
+export const voteEnvelopeOwner = 'checkpoint-vote';
 
 /** Bytes per part of an encoded cut. Each part must fit into one entry. */
 const partBytes = 15_000;
@@ -33,14 +33,14 @@ const maxParts = 128;
 export const minVoters = 3;
 
 /** What members vote on: the id of a proposed base, in one round of one generation. */
-export interface Choice {
+export interface ProposalRef {
   readonly generation: number;
   readonly round: number;
   readonly id: string;
 }
 
 /** A proposed checkpoint, with the support, votes and cuts that the replicated set has for it. */
-export interface Proposal extends Choice {
+export interface Proposal extends ProposalRef {
   readonly supporters: ReadonlySet<MemberId>;
   readonly votes: ReadonlyMap<MemberId, Uint8Array>;
   /** The encoded cut, by proposer. A faulty member can attach a wrong cut to any choice. */
@@ -55,63 +55,71 @@ export function checkpointQuorum(voters: number): number {
   return voters <= minVoters ? 2 : Math.floor((voters + 1) / 2) + 1;
 }
 
-type Part = readonly [index: number, count: number, bytes: Uint8Array];
+type CutPart = readonly [index: number, count: number, bytes: Uint8Array];
 
 /** A member's statement about a proposed checkpoint: one part of the encoded cut, its support, or its vote (null). */
-type VoteStatement = Part | 'support' | null;
+type VoteStatement = CutPart | 'support' | null;
 
-function signingBytes(network: NetworkId, choice: Choice, statement: VoteStatement): Uint8Array {
+function signingBytes(
+  network: NetworkId,
+  choice: ProposalRef,
+  statement: VoteStatement,
+): Uint8Array {
   const { generation, round, id } = choice;
   return encode(['hedgerow/checkpoint-vote/1', network, generation, round, id, statement]);
 }
 
 /** Returns the bytes that a member signs to vote for a proposed checkpoint. */
-export function voteBytes(network: NetworkId, choice: Choice): Uint8Array {
+export function voteBytes(network: NetworkId, choice: ProposalRef): Uint8Array {
   return signingBytes(network, choice, null);
 }
 
-function entryOf(
+function signStatement(
   signer: Signer,
   network: NetworkId,
-  choice: Choice,
+  choice: ProposalRef,
   statement: VoteStatement,
 ): SignedRegister {
   const { generation, round, id } = choice;
   const signed = signingBytes(network, choice, statement);
   return signEnvelope(
     signer,
-    { network, owner: voteCarrier },
+    { network, owner: voteEnvelopeOwner },
     [generation, round, id, statement],
     signed,
   );
 }
 
 /** Signs support for a proposed checkpoint. Support is the first phase of a round, and votes are the second. */
-export function signSupport(signer: Signer, network: NetworkId, choice: Choice): SignedRegister {
-  return entryOf(signer, network, choice, 'support');
+export function signSupport(
+  signer: Signer,
+  network: NetworkId,
+  choice: ProposalRef,
+): SignedRegister {
+  return signStatement(signer, network, choice, 'support');
 }
 
 /** Signs a vote for a proposed checkpoint. */
-export function signVote(signer: Signer, network: NetworkId, choice: Choice): SignedRegister {
-  return entryOf(signer, network, choice, null);
+export function signVote(signer: Signer, network: NetworkId, choice: ProposalRef): SignedRegister {
+  return signStatement(signer, network, choice, null);
 }
 
 /** Signs the entries that tell other members from which cut to compute this proposed checkpoint. */
 export function signCut(
   signer: Signer,
   network: NetworkId,
-  choice: Choice,
+  choice: ProposalRef,
   cut: Uint8Array,
 ): readonly SignedRegister[] {
   const count = Math.ceil(cut.length / partBytes);
   return Array.from({ length: count }, (_, index) => {
     const bytes = cut.subarray(index * partBytes, (index + 1) * partBytes);
-    return entryOf(signer, network, choice, [index, count, bytes]);
+    return signStatement(signer, network, choice, [index, count, bytes]);
   });
 }
 
 /** The voters of a checkpoint whose votes are valid, if they are a quorum. */
-export function* decidedBy(
+export function* verifyQuorum(
   checkpoint: Checkpoint,
   verify: Verify,
 ): Work<readonly MemberId[] | undefined> {
@@ -146,7 +154,7 @@ function readStatement(certificate: Uint8Array): Envelope<Fields> | undefined {
 /** Cache of decoded statements. Evaluating a proposed checkpoint reads the same entries again. */
 const statements = new WeakMap<Uint8Array, ReturnType<typeof readStatement>>();
 
-interface Collected extends Choice {
+interface MutableProposal extends ProposalRef {
   readonly supporters: Set<MemberId>;
   readonly votes: Map<MemberId, Uint8Array>;
   readonly cuts: Map<MemberId, Uint8Array>;
@@ -157,8 +165,8 @@ interface Collected extends Choice {
 export class Proposals {
   readonly #generation: number;
   readonly #verify: Verify;
-  readonly #all = new Map<string, Collected>();
-  readonly #latest = new Map<MemberId, Proposal>();
+  readonly #proposals = new Map<string, MutableProposal>();
+  readonly #latestVotes = new Map<MemberId, Proposal>();
   readonly #rounds = new Map<MemberId, number>();
 
   constructor(generation: number, verify: Verify) {
@@ -167,17 +175,19 @@ export class Proposals {
   }
 
   get size(): number {
-    return this.#all.size;
+    return this.#proposals.size;
   }
 
   /** Lists all proposals, with the highest round first and, within a round, the lowest id first. */
   all(): readonly Proposal[] {
-    return [...this.#all.values()].sort((a, b) => b.round - a.round || (a.id < b.id ? -1 : 1));
+    return [...this.#proposals.values()].sort(
+      (a, b) => b.round - a.round || (a.id < b.id ? -1 : 1),
+    );
   }
 
   /** The proposed checkpoint that a member voted for in its highest round. */
   latestOf(member: MemberId): Proposal | undefined {
-    return this.#latest.get(member);
+    return this.#latestVotes.get(member);
   }
 
   /** The highest round in which a member has supported or voted; 0 if none. */
@@ -190,39 +200,44 @@ export class Proposals {
    * generation.
    */
   add({ body }: SignedRegister): void {
-    const read = getOrCompute(statements, body.certificate, readStatement);
-    if (read?.fields[0] !== this.#generation) return;
-    const { member, signature } = read;
-    const [generation, round, id, statement] = read.fields;
+    const envelope = getOrCompute(statements, body.certificate, readStatement);
+    if (envelope?.fields[0] !== this.#generation) return;
+    const { member, signature } = envelope;
+    const [generation, round, id, statement] = envelope.fields;
     const choice = { generation, round, id };
     if (!this.#verify(member, signingBytes(body.network, choice, statement), signature)) return;
-    const proposal = this.#proposalOf(choice);
+    const proposal = this.#ensureProposal(choice);
     if (statement !== null && statement !== 'support') return addPart(proposal, member, statement);
     this.#rounds.set(member, Math.max(round, this.roundOf(member)));
     if (statement === 'support') return void proposal.supporters.add(member);
     proposal.votes.set(member, signature);
-    if (round > (this.#latest.get(member)?.round ?? 0)) this.#latest.set(member, proposal);
+    if (round > (this.#latestVotes.get(member)?.round ?? 0))
+      this.#latestVotes.set(member, proposal);
   }
 
-  #proposalOf(choice: Choice): Collected {
+  #ensureProposal(choice: ProposalRef): MutableProposal {
     const key = `${choice.round} ${choice.id}`;
-    const proposal = this.#all.get(key) ?? {
+    const proposal = this.#proposals.get(key) ?? {
       ...choice,
       supporters: new Set(),
       votes: new Map(),
       cuts: new Map(),
       parts: new Map(),
     };
-    this.#all.set(key, proposal);
+    this.#proposals.set(key, proposal);
     return proposal;
   }
 }
 
-function addPart({ cuts, parts }: Collected, member: MemberId, [index, count, bytes]: Part): void {
+function addPart(
+  { cuts, parts }: MutableProposal,
+  member: MemberId,
+  [index, count, bytes]: CutPart,
+): void {
   if (cuts.has(member)) return;
-  const known = (parts.get(member) ?? new Map<number, Uint8Array>()).set(index, bytes);
-  parts.set(member, known);
-  const inOrder = Array.from({ length: count }, (_, at) => known.get(at));
+  const memberParts = (parts.get(member) ?? new Map<number, Uint8Array>()).set(index, bytes);
+  parts.set(member, memberParts);
+  const inOrder = Array.from({ length: count }, (_, at) => memberParts.get(at));
   if (!inOrder.every((each) => each !== undefined)) return;
   cuts.set(member, concat(...inOrder));
   parts.delete(member);

@@ -5,8 +5,8 @@
 
 import {
   type Base,
+  buildCheckpoint,
   type Checkpoint,
-  checkpointOf,
   maxCheckpointBytes,
 } from '../checkpoint/index.ts';
 import { equalBytes } from '../crypto/index.ts';
@@ -118,7 +118,7 @@ function isPinLost({ ledger }: EntrySet, entry: SignedRegister): boolean {
 
 /** True if taking this base would change neither the view, nor the living members, nor their guardians. */
 export function* changesNothing(before: Held, base: Base): Work<boolean> {
-  const trial = checkpointOf(base, 1, new Map());
+  const trial = buildCheckpoint(base, 1, new Map());
   if (trial.bytes.length > maxCheckpointBytes) return false;
   const successor = yield* Successor.build(before, trial);
   yield* successor.catchUp();

@@ -1,7 +1,7 @@
 // Entries whose bytes are on a disk, and not in the doc.
 import { describe, expect, test } from 'vitest';
 import { encodeStateVector } from 'yjs';
-import { type Base, checkpointOf } from '../checkpoint/index.ts';
+import { type Base, buildCheckpoint } from '../checkpoint/index.ts';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import { adoptCheckpoint, baseAt, wholeCut } from './checkpoints.ts';
 import { freshLedger, network } from './fixtures.ts';
@@ -99,7 +99,7 @@ describe('an update that was stored', () => {
     };
     stored.length = 0;
     store(0, 3);
-    const checkpoint = checkpointOf(baseAt(replica, wholeCut(replica)) as Base, 1, new Map());
+    const checkpoint = buildCheckpoint(baseAt(replica, wholeCut(replica)) as Base, 1, new Map());
     for (const each of [source, replica]) adoptCheckpoint(each, checkpoint);
     expect([...replica.snapshot()]).toEqual([]);
     stored.length = 0;

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import {
   type Base,
   baseId,
-  checkpointOf,
+  buildCheckpoint,
   type EncodedEntries,
   readCheckpoint,
   Tombstones,
@@ -41,7 +41,7 @@ import type { Replica } from './types.ts';
 
 /** The next checkpoint, as it comes back from a disk. */
 function next(replica: Replica, cut = wholeCut(replica)) {
-  return must(readCheckpoint(checkpointOf(baseAt(replica, cut) as Base, 1, new Map()).bytes));
+  return must(readCheckpoint(buildCheckpoint(baseAt(replica, cut) as Base, 1, new Map()).bytes));
 }
 
 /** The owner of `before` grants a prefix of it. */
@@ -215,7 +215,7 @@ describe('a checkpoint that does not follow from the previous one', () => {
     publish(a, admission('x'));
     adoptCheckpoint(a, next(a));
     const base = { ...next(a).base, entries: new Map() };
-    expect(adoptCheckpoint(a, checkpointOf(base, 1, new Map()))).toEqual([admission('x')]);
+    expect(adoptCheckpoint(a, buildCheckpoint(base, 1, new Map()))).toEqual([admission('x')]);
   });
 });
 
@@ -257,7 +257,7 @@ it("a Yjs replica frees the entries before a checkpoint's cut, and skips them wh
 describe('the bytes of a checkpoint', () => {
   const replica = makePlain('a');
   publish(replica, ...Array.from({ length: 300 }, (_, at) => admission(`m${at}`)), grant(1));
-  const made = checkpointOf(
+  const made = buildCheckpoint(
     baseAt(replica, wholeCut(replica)) as Base,
     1,
     new Map([['a', new Uint8Array(64)]]),

@@ -2,7 +2,7 @@
  * Checkpoint operations on a replica. They are functions, because new methods would change the released replica types.
  */
 
-import { type Base, type Checkpoint, decidedBy, hashingBase } from '../checkpoint/index.ts';
+import { type Base, type Checkpoint, hashBaseInSlices, verifyQuorum } from '../checkpoint/index.ts';
 import type { MemberId, Verify } from '../crypto/index.ts';
 import { entryId, type RecordId, type SignedEntry, verifyEntry } from '../entries/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
@@ -62,7 +62,7 @@ export function baseAt(replica: Replica, cut: Cut): Base | undefined {
 export function* computingBase(replica: Replica, cut: Cut): Work<Base | undefined> {
   const core = CoreReplica.coreOf(replica);
   const base = canFold(core, cut) ? yield* readingOr(fold(core, cut), undefined) : undefined;
-  if (base !== undefined) yield* hashingBase(base);
+  if (base !== undefined) yield* hashBaseInSlices(base);
   return base;
 }
 
@@ -151,7 +151,7 @@ export function* verifiedVoters(
   const core = CoreReplica.coreOf(replica);
   const { network, entries } = checkpoint.base;
   const voters =
-    network === core.set.ledger.network ? yield* decidedBy(checkpoint, verify) : undefined;
+    network === core.set.ledger.network ? yield* verifyQuorum(checkpoint, verify) : undefined;
   if (voters === undefined) return undefined;
   for (const entry of entries.values()) {
     if (entry.body.network !== network || !verifyEntry(entry, verify)) return undefined;

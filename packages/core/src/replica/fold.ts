@@ -8,7 +8,7 @@ import {
   EncodedEntries,
   type LogCut,
   Tombstones,
-  voteCarrier,
+  voteEnvelopeOwner,
 } from '../checkpoint/index.ts';
 import type { MemberId } from '../crypto/index.ts';
 import {
@@ -214,7 +214,7 @@ function isUnsettled({ view }: Ledger, id: RecordId, body: RecordBody): boolean 
 }
 
 function proofMatters({ registers, pins }: Ledger, entry: SignedRegister): boolean {
-  if (entry.body.owner === voteCarrier) return false;
+  if (entry.body.owner === voteEnvelopeOwner) return false;
   if (isStatement(entry)) return true;
   if (isPinStatement(entry)) return pins?.isNeeded(entry) === true;
   if (isLevel(entry)) {

@@ -1,7 +1,7 @@
 // The ledger is the state derived from the replicated set: the ownership view, the registers' guardians, the members,
 // the pools and the dispute resolutions. Each depends only on which entries the set has. The view relies on the
 // register book to verify certificates, and applies the dispute resolutions.
-import { type Checkpoint, Proposals, voteCarrier } from '../checkpoint/index.ts';
+import { type Checkpoint, Proposals, voteEnvelopeOwner } from '../checkpoint/index.ts';
 import type { Verify } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import type {
@@ -125,7 +125,7 @@ function enterProof(
   entry: SignedRegister,
   place: Readonly<{ entry: SignedEntry }>,
 ): ViewChange {
-  if (entry.body.owner === voteCarrier) {
+  if (entry.body.owner === voteEnvelopeOwner) {
     proposals?.add(entry);
     return unchanged;
   }

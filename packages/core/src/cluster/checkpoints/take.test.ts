@@ -1,7 +1,7 @@
 // A node takes a checkpoint whose cut lies beyond the end of its own log, because its clone has published more.
 
 import { expect, it } from 'vitest';
-import { type Base, checkpointOf } from '../../checkpoint/index.ts';
+import { type Base, buildCheckpoint } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signRevocation } from '../../entries/index.ts';
 import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts';
@@ -14,7 +14,7 @@ import { take } from './take.ts';
 function cloned() {
   const clone = emptySet(founder);
   clone.receive(clone.prepare(announced(...'abcdefgh')) as Update);
-  const checkpoint = checkpointOf(baseAt(clone, wholeCut(clone)) as Base, 1, new Map());
+  const checkpoint = buildCheckpoint(baseAt(clone, wholeCut(clone)) as Base, 1, new Map());
   const node = new TestNode();
   node.start();
   const body = { name: 'a', zone: '', store: 'sa', nodeAddresses: [], dial: [] };

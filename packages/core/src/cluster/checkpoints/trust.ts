@@ -8,7 +8,7 @@
  * checkpoint or report having it. Failing that, the node waits for an operator.
  */
 
-import { baseId, type Checkpoint, readingCheckpoint } from '../../checkpoint/index.ts';
+import { baseId, type Checkpoint, readCheckpointInSlices } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import {
@@ -68,7 +68,7 @@ type Examined = Omit<Offered, 'sinceMs'> & { readonly isComputed: boolean };
 /** Undefined if the download is invalid, is not the checkpoint `wanted`, or is this node's own or an older one. */
 function* examine(turn: Turn, wanted: string, bytes: Uint8Array): Work<Examined | undefined> {
   const { replica, verify } = turn.env;
-  const read = yield* readingCheckpoint(bytes);
+  const read = yield* readCheckpointInSlices(bytes);
   if (!read.ok || read.value.id !== wanted) return undefined;
   const checkpoint = read.value;
   const { generation = 0, id = '' } = replica.checkpoint ?? {};

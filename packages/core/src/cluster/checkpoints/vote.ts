@@ -13,15 +13,15 @@
 import {
   type Base,
   baseId,
-  type Choice,
-  checkpointOf,
+  buildCheckpoint,
   checkpointQuorum,
   type Proposal,
+  type ProposalRef,
   type Proposals,
   signCut,
   signSupport,
   signVote,
-  voteCarrier,
+  voteEnvelopeOwner,
 } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import type { SignedEntry } from '../../entries/index.ts';
@@ -140,7 +140,7 @@ function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
   const votes = [...proposal.votes].filter(([member]) => voters.has(member));
   if (votes.length < checkpointQuorum(voters.size)) return false;
   const base = computedFor(turn, proposal)?.base;
-  if (base !== undefined) take(turn, checkpointOf(base, proposal.round, new Map(votes)), true);
+  if (base !== undefined) take(turn, buildCheckpoint(base, proposal.round, new Map(votes)), true);
   return true;
 }
 
@@ -150,7 +150,7 @@ function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
  */
 export function mayVote(turn: Turn): boolean {
   const { state, env } = turn;
-  if (!state.booted || state.quarantined || isPublishing(state, voteCarrier)) return false;
+  if (!state.booted || state.quarantined || isPublishing(state, voteEnvelopeOwner)) return false;
   if (isBehind(turn) || env.replica.view.disputes().length > 0) return false;
   return knowsHistory(turn) && lackingLevel(turn).length === 0;
 }
@@ -287,7 +287,7 @@ function stepMsOf({ state }: Turn): number {
  * Publishes this node's support for a checkpoint proposal. The wait before it supports another round doubles each time,
  * so a faulty member cannot make the others fill their logs.
  */
-function support(turn: Turn, choice: Choice, cut: readonly SignedEntry[]): number {
+function support(turn: Turn, choice: ProposalRef, cut: readonly SignedEntry[]): number {
   const { state, env } = turn;
   const slice = checkpointsOf(turn);
   const rounds = slice.supported?.rounds ?? 0;

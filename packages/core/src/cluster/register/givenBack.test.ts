@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Base, checkpointOf } from '../../checkpoint/index.ts';
+import { type Base, buildCheckpoint } from '../../checkpoint/index.ts';
 import { heldPrefixes } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { enlistedRecord, guardianKey } from '../../register/index.ts';
@@ -138,7 +138,7 @@ describe('a register that a census returns to its owner', () => {
       const node = new TestNode({ member: 'b', past });
       node.knows(...records);
       const base = baseAt(node.replica, wholeCut(node.replica)) as Base;
-      adoptCheckpoint(node.replica, checkpointOf(base, 1, new Map()));
+      adoptCheckpoint(node.replica, buildCheckpoint(base, 1, new Map()));
       node.start();
       node.learns(restoreProof('b', 2, 'c'));
       expect(node.estate.guardians.epoch).toBe(3);

@@ -1,6 +1,6 @@
 /** Adds incoming entries to the replicated set, and emits the events that they cause. */
 
-import { voteCarrier } from '../../checkpoint/index.ts';
+import { voteEnvelopeOwner } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type {
   MemberBody,
@@ -31,7 +31,7 @@ function isAuthoritySpaceEntry(
 
 /** True for a proposal of a checkpoint, support for one, or a vote. These change no member. */
 function isVote(entry: SignedEntry): boolean {
-  return entry.type === 'register' && entry.body.owner === voteCarrier;
+  return entry.type === 'register' && entry.body.owner === voteEnvelopeOwner;
 }
 
 /** Applies an update to the replicated set, and reports the new entries to the shell and to other modules. */

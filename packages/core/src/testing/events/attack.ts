@@ -1,5 +1,5 @@
 /** Sends a forged input to a node, and checks S8: neither a non-member nor a Byzantine member can change its state. */
-import { voteCarrier } from '../../checkpoint/index.ts';
+import { voteEnvelopeOwner } from '../../checkpoint/index.ts';
 import type { Input } from '../../cluster/contract/index.ts';
 import { estateOf, type Intent, type NodeState } from '../../cluster/state/index.ts';
 import { toHex } from '../../crypto/index.ts';
@@ -117,7 +117,9 @@ function isAccepted(intent: Intent, waitingGrants: ReadonlySet<SignedRecord>): b
 function isVoting(intent: Intent): boolean {
   return (
     intent.kind === 'publish' &&
-    intent.entries.every(({ type, body }) => type === 'register' && body.owner === voteCarrier)
+    intent.entries.every(
+      ({ type, body }) => type === 'register' && body.owner === voteEnvelopeOwner,
+    )
   );
 }
 

@@ -6,7 +6,7 @@
 import {
   type Base,
   baseId,
-  checkpointOf,
+  buildCheckpoint,
   minVoters,
   signCut,
   signSupport,
@@ -115,7 +115,7 @@ export function offer(
       ...admissions.map((each) => [entryId(each), each] as const),
     ]),
   };
-  const { id, bytes } = checkpointOf(base, 1, votesOn(base, signers));
+  const { id, bytes } = buildCheckpoint(base, 1, votesOn(base, signers));
   cluster.checkpoints?.forged.add(id);
   report(attacker, target, generation, id);
   deliverMessage(attacker, target, {
