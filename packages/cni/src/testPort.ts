@@ -11,7 +11,7 @@ import {
   runPlace,
   writeAgentFile,
 } from '@hedgerow/core/claims';
-import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 import type { Pool } from '@hedgerow/core/pool';
 import { main } from './main.ts';
 import type { Port } from './port.ts';
@@ -120,7 +120,7 @@ function callPlugin(node: TestNode, env: Readonly<Record<string, string>>, input
       log += `${line}\n`;
     },
     append(path, line) {
-      const existing = node.files.readText(path, maxNotesBytes);
+      const existing = node.files.readText(path, maxAppendFileBytes);
       if (typeof existing !== 'string') node.files.writeText(path, existing.text + line);
     },
     nowMs: () => node.clock.passedMs,
@@ -131,7 +131,7 @@ function callPlugin(node: TestNode, env: Readonly<Record<string, string>>, input
       node.onSleep();
     },
     readText(path) {
-      const read = node.files.readText(path, maxNotesBytes);
+      const read = node.files.readText(path, maxAppendFileBytes);
       return typeof read === 'string' ? '' : read.text;
     },
     randomId: () => (claimCount++).toString(16).padStart(32, '0'),

@@ -4,7 +4,7 @@
  */
 import { ok } from '@hedgerow/core';
 import type { AttachContext } from '@hedgerow/core/claims';
-import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
+import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
 import type { Port } from '../port.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { type JsonObject, readObject, readText } from './fields.ts';
@@ -79,9 +79,9 @@ export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   if (!configured.ok) return configured;
   const pod = readPodName(port.env('CNI_ARGS') ?? '');
   // The sticky name includes the interface, because a container may have several interfaces on one network.
-  const name = configured.value ?? (pod && lastingName(pod));
+  const name = configured.value ?? (pod && stickyNameOf(pod));
   const stickyName = `${name}:${port.env('CNI_IFNAME')}`;
-  const vm = pod !== undefined && isLauncher(pod) ? { isVm: true } : {};
+  const vm = pod !== undefined && isVmLauncher(pod) ? { isVm: true } : {};
   if (configured.value === undefined) {
     if (pod === undefined) return ok(nomadName(port.env('CNI_ARGS') ?? ''));
     return ok(name === undefined ? { pod } : { pod, stickyName, ...vm });

@@ -1,4 +1,4 @@
-import { lastingName } from '@hedgerow/core/internal/podNames';
+import { stickyNameOf } from '@hedgerow/core/internal/podNames';
 import { expect, test } from 'vitest';
 
 const vm42 = 'a'.repeat(42);
@@ -21,5 +21,5 @@ test.each([
   // The VM's name may have been cut after a hyphen.
   [`lab/virt-launcher-${vm42}a-x7k2p`, undefined],
 ])('the sticky name of the pod %s is %s', (pod, name) => {
-  expect(lastingName(pod)).toBe(name);
+  expect(stickyNameOf(pod)).toBe(name);
 });

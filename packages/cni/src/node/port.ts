@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
-import { appendOver } from '@hedgerow/core/internal/addNotes';
+import { appendBounded } from '@hedgerow/core/internal/addNotes';
 import type { Port } from '../port.ts';
 import { nodeFiles } from './files.ts';
 
@@ -40,7 +40,7 @@ export const nodePort: Port = {
     }
   },
   log: (line) => fs.writeSync(2, `${line}\n`),
-  append: (path, line) => appendOver(fs, path, line),
+  append: (path, line) => appendBounded(fs, path, line),
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
   uptimeSeconds: () => Number.parseFloat(fs.readFileSync('/proc/uptime', 'utf8')),

@@ -5,7 +5,7 @@
  */
 import * as os from 'quickjs:os';
 import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/claims';
-import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 
 /** Linux errno names by number, which are the same on all supported architectures. */
 const codes: Readonly<Record<number, FileErrorCode>> = {
@@ -58,7 +58,7 @@ export const quickjsFiles: Files = {
   writeText() {
     throw new Error('the plugin writes no files');
   },
-  appendTimed: (path, line) => system.append(path, line, maxNotesBytes, true),
+  appendTimed: (path, line) => system.append(path, line, maxAppendFileBytes, true),
   touch(path) {
     // Check the file's type first, because `os.utimes` would follow a symlink.
     const stat = lstat(path);

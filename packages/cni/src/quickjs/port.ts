@@ -1,7 +1,7 @@
 /** Implements `Port`, the plugin's interface to the operating system, on QuickJS, for the static executable. */
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
-import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 import type { Port, PortTicket } from '../port.ts';
 import { quickjsFiles } from './files.ts';
 
@@ -63,7 +63,7 @@ export const quickjsPort: Port = {
     return !std.out.error();
   },
   log: (line) => std.err.puts(`${line}\n`),
-  append: (path, line) => system.append(path, line, maxNotesBytes, false),
+  append: (path, line) => system.append(path, line, maxAppendFileBytes, false),
   nowMs: () => os.now(),
   wallMs: () => Date.now(),
   uptimeSeconds: () => Number.parseFloat(readText('/proc/uptime')),

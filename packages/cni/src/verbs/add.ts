@@ -20,7 +20,7 @@ import {
   wayToBlocks,
 } from '@hedgerow/core/claims';
 import { attach } from '@hedgerow/core/internal/allocation';
-import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
+import { announceName, announceTimeoutMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { readAliases } from '../contract/aliases.ts';
 import { type AllocatedAddress, buildAddResult } from '../contract/answer.ts';
@@ -61,7 +61,7 @@ function announceStickyName(
   const addresses = allocated.map(({ held, pool }) => ({ pool, address: held.address }));
   const isListed = announceName(port.files, place, nameKey(attachment, stickyName), addresses);
   if (isListed() || !isRunning(port, agent)) return;
-  for (let waitedMs = 0; waitedMs < listNameMs && !isListed(); waitedMs += pollIntervalMs)
+  for (let waitedMs = 0; waitedMs < announceTimeoutMs && !isListed(); waitedMs += pollIntervalMs)
     port.sleepMs(pollIntervalMs);
 }
 

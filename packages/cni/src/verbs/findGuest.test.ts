@@ -1,7 +1,7 @@
 // The ADD of a VM's pod, with the test in the agent's place.
 import { must } from '@hedgerow/core';
 import { publishPool } from '@hedgerow/core/claims';
-import { vmQuestions, writeNames, writeVmReport } from '@hedgerow/core/internal/nameFiles';
+import { readVmQueries, writeNames, writeVmReport } from '@hedgerow/core/internal/nameFiles';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, envOf } from '../testPort.ts';
@@ -31,7 +31,7 @@ test("while the agent is dead, ADD refuses a VM's pod, but serves other pods", (
 test("a VM's ADD succeeds once the agent has reported the VM's addresses, and removes its query files", () => {
   const { node, add, files, place } = stickyNode(true);
   node.onSleep = () => {
-    for (const { id } of vmQuestions(files, place, node.clock.passedMs))
+    for (const { id } of readVmQueries(files, place, node.clock.passedMs))
       writeVmReport(files, place, id, { addresses: [] });
   };
   expect(add().status).toBe(0);
@@ -52,7 +52,7 @@ test('a VM waits for an agent that systemd is restarting', () => {
   files.writeText('/run/hedgerow.starting', `${startMs / 1000} 0`);
   node.onSleep = () => {
     if (node.clock.passedMs < startMs + 10_000) return;
-    for (const { id } of vmQuestions(files, place, node.clock.passedMs))
+    for (const { id } of readVmQueries(files, place, node.clock.passedMs))
       writeVmReport(files, place, id, { addresses: [] });
   };
   expect(add().status).toBe(0);

@@ -9,13 +9,13 @@ import {
   type OpenPool,
 } from '@hedgerow/core/claims';
 import {
-  endVmQuestion,
-  followsNames,
   type Guest,
+  isStickyAcrossNodes,
   nameKey,
   namesChangedPath,
   readNames,
   readVmReport,
+  removeVmQuery,
   type VmReport,
   writeVmQuery,
 } from '@hedgerow/core/internal/nameFiles';
@@ -43,7 +43,7 @@ export function locateVm(
   skipped: readonly OpenPool[],
 ): Guest | undefined {
   const pools = [...zonePools, ...skipped];
-  if (!isVm || !pod || !stickyName || !pools.some(followsNames)) return undefined;
+  if (!isVm || !pod || !stickyName || !pools.some(isStickyAcrossNodes)) return undefined;
   const { files } = port;
   const id = port.randomId();
   const question = { id, key: nameKey(attachment, stickyName), vm: pod.slice(0, -5) };
@@ -66,7 +66,7 @@ export function locateVm(
   // before it listens on its socket.
   if (report === undefined && isAlive())
     report = poll(port, readReport, busyAgentTimeoutMs - reportTimeoutMs);
-  endVmQuestion(files, place, id);
+  removeVmQuery(files, place, id);
   return { ...(report ?? { doubt: 'no-agent', addresses: [] }), skipped };
 }
 

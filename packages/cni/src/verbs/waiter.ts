@@ -60,7 +60,7 @@ export function createSpaceWaiter(
     const sleepMs = willBeWoken && !request.requested ? maxSleepMs : dueInMs;
     if (leftMs > 0) (ticket ?? port).sleepMs(Math.min(ticket ? sleepMs : pauseMs, leftMs));
     pauseMs = Math.min(maxPauseMs, pauseMs * 1.25);
-    if (budget.woke() >= waitMs && mayExtend) {
+    if (budget.recordWake() >= waitMs && mayExtend) {
       mayExtend = false;
       if (shouldExtendWait(waitState, request, waitMs)) budget.waitMs = burstWaitMs;
     }

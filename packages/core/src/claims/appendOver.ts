@@ -1,5 +1,5 @@
 /** Appends to the bounded files of the run directory, over a file system like Node's. */
-import { maxNotesBytes } from './messages/addNote.ts';
+import { maxAppendFileBytes } from './messages/addNote.ts';
 
 interface AppendingFs {
   readonly constants: Record<'O_WRONLY' | 'O_APPEND' | 'O_NOFOLLOW' | 'O_NONBLOCK', number>;
@@ -10,12 +10,12 @@ interface AppendingFs {
 }
 
 /** Appends `text` to a file. Does nothing if the file is missing, at its size limit or a link. Never throws. */
-export function appendOver(fs: AppendingFs, path: string, text: string): void {
+export function appendBounded(fs: AppendingFs, path: string, text: string): void {
   try {
     const { O_APPEND, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = fs.constants;
     const file = fs.openSync(path, O_WRONLY | O_APPEND | O_NOFOLLOW | O_NONBLOCK);
     try {
-      if (fs.fstatSync(file).size < maxNotesBytes) fs.writeSync(file, text);
+      if (fs.fstatSync(file).size < maxAppendFileBytes) fs.writeSync(file, text);
     } finally {
       fs.closeSync(file);
     }

@@ -72,7 +72,7 @@ export class Oracle {
   /** The paths of the address entries that name this container. */
   private entriesOf(name: string): readonly string[] {
     const end = ` -> pods/${name}:eth0`;
-    return this.bed.remains().filter((path) => path.endsWith(end));
+    return this.bed.leftoverPaths().filter((path) => path.endsWith(end));
   }
 
   /** Asserts that no address is live twice on this node (S1), and that every live address is still allocated. */
@@ -87,23 +87,23 @@ export class Oracle {
   repair(): void {
     for (const name of names) this.run(`del ${name}`);
     this.bed.sweep();
-    expect(this.bed.remains()).toEqual([]);
+    expect(this.bed.leftoverPaths()).toEqual([]);
   }
 }
 
 /** A testbed with two IPv4 blocks and one IPv6 block, on which the operations in `first` have run. */
-export function small(first: readonly Verb[], countsLinks = true): Oracle {
+export function createSmallOracle(first: readonly Verb[], countsLinks = true): Oracle {
   const pools = [smallPool('10.244.0.4/30', '10.244.0.8/30'), smallPool6('fd00::4/126')];
   const oracle = new Oracle(createTestbed({ pools, restMs: 0, countsLinks }));
   for (const verb of first) oracle.run(verb);
   return oracle;
 }
 
-/** Runs `verb` and calls `at` before its operation number `index`. Returns false when it has fewer. */
-export function interrupt(oracle: Oracle, verb: Verb, index: number, at: () => void): boolean {
+/** Runs `verb` and calls `hook` before its operation number `index`. Returns false when it has fewer. */
+export function interrupt(oracle: Oracle, verb: Verb, index: number, hook: () => void): boolean {
   let count = 0;
-  const files = oracle.bed.hooked(() => {
-    if (count++ === index) at();
+  const files = oracle.bed.withHook(() => {
+    if (count++ === index) hook();
   });
   oracle.run(verb, files);
   return count > index;
@@ -124,4 +124,8 @@ export function kill(oracle: Oracle, verb: Verb, index: number): boolean {
 /** The operations that tests interrupt. */
 export const verbs: readonly Verb[] = ['add a', 'add b', 'del a', 'del b', 'sweep', 'drain'];
 /** Sequences of operations that set up the initial states. */
-export const starts: readonly (readonly Verb[])[] = [[], ['add a'], ['add a', 'add b', 'drain']];
+export const initialSequences: readonly (readonly Verb[])[] = [
+  [],
+  ['add a'],
+  ['add a', 'add b', 'drain'],
+];

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { parseAddress, parsePrefix } from '../address/index.ts';
 import { must } from '../result.ts';
 import * as claims from './index.ts';
-import { code, createTestbed, pod, smallPool, smallPool6, texts } from './testbed.ts';
+import { addressTexts, code, createTestbed, pod, smallPool, smallPool6 } from './testbed.ts';
 
 const address = (text: string) => must(parseAddress(text));
 const prefix = (text: string) => must(parsePrefix(text));
@@ -37,7 +37,7 @@ function createNode() {
 describe('attach with newClaim', () => {
   it('fills a block, passes the pool name to waitForSpace, and respects the cooldown', () => {
     const { files, place, add, waits } = createNode();
-    expect(new Set(['a', 'b', 'c', 'd'].flatMap((id) => texts(add(id)))).size).toBe(4);
+    expect(new Set(['a', 'b', 'c', 'd'].flatMap((id) => addressTexts(add(id)))).size).toBe(4);
     claims.detach(files, place, pod('a'));
     expect(add('e')).toMatchObject({ error: { code: 'no-space', shortage: { resting: 1 } } });
     expect(waits).toEqual(['default']);
@@ -58,7 +58,7 @@ describe('attach with newClaim', () => {
   it('allocates a preferred address even in its cooldown', () => {
     const { files, place, add } = createNode();
     for (const id of ['a', 'b']) {
-      expect(texts(add(id, { preferred: address('10.244.1.2') }))).toEqual(['10.244.1.2']);
+      expect(addressTexts(add(id, { preferred: address('10.244.1.2') }))).toEqual(['10.244.1.2']);
       claims.detach(files, place, pod(id));
     }
   });
@@ -77,7 +77,7 @@ describe('attach with newClaim', () => {
         { pool: open('six'), excluded: [], preferred: address('fd00::12') },
         { pool, excluded: [prefix('10.244.1.3/32')], preferred: address(text) },
       ]);
-      expect(texts(attached)).toEqual(['fd00::12', '10.244.1.0']);
+      expect(addressTexts(attached)).toEqual(['fd00::12', '10.244.1.0']);
       expect(waits).toEqual([]);
     },
   );

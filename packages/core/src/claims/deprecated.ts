@@ -60,7 +60,7 @@ export function writeAgentFile(
 
 function lastConfirmed(files: Files, root: string, bootId: string): number {
   const place = paths.runPlace(root, bootId);
-  return (place && agentFile.readAgentTimes(files, place))?.confirmedSeconds ?? 0;
+  return (place && agentFile.readHeartbeatLink(files, place))?.confirmedSeconds ?? 0;
 }
 
 /** @deprecated Pass a `SearchArea`. This form miscounts when containers hold excluded addresses. */
@@ -123,18 +123,18 @@ function attachPreferring(
 ): Attached {
   const request = requests.find(hasPreference);
   if (request?.preferred === undefined) return allocation.attach(context, requests);
-  const { preferred, ...plain } = request;
+  const { preferred, ...baseRequest } = request;
   const replacedBy = (other: PoolWish): readonly PoolWish[] =>
     requests.map((each) => (each === request ? other : each));
   const waitForSpace = (waiting: PoolWish, shortage: Shortage): boolean =>
     waiting.requested !== preferred && context.waitForSpace(waiting, shortage);
   const attached = attachPreferring(
     { ...context, waitForSpace },
-    replacedBy({ ...plain, requested: preferred }),
+    replacedBy({ ...baseRequest, requested: preferred }),
   );
   if (attached.ok) return attached;
   const isUnavailable = attached.error.pool === request.pool.name || attached.error.code === 'held';
-  return isUnavailable ? attachPreferring(context, replacedBy(plain)) : attached;
+  return isUnavailable ? attachPreferring(context, replacedBy(baseRequest)) : attached;
 }
 
 function hasPreference({ pool, excluded, requested, preferred }: PoolWish): boolean {

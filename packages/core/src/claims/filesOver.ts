@@ -42,7 +42,7 @@ interface SyncFs {
   closeSync(file: number): void;
 }
 
-const known: ReadonlySet<string> = new Set<FileErrorCode>([
+const knownErrorCodes: ReadonlySet<string> = new Set<FileErrorCode>([
   'ENOENT',
   'EEXIST',
   'ENOTEMPTY',
@@ -69,14 +69,14 @@ export function filesOver(fs: SyncFs, pid: number, wallMs: () => number): Files 
       attempt(() => (fs.lstatSync(path).isSymbolicLink() ? 'ENOTDIR' : fs.readdirSync(path))),
     readlink: (path) => attempt(() => ({ target: fs.readlinkSync(path) })),
     lstat: (path) => attempt(() => statOf(fs.lstatSync(path))),
-    mkdir: (path) => outcome(() => fs.mkdirSync(path, 0o755)),
-    rmdir: (path) => outcome(() => fs.rmdirSync(path)),
-    symlink: (target, path) => outcome(() => fs.symlinkSync(target, path)),
-    unlink: (path) => outcome(() => fs.unlinkSync(path)),
-    rename: (from, to) => outcome(() => fs.renameSync(from, to)),
+    mkdir: (path) => captureError(() => fs.mkdirSync(path, 0o755)),
+    rmdir: (path) => captureError(() => fs.rmdirSync(path)),
+    symlink: (target, path) => captureError(() => fs.symlinkSync(target, path)),
+    unlink: (path) => captureError(() => fs.unlinkSync(path)),
+    rename: (from, to) => captureError(() => fs.renameSync(from, to)),
     readText: (path, maxBytes) => attempt(() => readText(fs, path, maxBytes)),
-    writeText: (path, text) => outcome(() => writeText(fs, `${path}.${pid}.tmp`, path, text)),
-    touch: (path) => outcome(() => fs.lutimesSync(path, nowSeconds(), nowSeconds())),
+    writeText: (path, text) => captureError(() => writeText(fs, `${path}.${pid}.tmp`, path, text)),
+    touch: (path) => captureError(() => fs.lutimesSync(path, nowSeconds(), nowSeconds())),
   };
 }
 
@@ -85,11 +85,11 @@ function attempt<T>(action: () => T | FileErrorCode): T | FileErrorCode {
     return action();
   } catch (error) {
     const code = (error as { readonly code?: string }).code ?? '';
-    return known.has(code) ? (code as FileErrorCode) : 'OTHER';
+    return knownErrorCodes.has(code) ? (code as FileErrorCode) : 'OTHER';
   }
 }
 
-function outcome(action: () => unknown): FileError {
+function captureError(action: () => unknown): FileError {
   return attempt<undefined>(() => {
     action();
     return undefined;
@@ -127,14 +127,14 @@ function readText(
 }
 
 /** Replaces a file atomically: readers see the old content or the new, never a part. */
-function writeText(fs: SyncFs, prepared: string, path: string, text: string): void {
+function writeText(fs: SyncFs, tempPath: string, path: string, text: string): void {
   try {
     // Remove anything at the temporary path, so that the write cannot follow a link.
-    fs.rmSync(prepared, { force: true });
-    fs.writeFileSync(prepared, text, { flag: 'wx', mode: 0o644 });
-    fs.renameSync(prepared, path);
+    fs.rmSync(tempPath, { force: true });
+    fs.writeFileSync(tempPath, text, { flag: 'wx', mode: 0o644 });
+    fs.renameSync(tempPath, path);
   } catch (error) {
-    outcome(() => fs.unlinkSync(prepared));
+    captureError(() => fs.unlinkSync(tempPath));
     throw error;
   }
 }

@@ -3,14 +3,14 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { undoAll } from './allocation/undo.ts';
 import {
+  createSmallOracle,
+  initialSequences,
   interrupt,
   Killed,
   kill,
   names,
   type Oracle,
   pod,
-  small,
-  starts,
   type Verb,
   verbs,
 } from './crash.fixture.ts';
@@ -26,11 +26,11 @@ function isForbidden(outer: Verb, inner: Verb): boolean {
 
 test('a command that pauses at any point while another runs never duplicates, wrongly releases or leaks an address', () => {
   let cases = 0;
-  for (const first of starts) {
+  for (const first of initialSequences) {
     for (const outer of verbs) {
       for (const inner of verbs.filter((verb) => !isForbidden(outer, verb))) {
         for (let index = 0; ; index++) {
-          const oracle = small(first);
+          const oracle = createSmallOracle(first);
           const reached = interrupt(oracle, outer, index, () => oracle.run(inner));
           oracle.repair();
           if (!reached) break;
@@ -44,10 +44,10 @@ test('a command that pauses at any point while another runs never duplicates, wr
 
 test('of two concurrent ADDs for one container, exactly one succeeds, and its addresses stay allocated until DEL', () => {
   for (let index = 0; ; index++) {
-    const { bed } = small([]);
+    const { bed } = createSmallOracle([]);
     const answers: AddResult[] = [];
     let count = 0;
-    const files = bed.hooked(() => {
+    const files = bed.withHook(() => {
       if (count++ === index) answers.push(bed.add(pod('a')));
     });
     answers.push(bed.add(pod('a'), { files }));
@@ -56,19 +56,19 @@ test('of two concurrent ADDs for one container, exactly one succeeds, and its ad
     for (const held of given.flat()) expect(isHeld(bed.files, bed.place, held)).toBe(true);
     expect(bed.del(pod('a'))).toBeUndefined();
     bed.sweep();
-    expect(bed.remains()).toEqual([]);
+    expect(bed.leftoverPaths()).toEqual([]);
     if (count <= index) break;
   }
 });
 
 test('the addresses that a repeated ADD returns stay allocated, even if a killed DEL left a stale link', () => {
   for (let index = 0; ; index++) {
-    const { bed } = small(['add a']);
+    const { bed } = createSmallOracle(['add a']);
     const claims = claimsOf(bed.files, bed.place, pod('a')) as readonly string[];
     undoAll(bed.files, bed.place, pod('a'), claims);
     const answers: AddResult[] = [];
     let count = 0;
-    const files = bed.hooked(() => {
+    const files = bed.withHook(() => {
       if (count++ === index) answers.push(bed.add(pod('a'), { repeat: 'answer' }));
     });
     answers.push(bed.add(pod('a'), { files }));
@@ -81,7 +81,7 @@ test('the addresses that a repeated ADD returns stay allocated, even if a killed
 
 test('an ADD that pauses while its attachment is deleted returns an address that it holds, or an error', () => {
   for (let index = 0; ; index++) {
-    const oracle = small(['add b']);
+    const oracle = createSmallOracle(['add b']);
     const reached = interrupt(oracle, 'add a', index, () => {
       oracle.run('del a');
       oracle.run('sweep');
@@ -97,7 +97,7 @@ test('an ADD that pauses while a DEL of its attachment is killed neither duplica
     let reached = false;
     for (let died = 0; ; died++) {
       let killed = false;
-      const oracle = small([]);
+      const oracle = createSmallOracle([]);
       reached = interrupt(oracle, 'add a', index, () => {
         killed = kill(oracle, 'del a', died);
       });
@@ -155,7 +155,7 @@ test('no nesting of paused and killed commands duplicates or leaks an address', 
       fc.array(frozen(2), { minLength: 1, maxLength: 6 }),
       fc.boolean(),
       (runs, counts) => {
-        const oracle = small([], counts);
+        const oracle = createSmallOracle([], counts);
         for (const run of runs) play(oracle, run, []);
         oracle.repair();
       },

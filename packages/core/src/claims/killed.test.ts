@@ -1,14 +1,14 @@
 // Kills each command before each of its file operations, and checks that DEL, a sweep or the next ADD recovers.
 import { describe, expect, test } from 'vitest';
-import { kill, small, starts, verbs } from './crash.fixture.ts';
+import { createSmallOracle, initialSequences, kill, verbs } from './crash.fixture.ts';
 
 describe.each([true, false])('with directory link counts: %s', (countsLinks) => {
   test('DEL and a sweep clean up after a command that was killed at any point', () => {
     let cases = 0;
-    for (const first of starts) {
+    for (const first of initialSequences) {
       for (const verb of verbs) {
         for (let index = 0; ; index++) {
-          const oracle = small(first, countsLinks);
+          const oracle = createSmallOracle(first, countsLinks);
           const killed = kill(oracle, verb, index);
           oracle.check();
           oracle.repair();
@@ -22,7 +22,7 @@ describe.each([true, false])('with directory link counts: %s', (countsLinks) => 
 
   test('the retry of a killed ADD succeeds, after a DEL if necessary, and leaks nothing', () => {
     for (let index = 0, refused = 0; ; index++) {
-      const oracle = small([], countsLinks);
+      const oracle = createSmallOracle([], countsLinks);
       const killed = kill(oracle, 'add a', index);
       oracle.run('add a');
       if (!oracle.live.has('a')) {
@@ -41,11 +41,11 @@ describe.each([true, false])('with directory link counts: %s', (countsLinks) => 
 
   test('the next DEL completes a DEL that was killed at any point', () => {
     for (let first = 0; ; first++) {
-      const oracle = small(['add a'], countsLinks);
+      const oracle = createSmallOracle(['add a'], countsLinks);
       const killed = kill(oracle, 'del a', first);
       for (let second = 0; kill(oracle, 'del a', second); second++) oracle.check();
       oracle.run('del a');
-      expect(oracle.bed.remains()).toEqual([]);
+      expect(oracle.bed.leftoverPaths()).toEqual([]);
       if (!killed) break;
     }
   });

@@ -22,7 +22,7 @@ interface Location {
   readonly name: string;
 }
 
-const maxName = 255;
+const maxNameLength = 255;
 
 export function directory(mtimeMs: number): Directory {
   return { kind: 'directory', children: new Map(), mtimeMs };
@@ -44,7 +44,7 @@ function locate(disk: Disk, path: string): Location | FileErrorCode {
   const parts = path.split('/').filter((part) => part !== '');
   const name = parts.pop();
   if (!path.startsWith('/') || name === undefined) return 'EINVAL';
-  if (name.length > maxName) return 'OTHER';
+  if (name.length > maxNameLength) return 'OTHER';
   const parent = walk(disk, parts);
   return typeof parent === 'string' ? parent : { parent, name };
 }
@@ -114,9 +114,9 @@ export function rename(
 export function list(at: Directory, path: string): readonly string[] {
   const lines: string[] = [];
   for (const [name, child] of at.children) {
-    const here = `${path}/${name}`;
-    lines.push(child.kind === 'symlink' ? `${here} -> ${child.target}` : here);
-    if (child.kind === 'directory') lines.push(...list(child, here));
+    const childPath = `${path}/${name}`;
+    lines.push(child.kind === 'symlink' ? `${childPath} -> ${child.target}` : childPath);
+    if (child.kind === 'directory') lines.push(...list(child, childPath));
   }
   return lines.sort();
 }

@@ -38,33 +38,33 @@ export interface MemoryFiles extends Files {
 
 /** Creates an empty in-memory file system. */
 export function createMemoryFiles(options: MemoryFilesOptions): MemoryFiles {
-  return viewOf({ root: directory(options.nowMs()), entries: 0 }, options);
+  return createHandle({ root: directory(options.nowMs()), entries: 0 }, options);
 }
 
-function viewOf(disk: Disk, options: MemoryFilesOptions): MemoryFiles {
-  const plain: Files = { ...readers(disk, options), ...writers(disk, options) };
+function createHandle(disk: Disk, options: MemoryFilesOptions): MemoryFiles {
+  const unhooked: Files = { ...readers(disk, options), ...writers(disk, options) };
   const { before = () => undefined } = options;
-  const hooked = <R>(name: keyof Files, path: string, run: () => R): R => {
+  const runHooked = <R>(name: keyof Files, path: string, run: () => R): R => {
     before({ name, path });
     return run();
   };
   return {
     tree: () => list(disk.root, ''),
-    with: (changed) => viewOf(disk, { ...options, ...changed }),
-    readdir: (path) => hooked('readdir', path, () => plain.readdir(path)),
-    readlink: (path) => hooked('readlink', path, () => plain.readlink(path)),
-    lstat: (path) => hooked('lstat', path, () => plain.lstat(path)),
-    mkdir: (path) => hooked('mkdir', path, () => plain.mkdir(path)),
-    rmdir: (path) => hooked('rmdir', path, () => plain.rmdir(path)),
-    symlink: (target, path) => hooked('symlink', path, () => plain.symlink(target, path)),
-    unlink: (path) => hooked('unlink', path, () => plain.unlink(path)),
+    with: (changed) => createHandle(disk, { ...options, ...changed }),
+    readdir: (path) => runHooked('readdir', path, () => unhooked.readdir(path)),
+    readlink: (path) => runHooked('readlink', path, () => unhooked.readlink(path)),
+    lstat: (path) => runHooked('lstat', path, () => unhooked.lstat(path)),
+    mkdir: (path) => runHooked('mkdir', path, () => unhooked.mkdir(path)),
+    rmdir: (path) => runHooked('rmdir', path, () => unhooked.rmdir(path)),
+    symlink: (target, path) => runHooked('symlink', path, () => unhooked.symlink(target, path)),
+    unlink: (path) => runHooked('unlink', path, () => unhooked.unlink(path)),
     rename(from, to) {
       before({ name: 'rename', path: from, to });
-      return plain.rename(from, to);
+      return unhooked.rename(from, to);
     },
-    readText: (path, bytes) => hooked('readText', path, () => plain.readText(path, bytes)),
-    writeText: (path, text) => hooked('writeText', path, () => plain.writeText(path, text)),
-    touch: (path) => hooked('touch', path, () => plain.touch(path)),
+    readText: (path, bytes) => runHooked('readText', path, () => unhooked.readText(path, bytes)),
+    writeText: (path, text) => runHooked('writeText', path, () => unhooked.writeText(path, text)),
+    touch: (path) => runHooked('touch', path, () => unhooked.touch(path)),
   };
 }
 
@@ -140,6 +140,6 @@ function statOf(entry: Entry, countsLinks: boolean): FileStat {
   const { kind, mtimeMs } = entry;
   const mode = kind === 'directory' ? 0o755 : 0o644;
   if (kind !== 'directory' || !countsLinks) return { kind, nlink: 1, mtimeMs, mode, uid: 0 };
-  const below = [...entry.children.values()].filter((child) => child.kind === 'directory');
-  return { kind, nlink: 2 + below.length, mtimeMs, mode, uid: 0 };
+  const subdirectories = [...entry.children.values()].filter((child) => child.kind === 'directory');
+  return { kind, nlink: 2 + subdirectories.length, mtimeMs, mode, uid: 0 };
 }

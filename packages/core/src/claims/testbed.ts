@@ -62,15 +62,15 @@ export interface Testbed {
   readonly files: MemoryFiles;
   readonly place: RunPlace;
   /** Moves the wall clock. */
-  pass(ms: number): void;
+  advanceClock(ms: number): void;
   nowMs(): number;
   add(attachment: Attachment, options?: AddOptions): AddResult;
   del(attachment: Attachment, files?: Files): FileError;
   sweep(files?: Files): void;
   /** All paths that claims have left in blocks and attachments. Cooldown markers are not included. */
-  remains(): readonly string[];
+  leftoverPaths(): readonly string[];
   /** A view of the same disk with a hook. */
-  hooked(before: NonNullable<MemoryFilesOptions['before']>): MemoryFiles;
+  withHook(before: NonNullable<MemoryFilesOptions['before']>): MemoryFiles;
 }
 
 /** A pool named `default` of 10.244.0.0/16 with blocks of four addresses: /30. */
@@ -93,7 +93,7 @@ export function smallPool6(...blocks: readonly Cidr[]): TestPool {
 export function createTestbed(options: TestbedOptions): Testbed {
   const { pools, restMs = 30_000, countsLinks = true } = options;
   let nowMs = 1_000_000;
-  let adds = 0;
+  let addCount = 0;
   const files = createMemoryFiles({ nowMs: () => nowMs, countsLinks });
   const place = runPlace('/run', 'b00701d0') as RunPlace;
   files.mkdir('/run');
@@ -115,7 +115,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
   return {
     files,
     place,
-    pass(ms) {
+    advanceClock(ms) {
       nowMs += ms;
     },
     nowMs: () => nowMs,
@@ -125,7 +125,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
         place,
         attachment,
         netns: add.netns ?? '/run/netns/test',
-        newAdd: () => (adds++).toString(16).padStart(16, '0'),
+        newAdd: () => (addCount++).toString(16).padStart(16, '0'),
         wallMs: () => nowMs,
         waitForSpace: (request) => add.wait?.(request.pool.name) ?? false,
         repeat: add.repeat ?? 'refuse',
@@ -137,15 +137,15 @@ export function createTestbed(options: TestbedOptions): Testbed {
       };
       return attach(context, requestsOf(add));
     },
-    del: (attachment, by = files) => detach(by, place, attachment),
-    sweep(by = files) {
-      sweep(by, place, { wallMs: nowMs });
+    del: (attachment, handle = files) => detach(handle, place, attachment),
+    sweep(handle = files) {
+      sweep(handle, place, { wallMs: nowMs });
     },
-    remains: () =>
+    leftoverPaths: () =>
       files
         .tree()
         .filter((path) => /\/(blocks|draining)\/[^/]+\/|\/attachments\/[^/]+\//.test(path)),
-    hooked: (before) => files.with({ before }),
+    withHook: (before) => files.with({ before }),
   };
 }
 
@@ -155,7 +155,7 @@ export function pod(containerId: string): Attachment {
 }
 
 /** The addresses that an ADD returned, as strings. Throws if it was refused. */
-export function texts(result: AddResult): readonly string[] {
+export function addressTexts(result: AddResult): readonly string[] {
   return must(result).map(({ address }) => formatAddress(address));
 }
 

@@ -1,4 +1,4 @@
 /** The files in which plugins and drivers note their calls. */
-export { appendOver } from '../claims/appendOver.ts';
+export { appendBounded } from '../claims/appendOver.ts';
 export { allocationLine, changesPath } from '../claims/layout/changes.ts';
-export { maxNotesBytes } from '../claims/messages/addNote.ts';
+export { maxAppendFileBytes } from '../claims/messages/addNote.ts';

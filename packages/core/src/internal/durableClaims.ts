@@ -2,13 +2,13 @@
 
 export {
   addressOf,
-  bindingAt,
-  clearPrepared,
+  buildBinding,
+  clearPreparedBlock,
   dropClaims,
   durableId,
-  placeOfBinding,
+  ensureClaim,
+  locateBinding,
   prepareClaim,
   readClaim,
-  secureClaim,
 } from '../claims/agent/durableClaims.ts';
 export { durableNetwork } from '../claims/layout/attachment.ts';

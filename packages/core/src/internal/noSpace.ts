@@ -1,6 +1,6 @@
 /** Waiting for a block, and the wording of a failed allocation: what the plugin and the agent share. */
 
-export { chainOf } from '../claims/allocation/choose.ts';
+export { requestChain } from '../claims/allocation/choose.ts';
 export { type Pause, WaitBudget } from '../claims/allocation/patience.ts';
 export {
   type BlockStock,

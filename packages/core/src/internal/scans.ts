@@ -1,5 +1,5 @@
 /** Exports the functions with which the agent scans the run directory in small steps. */
-export { putBackSteps } from '../claims/agent/aside.ts';
-export { answeredAs } from '../claims/layout/ending.ts';
-export { areas } from '../claims/layout/entry.ts';
+export { restoreHiddenSteps } from '../claims/agent/aside.ts';
+export { readAnsweredMarker } from '../claims/layout/ending.ts';
+export { blockAreas } from '../claims/layout/entry.ts';
 export { parseAddressName } from '../claims/layout/paths.ts';

@@ -27,14 +27,14 @@ import {
   whyNoSpace,
 } from '@hedgerow/core/claims';
 import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
-import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
+import { announceName, announceTimeoutMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
   addAddresses,
   agentSocketPath,
-  chainOf,
   noSpaceMessage,
   noSpaceNotes,
   type Pause,
+  requestChain,
   WaitBudget,
 } from '@hedgerow/core/internal/noSpace';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
@@ -144,7 +144,7 @@ async function keepTrying(
   signal: AbortSignal | undefined,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
   const earlier: EarlierChoices = new Map();
-  for (let waitedMs = 0; ; waitedMs = budget.woke()) {
+  for (let waitedMs = 0; ; waitedMs = budget.recordWake()) {
     if (signal?.aborted) return aborted();
     const tried = attempt(context, validated, budget, earlier);
     if (tried.ok) {
@@ -161,7 +161,7 @@ async function keepTrying(
 
 /** Waits briefly for the agent to tell other nodes of a new sticky name. */
 async function untilListed(isListed: () => boolean): Promise<void> {
-  const untilMs = performance.now() + listNameMs;
+  const untilMs = performance.now() + announceTimeoutMs;
   while (!isListed() && performance.now() < untilMs) await sleep(2);
 }
 
@@ -305,7 +305,7 @@ async function whyNot(
   switch (code) {
     case 'no-space': {
       if (refused.advice !== undefined) return refuse(code, `${message}: ${refused.advice}`);
-      const chains = requests.map(chainOf);
+      const chains = requests.map(requestChain);
       const what =
         noSpaceMessage(host, place, pool, message, shortage) + noSpaceNotes(chains, pool, shortage);
       const excluded = requests[0]?.excluded ?? [];

@@ -1,6 +1,10 @@
 /** Reads and completes the record of previous addresses, for a driver that learns a container's name only after its ADD. */
 import { nameKey } from '@hedgerow/core/internal/nameFiles';
-import { previousOf, previousPath, remember } from '@hedgerow/core/internal/previous';
+import {
+  previousPath,
+  readPreviousAddress,
+  rememberHolder,
+} from '@hedgerow/core/internal/previous';
 import { type AllocatorContext, enter, nodeHost } from './ground.ts';
 import { locate } from './held.ts';
 
@@ -16,7 +20,9 @@ export class PreviousNames {
   known(pool: string, names: readonly string[]): readonly string[] {
     const place = enter(this.#context);
     if (!place.ok) return [];
-    return names.filter((name) => previousOf(nodeHost.files, place.value, pool, this.#keyOf(name)));
+    return names.filter((name) =>
+      readPreviousAddress(nodeHost.files, place.value, pool, this.#keyOf(name)),
+    );
   }
 
   /** Records the names of the container that has this address now. */
@@ -27,7 +33,7 @@ export class PreviousNames {
     const keys = names.map((name) => this.#keyOf(name));
     // During an upgrade from 0.3.0, the driver gets here before the agent has created this directory.
     nodeHost.files.mkdir(previousPath(place, pool.name));
-    remember(nodeHost.files, place, pool.name, found.value.address, keys);
+    rememberHolder(nodeHost.files, place, pool.name, found.value.address, keys);
   }
 
   #keyOf(name: string): string {

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { readAgentFile } from '@hedgerow/core/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import { layoutIn } from '@hedgerow/core/internal/layouts';
+import { readLayoutVersion } from '@hedgerow/core/internal/layouts';
 import type { JournalEntry } from '../contract/journal.ts';
 import { ordinaryReasons } from '../rundir/heartbeat.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
@@ -55,7 +55,7 @@ export async function callAgent<Name extends RouteName>(
   ...[input]: Call<Name>
 ): Promise<Result<OutputOf<Name>>> {
   const [method, path = ''] = route.split(' ');
-  if (!sharedWith623671a.test(path) && layoutIn(nodeFiles, runDir) === 1) {
+  if (!sharedWith623671a.test(path) && readLayoutVersion(nodeFiles, runDir) === 1) {
     const status = await send(runDir, '/v1/status');
     if (!status.ok) return status;
     if (isOf623671a(status.value)) return agentOf623671a();

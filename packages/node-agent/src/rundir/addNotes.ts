@@ -8,7 +8,7 @@ import {
   type RunPlace,
   runPlace,
 } from '@hedgerow/core/claims';
-import { appendOver } from '@hedgerow/core/internal/addNotes';
+import { appendBounded } from '@hedgerow/core/internal/addNotes';
 import { readBootId } from './prepareRoot.ts';
 
 /**
@@ -18,7 +18,7 @@ import { readBootId } from './prepareRoot.ts';
 export function noteAdd(runDir: string, note: AddNote): void {
   try {
     const place = runPlace(runDir, readBootId());
-    if (place !== undefined) appendOver(fs, addsPath(place), addNoteText(note));
+    if (place !== undefined) appendBounded(fs, addsPath(place), addNoteText(note));
   } catch {
     // Ignore the error, because a failure to record metrics must not fail the allocation.
   }

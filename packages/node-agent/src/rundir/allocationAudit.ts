@@ -9,7 +9,7 @@ import {
 } from '@hedgerow/core/claims';
 import { allocationLine } from '@hedgerow/core/internal/addNotes';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import { answeredAs, parseAddressName } from '@hedgerow/core/internal/scans';
+import { parseAddressName, readAnsweredMarker } from '@hedgerow/core/internal/scans';
 import type { Steps } from '../support/turns.ts';
 import type { AllocationLog } from './allocationLog.ts';
 import type { AddressPlace } from './holder.ts';
@@ -82,7 +82,8 @@ function missingLine(place: RunPlace, at: AddressPlace, logged?: string): string
   if (holder === undefined || holder.claim === logged) return undefined;
   const { attachment, claim } = holder;
   const record = files.lstat(recordPath(place, attachment, claim));
-  const isComplete = attachment.network === durableNetwork || answeredAs(files, place, attachment);
+  const isComplete =
+    attachment.network === durableNetwork || readAnsweredMarker(files, place, attachment);
   if (typeof record === 'string' || !isComplete) return undefined;
   return `${Math.floor(record.mtimeMs)} ${allocationLine({ ...at, claim }, attachment, podOf(files, place, attachment))}`;
 }

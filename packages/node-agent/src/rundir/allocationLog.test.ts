@@ -2,7 +2,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { prefixOf } from '@hedgerow/core/address';
 import { blockPath } from '@hedgerow/core/claims';
-import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { silent } from '../contract/log.ts';
 import { atOnce } from '../support/turns.ts';
@@ -41,7 +41,7 @@ test('the allocation log reports repeated lines once, and keeps its files small'
 });
 
 test.each([
-  ['full', (queue: string) => fs.truncateSync(queue, maxNotesBytes)],
+  ['full', (queue: string) => fs.truncateSync(queue, maxAppendFileBytes)],
   ['lost', (queue: string) => fs.rmSync(queue)],
   ['lost', (queue: string) => fs.writeFileSync(queue, `1 ${allocation.slice(0, -3)}`)],
 ])('the allocation log reports a gap if its queue is %s, and continues', (cause, damage) => {

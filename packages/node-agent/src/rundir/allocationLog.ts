@@ -5,7 +5,7 @@
 import * as fs from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';
 import type { RunPlace } from '@hedgerow/core/claims';
-import { changesPath, maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { changesPath, maxAppendFileBytes } from '@hedgerow/core/internal/addNotes';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Log } from '../contract/log.ts';
@@ -101,7 +101,7 @@ export class AllocationLog {
         if (!this.record(line)) isDamaged = true;
         yield;
       }
-      if (batch.size >= maxNotesBytes) this.gap('full');
+      if (batch.size >= maxAppendFileBytes) this.gap('full');
       else if (isDamaged) this.gap('lost');
     }
     try {

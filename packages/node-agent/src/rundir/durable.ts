@@ -35,14 +35,14 @@ import {
 } from '@hedgerow/core/internal/durable';
 import {
   addressOf,
-  clearPrepared,
+  clearPreparedBlock,
   dropClaims,
   durableId,
   durableNetwork,
-  placeOfBinding,
+  ensureClaim,
+  locateBinding,
   prepareClaim,
   readClaim,
-  secureClaim,
 } from '@hedgerow/core/internal/durableClaims';
 import type { AddressReport } from '../contract/addresses.ts';
 import { checkHolderName, labelOf, nameOfLabel } from '../support/holderNames.ts';
@@ -169,7 +169,7 @@ export class DurableAddresses {
   /** The stored allocations of a block by address, whether or not they have claims. */
   rowsIn(block: string): ReadonlyMap<bigint, AddressReport> {
     const bindings = [this.blocks.get(block) ?? []].flat().flatMap(bindingsOf);
-    return new Map(bindings.map((each) => [placeOfBinding(each).address.value, this.#row(each)]));
+    return new Map(bindings.map((each) => [locateBinding(each).address.value, this.#row(each)]));
   }
 
   /** Updates the known bindings from the blocks that changed. Call it after each write of the register to the disk. */
@@ -240,8 +240,8 @@ export class DurableAddresses {
     this.#vacated.reset(prefix);
     return (holding ? bindingsOf(holding) : []).every(
       (binding) =>
-        secureClaim(this.#context, binding, this.#label(binding)) ||
-        holderAt(files, place, placeOfBinding(binding)) !== undefined,
+        ensureClaim(this.#context, binding, this.#label(binding)) ||
+        holderAt(files, place, locateBinding(binding)) !== undefined,
     );
   }
 
@@ -250,7 +250,7 @@ export class DurableAddresses {
     const holding = this.blocks.get(prefix);
     const pending = [...this.#pending.values()].filter(({ block }) => block === prefix);
     this.#vacated.reset(prefix);
-    clearPrepared(this.#context.files, directory);
+    clearPreparedBlock(this.#context.files, directory);
     let error: FileError;
     for (const binding of [...(holding ? bindingsOf(holding) : []), ...pending])
       error ??= prepareClaim(this.#context, directory, binding, this.#label(binding));
@@ -288,7 +288,7 @@ export class DurableAddresses {
     if (binding && this.#vacated.has(binding))
       return dropClaims(this.#context, id, undefined, binding) === undefined;
     if (dropClaims(this.#context, id, binding, this.#unchecked.get(id)) !== undefined) return false;
-    if (!binding || secureClaim(this.#context, binding, this.#label(binding))) return true;
+    if (!binding || ensureClaim(this.#context, binding, this.#label(binding))) return true;
     if (!this.#contested.has(id)) this.#report(binding, this.#label(binding), 'cannot be claimed');
     this.#contested.add(id);
     return false;

@@ -1,8 +1,13 @@
 /** The run directory's part in the handover of a VM's address. See core's `claims/allocation/handover.ts`. */
 import { prefixOf } from '@hedgerow/core/address';
 import { holderAt, podOf } from '@hedgerow/core/claims';
-import { offeredTo, offerTo, takeHandoverRequest, vmOf } from '@hedgerow/core/internal/nameFiles';
-import { lastingName } from '@hedgerow/core/internal/podNames';
+import {
+  readHandoverOffer,
+  setHandoverOffer,
+  takeHandoverRequest,
+  vmInterfaceId,
+} from '@hedgerow/core/internal/nameFiles';
+import { stickyNameOf } from '@hedgerow/core/internal/podNames';
 import {
   type BlockContext,
   type BlockOutcome,
@@ -20,7 +25,7 @@ type Place = Pick<BlockContext, 'files' | 'place'>;
 function addressOf(
   { files, place }: Place,
   { pool, prefix }: BlockRef,
-): Parameters<typeof offeredTo>[0] {
+): Parameters<typeof readHandoverOffer>[0] {
   const { family, value } = prefixOf(prefix);
   return { files, place, pool, address: { family, value } };
 }
@@ -32,7 +37,7 @@ export function isUsedBy(context: Place, block: BlockRef, vm: string): boolean {
     holderAt(files, place, { pool, block: prefixOf(block.prefix), address }) ?? {};
   const pod = attachment && podOf(files, place, attachment);
   if (attachment === undefined || pod === undefined) return false;
-  return lastingName(pod) === pod.slice(0, -5) && vmOf(attachment, pod) === vm;
+  return stickyNameOf(pod) === pod.slice(0, -5) && vmInterfaceId(attachment, pod) === vm;
 }
 
 /**
@@ -54,13 +59,13 @@ export function borrowStep(context: BlockContext, block: BlockRef, vm: string): 
       ? (wipedStep(context, { ...block, isNew: true }) ?? openAside(context, block, 'draining'))
       : closeStep(context, block);
   if (outcome.kind !== 'published' && outcome.kind !== 'closed') return outcome;
-  const error = offerTo(addressOf(context, block), vm);
+  const error = setHandoverOffer(addressOf(context, block), vm);
   return error === undefined ? { kind: 'closed' } : failed('offer the address to the VM', error);
 }
 
 /** Withdraws the offer of the address to the VM. Call it before any other step on an offered block. */
 export function endOffer(context: BlockContext, block: BlockRef): void {
-  offerTo(addressOf(context, block), undefined);
+  setHandoverOffer(addressOf(context, block), undefined);
 }
 
 /**
@@ -70,16 +75,16 @@ export function endOffer(context: BlockContext, block: BlockRef): void {
 export function staysBorrowed(context: BlockContext, block: BlockRef | undefined): boolean {
   if (block?.handover?.role !== 'borrow') return false;
   const at = addressOf(context, block);
-  offerTo(at, undefined);
+  setHandoverOffer(at, undefined);
   if (holderAt(at.files, at.place, { ...at, block: prefixOf(block.prefix) }) === undefined)
     return false;
-  offerTo(at, block.handover.vm);
+  setHandoverOffer(at, block.handover.vm);
   return true;
 }
 
 /** The handover for which an earlier start created this block, if any. */
 export function borrowedFor(context: BlockContext, block: BlockRef): Pick<BlockRef, 'handover'> {
-  const vm = offeredTo(addressOf(context, block));
+  const vm = readHandoverOffer(addressOf(context, block));
   return vm === undefined ? {} : { handover: { role: 'borrow', vm } };
 }
 

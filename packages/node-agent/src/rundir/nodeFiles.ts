@@ -1,10 +1,10 @@
 /** Implements the file operations of the run directory with Node's `fs` module. */
 import fs from 'node:fs';
 import { type Files, filesOver } from '@hedgerow/core/claims';
-import { appendOver } from '@hedgerow/core/internal/addNotes';
+import { appendBounded } from '@hedgerow/core/internal/addNotes';
 
 /** The file operations of the run directory, implemented on Node. They never throw. */
 export const nodeFiles: Files = {
   ...filesOver(fs, process.pid, Date.now),
-  appendTimed: (path, line) => appendOver(fs, path, `${Date.now()} ${line}\n`),
+  appendTimed: (path, line) => appendBounded(fs, path, `${Date.now()} ${line}\n`),
 };

@@ -13,12 +13,12 @@ import {
 } from '@hedgerow/core/claims';
 import {
   formatReuseOrder,
-  keysIn,
   noKey,
-  previousOf,
   previousPath,
+  readLinkTarget,
+  readPreviousAddress,
   reuseOrderPath,
-  targetOf,
+  splitKeys,
 } from '@hedgerow/core/internal/previous';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Pool } from '@hedgerow/core/pool';
@@ -108,7 +108,7 @@ export class PreviousAddresses {
     // A link is never replaced here, so a name that had several addresses leads to the latest.
     for (const [name, { keys }] of rows) {
       files.symlink(keys, this.#path(name));
-      for (const key of keysIn(keys)) files.symlink(name, this.#path(key));
+      for (const key of splitKeys(keys)) files.symlink(name, this.#path(key));
     }
     // If no container ran during the last boot, the addresses of the boot before it keep their state.
     if (rows.some(([, { state }]) => state === 'used' || state === 'recent')) this.#endBoot();
@@ -130,9 +130,9 @@ export class PreviousAddresses {
       if (address && at) this.#seeUsed(name, { ...at, address });
       else if (address) this.#seeFree(name);
       // The addresses come first. Links of the names that have one in use need no check.
-      else if (!usedKeys.has(name) && !previousOf(files, place, this.#pool, name))
+      else if (!usedKeys.has(name) && !readPreviousAddress(files, place, this.#pool, name))
         files.unlink(this.#path(name));
-      if (at) for (const key of keysIn(this.#rows.get(name)?.keys)) usedKeys.add(key);
+      if (at) for (const key of splitKeys(this.#rows.get(name)?.keys)) usedKeys.add(key);
       yield;
     }
     const limit = releasedLimit(pool, members());
@@ -185,7 +185,10 @@ export class PreviousAddresses {
       return;
     }
     const before = this.#rows.get(name);
-    const [keys, container] = [targetOf(files, this.#path(name)) ?? noKey, attachment.containerId];
+    const [keys, container] = [
+      readLinkTarget(files, this.#path(name)) ?? noKey,
+      attachment.containerId,
+    ];
     const isSame = before && (before.container === container || shareKey(before.keys, keys));
     const sinceMs = isSame ? before.sinceMs : wallMs();
     this.#set(name, {
@@ -203,7 +206,7 @@ export class PreviousAddresses {
     const { files, wallMs } = this.#context;
     const [before, keys, nowMs] = [
       this.#rows.get(name),
-      targetOf(files, this.#path(name)),
+      readLinkTarget(files, this.#path(name)),
       wallMs(),
     ];
     if (before?.state === 'used')
@@ -258,5 +261,5 @@ export class PreviousAddresses {
 }
 
 function shareKey(one: string, other: string): boolean {
-  return keysIn(one).some((key) => keysIn(other).includes(key));
+  return splitKeys(one).some((key) => splitKeys(other).includes(key));
 }

@@ -25,7 +25,7 @@ import {
   writeOwners,
 } from '@hedgerow/core/claims';
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
-import { areas, parseAddressName } from '@hedgerow/core/internal/scans';
+import { blockAreas, parseAddressName } from '@hedgerow/core/internal/scans';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
 import { type DockerNames, endpointKey, readDockerNames } from '../host/dns/dockerFile.ts';
 import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
@@ -164,7 +164,7 @@ export function* claimedNames(
 export function* claimsStamp(files: Files, place: RunPlace): Steps<string> {
   const parts: string[] = [];
   for (const pool of namesIn(files, poolsPath(place))) {
-    for (const path of areas.map((area) => areaPath(place, pool, area))) {
+    for (const path of blockAreas.map((area) => areaPath(place, pool, area))) {
       for (const name of namesIn(files, path)) {
         const stat = files.lstat(`${path}/${name}`);
         parts.push(typeof stat === 'string' ? stat : `${name} ${stat.nlink} ${stat.mtimeMs}`);
@@ -188,7 +188,7 @@ function blocksOf(files: Files, place: RunPlace, durable?: DurableAddresses): re
 }
 
 function namesInAreas(files: Files, pathIn: (area: Area) => string): readonly string[] {
-  return [...new Set(areas.flatMap((area) => namesIn(files, pathIn(area))))];
+  return [...new Set(blockAreas.flatMap((area) => namesIn(files, pathIn(area))))];
 }
 
 /** Counts the addresses of each pod and pool, for metrics. Omits containers whose runtime supplied no name. */

@@ -3,7 +3,7 @@
  * slices.
  */
 import { type Files, type RunPlace, type Swept, sweepSteps } from '@hedgerow/core/claims';
-import { putBackSteps } from '@hedgerow/core/internal/scans';
+import { restoreHiddenSteps } from '@hedgerow/core/internal/scans';
 import type { GcReport } from '../contract/addresses.ts';
 import {
   type ClaimList,
@@ -73,7 +73,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
     minutesToSweep = Math.min(Math.ceil(count / sweepStepsPerMinute), maxSweepMinutes);
   }
   function* repair(): Steps<void> {
-    yield* untilStopped(putBackSteps(files, place));
+    yield* untilStopped(restoreHiddenSteps(files, place));
     yield* sweep();
   }
   // Leak collection waits for the repair. An interrupted sweep may have moved an address's entry aside, and the

@@ -33,14 +33,14 @@ import {
   hasEnded,
   isDurableInheritable,
 } from '@hedgerow/core/internal/durable';
-import { bindingAt, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
+import { buildBinding, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import {
-  endVmQuestion,
+  listObservedNames,
   nameKey,
+  readVmQueries,
   readVmReport,
-  seenNames,
+  removeVmQuery,
   type VmReport,
-  vmQuestions,
   writeNames,
   writeVmQuery,
   writeVmReport,
@@ -204,9 +204,9 @@ export class ClaimsRunDir implements RunDir {
     for (const pool of pools.values()) publishPool(this.files, this.place, pool, cooldownMs);
   }
 
-  seenNames(): ReturnType<typeof seenNames> {
+  seenNames(): ReturnType<typeof listObservedNames> {
     const pools = [...this.pools.values()].filter(isFollowing);
-    return pools.flatMap(({ name }) => seenNames(this.files, this.place, name));
+    return pools.flatMap(({ name }) => listObservedNames(this.files, this.place, name));
   }
 
   setNames(lists: Parameters<NonNullable<RunDir['setNames']>>[0]): void {
@@ -214,8 +214,8 @@ export class ClaimsRunDir implements RunDir {
   }
 
   /** @internal */
-  vmQuestions(): ReturnType<typeof vmQuestions> {
-    return vmQuestions(this.files, this.place, this.parts.wallMs());
+  vmQuestions(): ReturnType<typeof readVmQueries> {
+    return readVmQueries(this.files, this.place, this.parts.wallMs());
   }
 
   /** @internal */
@@ -249,7 +249,7 @@ export class ClaimsRunDir implements RunDir {
       more,
       report ?? { doubt: 'no-agent', addresses: [] },
     );
-    if (addresses !== undefined || more.isLast) endVmQuestion(files, place, id);
+    if (addresses !== undefined || more.isLast) removeVmQuery(files, place, id);
     more.isAsking = more.awaited.length === 0 && !more.lacking;
     return addresses;
   }
@@ -410,7 +410,7 @@ export class ClaimsRunDir implements RunDir {
     };
     const done = attach(context, [{ pool: readBy('', pool, files, place), excluded: [] }]);
     const [held] = done.ok ? done.value : [];
-    return held && bindingAt(key, held);
+    return held && buildBinding(key, held);
   }
 
   private layOut(): void {

@@ -1,7 +1,7 @@
 /** Decides whether the holders of one address are a duplicate, and which of them to stop. Agents and the manager share this rule. */
 import type { Alarm } from '@hedgerow/core/cluster';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
+import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
 import type { Duplicate, DuplicateHolder } from '../contract/clusterView.ts';
 import { printable } from '../support/text.ts';
 
@@ -34,8 +34,8 @@ export function conflictsAmong<Each extends Holder>(
 /** True for the two pods of a migrating VM, and for a durable address that another node has inherited. */
 function isSameUser(one: Holder, other: Holder): boolean {
   if (one.isDurable && other.isDurable) return one.name === other.name;
-  const vm = isLauncher(one.name) ? lastingName(one.name) : undefined;
-  return vm !== undefined && vm === lastingName(other.name);
+  const vm = isVmLauncher(one.name) ? stickyNameOf(one.name) : undefined;
+  return vm !== undefined && vm === stickyNameOf(other.name);
 }
 
 /** The alarm for a duplicate. */

@@ -38,15 +38,15 @@ test('a claim that is set aside keeps its address allocated until freeAside remo
   for (const id of ['x', 'y', 'z']) texts(bed.add({ ...pod, containerId: id }));
   expect(bed.add(other).ok).toBe(false);
   expect(freeAside(bed.files, bed.place, pod, held)).toBeUndefined();
-  expect(bed.remains().filter((path) => path.includes('a:eth0'))).toEqual([]);
+  expect(bed.leftoverPaths().filter((path) => path.includes('a:eth0'))).toEqual([]);
   expect(texts(bed.add(other))).toEqual(['10.244.0.4']);
 });
 
 test('putBack restores a claim that was set aside', () => {
   const bed = bedWith();
-  const before = bed.remains();
+  const before = bed.leftoverPaths();
   expect(putBack(bed.files, bed.place, aside(bed))).toBeUndefined();
-  expect(bed.remains()).toEqual(before);
+  expect(bed.leftoverPaths()).toEqual(before);
 });
 
 test('a claim can be put back or released after its block has started draining', () => {
@@ -56,7 +56,7 @@ test('a claim can be put back or released after its block has started draining',
   expect(putBack(bed.files, bed.place, held)).toBeUndefined();
   expect(texts(bed.add(pod, { repeat: 'answer' }))).toEqual(['10.244.0.4']);
   expect(freeAside(bed.files, bed.place, pod, aside(bed))).toBeUndefined();
-  expect(bed.remains().filter((path) => path.includes('a:eth0'))).toEqual([]);
+  expect(bed.leftoverPaths().filter((path) => path.includes('a:eth0'))).toEqual([]);
 });
 
 test('an ADD while a claim is set aside gets a new address, which freeAside and putBack leave alone', () => {
@@ -70,7 +70,7 @@ test('an ADD while a claim is set aside gets a new address, which freeAside and 
     expect(texts(bed.add(pod, { repeat: 'answer' }))).toEqual(again);
     bed.del(pod);
     bed.sweep();
-    expect(bed.remains()).toEqual([]);
+    expect(bed.leftoverPaths()).toEqual([]);
   }
 });
 
@@ -87,7 +87,7 @@ test('if the agent is killed while it releases a claim, a restart, a DEL and a s
     for (const order of ['del first', 'start first']) {
       const bed = bedWith();
       let operations = 0;
-      const files = bed.hooked(() => {
+      const files = bed.withHook(() => {
         if (operations++ === at) throw new Error('killed');
       });
       try {
@@ -101,7 +101,7 @@ test('if the agent is killed while it releases a claim, a restart, a DEL and a s
       bed.sweep();
       bed.del(pod);
       bed.sweep();
-      expect(bed.remains(), `${order}, killed before operation ${at}`).toEqual([]);
+      expect(bed.leftoverPaths(), `${order}, killed before operation ${at}`).toEqual([]);
       expect(
         new Set(['a', 'b', 'c', 'd'].flatMap((id) => texts(bed.add({ ...pod, containerId: id }))))
           .size,

@@ -15,12 +15,12 @@ import type { Attachment } from '../layout/attachment.ts';
 import { queueRelease } from '../layout/changes.ts';
 import { removeAttachment } from '../layout/ending.ts';
 import {
-  areas,
+  blockAreas,
   findHeld,
   type HeldAddress,
   isAbsent,
   lookupOrder,
-  removeEmpty,
+  removeEmptyEntry,
 } from '../layout/entry.ts';
 import {
   addressPath,
@@ -36,7 +36,7 @@ import type { ClaimRecord } from '../layout/record.ts';
 import { startCooldown } from '../layout/resting.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 
-const ending = '.aside';
+const hiddenSuffix = '.aside';
 
 /**
  * Hides a claim from ADDs by renaming its link in the address's directory. The address stays allocated. Returns that
@@ -50,12 +50,12 @@ export function setAside(
 ): HeldAddress | undefined | FileErrorCode {
   const held = findHeld(files, place, claim, record);
   if (held === undefined) return undefined;
-  return renameEntry(files, place, held, claim, claim + ending) ?? held;
+  return renameEntry(files, place, held, claim, claim + hiddenSuffix) ?? held;
 }
 
 /** Undoes `setAside`, so that ADDs find the claim again. */
 export function putBack(files: Files, place: RunPlace, held: HeldAddress): FileError {
-  return renameEntry(files, place, held, held.claim + ending, held.claim);
+  return renameEntry(files, place, held, held.claim + hiddenSuffix, held.claim);
 }
 
 /**
@@ -70,13 +70,13 @@ export function freeAside(
 ): FileError {
   startCooldown(files, place, held.pool, held.address, attachment);
   queueRelease(files, place, held);
-  for (const area of areas) {
+  for (const area of blockAreas) {
     const directory = addressPath(place, held.pool, area, held.block, held.address);
-    const error = files.unlink(`${directory}/${held.claim}${ending}`);
+    const error = files.unlink(`${directory}/${held.claim}${hiddenSuffix}`);
     if (error !== undefined && !isAbsent(error)) return error;
   }
-  const left = removeEmpty(files, place, held.pool, held.block, held.address);
-  return left ?? forget(files, place, attachment, held.claim);
+  const removeError = removeEmptyEntry(files, place, held.pool, held.block, held.address);
+  return removeError ?? forget(files, place, attachment, held.claim);
 }
 
 /** Undoes a claim that has no address, and removes the attachment if it has no other claims. */
@@ -94,7 +94,7 @@ export function forget(
  * meanwhile.
  */
 export function putBackAll(files: Files, place: RunPlace): number {
-  const steps = putBackSteps(files, place);
+  const steps = restoreHiddenSteps(files, place);
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
@@ -102,24 +102,24 @@ export function putBackAll(files: Files, place: RunPlace): number {
  * Runs `putBackAll` with one step per address. It finds every hidden claim even if the caller moves blocks between
  * steps.
  */
-export function* putBackSteps(files: Files, place: RunPlace): Generator<void, number> {
+export function* restoreHiddenSteps(files: Files, place: RunPlace): Generator<void, number> {
   let count = 0;
-  for (const directories of takenAddresses(files, place)) {
+  for (const directories of allocatedAddressPaths(files, place)) {
     yield;
     for (const directory of directories) {
       const names = files.readdir(directory);
       if (typeof names === 'string') continue;
-      count += putBackIn(files, directory, names);
+      count += restoreHiddenClaims(files, directory, names);
       break;
     }
   }
   return count;
 }
 
-function putBackIn(files: Files, directory: string, names: readonly string[]): number {
+function restoreHiddenClaims(files: Files, directory: string, names: readonly string[]): number {
   let count = 0;
   for (const name of names) {
-    const claim = name.endsWith(ending) ? name.slice(0, -ending.length) : '';
+    const claim = name.endsWith(hiddenSuffix) ? name.slice(0, -hiddenSuffix.length) : '';
     if (!isClaimId(claim)) continue;
     if (files.rename(`${directory}/${name}`, `${directory}/${claim}`) === undefined) count += 1;
   }
@@ -147,12 +147,12 @@ function renameEntry(
 }
 
 /** Yields, for each allocated address, the paths that its directory can have. */
-function* takenAddresses(files: Files, place: RunPlace): Generator<readonly string[], void> {
+function* allocatedAddressPaths(files: Files, place: RunPlace): Generator<readonly string[], void> {
   for (const pool of namesIn(files, poolsPath(place))) {
-    for (const name of areas.flatMap((area) => namesIn(files, areaPath(place, pool, area)))) {
+    for (const name of blockAreas.flatMap((area) => namesIn(files, areaPath(place, pool, area)))) {
       const block = parseBlockName(name);
       if (block === undefined) continue;
-      const paths = areas.map((area) => blockPath(place, pool, area, block));
+      const paths = blockAreas.map((area) => blockPath(place, pool, area, block));
       for (const address of paths.flatMap((path) => namesIn(files, path))) {
         if (parseAddressName(address) !== undefined)
           yield paths.map((path) => `${path}/${address}`);

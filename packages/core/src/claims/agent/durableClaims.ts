@@ -7,7 +7,7 @@ import { formatAddress, formatPrefix, prefixOf } from '../../address/index.ts';
 import type { DurableBinding } from '../../estate/changes.ts';
 import { claimOne } from '../allocation/claim.ts';
 import { undoClaim } from '../allocation/undo.ts';
-import { namesIn, unlessThere } from '../layout/access.ts';
+import { ignoreExists, namesIn } from '../layout/access.ts';
 import {
   type Attachment,
   attachmentPath,
@@ -17,17 +17,17 @@ import {
   recordPath,
 } from '../layout/attachment.ts';
 import { allocationLine, changesPath } from '../layout/changes.ts';
-import { beAnswered, claimId, removeAttachment } from '../layout/ending.ts';
+import { claimId, removeAttachment, writeAnsweredMarker } from '../layout/ending.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { holderAt, listAttachment } from '../layout/list.ts';
 import { blockState } from '../layout/marks.ts';
 import { addressName, type RunPlace } from '../layout/paths.ts';
-import { namePod, podOf } from '../layout/podName.ts';
+import { podOf, storePodName } from '../layout/podName.ts';
 import { formatRecord } from '../layout/record.ts';
 import { openNetwork } from '../layout/records.ts';
 import type { FileError, Files } from '../types.ts';
 
-interface Where {
+interface RunDirContext {
   readonly files: Files;
   readonly place: RunPlace;
 }
@@ -41,10 +41,10 @@ function attachmentOf(id: string): Attachment {
   return { network: durableNetwork, containerId: id, ifname: onlyInterface };
 }
 
-type Located = Omit<HeldAddress, 'claim'>;
+type LocatedAddress = Omit<HeldAddress, 'claim'>;
 
 /** The address of a durable allocation, with its pool and block. */
-export function placeOfBinding({ pool, block: cidr, offset }: DurableBinding): Located {
+export function locateBinding({ pool, block: cidr, offset }: DurableBinding): LocatedAddress {
   const block = prefixOf(cidr);
   const value = block.value + BigInt(`0x${offset}`);
   return { pool, block, address: { family: block.family, value } };
@@ -52,32 +52,38 @@ export function placeOfBinding({ pool, block: cidr, offset }: DurableBinding): L
 
 /** The address of a durable allocation, as a string. */
 export function addressOf(binding: DurableBinding): string {
-  return formatAddress(placeOfBinding(binding).address);
+  return formatAddress(locateBinding(binding).address);
 }
 
 /**
- * Builds the register's form of a durable allocation from its key and address. It is the inverse of `placeOfBinding`.
+ * Builds the register's form of a durable allocation from its key and address. It is the inverse of `locateBinding`.
  */
-export function bindingAt(key: string, { pool, block, address }: Located): DurableBinding {
+export function buildBinding(
+  key: string,
+  { pool, block, address }: LocatedAddress,
+): DurableBinding {
   const offset = (address.value - block.value).toString(16);
   return { pool, block: formatPrefix(block), key, offset };
 }
 
 /** Reads the address and the display name of a durable allocation from its claim in the run directory. */
-export function readClaim({ files, place }: Where, id: string): [DurableBinding, string] | [] {
+export function readClaim(
+  { files, place }: RunDirContext,
+  id: string,
+): [DurableBinding, string] | [] {
   const held = listAttachment(files, place, attachmentOf(id))?.claims.find((one) => one.held)?.held;
   const label = podOf(files, place, attachmentOf(id));
-  return held && label ? [bindingAt(id.replace(/\..*/, ''), held), label] : [];
+  return held && label ? [buildBinding(id.replace(/\..*/, ''), held), label] : [];
 }
 
 /**
  * The ADD id with which the agent restores a durable allocation's claim. It is the same at each attempt, so that an
  * interrupted attempt can be repeated.
  */
-function addOf(binding: DurableBinding): string {
+function addIdOf(binding: DurableBinding): string {
   return (
     binding.key.slice(0, 12).replace(/./g, (char) => char.charCodeAt(0).toString(16)) +
-    placeOfBinding(binding).address.value.toString(16)
+    locateBinding(binding).address.value.toString(16)
   );
 }
 
@@ -85,20 +91,20 @@ function addOf(binding: DurableBinding): string {
  * Finishes restoring the claim of a durable allocation: stores its display name, marks it as successful, and logs it.
  */
 function completeClaim(
-  { files, place }: Where,
+  { files, place }: RunDirContext,
   binding: DurableBinding,
   label: string | undefined,
 ): void {
   const attachment = attachmentOf(durableId(binding));
-  const add = addOf(binding);
-  if (label !== undefined) namePod(files, place, attachment, add, label);
-  beAnswered(files, place, attachment);
-  const held = { ...placeOfBinding(binding), claim: claimId(add, 0) };
+  const addId = addIdOf(binding);
+  if (label !== undefined) storePodName(files, place, attachment, addId, label);
+  writeAnsweredMarker(files, place, attachment);
+  const held = { ...locateBinding(binding), claim: claimId(addId, 0) };
   files.appendTimed?.(changesPath(place), allocationLine(held, attachment, label));
 }
 
 /** Empties the directory of a block that is not open yet. */
-export function clearPrepared(files: Files, directory: string): void {
+export function clearPreparedBlock(files: Files, directory: string): void {
   for (const name of namesIn(files, directory)) {
     const path = `${directory}/${name}`;
     for (const claim of namesIn(files, path)) files.unlink(`${path}/${claim}`);
@@ -108,22 +114,22 @@ export function clearPrepared(files: Files, directory: string): void {
 
 /** Writes a claim into the directory of a block that is not open yet, so that the block opens with it. */
 export function prepareClaim(
-  { files, place }: Where,
+  { files, place }: RunDirContext,
   directory: string,
   binding: DurableBinding,
   label: string | undefined,
 ): FileError {
-  const { pool, block, address } = placeOfBinding(binding);
+  const { pool, block, address } = locateBinding(binding);
   const attachment = attachmentOf(durableId(binding));
-  const claim = claimId(addOf(binding), 0);
+  const claim = claimId(addIdOf(binding), 0);
   const record = formatRecord({ pool, block, candidates: [address], netns: '' });
   const entry = `${directory}/${addressName(address)}`;
   const error =
     openNetwork(files, place, durableNetwork) ??
-    unlessThere(files.mkdir(attachmentPath(place, attachment))) ??
-    unlessThere(files.symlink(record, recordPath(place, attachment, claim))) ??
-    unlessThere(files.mkdir(entry)) ??
-    unlessThere(files.symlink(ownerText(attachment), `${entry}/${claim}`));
+    ignoreExists(files.mkdir(attachmentPath(place, attachment))) ??
+    ignoreExists(files.symlink(record, recordPath(place, attachment, claim))) ??
+    ignoreExists(files.mkdir(entry)) ??
+    ignoreExists(files.symlink(ownerText(attachment), `${entry}/${claim}`));
   if (error === undefined) completeClaim({ files, place }, binding, label);
   return error;
 }
@@ -132,26 +138,32 @@ export function prepareClaim(
  * Claims a durable address if it is free. Returns true if no container has the address or can get it, because the
  * durable claim exists or the block is not open.
  */
-export function secureClaim(
-  { files, place }: Where,
+export function ensureClaim(
+  { files, place }: RunDirContext,
   binding: DurableBinding,
   label: string | undefined,
 ): boolean {
-  const at = placeOfBinding(binding);
+  const location = locateBinding(binding);
   const attachment = attachmentOf(durableId(binding));
-  const holder = holderAt(files, place, at);
+  const holder = holderAt(files, place, location);
   const isOwn = holder !== undefined && ownerText(holder.attachment) === ownerText(attachment);
   // Add the display name if it is missing: after a rollback, the database may have lacked it when the block opened.
   if (isOwn && label !== undefined && podOf(files, place, attachment) === undefined)
-    namePod(files, place, attachment, addOf(binding), label);
+    storePodName(files, place, attachment, addIdOf(binding), label);
   if (holder !== undefined) return isOwn;
-  const state = blockState(files, place, at.pool, at.block);
+  const state = blockState(files, place, location.pool, location.block);
   if (state === 'absent') return true;
-  const claim = claimId(addOf(binding), 0);
+  const claim = claimId(addIdOf(binding), 0);
   undoClaim(files, place, attachment, claim);
   const area = state === 'open' ? 'blocks' : 'draining';
   const context = { files, place, attachment, area, netns: '', newClaim: () => claim } as const;
-  const { kind } = claimOne(context, at.pool, at.block, [at.address], () => false);
+  const { kind } = claimOne(
+    context,
+    location.pool,
+    location.block,
+    [location.address],
+    () => false,
+  );
   if (kind === 'held') completeClaim({ files, place }, binding, label);
   return kind === 'held' || kind === 'withdrawn';
 }
@@ -161,23 +173,24 @@ export function secureClaim(
  * previous address, which is released even if its claim record was deleted.
  */
 export function dropClaims(
-  { files, place }: Where,
+  { files, place }: RunDirContext,
   id: string,
   current: DurableBinding | undefined,
   former: DurableBinding | undefined,
 ): FileError {
   const attachment = attachmentOf(id);
-  const currentValue = current && placeOfBinding(current).address.value;
+  const currentValue = current && locateBinding(current).address.value;
   let error: FileError;
   for (const { claim, held } of listAttachment(files, place, attachment)?.claims ?? []) {
     if (held === undefined || held.address.value !== currentValue)
       error ??= undoClaim(files, place, attachment, claim);
   }
-  const at = former && placeOfBinding(former);
-  const holder = at && at.address.value !== currentValue && holderAt(files, place, at);
+  const location = former && locateBinding(former);
+  const holder =
+    location && location.address.value !== currentValue && holderAt(files, place, location);
   if (holder && ownerText(holder.attachment) === ownerText(attachment))
     error ??= undoClaim(files, place, attachment, holder.claim, {
-      record: { ...at, candidates: [at.address] },
+      record: { ...location, candidates: [location.address] },
     });
   return error ?? removeAttachment(files, place, attachment);
 }

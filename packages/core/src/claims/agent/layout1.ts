@@ -7,8 +7,8 @@
  * next.
  */
 import type { Pool } from '../../pool/types.ts';
-import { unlessThere } from '../layout/access.ts';
-import { addOf, beAnswered, endAdd } from '../layout/ending.ts';
+import { ignoreExists } from '../layout/access.ts';
+import { addIdOf, recordOutcome, writeAnsweredMarker } from '../layout/ending.ts';
 import { isAbsent } from '../layout/entry.ts';
 import { listAttachments } from '../layout/list.ts';
 import { markBlock, unmarkedBlocks } from '../layout/marks.ts';
@@ -40,7 +40,7 @@ export function convertLayout1(
   error ??= markAllAnswered(files, place) ?? completeRecords(files, place);
   // Set the run directory's count of block journal entries to 1, which is one more than the new database has. The agent
   // then trusts the blocks that it finds in the run directory.
-  error ??= unlessThere(files.symlink('1', notesPath(place)));
+  error ??= ignoreExists(files.symlink('1', notesPath(place)));
   return error ?? writeAgentFile(files, place.root, agent);
 }
 
@@ -53,11 +53,11 @@ function markAllAnswered(files: Files, place: RunPlace): FileError {
   if (typeof listed === 'string') return listed;
   for (const { attachment, claims } of listed) {
     for (const { claim } of claims.filter(({ held }) => held !== undefined)) {
-      const ending =
-        unlessThere(beAnswered(files, place, attachment)) ??
-        endAdd(files, place, attachment, addOf(claim), 'answered');
+      const outcome =
+        ignoreExists(writeAnsweredMarker(files, place, attachment)) ??
+        recordOutcome(files, place, attachment, addIdOf(claim), 'answered');
       // A missing path is not an error, because a DEL may have removed the attachment meanwhile.
-      if (ending !== 'answered' && ending !== 'undone' && !isAbsent(ending)) return ending;
+      if (outcome !== 'answered' && outcome !== 'undone' && !isAbsent(outcome)) return outcome;
     }
   }
   return undefined;

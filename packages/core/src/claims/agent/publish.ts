@@ -10,9 +10,9 @@
 import { contains, prefixOf } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { keepRunning } from '../allocation/lastingNames.ts';
-import { namesIn, unlessThere } from '../layout/access.ts';
-import { isAbsent, isOccupied } from '../layout/entry.ts';
+import { bindRunningContainers } from '../allocation/lastingNames.ts';
+import { ignoreExists, namesIn } from '../layout/access.ts';
+import { isAbsent, isNotEmptyError } from '../layout/entry.ts';
 import { markBlock } from '../layout/marks.ts';
 import {
   attachmentsPath,
@@ -36,10 +36,14 @@ import type { FileError, FileErrorCode, Files } from '../types.ts';
  */
 export function openPlace(files: Files, place: RunPlace): FileError {
   const isNew = files.lstat(poolsPath(place)) === 'ENOENT';
-  const made = makeAll(files, [place.boot, attachmentsPath(place), wantedPath(place)]);
+  const mkdirError = makeDirectories(files, [
+    place.boot,
+    attachmentsPath(place),
+    wantedPath(place),
+  ]);
   const markerError = isNew ? completeRecords(files, place) : undefined;
-  if (made !== undefined || markerError !== undefined) return made ?? markerError;
-  return makeAll(files, [poolsPath(place)]);
+  if (mkdirError !== undefined || markerError !== undefined) return mkdirError ?? markerError;
+  return makeDirectories(files, [poolsPath(place)]);
 }
 
 /** Makes a pool's directories and writes its file. Safe to repeat, also with other values. */
@@ -49,7 +53,7 @@ export function publishPool(files: Files, place: RunPlace, pool: Pool, restMs: n
     (part) => `${path}/${part}`,
   );
   return (
-    makeAll(files, [path, ...parts]) ??
+    makeDirectories(files, [path, ...parts]) ??
     syncStickyDirectory(files, place, pool) ??
     files.writeText(poolFilePath(place, pool.name), formatPoolFile(pool, restMs))
   );
@@ -73,11 +77,11 @@ function syncStickyDirectory(
   const error = files.mkdir(path);
   // Bind the addresses of running containers to their names. The sweep repeats this for ADDs that are still running.
   if (error === undefined)
-    Array.from(keepRunning(files, place, { name, prefix: prefixOf(prefix) }));
-  return unlessThere(error);
+    Array.from(bindRunningContainers(files, place, { name, prefix: prefixOf(prefix) }));
+  return ignoreExists(error);
 }
 
-function makeAll(files: Files, paths: readonly string[]): FileError {
+function makeDirectories(files: Files, paths: readonly string[]): FileError {
   for (const path of paths) {
     const error = files.mkdir(path);
     if (error !== undefined && error !== 'EEXIST') return error;
@@ -155,5 +159,5 @@ export function removeDrained(
   block: Prefix,
 ): FileError {
   const error = files.rmdir(blockPath(place, pool, 'draining', block));
-  return isOccupied(error) ? 'ENOTEMPTY' : error;
+  return isNotEmptyError(error) ? 'ENOTEMPTY' : error;
 }

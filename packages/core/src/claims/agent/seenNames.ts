@@ -1,11 +1,11 @@
 /** Reads which names use or have released sticky addresses on this node. Changes nothing. */
 import { formatPrefix } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
-import { isLauncher, lastingName } from '../allocation/lastingNames.ts';
+import { isVmLauncher, stickyNameOf } from '../allocation/lastingNames.ts';
 import { namesIn } from '../layout/access.ts';
 import type { Attachment } from '../layout/attachment.ts';
-import { addOf, endingPath } from '../layout/ending.ts';
-import { areas } from '../layout/entry.ts';
+import { addIdOf, outcomePath } from '../layout/ending.ts';
+import { blockAreas } from '../layout/entry.ts';
 import { holderAt } from '../layout/list.ts';
 import {
   addressName,
@@ -33,39 +33,52 @@ export interface SeenName {
 }
 
 /** Lists the names in a pool of single-address blocks. Ignores ADDs that have not been answered. */
-export function seenNames(files: Files, place: RunPlace, pool: string): readonly SeenName[] {
-  const names = new Set(areas.flatMap((area) => namesIn(files, areaPath(place, pool, area))));
+export function listObservedNames(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+): readonly SeenName[] {
+  const names = new Set(blockAreas.flatMap((area) => namesIn(files, areaPath(place, pool, area))));
   return [...names].sort().flatMap((name) => {
     const block = parseBlockName(name);
-    return (block && seenIn(files, place, pool, block)) ?? [];
+    return (block && readBlockBinding(files, place, pool, block)) ?? [];
   });
 }
 
-function seenIn(files: Files, place: RunPlace, pool: string, block: Prefix): SeenName | undefined {
+function readBlockBinding(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  block: Prefix,
+): SeenName | undefined {
   const address = { family: block.family, value: block.value };
   const holder = holderAt(files, place, { pool, block, address });
   // Read the ADD's outcome before the link in `kept/`. An ADD writes that link before it is marked as answered, so the
   // link then belongs to this container.
-  const ending =
-    holder && files.readlink(endingPath(place, holder.attachment, addOf(holder.claim)));
-  const isUsed = typeof ending === 'object' && ending.target === 'answered';
+  const outcome =
+    holder && files.readlink(outcomePath(place, holder.attachment, addIdOf(holder.claim)));
+  const isUsed = typeof outcome === 'object' && outcome.target === 'answered';
   const path = stickyPath(place, pool, addressName(address));
-  const [link, made] = [files.readlink(path), files.lstat(path)];
+  const [link, linkStat] = [files.readlink(path), files.lstat(path)];
   const launcher = holder && isUsed && launcherOf(files, place, holder.attachment);
-  const at = { pool, prefix: formatPrefix(block), ...(launcher && { launcher }) };
-  if (typeof link === 'string' || typeof made === 'string' || !/^[0-9a-f]{1,8}$/.test(link.target))
-    return isUsed ? { ...at, key: '', sinceMs: 0 } : undefined;
-  const named = { ...at, key: link.target, sinceMs: wholeMs(made.mtimeMs) };
-  if (isUsed) return named;
+  const location = { pool, prefix: formatPrefix(block), ...(launcher && { launcher }) };
+  if (
+    typeof link === 'string' ||
+    typeof linkStat === 'string' ||
+    !/^[0-9a-f]{1,8}$/.test(link.target)
+  )
+    return isUsed ? { ...location, key: '', sinceMs: 0 } : undefined;
+  const binding = { ...location, key: link.target, sinceMs: wholeMs(linkStat.mtimeMs) };
+  if (isUsed) return binding;
   const marker = files.lstat(cooldownPath(place, pool, address));
   return typeof marker === 'string'
     ? undefined
-    : { ...named, releasedAtMs: wholeMs(marker.mtimeMs) };
+    : { ...binding, releasedAtMs: wholeMs(marker.mtimeMs) };
 }
 
 function launcherOf(files: Files, place: RunPlace, attachment: Attachment): SeenName['launcher'] {
   const pod = podOf(files, place, attachment) ?? '';
-  const vm = isLauncher(pod) ? lastingName(pod) : undefined;
+  const vm = isVmLauncher(pod) ? stickyNameOf(pod) : undefined;
   return vm === undefined
     ? undefined
     : { vm, network: attachment.network, ifname: attachment.ifname };

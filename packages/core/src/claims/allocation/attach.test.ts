@@ -6,13 +6,13 @@ import type { Attachment } from '../layout/attachment.ts';
 import { listAttachment } from '../layout/list.ts';
 import { blockUsage } from '../layout/usage.ts';
 import {
+  addressTexts,
   code,
   createTestbed,
   pod,
   smallPool,
   smallPool6,
   type Testbed,
-  texts,
 } from '../testbed.ts';
 import { detach, undoClaim } from './undo.ts';
 
@@ -21,7 +21,7 @@ const block = '10.244.0.4/30';
 describe.each([true, false])('with directory link counts: %s', (countsLinks) => {
   test('ADD allocates each address of a block once, and then fails with no-space', () => {
     const bed = createTestbed({ pools: [smallPool(block)], countsLinks });
-    const given = ['a', 'b', 'c', 'd'].map((id) => texts(bed.add(pod(id))));
+    const given = ['a', 'b', 'c', 'd'].map((id) => addressTexts(bed.add(pod(id))));
     expect(given.flat()).toEqual(['10.244.0.4', '10.244.0.5', '10.244.0.6', '10.244.0.7']);
     expect(code(bed.add(pod('e')))).toBe('no-space');
     const usage = blockUsage(bed.files, bed.place, 'default');
@@ -30,7 +30,7 @@ describe.each([true, false])('with directory link counts: %s', (countsLinks) => 
 
   test('another block is used when the first is full', () => {
     const bed = createTestbed({ pools: [smallPool(block, '10.244.0.8/30')], countsLinks });
-    const given = ['a', 'b', 'c', 'd', 'e'].map((id) => texts(bed.add(pod(id))));
+    const given = ['a', 'b', 'c', 'd', 'e'].map((id) => addressTexts(bed.add(pod(id))));
     expect(given.at(-1)).toEqual(['10.244.0.8']);
   });
 
@@ -39,10 +39,10 @@ describe.each([true, false])('with directory link counts: %s', (countsLinks) => 
     const pool = { ...smallPool().pool, blockLength: 32 };
     const bed = createTestbed({ pools: [{ pool, blocks }], countsLinks });
     let listings = 0;
-    const files = bed.hooked(({ name, path }) => {
+    const files = bed.withHook(({ name, path }) => {
       if (name === 'readdir' && path.endsWith('/blocks')) listings += 1;
     });
-    const add = (id: string): string => `${texts(bed.add(pod(id), { files }))}/32`;
+    const add = (id: string): string => `${addressTexts(bed.add(pod(id), { files }))}/32`;
     expect(['a', 'b', 'c', 'd'].map(add)).toEqual(blocks);
     // The first ADD has no cursor, and the last block is far from it.
     expect(listings).toBe(2);
@@ -53,15 +53,15 @@ describe.each([true, false])('with directory link counts: %s', (countsLinks) => 
     for (const id of ['a', 'b', 'c', 'd']) bed.add(pod(id));
     for (const id of ['c', 'a', 'b']) {
       expect(bed.del(pod(id))).toBeUndefined();
-      bed.pass(1_000);
+      bed.advanceClock(1_000);
     }
     const asked: string[] = [];
     const wait = (pool: string): boolean => asked.push(pool) < 3;
-    expect(texts(bed.add(pod('e'), { wait }))).toEqual(['10.244.0.6']);
+    expect(addressTexts(bed.add(pod('e'), { wait }))).toEqual(['10.244.0.6']);
     expect(asked).toHaveLength(3);
-    expect(texts(bed.add(pod('f')))).toEqual(['10.244.0.4']);
-    bed.pass(30_000);
-    expect(texts(bed.add(pod('g'), { wait: () => false }))).toEqual(['10.244.0.5']);
+    expect(addressTexts(bed.add(pod('f')))).toEqual(['10.244.0.4']);
+    bed.advanceClock(30_000);
+    expect(addressTexts(bed.add(pod('g'), { wait: () => false }))).toEqual(['10.244.0.5']);
     expect(code(bed.add(pod('h')))).toBe('no-space');
   });
 
@@ -81,13 +81,13 @@ describe.each([true, false])('with directory link counts: %s', (countsLinks) => 
     const wait = (): boolean => {
       throw new Error('it waits');
     };
-    expect(texts(bed.add(pod('b'), { wait }))).toEqual(['10.244.0.5']);
+    expect(addressTexts(bed.add(pod('b'), { wait }))).toEqual(['10.244.0.5']);
   });
 });
 
 test('reserved addresses of the pool are never allocated', () => {
   const bed = createTestbed({ pools: [smallPool('10.244.0.0/30', '10.244.255.252/30')] });
-  const given = ['a', 'b', 'c', 'd'].map((id) => texts(bed.add(pod(id))));
+  const given = ['a', 'b', 'c', 'd'].map((id) => addressTexts(bed.add(pod(id))));
   const usable = ['10.244.0.2', '10.244.0.3', '10.244.255.252', '10.244.255.253'];
   expect(given.flat()).toEqual(usable);
   expect(code(bed.add(pod('f')))).toBe('no-space');
@@ -95,9 +95,9 @@ test('reserved addresses of the pool are never allocated', () => {
 
 test('ADD continues after the last allocated address instead of taking the lowest free one', () => {
   const bed = createTestbed({ pools: [smallPool(block)], restMs: 0 });
-  expect(texts(bed.add(pod('a')))).toEqual(['10.244.0.4']);
+  expect(addressTexts(bed.add(pod('a')))).toEqual(['10.244.0.4']);
   bed.del(pod('a'));
-  expect(texts(bed.add(pod('a')))).toEqual(['10.244.0.5']);
+  expect(addressTexts(bed.add(pod('a')))).toEqual(['10.244.0.5']);
 });
 
 describe('a repeated ADD', () => {
@@ -106,13 +106,13 @@ describe('a repeated ADD', () => {
 
   function bedWithBoth(): Testbed {
     const bed = createTestbed({ pools: [smallPool(block), six] });
-    expect(texts(bed.add(pod('a')))).toEqual(both);
+    expect(addressTexts(bed.add(pod('a')))).toEqual(both);
     return bed;
   }
 
   test('of a container that has its addresses is refused, names them, and frees nothing', () => {
     const bed = bedWithBoth();
-    const before = bed.remains();
+    const before = bed.leftoverPaths();
     for (const options of [
       {},
       { pools: ['default'] },
@@ -125,12 +125,12 @@ describe('a repeated ADD', () => {
         code: 'held',
         message: 'pods/a:eth0 already has 10.244.0.4 of pool default and fd00::4 of pool six',
       });
-      expect(bed.remains()).toEqual(before);
+      expect(bed.leftoverPaths()).toEqual(before);
     }
     drainBlock(bed.files, bed.place, 'default', prefixOf(block));
     expect(code(bed.add(pod('a')))).toBe('held');
     expect(bed.del(pod('a'))).toBeUndefined();
-    expect(bed.remains()).toEqual([]);
+    expect(bed.leftoverPaths()).toEqual([]);
   });
 
   test('of a container that lost one of its two addresses is refused, and keeps the other allocated', () => {
@@ -148,33 +148,33 @@ describe('a repeated ADD', () => {
   test('with an additional pool is refused, and releases nothing', () => {
     const bed = createTestbed({ pools: [smallPool(block), six] });
     bed.add(pod('a'), { pools: ['default'] });
-    const before = bed.remains();
+    const before = bed.leftoverPaths();
     expect(code(bed.add(pod('a')))).toBe('held');
-    expect(bed.remains()).toEqual(before);
+    expect(bed.leftoverPaths()).toEqual(before);
   });
 
   test('with repeat=answer returns the same addresses, unless it requests a different one', () => {
     const bed = bedWithBoth();
     const repeat = 'answer' as const;
-    expect(texts(bed.add(pod('a'), { repeat }))).toEqual(both);
-    expect(texts(bed.add(pod('a'), { repeat, pools: ['six'] }))).toEqual(['fd00::4']);
+    expect(addressTexts(bed.add(pod('a'), { repeat }))).toEqual(both);
+    expect(addressTexts(bed.add(pod('a'), { repeat, pools: ['six'] }))).toEqual(['fd00::4']);
     const requested = [must(parseAddress('10.244.0.6'))];
     expect(code(bed.add(pod('a'), { repeat, requested }))).toBe('held');
     drainBlock(bed.files, bed.place, 'default', prefixOf(block));
-    expect(texts(bed.add(pod('a'), { repeat }))).toEqual(both);
+    expect(addressTexts(bed.add(pod('a'), { repeat }))).toEqual(both);
   });
 
   test('starts over if the first ADD was killed halfway, and leaves none of its files behind', () => {
     const bed = createTestbed({ pools: [smallPool(block), six] });
     let renames = 0;
-    const files = bed.hooked(({ name }) => {
+    const files = bed.withHook(({ name }) => {
       if (name === 'rename' && renames++ === 1) throw new Error('killed');
     });
     expect(() => bed.add(pod('a'), { files })).toThrow('killed');
-    expect(bed.remains().filter((path) => path.endsWith('pods/a:eth0'))).not.toEqual([]);
-    expect(texts(bed.add(pod('a')))).toHaveLength(2);
+    expect(bed.leftoverPaths().filter((path) => path.endsWith('pods/a:eth0'))).not.toEqual([]);
+    expect(addressTexts(bed.add(pod('a')))).toHaveLength(2);
     expect(bed.del(pod('a'))).toBeUndefined();
-    expect(bed.remains()).toEqual([]);
+    expect(bed.leftoverPaths()).toEqual([]);
   });
 });
 
@@ -182,7 +182,7 @@ test('an ADD releases its address in the first pool if the second pool is full',
   const bed = createTestbed({ pools: [smallPool(block), smallPool6()] });
   const refused = bed.add(pod('a'));
   expect(refused.ok ? undefined : refused.error).toMatchObject({ code: 'no-space', pool: 'six' });
-  expect(bed.remains()).toEqual([]);
+  expect(bed.leftoverPaths()).toEqual([]);
   // An address that was never returned to a caller needs no cooldown.
   expect(bed.files.tree().some((path) => path.includes('/resting/'))).toBe(false);
 });
@@ -192,9 +192,9 @@ describe('a requested address', () => {
 
   test('is allocated even during its cooldown', () => {
     const bed = createTestbed({ pools: [smallPool(block)] });
-    expect(texts(bed.add(pod('a'), { requested: [wanted] }))).toEqual(['10.244.0.6']);
+    expect(addressTexts(bed.add(pod('a'), { requested: [wanted] }))).toEqual(['10.244.0.6']);
     bed.del(pod('a'));
-    expect(texts(bed.add(pod('b'), { requested: [wanted] }))).toEqual(['10.244.0.6']);
+    expect(addressTexts(bed.add(pod('b'), { requested: [wanted] }))).toEqual(['10.244.0.6']);
   });
 
   test('is refused with "taken" if it is in use, and with "no-space" if its block is not open here', () => {
@@ -203,7 +203,7 @@ describe('a requested address', () => {
     expect(code(bed.add(pod('b'), { requested: [wanted] }))).toBe('taken');
     const away = must(parseAddress('10.244.9.9'));
     expect(code(bed.add(pod('b'), { requested: [away] }))).toBe('no-space');
-    expect(bed.remains().filter((path) => path.includes('b:eth0'))).toEqual([]);
+    expect(bed.leftoverPaths().filter((path) => path.includes('b:eth0'))).toEqual([]);
   });
 });
 
@@ -211,20 +211,20 @@ test('a waiting ADD allocates from a block that is published meanwhile', () => {
   const bed = createTestbed({ pools: [smallPool()] });
   const wait = (): boolean =>
     publishBlock(bed.files, bed.place, 'default', prefixOf(block)) === undefined;
-  expect(texts(bed.add(pod('a'), { wait }))).toEqual(['10.244.0.4']);
+  expect(addressTexts(bed.add(pod('a'), { wait }))).toEqual(['10.244.0.4']);
 });
 
 test('ADD does not allocate from a draining block', () => {
   const bed = createTestbed({ pools: [smallPool(block, '10.244.0.8/30')] });
   bed.add(pod('a'));
   drainBlock(bed.files, bed.place, 'default', prefixOf(block));
-  expect(texts(bed.add(pod('b')))).toEqual(['10.244.0.8']);
+  expect(addressTexts(bed.add(pod('b')))).toEqual(['10.244.0.8']);
 });
 
 test('each interface and each network of a container is a separate attachment', () => {
   const bed = createTestbed({ pools: [smallPool(block)] });
   const all = [pod('a'), { ...pod('a'), ifname: 'eth1' }, { ...pod('a'), network: 'other' }];
-  expect(new Set(all.flatMap((one) => texts(bed.add(one)))).size).toBe(3);
+  expect(new Set(all.flatMap((one) => addressTexts(bed.add(one)))).size).toBe(3);
   bed.del(all[1] as Attachment);
   expect(code(bed.add(pod('a')))).toBe('held');
 });
@@ -248,6 +248,6 @@ test('a disk that fills up fails the ADD and leaves nothing', () => {
       expect(result.error.code).toBe('io');
       expect(result.error.message).toContain('ENOSPC');
     }
-    expect(bed.remains()).toEqual([]);
+    expect(bed.leftoverPaths()).toEqual([]);
   }
 });

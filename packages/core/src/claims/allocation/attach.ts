@@ -9,22 +9,28 @@
  */
 import { ok, type Result, refuse } from '../../result.ts';
 import { allocationLine, changesPath } from '../layout/changes.ts';
-import { addOf, beAnswered, claimId, endAdd } from '../layout/ending.ts';
+import { addIdOf, claimId, recordOutcome, writeAnsweredMarker } from '../layout/ending.ts';
 import { type HeldAddress, isAbsent, isHeld } from '../layout/entry.ts';
 import { claimsOf, listClaim } from '../layout/list.ts';
 import { isMarked, unmarkedText } from '../layout/marks.ts';
-import { namePod, storeAliases } from '../layout/podName.ts';
+import { storeAliases, storePodName } from '../layout/podName.ts';
 import { identifyNamespace } from '../layout/record.ts';
 import { endCooldown } from '../layout/resting.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { FileErrorCode } from '../types.ts';
-import { type Chosen, chainOf, choose } from './choose.ts';
+import { type ChosenAddress, chooseAddress, requestChain } from './choose.ts';
 import { type ClaimContext, stillHolds } from './claim.ts';
 import type { PoolClaimContext } from './claimWish.ts';
-import { type Guest, missingAddress, requiredAddresses } from './guest.ts';
-import { keepFor, nameKey } from './kept.ts';
-import { rememberHeld } from './previous.ts';
-import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
+import { type Guest, refuseIfMissing, requiredAddresses } from './guest.ts';
+import { bindSticky, nameKey } from './kept.ts';
+import { rememberAddress } from './previous.ts';
+import {
+  type AttachRefusal,
+  heldAlready,
+  type Refused,
+  refuseCancelled,
+  refuseIo,
+} from './refused.ts';
 import { undoAll, undoUnused } from './undo.ts';
 
 /** The dependencies and options of an ADD. */
@@ -52,18 +58,18 @@ export interface AttachContext
   readonly guest?: Guest | undefined;
 }
 
-/** The context of one attempt at an ADD. `add` is the attempt's unique id. */
-type Claiming = AttachContext & PoolClaimContext & { readonly add: string };
+/** The context of one attempt at an ADD. `addId` is the attempt's unique id. */
+type AttemptContext = AttachContext & PoolClaimContext & { readonly addId: string };
 
 /** Allocates one address for each request, in their order: all or none. */
 export function attach(
   context: AttachContext,
   requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
-  const once = () => tryOnce(context, requests);
+  const attempt = () => tryOnce(context, requests);
   // Try three times. The second attempt may undo a concurrent ADD, and still collide with the link that marks that ADD
   // as answered.
-  return once() ?? once() ?? once() ?? cancelled();
+  return attempt() ?? attempt() ?? attempt() ?? refuseCancelled();
 }
 
 /**
@@ -77,33 +83,38 @@ function tryOnce(
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const { files, place, attachment } = context;
   const claims = claimsOf(files, place, attachment);
-  if (typeof claims === 'string') return ioRefused(claims, 'read the attachment');
-  const former = answeredBefore(context, claims);
-  if (typeof former === 'string') return ioRefused(former, 'finish an interrupted ADD');
-  if (former.length > 0) return answerAgain(context, former, requests);
+  if (typeof claims === 'string') return refuseIo(claims, 'read the attachment');
+  const former = settleEarlierAdds(context, claims);
+  if (typeof former === 'string') return refuseIo(former, 'finish an interrupted ADD');
+  if (former.length > 0) return answerRepeatedAdd(context, former, requests);
   const error = undoAll(files, place, attachment, claims);
-  if (error !== undefined) return ioRefused(error, 'undo an interrupted ADD');
-  const add = context.newAdd();
+  if (error !== undefined) return refuseIo(error, 'undo an interrupted ADD');
+  const addId = context.newAdd();
   let count = 0;
-  const newClaim = (): string => claimId(add, count++);
+  const newClaim = (): string => claimId(addId, count++);
   const { stickyName, previousName } = context;
-  const named = stickyName === undefined ? {} : { nameKey: nameKey(attachment, stickyName) };
+  const stickyFields = stickyName === undefined ? {} : { nameKey: nameKey(attachment, stickyName) };
   // The two names are usually the same, and a hash is slow in the plugin.
   const previousKey =
-    previousName === stickyName ? named.nameKey : previousName && nameKey(attachment, previousName);
+    previousName === stickyName
+      ? stickyFields.nameKey
+      : previousName && nameKey(attachment, previousName);
   const identity = identifyNamespace(files, context.netns);
-  const seen = identity === undefined ? {} : { sight: identity };
-  return claimAll({ ...context, ...named, ...seen, previousKey, add, newClaim }, requests);
+  const netnsFields = identity === undefined ? {} : { sight: identity };
+  return claimAll(
+    { ...context, ...stickyFields, ...netnsFields, previousKey, addId, newClaim },
+    requests,
+  );
 }
 
 /** Handles a repeated ADD. The earlier addresses stay allocated, even if the request differs or some were released. */
-function answerAgain(
+function answerRepeatedAdd(
   { attachment, repeat, pod }: AttachContext,
   former: readonly HeldAddress[],
   requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
   const answers = requests.flatMap((request) => {
-    const chain = chainOf(request);
+    const chain = requestChain(request);
     const held = former.find((one) => chain.some(({ pool }) => one.pool === pool.name));
     const isWanted = chain.every(
       ({ requested }) => requested === undefined || requested.value === held?.address.value,
@@ -115,65 +126,76 @@ function answerAgain(
 }
 
 function claimAll(
-  context: Claiming,
+  context: AttemptContext,
   requests: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const required = requiredAddresses(context, context.guest, requests);
   if (!required.ok) return required;
   const held: HeldAddress[] = [];
-  const chosen: Chosen[] = [];
+  const chosen: ChosenAddress[] = [];
   for (const request of requests) {
-    const outcome = choose(context, request);
+    const outcome = chooseAddress(context, request);
     if (!outcome.ok) return rollBack(context, held, outcome);
     chosen.push(outcome.value);
     held.push(outcome.value.held);
   }
-  const missing = missingAddress(required.value, held);
+  const missing = refuseIfMissing(required.value, held);
   if (missing !== undefined) return rollBack(context, held, missing);
   // Fail if a block has lost its marker, because another container's claim of the address may have been deleted too.
-  const lost = held.find(({ pool, block }) => !isMarked(context.files, context.place, pool, block));
-  if (lost !== undefined) {
-    return rollBack(context, held, refuse('tidied', unmarkedText(lost.block)));
+  const unmarked = held.find(
+    ({ pool, block }) => !isMarked(context.files, context.place, pool, block),
+  );
+  if (unmarked !== undefined) {
+    return rollBack(context, held, refuse('tidied', unmarkedText(unmarked.block)));
   }
-  noteNames(context, requests, chosen);
-  const key = chosen.some(({ isSecond }) => isSecond) ? undefined : context.nameKey;
-  const { files, place, attachment, add } = context;
-  // Call `beAnswered` first, because its failure undoes the claims. After `endAdd` that would be unsafe, since a
+  recordNames(context, requests, chosen);
+  const key = chosen.some(({ isNameInUse }) => isNameInUse) ? undefined : context.nameKey;
+  const { files, place, attachment, addId } = context;
+  // Call `writeAnsweredMarker` first, because its failure undoes the claims. After `recordOutcome` that would be unsafe, since a
   // repeated ADD may already have returned their addresses.
-  const ending =
-    beAnswered(files, place, attachment, key) ?? endAdd(files, place, attachment, add, 'answered');
-  if (ending === 'EEXIST') return void rollBack(context, held, cancelled());
-  if (ending === 'answered' && held.every((one) => stillHolds(context, one))) {
-    for (const [at, { held: one, isSecond }] of chosen.entries()) {
+  const addOutcome =
+    writeAnsweredMarker(files, place, attachment, key) ??
+    recordOutcome(files, place, attachment, addId, 'answered');
+  if (addOutcome === 'EEXIST') return void rollBack(context, held, refuseCancelled());
+  if (addOutcome === 'answered' && held.every((one) => stillHolds(context, one))) {
+    for (const [at, { held: one, isNameInUse }] of chosen.entries()) {
       // A requested address is not remembered, because its block must stay free to follow the next request.
-      const isRequested = chainOf(requests[at] as PoolWish).some(({ requested }) => requested);
-      if (!isSecond && !isRequested) rememberHeld(context, one);
+      const isRequested = requestChain(requests[at] as PoolWish).some(({ requested }) => requested);
+      if (!isNameInUse && !isRequested) rememberAddress(context, one);
       files.appendTimed?.(changesPath(place), allocationLine(one, attachment, context.pod));
     }
     return ok(held);
   }
-  const isEnded = ending === 'answered' || ending === 'undone' || isAbsent(ending);
-  return rollBack(context, held, isEnded ? cancelled() : ioRefused(ending, 'finish the ADD'));
+  const isCancelled = addOutcome === 'answered' || addOutcome === 'undone' || isAbsent(addOutcome);
+  return rollBack(
+    context,
+    held,
+    isCancelled ? refuseCancelled() : refuseIo(addOutcome, 'finish the ADD'),
+  );
 }
 
 /** Records the container's display name, and binds its addresses in sticky pools to its sticky name. */
-function noteNames(
-  { files, place, attachment, add, pod, aliases, nameKey }: Claiming,
+function recordNames(
+  { files, place, attachment, addId, pod, aliases, nameKey }: AttemptContext,
   requests: readonly PoolWish[],
-  chosen: readonly Chosen[],
+  chosen: readonly ChosenAddress[],
 ): void {
-  if (pod !== undefined) namePod(files, place, attachment, add, pod);
+  if (pod !== undefined) storePodName(files, place, attachment, addId, pod);
   if (aliases !== undefined) storeAliases(files, place, attachment, aliases);
-  for (const [at, { held, isSecond }] of chosen.entries()) {
-    const chain = chainOf(requests[at] as PoolWish);
+  for (const [at, { held, isNameInUse }] of chosen.entries()) {
+    const chain = requestChain(requests[at] as PoolWish);
     if (!chain.some(({ pool }) => pool.name === held.pool && pool.stickyMs)) continue;
-    keepFor(files, place, held.pool, held.address, isSecond ? undefined : nameKey);
+    bindSticky(files, place, held.pool, held.address, isNameInUse ? undefined : nameKey);
     endCooldown(files, place, held.pool, held.address);
   }
 }
 
 /** Undoes the claims of a failed ADD, and returns its refusal. */
-function rollBack(context: Claiming, held: readonly HeldAddress[], refused: Refused): Refused {
+function rollBack(
+  context: AttemptContext,
+  held: readonly HeldAddress[],
+  refused: Refused,
+): Refused {
   undoUnused(context.files, context.place, context.attachment, held);
   return refused;
 }
@@ -192,21 +214,21 @@ export function heldBy(
  * Returns the addresses of those claims whose ADD was answered. Marks all other ADDs as undone, so that they can never
  * be answered and their claims are safe to remove.
  */
-function answeredBefore(
-  where: Place,
+function settleEarlierAdds(
+  context: Place,
   claims: readonly string[],
 ): readonly HeldAddress[] | FileErrorCode {
-  const { files, place, attachment } = where;
+  const { files, place, attachment } = context;
   const held: HeldAddress[] = [];
-  for (const add of new Set(claims.map(addOf))) {
-    const ending = endAdd(files, place, attachment, add, 'undone');
+  for (const addId of new Set(claims.map(addIdOf))) {
+    const addOutcome = recordOutcome(files, place, attachment, addId, 'undone');
     // Skip an ADD that is undone, or whose attachment a concurrent DEL has removed.
-    if (ending === 'undone' || isAbsent(ending)) continue;
-    if (ending !== 'answered') return ending;
+    if (addOutcome === 'undone' || isAbsent(addOutcome)) continue;
+    if (addOutcome !== 'answered') return addOutcome;
     held.push(
       ...heldBy(
-        where,
-        claims.filter((claim) => addOf(claim) === add),
+        context,
+        claims.filter((claim) => addIdOf(claim) === addId),
       ),
     );
   }

@@ -12,61 +12,67 @@
 import { ok, type Result } from '../../result.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import type { PoolWish } from '../messages/wanted.ts';
-import { claimAny, claimThis, type PoolClaimContext } from './claimWish.ts';
-import { claimOwn, runsWithAnother } from './follow.ts';
-import { confined, refuseOutside, refuseUnpinned } from './onlyBlocks.ts';
-import { type AttachRefusal, refuseFor } from './refused.ts';
+import { claimAny, claimRequested, type PoolClaimContext } from './claimWish.ts';
+import { claimSticky, nameUsesOtherAddress } from './follow.ts';
+import { confineToBlocks, refuseOutside, refuseUnpinned } from './onlyBlocks.ts';
+import { type AttachRefusal, refuseInPool } from './refused.ts';
 import { undoUnused } from './undo.ts';
 
 /** A claimed address. */
-export interface Chosen {
+export interface ChosenAddress {
   readonly held: HeldAddress;
   /** True if another container with the same sticky name is running. This address is then not kept for the name. */
-  readonly isSecond: boolean;
+  readonly isNameInUse: boolean;
 }
 
 /** The request for a pool, followed by those for its fallback pools. */
-export function chainOf(request: PoolWish): readonly PoolWish[] {
+export function requestChain(request: PoolWish): readonly PoolWish[] {
   return request.fallbacks === undefined ? [request] : [request, ...request.fallbacks];
 }
 
 /** Claims one address from a pool or its fallbacks. A refusal names the pool that was tried last. */
-export function choose(context: PoolClaimContext, first: PoolWish): Result<Chosen, AttachRefusal> {
+export function chooseAddress(
+  context: PoolClaimContext,
+  first: PoolWish,
+): Result<ChosenAddress, AttachRefusal> {
   const { files, place, attachment, onlyBlocks } = context;
-  if (onlyBlocks === undefined) return chooseAnywhere(context, first);
+  if (onlyBlocks === undefined) return chooseInAnyBlock(context, first);
   const outcome =
-    refuseUnpinned(chainOf(first), onlyBlocks) ??
-    chooseAnywhere(context, confined(first, onlyBlocks));
+    refuseUnpinned(requestChain(first), onlyBlocks) ??
+    chooseInAnyBlock(context, confineToBlocks(first, onlyBlocks));
   if (!outcome.ok) return outcome;
   const refused = refuseOutside(outcome.value.held, onlyBlocks);
   if (refused !== undefined) undoUnused(files, place, attachment, [outcome.value.held]);
   return refused ?? outcome;
 }
 
-function chooseAnywhere(context: PoolClaimContext, first: PoolWish): Result<Chosen, AttachRefusal> {
-  const chain = chainOf(first);
+function chooseInAnyBlock(
+  context: PoolClaimContext,
+  first: PoolWish,
+): Result<ChosenAddress, AttachRefusal> {
+  const chain = requestChain(first);
   const [request, other] = chain.filter(({ requested }) => requested !== undefined);
   if (request?.requested !== undefined) {
     const { requested, pool } = request;
     if (other !== undefined) {
       const why = 'a pool and its fallbacks supply only one';
-      return refuseFor(
+      return refuseInPool(
         pool,
         'taken',
         `addresses of both ${pool.name} and ${other.pool.name} are requested, but ${why}`,
       );
     }
-    const isSecond = runsWithAnother(context, chain, requested);
-    return chosen(claimThis(context, { ...request, requested }), isSecond);
+    const isNameInUse = nameUsesOtherAddress(context, chain, requested);
+    return toChosenAddress(claimRequested(context, { ...request, requested }), isNameInUse);
   }
-  const own = claimOwn(context, chain);
-  if (typeof own === 'object') return chosen(own, false);
-  if (chain.length === 1) return chosen(claimAny(context, first), own === 'second');
+  const sticky = claimSticky(context, chain);
+  if (typeof sticky === 'object') return toChosenAddress(sticky, false);
+  if (chain.length === 1) return toChosenAddress(claimAny(context, first), sticky === 'second');
   // Try the free addresses of all pools before any that is kept for another name. A single pool needs no extra round,
   // because `claimAny` already prefers free addresses.
   const freeOnly = chain.map((each) => ({ ...each, isFreeOnly: true }));
   const enabled = chain.filter(({ pool }) => pool.isDisabled !== true);
-  return chosen(claimFirst(context, [...freeOnly, ...enabled]), own === 'second');
+  return toChosenAddress(claimFirst(context, [...freeOnly, ...enabled]), sticky === 'second');
 }
 
 function claimFirst(
@@ -80,9 +86,9 @@ function claimFirst(
   }
 }
 
-function chosen(
+function toChosenAddress(
   claimed: Result<HeldAddress, AttachRefusal>,
-  isSecond: boolean,
-): Result<Chosen, AttachRefusal> {
-  return claimed.ok ? ok({ held: claimed.value, isSecond }) : claimed;
+  isNameInUse: boolean,
+): Result<ChosenAddress, AttachRefusal> {
+  return claimed.ok ? ok({ held: claimed.value, isNameInUse }) : claimed;
 }

@@ -11,7 +11,7 @@ import {
   preparedPath,
   recordPath,
 } from '../layout/attachment.ts';
-import { type HeldAddress, isAbsent, isHeld, isOccupied } from '../layout/entry.ts';
+import { type HeldAddress, isAbsent, isHeld, isNotEmptyError } from '../layout/entry.ts';
 import { isMarked } from '../layout/marks.ts';
 import { type Area, addressPath, type RunPlace } from '../layout/paths.ts';
 import { type ClaimRecord, formatRecord, type NamespaceSight } from '../layout/record.ts';
@@ -50,7 +50,7 @@ export interface ClaimContext {
 export type ClaimOutcome =
   | { readonly kind: 'held'; readonly held: HeldAddress }
   | { readonly kind: 'taken' | 'withdrawn' | 'cancelled' }
-  | { readonly kind: 'failed'; readonly error: FileErrorCode; readonly doing: string };
+  | { readonly kind: 'failed'; readonly error: FileErrorCode; readonly action: string };
 
 /** Claims the first free candidate. Calls `skip` just before it tries each one. */
 export function claimOne(
@@ -64,33 +64,33 @@ export function claimOne(
   const claim = context.newClaim();
   const { netns, sight } = context;
   const record = { pool, block, candidates, netns, ...(sight === undefined ? {} : { sight }) };
-  const prepared = prepare(context, claim, record);
-  const outcome = prepared ?? place(context, claim, record, skip);
+  const failure = prepareClaim(context, claim, record);
+  const outcome = failure ?? place(context, claim, record, skip);
   if (outcome.kind === 'held') return outcome;
-  const { files, place: where, attachment } = context;
-  const error = undoClaim(files, where, attachment, claim, { unplaced: true });
+  const { files, place: runDir, attachment } = context;
+  const error = undoClaim(files, runDir, attachment, claim, { unplaced: true });
   return error === undefined || outcome.kind === 'failed'
     ? outcome
-    : { kind: 'failed', error, doing: 'undo a claim' };
+    : { kind: 'failed', error, action: 'undo a claim' };
 }
 
 /**
  * Writes the claim's record, and then the directory that will be renamed to the address. Returns undefined on success.
  */
-function prepare(
+function prepareClaim(
   context: ClaimContext,
   claim: string,
   record: ClaimRecord,
 ): ClaimOutcome | undefined {
   const { files, place, attachment } = context;
   const failed = writeRecord(context, claim, record);
-  if (failed !== undefined) return { kind: 'failed', error: failed, doing: 'write a claim' };
+  if (failed !== undefined) return { kind: 'failed', error: failed, action: 'write a claim' };
   const path = preparedPath(place, attachment, claim);
   const error = files.mkdir(path) ?? files.symlink(ownerText(attachment), `${path}/${claim}`);
   if (error === undefined) return undefined;
   return isAbsent(error)
     ? { kind: 'cancelled' }
-    : { kind: 'failed', error, doing: 'prepare a claim' };
+    : { kind: 'failed', error, action: 'prepare a claim' };
 }
 
 /** Writes a claim's record. Creates the attachment's directory again if a concurrent DEL has removed it. */
@@ -128,8 +128,8 @@ function place(
     if (skip(address)) continue;
     const error = files.rename(from, addressPath(place, pool, area, block, address));
     if (error === undefined) return { kind: 'held', held: { claim, pool, block, address } };
-    if (isOccupied(error)) continue;
-    if (!isAbsent(error)) return { kind: 'failed', error, doing: 'claim an address' };
+    if (isNotEmptyError(error)) continue;
+    if (!isAbsent(error)) return { kind: 'failed', error, action: 'claim an address' };
     return { kind: typeof files.lstat(from) === 'string' ? 'cancelled' : 'withdrawn' };
   }
   return { kind: 'taken' };

@@ -12,18 +12,18 @@ import type { HeldAddress } from '../layout/entry.ts';
 import { blockState } from '../layout/marks.ts';
 import { blockPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import { forgetHolder, isRemembered, probeNetwork } from '../layout/previous.ts';
+import { forgetHolder, hasPreviousHolder, probeNetwork } from '../layout/previous.ts';
 import { endCooldown, restLeft } from '../layout/resting.ts';
 import { type NameLookup, readNames } from '../messages/namesFile.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
-import { claimBorrowed } from './handover.ts';
-import { followedLeft, keptLeft } from './kept.ts';
-import { claimPrevious, inReuseOrder } from './previous.ts';
-import { type AttachRefusal, ioRefused, refusalOf, refuseFor, type Shortage } from './refused.ts';
+import { claimByHandover } from './handover.ts';
+import { clusterStickyLeftMs, keptLeft } from './kept.ts';
+import { claimPrevious, sortForReuse } from './previous.ts';
+import { type AttachRefusal, refusalOf, refuseInPool, refuseIo, type Shortage } from './refused.ts';
 import { search, writeCursor } from './search.ts';
 import { restrictedRefusal } from './whyNoSpace.ts';
-import { isClosing, mayOpen, whyNotHere, whyTaken } from './whyNot.ts';
+import { blockSource, isClosing, whyBlockNotOpen, whyTaken } from './whyNot.ts';
 
 /** How long an ADD waits for a new block by default, in milliseconds. */
 export const defaultWaitMs: number = 5_000;
@@ -78,7 +78,7 @@ export function claimAny(
   context: PoolClaimContext,
   first: PoolWish,
 ): Result<HeldAddress, AttachRefusal> {
-  for (let request = first; ; request = afterWait(context, request)) {
+  for (let request = first; ; request = refreshPool(context, request)) {
     const { pool } = request;
     const names = readNames(context.files, context.place, pool);
     // A pool whose addresses follow names between nodes has its own record of who had them.
@@ -87,20 +87,26 @@ export function claimAny(
     if (previous !== undefined) return previous;
     const found = searchOnce(context, request, names);
     if ('ok' in found) return found;
-    const closed = restrictedRefusal(pool, false);
-    if (closed !== undefined) return closed;
-    const cooling = found.filter(({ isSticky }) => !isSticky);
+    const refusal = restrictedRefusal(pool, false);
+    if (refusal !== undefined) return refusal;
+    const inCooldown = found.filter(({ isSticky }) => !isSticky);
     // Do not count kept addresses if they follow names between nodes. The agent then decides when to reuse one, and
     // picks the oldest in the cluster.
-    const stickyCount = names === undefined ? found.length - cooling.length : 0;
-    const preference = cooling[0]?.isPrevious && { isPreference: true };
-    const soon = { resting: cooling.length, leftMs: cooling[0]?.leftMs ?? 0, ...preference };
-    const shortage = stickyCount > 0 ? { ...soon, kept: stickyCount } : soon;
+    const stickyCount = names === undefined ? found.length - inCooldown.length : 0;
+    const preference = inCooldown[0]?.isPrevious && { isPreference: true };
+    const cooldowns = {
+      resting: inCooldown.length,
+      leftMs: inCooldown[0]?.leftMs ?? 0,
+      ...preference,
+    };
+    const shortage = stickyCount > 0 ? { ...cooldowns, kept: stickyCount } : cooldowns;
     if (context.waitForSpace(request, shortage)) continue;
     const mayTakeSticky =
       !request.isFreeOnly && (names === undefined || context.takesFollowed !== false);
-    const last = cooling.length > 0 || !mayTakeSticky ? cooling : found;
-    const allowed = last.filter(({ leftMs }) => leftMs === 0 || context.takesResting !== false);
+    const lastResort = inCooldown.length > 0 || !mayTakeSticky ? inCooldown : found;
+    const allowed = lastResort.filter(
+      ({ leftMs }) => leftMs === 0 || context.takesResting !== false,
+    );
     if (allowed.length > 0 && !context.isPausing?.()) {
       const reused = claimReusable(context, pool, allowed);
       if (reused !== undefined) return reused;
@@ -108,11 +114,11 @@ export function claimAny(
       if (context.waitForSpace(request, noCooldowns)) continue;
     }
     const message = `no free address in pool ${pool.name} on this host`;
-    return refuseFor(pool, 'no-space', message, shortage);
+    return refuseInPool(pool, 'no-space', message, shortage);
   }
 }
 
-function afterWait<W extends PoolWish>({ poolNow }: PoolClaimContext, request: W): W {
+function refreshPool<W extends PoolWish>({ poolNow }: PoolClaimContext, request: W): W {
   return poolNow === undefined ? request : { ...request, pool: poolNow(request.pool) };
 }
 
@@ -131,13 +137,13 @@ function searchOnce(
   for (let next = batches.next(); ; next = batches.next()) {
     if (next.done === true) {
       const error = next.value;
-      return error === undefined ? reuse.all() : ioRefused(error, `read pool ${pool.name}`);
+      return error === undefined ? reuse.all() : refuseIo(error, `read pool ${pool.name}`);
     }
     const { block, candidates } = next.value;
     const from = candidates.findIndex((address) => !reuse.check(address));
     if (from < 0) continue;
-    const open = candidates.slice(from);
-    const outcome = claimOne(context, pool.name, block, open, reuse.check);
+    const untried = candidates.slice(from);
+    const outcome = claimOne(context, pool.name, block, untried, reuse.check);
     if (outcome.kind === 'held') {
       writeCursor(files, place, pool.name, outcome.held.address);
       return ok(outcome.held);
@@ -166,11 +172,11 @@ function createReuseChecker(
     const stickyLeftMs =
       names === undefined
         ? keptLeft(files, place, pool, address, nowMs, nameKey)
-        : followedLeft(context, pool, address, names);
+        : clusterStickyLeftMs(context, pool, address, names);
     const cooldownMs = restLeft(files, place, pool, address, nowMs, attachment);
     const isSticky = stickyLeftMs > 0;
     const isPrevious =
-      !isSticky && names === undefined && isRemembered(files, place, pool.name, address);
+      !isSticky && names === undefined && hasPreviousHolder(files, place, pool.name, address);
     return { address, leftMs: Math.max(stickyLeftMs, cooldownMs), isSticky, isPrevious };
   };
   const check = (address: Address): boolean => {
@@ -183,7 +189,7 @@ function createReuseChecker(
     const previous = found.filter(({ isPrevious }) => isPrevious);
     return [
       ...found.filter(({ leftMs, isSticky, isPrevious }) => leftMs > 0 && !isSticky && !isPrevious),
-      ...inReuseOrder(context, pool.name, previous),
+      ...sortForReuse(context, pool.name, previous),
       ...found.filter(({ isSticky }) => isSticky),
     ];
   };
@@ -198,7 +204,7 @@ function claimReusable(
 ): Result<HeldAddress, AttachRefusal> | undefined {
   for (const { address } of candidates) {
     const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
-    if (outcome.kind === 'held') return ok(awake(context, pool, outcome.held));
+    if (outcome.kind === 'held') return ok(clearReuseHints(context, pool, outcome.held));
     const refused = refusalOf(outcome);
     if (refused !== undefined) return refused;
   }
@@ -210,7 +216,7 @@ function claimReusable(
  * a sticky pool, where the marker also determines how long the address is kept. There, `attach` removes the marker once
  * the ADD has all its addresses.
  */
-function awake(
+function clearReuseHints(
   { files, place, attachment }: PoolClaimContext,
   pool: OpenPool,
   held: HeldAddress,
@@ -221,43 +227,43 @@ function awake(
 }
 
 /** Claims a requested address, even during its cooldown. Waits for its block if the agent may be able to open it. */
-export function claimThis(
+export function claimRequested(
   context: PoolClaimContext,
   first: PoolWish & { readonly requested: Address },
 ): Result<HeldAddress, AttachRefusal> {
   const { files, place } = context;
   const { requested } = first;
   const block = blockOf(first.pool, requested);
-  for (let request = first; ; request = afterWait(context, request)) {
+  for (let request = first; ; request = refreshPool(context, request)) {
     const { pool } = request;
-    const closed = restrictedRefusal(pool, true);
-    if (closed !== undefined) return closed;
+    const refusal = restrictedRefusal(pool, true);
+    if (refusal !== undefined) return refusal;
     const reason = reservedReason(pool, block, requested);
     if (reason !== undefined) {
       const why = explainReserved(pool, block, reason);
-      return refuseFor(pool, 'taken', `${formatAddress(requested)} cannot be allocated: ${why}`);
+      return refuseInPool(pool, 'taken', `${formatAddress(requested)} cannot be allocated: ${why}`);
     }
     const state = blockState(files, place, pool.name, block);
     const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
     const isOpen = typeof stat !== 'string' && stat.kind === 'directory';
     if (isOpen) {
       const outcome = claimOne(context, pool.name, block, [requested], () => false);
-      if (outcome.kind === 'held') return ok(awake(context, pool, outcome.held));
+      if (outcome.kind === 'held') return ok(clearReuseHints(context, pool, outcome.held));
       const refused = refusalOf(outcome);
       if (refused !== undefined) return refused;
       if (outcome.kind === 'taken')
-        return refuseFor(pool, 'taken', whyTaken(files, place, pool, requested));
+        return refuseInPool(pool, 'taken', whyTaken(files, place, pool, requested));
     }
-    const borrowed = isOpen ? undefined : claimBorrowed(context, pool, requested);
-    if (borrowed !== undefined) return borrowed;
-    const whose = isOpen ? undefined : mayOpen(files, place, pool, requested);
-    const mayCome = whose !== undefined || (!isOpen && isClosing(files, place, pool, requested));
-    if (mayCome && context.waitForSpace(request, noCooldowns)) continue;
+    const handedOver = isOpen ? undefined : claimByHandover(context, pool, requested);
+    if (handedOver !== undefined) return handedOver;
+    const source = isOpen ? undefined : blockSource(files, place, pool, requested);
+    const mayArrive = source !== undefined || (!isOpen && isClosing(files, place, pool, requested));
+    if (mayArrive && context.waitForSpace(request, noCooldowns)) continue;
     // Try again if the agent opened or closed the block between the checks above.
     const stateNow = blockState(files, place, pool.name, block);
-    if (!mayCome && typeof stateNow === 'string' && stateNow !== state) continue;
+    if (!mayArrive && typeof stateNow === 'string' && stateNow !== state) continue;
     // Report `no-space`, which invites a retry, if this node owns the block and so may open it soon.
-    const code = whose === 'own' ? 'no-space' : 'not-here';
-    return refuseFor(pool, code, whyNotHere(files, place, pool, requested));
+    const code = source === 'own' ? 'no-space' : 'not-here';
+    return refuseInPool(pool, code, whyBlockNotOpen(files, place, pool, requested));
   }
 }

@@ -25,17 +25,17 @@ function collect(bed: Testbed, valid: readonly string[], files: Files = bed.file
 
 test('GC releases an unlisted attachment once it is older than a minute', () => {
   const bed = bedWith('a', 'b', 'c');
-  bed.pass(collectAfterMs);
+  bed.advanceClock(collectAfterMs);
   expect(collect(bed, ['b'])).toMatchObject({ freed: 0, young: 2 });
   bed.add(pod('d'));
-  bed.pass(1);
+  bed.advanceClock(1);
   expect(collect(bed, ['b'])).toMatchObject({ freed: 2, young: 1, failed: [] });
   expect(
-    bed.remains().filter((path) => path.includes('-> ') && !path.includes('.end ')),
+    bed.leftoverPaths().filter((path) => path.includes('-> ') && !path.includes('.end ')),
   ).toHaveLength(4);
-  bed.pass(collectAfterMs);
+  bed.advanceClock(collectAfterMs);
   expect(collect(bed, [])).toMatchObject({ freed: 2 });
-  expect(bed.remains()).toEqual([]);
+  expect(bed.leftoverPaths()).toEqual([]);
 });
 
 /** `rm -r` of this path and all that is below it. */
@@ -56,7 +56,7 @@ test.each([
     for (const isUsedAgain of [false, true]) {
       const bed = bedWith('a');
       bed.add(pod('b', 'others'));
-      const before = bed.remains().filter((path) => path.includes('/blocks/'));
+      const before = bed.leftoverPaths().filter((path) => path.includes('/blocks/'));
       const records = attachmentsPath(bed.place);
       for (const name of below === ''
         ? (bed.files.readdir(records) as readonly string[])
@@ -64,16 +64,16 @@ test.each([
         remove(bed, `${records}/${name}`);
       // An ADD recreates the directory of its network.
       if (isUsedAgain) expect(bed.add(pod('c')).ok).toBe(true);
-      bed.pass(collectAfterMs + 1);
+      bed.advanceClock(collectAfterMs + 1);
       bed.sweep();
       collect(bed, ['c']);
-      const after = bed.remains().filter((path) => path.includes('/blocks/'));
+      const after = bed.leftoverPaths().filter((path) => path.includes('/blocks/'));
       expect(after).toEqual(expect.arrayContaining([...before]));
       expect(areRecordsComplete(bed.files, bed.place)).toBe(false);
       // They become garbage once the operator confirms that no such container runs.
       expect(giveUpRecords(bed.files, bed.place)).toBeUndefined();
       bed.sweep();
-      const left = bed.remains().filter((path) => path.includes('-> pods/a'));
+      const left = bed.leftoverPaths().filter((path) => path.includes('-> pods/a'));
       expect(left).toEqual([]);
       expect(areRecordsComplete(bed.files, bed.place)).toBe(true);
     }
@@ -88,24 +88,24 @@ test('GC removes address entries that lack a record only in its own network', ()
     const [claim] = bed.files.readdir(path) as readonly string[];
     bed.files.unlink(`${path}/${claim}`);
   }
-  bed.pass(collectAfterMs + 1);
+  bed.advanceClock(collectAfterMs + 1);
   expect(collect(bed, []).swept.entries).toBe(1);
-  expect(bed.remains().filter((path) => path.includes('-> others/a'))).toHaveLength(1);
+  expect(bed.leftoverPaths().filter((path) => path.includes('-> others/a'))).toHaveLength(1);
 });
 
 test('a clock that was set back delays GC of a claim by only a minute', () => {
   const bed = bedWith('a');
-  bed.pass(-3_600_000);
+  bed.advanceClock(-3_600_000);
   expect(collect(bed, [])).toMatchObject({ freed: 0, young: 1 });
-  bed.pass(collectAfterMs);
+  bed.advanceClock(collectAfterMs);
   expect(collect(bed, [])).toMatchObject({ freed: 0, young: 1 });
-  bed.pass(1);
+  bed.advanceClock(1);
   expect(collect(bed, [])).toMatchObject({ freed: 1 });
 });
 
 test('GC continues after an error and reports it', () => {
   const bed = bedWith('a', 'b', 'c');
-  bed.pass(collectAfterMs + 1);
+  bed.advanceClock(collectAfterMs + 1);
   const path = attachmentPath(bed.place, pod('b'));
   const files: Files = {
     ...bed.files,

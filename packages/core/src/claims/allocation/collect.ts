@@ -42,21 +42,21 @@ export function collectGarbage(
   if (typeof listed === 'string') return listed;
   const failed: { attachment: Attachment; error: FileErrorCode }[] = [];
   let freed = 0;
-  let young = 0;
+  let recentClaims = 0;
   for (const { attachment, changedMs, claims } of listed) {
     if (isValid(attachment) || claims.some(({ record }) => isAlive(record?.netns ?? ''))) continue;
     for (const { claim } of claims) {
       const error = collectClaim(files, place, { attachment, claim, changedMs, wallMs });
-      if (error === 'young') young++;
+      if (error === 'young') recentClaims++;
       else if (error === undefined) freed++;
       else failed.push({ attachment, error });
     }
     removeAttachment(files, place, attachment);
   }
-  return { freed, young, failed, swept: sweep(files, place, { network, wallMs }) };
+  return { freed, young: recentClaims, failed, swept: sweep(files, place, { network, wallMs }) };
 }
 
-interface Collectable {
+interface GcCandidate {
   readonly attachment: Attachment;
   readonly claim: string;
   /** The modification time of the attachment's directory. */
@@ -72,7 +72,7 @@ interface Collectable {
 function collectClaim(
   files: Files,
   place: RunPlace,
-  { attachment, claim, changedMs, wallMs }: Collectable,
+  { attachment, claim, changedMs, wallMs }: GcCandidate,
 ): FileError | 'young' {
   const record = files.lstat(recordPath(place, attachment, claim));
   // If the claim has no record, leave its temporary directory to the sweep, which removes it at any age.

@@ -6,7 +6,7 @@ import { ok, type Result } from '../../result.ts';
 import { type Attachment, attachmentPath } from '../layout/attachment.ts';
 import { isAbsent } from '../layout/entry.ts';
 import { agentPath, layoutVersion, type RunPlace, runPlace } from '../layout/paths.ts';
-import { type AgentFile, readAgentFile, readAgentTimes } from '../messages/agentFile.ts';
+import { type AgentFile, readAgentFile, readHeartbeatLink } from '../messages/agentFile.ts';
 import {
   fileProblem,
   type Host,
@@ -21,14 +21,14 @@ export function findPlace(host: Host, root: string): Result<RunPlace | 'absent',
   const stat = host.files.lstat(root);
   if (stat === 'ENOENT' || stat === 'ENOTDIR') return ok('absent');
   if (typeof stat === 'string') return ioProblem(`inspect ${root}`, stat);
-  if (stat.kind !== 'directory') return noDirectory(root, stat.kind);
+  if (stat.kind !== 'directory') return refuseNonDirectory(root, stat.kind);
   // Look up this process's user id only if root does not own the directory. The plugin reads it from /proc, which is
   // slow.
   const uid = stat.uid === 0 ? 0 : host.uid();
   if (stat.uid !== uid)
-    return open(root, uid, `it belongs to user ${stat.uid}, not to user ${uid}`);
+    return refuseUnsafeRoot(root, uid, `it belongs to user ${stat.uid}, not to user ${uid}`);
   if ((stat.mode & 0o022) !== 0)
-    return open(root, host.uid(), 'users other than its owner can write to it');
+    return refuseUnsafeRoot(root, host.uid(), 'users other than its owner can write to it');
   const place = runPlace(root, host.bootId());
   return place === undefined
     ? refuseHost('io', 'the boot id of this machine cannot be read', 'is /proc mounted?')
@@ -42,7 +42,8 @@ export function checkPlain(
 ): Result<undefined, HostRefusal> {
   for (const path of paths) {
     const stat = files.lstat(path);
-    if (typeof stat !== 'string' && stat.kind !== 'directory') return noDirectory(path, stat.kind);
+    if (typeof stat !== 'string' && stat.kind !== 'directory')
+      return refuseNonDirectory(path, stat.kind);
   }
   return ok(undefined);
 }
@@ -58,13 +59,13 @@ export function holdsNothing(host: Host, root: string, attachment: Attachment): 
   return isAbsent(host.files.lstat(attachmentPath(place, attachment)));
 }
 
-function noDirectory(path: string, kind: string): ReturnType<typeof refuseHost> {
+function refuseNonDirectory(path: string, kind: string): ReturnType<typeof refuseHost> {
   const advice = `it is a ${kind}, not a directory; restore the original directory, or remove this if there was none`;
   return refuseHost('unsafe-run-directory', `${path} is not safe to use`, advice);
 }
 
 /** Refuses a run directory that other users can write. Warns against removing it, which would lose the allocations. */
-function open(root: string, uid: number, why: string): ReturnType<typeof refuseHost> {
+function refuseUnsafeRoot(root: string, uid: number, why: string): ReturnType<typeof refuseHost> {
   const owner = uid === 0 ? 'root' : uid;
   const advice = `${why}; do not remove it, because it records the allocations. Run \`chown ${owner} ${root} && chmod 755 ${root}\``;
   return refuseHost('unsafe-run-directory', `${root} is not safe to use`, advice);
@@ -80,11 +81,11 @@ export function readAgent(
 ): Result<AgentFile | undefined, HostRefusal> {
   const read = readAgentFile(files, place.root);
   if (read === 'ENOENT') return ok(undefined);
-  const isOther = typeof read !== 'string' && !read.ok && read.error.code === 'other-layout';
-  if (typeof read !== 'string' && (read.ok || isOther))
+  const isOtherLayout = typeof read !== 'string' && !read.ok && read.error.code === 'other-layout';
+  if (typeof read !== 'string' && (read.ok || isOtherLayout))
     return read.ok ? read : fileProblem(read.error);
   // Do not fall back to the heartbeat link if `agent.json` is a symbolic link (ELOOP), which the agent never creates.
-  const times = read === 'ELOOP' ? undefined : readAgentTimes(files, place);
+  const times = read === 'ELOOP' ? undefined : readHeartbeatLink(files, place);
   if (times !== undefined) return ok(times);
   return typeof read === 'string'
     ? ioProblem(`read ${place.root}/agent.json`, read)
@@ -96,7 +97,7 @@ export function readAgent(
 const maxBytes = 65_536;
 
 /** Reads the layout version from `agent.json`. Undefined if the file is missing or states no version. */
-export function layoutIn(files: Files, root: string): number | undefined {
+export function readLayoutVersion(files: Files, root: string): number | undefined {
   const read = files.readText(agentPath(root), maxBytes);
   if (typeof read === 'string') return undefined;
   try {
@@ -112,5 +113,5 @@ export function layoutIn(files: Files, root: string): number | undefined {
  * and entries where this one does, so this version can release addresses in them. It allocates only in its own.
  */
 export function hasNewerLayout(files: Files, root: string): boolean {
-  return (layoutIn(files, root) ?? 0) > layoutVersion;
+  return (readLayoutVersion(files, root) ?? 0) > layoutVersion;
 }

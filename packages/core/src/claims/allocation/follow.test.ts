@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatAddress, parseAddress, prefixOf } from '../../address/index.ts';
 import { must } from '../../result.ts';
-import { seenNames } from '../agent/seenNames.ts';
+import { listObservedNames } from '../agent/seenNames.ts';
 import { pod } from '../crash.fixture.ts';
 import { type NameLine, writeNames } from '../messages/namesFile.ts';
 import { type AddResult, createTestbed, smallPool } from '../testbed.ts';
@@ -22,7 +22,7 @@ function node(line?: Partial<Omit<NameLine, 'address'>> & { readonly at: string 
   const usual = { key, untilMs: 0, state: 'used', node: 'birch' } as const;
   const lines = line ? [{ ...usual, ...line, address: must(parseAddress(line.at)) }] : [];
   writeNames(bed.files, bed.place, pool.name, { seenAtMs: 0, lines });
-  return { bed, seen: () => seenNames(bed.files, bed.place, pool.name) };
+  return { bed, seen: () => listObservedNames(bed.files, bed.place, pool.name) };
 }
 
 const text = (result: AddResult): string[] =>
@@ -67,7 +67,7 @@ test.each(['unreachable', 'hold-down'] as const)(
 
 test('an expired name gets any address', () => {
   const { bed } = node({ at: '10.244.0.9', state: 'released', untilMs: 1 });
-  bed.pass(2);
+  bed.advanceClock(2);
   expect(text(bed.add(pod('c1'), vm))).toEqual(['10.244.0.4']);
 });
 
@@ -79,7 +79,7 @@ test('a sticky address that has moved to this node is allocated to other contain
 
 test('a VM that the agent has not listed yet keeps its address on this node, and cannot run twice', () => {
   const { bed, seen } = node();
-  bed.pass(1);
+  bed.advanceClock(1);
   const first = text(bed.add(pod('c1'), vm));
   expect(seen()).toEqual([
     { pool: 'default', prefix: `${first}/32`, key, sinceMs: expect.any(Number) },
@@ -87,7 +87,7 @@ test('a VM that the agent has not listed yet keeps its address on this node, and
   expect(bed.add(pod('c2'), vm)).toMatchObject({ error: { code: 'taken' } });
   bed.del(pod('c1'));
   expect(seen()).toMatchObject([{ key, releasedAtMs: expect.any(Number) }]);
-  bed.pass(31_000);
+  bed.advanceClock(31_000);
   expect(text(bed.add(pod('c3')))).not.toEqual(first);
   expect(text(bed.add(pod('c4'), vm))).toEqual(first);
 });

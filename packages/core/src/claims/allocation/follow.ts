@@ -10,41 +10,41 @@ import type { Address } from '../../address/types.ts';
 import { isWithheld } from '../../book/candidates.ts';
 import { blockOf, reservedReason } from '../../book/index.ts';
 import { ok, type Result } from '../../result.ts';
-import { answeredAs } from '../layout/ending.ts';
+import { readAnsweredMarker } from '../layout/ending.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { holderAt } from '../layout/list.ts';
 import { blockState } from '../layout/marks.ts';
 import { cooldownPath, type RunPlace, stickyPath, wantedPath } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import { type NameLine, type NameLookup, readNames } from '../messages/namesFile.ts';
-import { ownerLine } from '../messages/owners.ts';
+import { findOwnerLine } from '../messages/owners.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { Files } from '../types.ts';
 import { claimOne } from './claim.ts';
 import type { PoolClaimContext } from './claimWish.ts';
-import { claimBorrowed, handoverAdvice } from './handover.ts';
-import { isNewer, keyOf, leftOf, readStickyAddress } from './kept.ts';
+import { claimByHandover, handoverAdvice } from './handover.ts';
+import { bindingLeftMs, isNewerThanList, readStickyAddress, readStickyKey } from './kept.ts';
 import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
 import { obstacleText, takenBy } from './whyNot.ts';
 
 /** The address that a sticky name has in one pool. */
-interface Own {
+interface StickyAddress {
   readonly request: PoolWish;
   readonly line: NameLine;
   /** True if the pool's sticky addresses move between nodes with their names. */
-  readonly follows: boolean;
+  readonly isClusterWide: boolean;
   readonly isOpen: boolean;
   /**
    * Says whether a container with this sticky name uses the address on this node or on another. Undefined if none does.
    */
-  readonly runs: 'here' | 'elsewhere' | undefined;
+  readonly usedOn: 'here' | 'elsewhere' | undefined;
 }
 
 /**
  * Claims the address that the sticky name last had in any of these pools. Returns undefined if the name has no address
  * that this network may use, and `second` if a running container of the same name uses it.
  */
-export function claimOwn(
+export function claimSticky(
   context: PoolClaimContext,
   first: readonly PoolWish[],
 ): Result<HeldAddress, AttachRefusal> | 'second' | undefined {
@@ -54,59 +54,58 @@ export function claimOwn(
     ;
     chain = chain.map((request) => ({ ...request, pool: poolNow(request.pool) }))
   ) {
-    const own = latestOwn(context, chain);
-    if (!own) return undefined;
-    const { request, line, follows, runs } = own;
-    const claimed = claimHere(context, own);
+    const sticky = findLatestSticky(context, chain);
+    if (!sticky) return undefined;
+    const { request, line, isClusterWide, usedOn } = sticky;
+    const claimed = claimLocally(context, sticky);
     if (claimed) return claimed;
-    if (!follows) return runs && 'second';
-    const maySecond = runs !== undefined && !context.isVm;
-    if (maySecond && runs === 'here') return 'second';
+    if (!isClusterWide) return usedOn && 'second';
+    const mayUseAnother = usedOn !== undefined && !context.isVm;
+    if (mayUseAnother && usedOn === 'here') return 'second';
     // Trust the record that a container on another node uses the address only while this node's agent runs. Without
     // the agent, this node would not learn that the container has ended.
-    const isInUse = maySecond && context.isAgentRunning?.() !== false;
-    const lack = { resting: 0, leftMs: 0, isInUse };
+    const isInUse = mayUseAnother && context.isAgentRunning?.() !== false;
+    const shortage = { resting: 0, leftMs: 0, isInUse };
     const isMoving = isInUse || line.state === 'released';
-    if (context.waitForSpace({ ...request, requested: line.address, isMoving }, lack)) continue;
-    return isInUse && !context.isPausing?.()
-      ? 'second'
-      : whyNotFollowed(context, request.pool, line);
+    if (context.waitForSpace({ ...request, requested: line.address, isMoving }, shortage)) continue;
+    return isInUse && !context.isPausing?.() ? 'second' : refuseSticky(context, request.pool, line);
   }
 }
 
 /** Looks up the sticky name's own address in these pools, without claiming it or waiting for it. */
-export function ownAddress(
+export function stickyAddressOf(
   context: PoolClaimContext,
   chain: readonly PoolWish[],
 ): Address | undefined {
-  return latestOwn(context, chain)?.line.address;
+  return findLatestSticky(context, chain)?.line.address;
 }
 
 /** True if a running container has this ADD's sticky name, and uses an address other than `address`. */
-export function runsWithAnother(
+export function nameUsesOtherAddress(
   context: PoolClaimContext,
   chain: readonly PoolWish[],
   address: Address,
 ): boolean {
-  const own = latestOwn(context, chain);
-  return own?.runs !== undefined && own.line.address.value !== address.value;
+  const sticky = findLatestSticky(context, chain);
+  return sticky?.usedOn !== undefined && sticky.line.address.value !== address.value;
 }
 
-function claimHere(
+function claimLocally(
   context: PoolClaimContext,
-  own: Own,
+  sticky: StickyAddress,
 ): Result<HeldAddress, AttachRefusal> | undefined {
   const {
     request: { pool },
     line: { address },
-  } = own;
-  if (!own.isOpen) return own.runs === 'here' ? undefined : claimBorrowed(context, pool, address);
-  if (!isAllowed(own)) return undefined;
+  } = sticky;
+  if (!sticky.isOpen)
+    return sticky.usedOn === 'here' ? undefined : claimByHandover(context, pool, address);
+  if (!isAllowed(sticky)) return undefined;
   const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
   return outcome.kind === 'held' ? ok(outcome.held) : refusalOf(outcome);
 }
 
-function isAllowed({ request: { pool, excluded }, line: { address } }: Own): boolean {
+function isAllowed({ request: { pool, excluded }, line: { address } }: StickyAddress): boolean {
   if (isWithheld(pool, address)) return false;
   return reservedReason(pool, blockOf(pool, address), address, excluded) === undefined;
 }
@@ -115,58 +114,66 @@ function isAllowed({ request: { pool, excluded }, line: { address } }: Own): boo
  * Finds the address that the ADD's sticky name used most recently in these pools. A name can have addresses in several
  * pools, if one of its containers started while the first pool was unusable.
  */
-function latestOwn(context: PoolClaimContext, chain: readonly PoolWish[]): Own | undefined {
-  let latest: Own | undefined;
+function findLatestSticky(
+  context: PoolClaimContext,
+  chain: readonly PoolWish[],
+): StickyAddress | undefined {
+  let latest: StickyAddress | undefined;
   for (const request of chain) {
-    const own = ownIn(context, request);
-    if (!own) continue;
+    const sticky = findStickyInPool(context, request);
+    if (!sticky) continue;
     // A VM keeps its address while its node is unreachable or forgotten, even if the pool would no longer allocate it.
-    const mayRun = context.isVm === true && own.line.untilMs === 0 && own.line.state !== 'released';
-    if (own.runs === undefined && !mayRun && !(isAllowed(own) && (own.follows || own.isOpen)))
+    const mayVmRun =
+      context.isVm === true && sticky.line.untilMs === 0 && sticky.line.state !== 'released';
+    if (
+      sticky.usedOn === undefined &&
+      !mayVmRun &&
+      !(isAllowed(sticky) && (sticky.isClusterWide || sticky.isOpen))
+    )
       continue;
-    if (!latest || releasedMs(own) > releasedMs(latest)) latest = own;
+    if (!latest || releasedAtMs(sticky) > releasedAtMs(latest)) latest = sticky;
   }
   return latest;
 }
 
-function releasedMs({ request, line: { untilMs } }: Own): number {
+function releasedAtMs({ request, line: { untilMs } }: StickyAddress): number {
   return untilMs === 0 ? Number.POSITIVE_INFINITY : untilMs - (request.pool.stickyMs ?? 0);
 }
 
-function ownIn(context: PoolClaimContext, request: PoolWish): Own | undefined {
+function findStickyInPool(context: PoolClaimContext, request: PoolWish): StickyAddress | undefined {
   const { files, place, nameKey: key } = context;
   const { pool } = request;
   if (key === undefined || !pool.stickyMs) return undefined;
   const names = readNames(files, place, pool);
-  const line = localLine(context, pool, key, names) ?? names?.ofKey(key);
+  const line = readLocalBinding(context, pool, key, names) ?? names?.findByKey(key);
   if (!line || !contains(pool.prefix, line.address)) return undefined;
   const { address } = line;
   const block = blockOf(pool, address);
   const isOpen = blockState(files, place, pool.name, block) === 'open';
-  const own = { request, line, follows: names !== undefined, isOpen };
+  const sticky = { request, line, isClusterWide: names !== undefined, isOpen };
   const holder = holderAt(files, place, { pool: pool.name, block, address });
   if (!holder) {
-    if (leftOf(line, pool, context.wallMs()) === 0) return undefined;
-    return { ...own, runs: line.state === 'used' ? 'elsewhere' : undefined };
+    if (bindingLeftMs(line, pool, context.wallMs()) === 0) return undefined;
+    return { ...sticky, usedOn: line.state === 'used' ? 'elsewhere' : undefined };
   }
   // Check that the address still belongs to this name. Another container may have got it since the agent wrote its list
   // of sticky names.
-  const isAnswered = answeredAs(files, place, holder.attachment) !== undefined;
-  if (isAnswered && keyOf(files, place, pool.name, address) !== key) return undefined;
-  return { ...own, line: { ...line, untilMs: 0 }, runs: 'here' };
+  const isAnswered = readAnsweredMarker(files, place, holder.attachment) !== undefined;
+  if (isAnswered && readStickyKey(files, place, pool.name, address) !== key) return undefined;
+  return { ...sticky, line: { ...line, untilMs: 0 }, usedOn: 'here' };
 }
 
 /**
  * Reads the sticky name's address from this node's links in `kept/`. Undefined if the agent's list of names is newer,
  * or the block is no longer open.
  */
-function localLine(
+function readLocalBinding(
   { files, place }: PoolClaimContext,
   pool: OpenPool,
   key: string,
   names: NameLookup | undefined,
 ): NameLine | undefined {
-  if (names && !isNewer(files, stickyPath(place, pool.name, key), names)) return undefined;
+  if (names && !isNewerThanList(files, stickyPath(place, pool.name, key), names)) return undefined;
   const address = readStickyAddress(files, place, pool, key);
   if (address === undefined) return undefined;
   if (names && blockState(files, place, pool.name, blockOf(pool, address)) !== 'open')
@@ -176,57 +183,58 @@ function localLine(
   return { address, key, untilMs, state: 'released', node: '' };
 }
 
-function whyNotFollowed(
+function refuseSticky(
   { files, place, isVm }: PoolClaimContext,
   pool: OpenPool,
   line: NameLine,
 ): Refused {
   const address = formatAddress(line.address);
   const { node, state } = line;
-  const unlessLive = isVm ? ', but never for a live migration' : '';
-  const drop = `\`hedgerow addr drop-name ${address}\`${unlessLive}`;
-  const refused = (code: 'taken' | 'not-here', why: string, advice: string): Refused => {
+  const migrationCaveat = isVm ? ', but never for a live migration' : '';
+  const dropCommand = `\`hedgerow addr drop-name ${address}\`${migrationCaveat}`;
+  const refusal = (code: 'taken' | 'not-here', why: string, advice: string): Refused => {
     const message = `${address} of pool ${pool.name} is kept for this name, but ${why}`;
     return { ok: false, error: { code, message, pool: pool.name, advice } };
   };
-  const stop = 'stop that container, or give this one another name';
-  const local = takenBy(files, place, pool, line.address);
-  if (local !== undefined) return refused('taken', `${local} on this host still uses it`, stop);
+  const stopAdvice = 'stop that container, or give this one another name';
+  const localHolder = takenBy(files, place, pool, line.address);
+  if (localHolder !== undefined)
+    return refusal('taken', `${localHolder} on this host still uses it`, stopAdvice);
   switch (state) {
     case 'used':
-      return refused(
+      return refusal(
         'taken',
         `a container on host ${node} still uses it`,
         isVm
           ? handoverAdvice(line.refusal)
-          : `${stop}; if it has ended, check \`hedgerow status\` on both hosts`,
+          : `${stopAdvice}; if it has ended, check \`hedgerow status\` on both hosts`,
       );
     case 'unreachable':
-      return refused(
+      return refusal(
         'not-here',
         `its owner, host ${node}, is unreachable`,
-        `bring that host back; if it is permanently off, forget it as \`hedgerow doctor\` says, and the address moves after the hold-down (forgetting a running host duplicates addresses); to start now with another address, run ${drop}`,
+        `bring that host back; if it is permanently off, forget it as \`hedgerow doctor\` says, and the address moves after the hold-down (forgetting a running host duplicates addresses); to start now with another address, run ${dropCommand}`,
       );
     case 'hold-down':
-      return refused(
+      return refusal(
         'not-here',
         'its owner was forgotten, and the hold-down has not ended',
-        `wait for the hold-down, or run ${drop} to start now with another address`,
+        `wait for the hold-down, or run ${dropCommand} to start now with another address`,
       );
     default: {
-      const owner = ownerLine(files, place, pool.name, line.address);
+      const owner = findOwnerLine(files, place, pool.name, line.address);
       const isRefused = owner?.obstacle === 'refused' || owner?.obstacle === 'requester';
       const next = isRefused
         ? obstacleText(pool, line.address, owner)
         : 'try again, and check `hedgerow status` on both hosts; an offline block never moves';
       const why = `it did not arrive from host ${node} in time`;
-      return refused('not-here', why, `${next}; to start with another address, run ${drop}`);
+      return refusal('not-here', why, `${next}; to start with another address, run ${dropCommand}`);
     }
   }
 }
 
 /** How long an ADD with a sticky name waits for the agent to record the binding and send it to other nodes. Milliseconds. */
-export const listNameMs = 250;
+export const announceTimeoutMs = 250;
 
 /** A directory by which an ADD wakes the agent. No pool has this name, so it is not a request for a block. */
 export function namesChangedPath(place: RunPlace): string {
@@ -246,14 +254,14 @@ export function announceName(
   key: string,
   allocated: readonly { readonly pool: OpenPool; readonly address: Address }[],
 ): () => boolean {
-  const followed = allocated.filter(
+  const bound = allocated.filter(
     ({ pool, address }) =>
       readNames(files, place, pool) !== undefined &&
-      keyOf(files, place, pool.name, address) === key,
+      readStickyKey(files, place, pool.name, address) === key,
   );
-  if (followed.length > 0) files.mkdir(namesChangedPath(place));
+  if (bound.length > 0) files.mkdir(namesChangedPath(place));
   return () =>
-    followed.every(
-      ({ pool, address }) => readNames(files, place, pool)?.ofAddress(address)?.key === key,
+    bound.every(
+      ({ pool, address }) => readNames(files, place, pool)?.findByAddress(address)?.key === key,
     );
 }

@@ -17,7 +17,7 @@ const pool = { ...small.pool, blockLength: 32, stickyMs: 600_000 };
 function node() {
   const bed = createTestbed({ pools: [{ ...small, pool }] });
   writeNames(bed.files, bed.place, pool.name, { seenAtMs: 0, lines: [] });
-  bed.pass(1);
+  bed.advanceClock(1);
   const add = (guest: Partial<Guest>, attachment = net1, more = {}) =>
     bed.add(attachment, {
       stickyName: attachment.ifname,

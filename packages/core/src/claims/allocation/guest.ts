@@ -10,12 +10,12 @@ import type { Address } from '../../address/types.ts';
 import { ok, type Result } from '../../result.ts';
 import { holderAt } from '../layout/list.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import { followsNames, readNames } from '../messages/namesFile.ts';
+import { isStickyAcrossNodes, readNames } from '../messages/namesFile.ts';
 import type { VmAddress, VmReport } from '../messages/vmLookups.ts';
 import type { PoolWish } from '../messages/wanted.ts';
-import { chainOf } from './choose.ts';
+import { requestChain } from './choose.ts';
 import type { PoolClaimContext } from './claimWish.ts';
-import { ownAddress } from './follow.ts';
+import { stickyAddressOf } from './follow.ts';
 import type { AttachRefusal, Refused } from './refused.ts';
 import { outsideZoneText } from './zones.ts';
 
@@ -25,9 +25,9 @@ export interface Guest extends VmReport {
   readonly skipped: readonly OpenPool[];
 }
 
-type Used = VmReport['addresses'][number];
+type UsedAddress = VmReport['addresses'][number];
 
-const doubts = {
+const doubtMessages = {
   'no-agent': {
     why: 'the agent is stopped or still starting',
     advice: 'start the agent, or wait until `hedgerow status` shows it as ready',
@@ -46,33 +46,39 @@ export function requiredAddresses(
   requests: readonly PoolWish[],
 ): Result<readonly Address[], AttachRefusal> {
   if (guest === undefined) return ok([]);
-  const chains = requests.map(chainOf);
+  const chains = requests.map(requestChain);
   const planned = chains
     .filter(
-      (chain) => guest.skipped.some(followsNames) || chain.some(({ pool }) => followsNames(pool)),
+      (chain) =>
+        guest.skipped.some(isStickyAcrossNodes) ||
+        chain.some(({ pool }) => isStickyAcrossNodes(pool)),
     )
     .map(
       (chain) =>
-        chain.find((request) => request.requested)?.requested ?? ownAddress(context, chain),
+        chain.find((request) => request.requested)?.requested ?? stickyAddressOf(context, chain),
     );
   const known = planned.filter((address) => address !== undefined);
   const pools = [...chains.flat().map(({ pool }) => pool), ...guest.skipped];
-  const inherited = toTakeOver(context, [...guest.addresses, ...listed(context, guest)], pools);
+  const inherited = inheritedAddresses(
+    context,
+    [...guest.addresses, ...addressesInOtherZones(context, guest)],
+    pools,
+  );
   const lost = inherited.find(
     (used) => !isSameInterface(context, used) || !includesAddress(known, prefixOf(used.prefix)),
   );
-  if (lost !== undefined) return cannotTakeOver(context, lost, pools);
+  if (lost !== undefined) return refuseTakeover(context, lost, pools);
   if (guest.doubt === undefined) return ok(inherited.map(({ prefix }) => prefixOf(prefix)));
   if (known.length === planned.length) return ok(known);
-  const { why, advice } = doubts[guest.doubt] ?? doubts['no-agent'];
-  return refused(`cannot tell whether this VM already runs on another host: ${why}`, advice);
+  const { why, advice } = doubtMessages[guest.doubt] ?? doubtMessages['no-agent'];
+  return refuseVm(`cannot tell whether this VM already runs on another host: ${why}`, advice);
 }
 
 /**
  * Refuses the ADD of a VM's pod if it did not get all the addresses that the VM requires. The VM's sticky name can lose
  * one while the ADD waits.
  */
-export function missingAddress(
+export function refuseIfMissing(
   required: readonly Address[],
   held: readonly { readonly address: Address }[],
 ): Refused | undefined {
@@ -80,7 +86,7 @@ export function missingAddress(
   const missing = required.find((address) => !includesAddress(claimed, address));
   return (
     missing &&
-    refused(`the name of this VM lost ${formatAddress(missing)} during the ADD`, 'repeat the ADD')
+    refuseVm(`the name of this VM lost ${formatAddress(missing)} during the ADD`, 'repeat the ADD')
   );
 }
 
@@ -99,10 +105,13 @@ function isSameInterface(
  * The sticky name's addresses in pools that do not serve this node. They come from the agent's lists of names, which
  * also cover unreachable nodes.
  */
-function listed(context: PoolClaimContext, { skipped }: Guest): readonly Used[] {
+function addressesInOtherZones(
+  context: PoolClaimContext,
+  { skipped }: Guest,
+): readonly UsedAddress[] {
   const { files, place, attachment, nameKey = '' } = context;
   return skipped.flatMap((pool) => {
-    const line = readNames(files, place, pool)?.ofKey(nameKey);
+    const line = readNames(files, place, pool)?.findByKey(nameKey);
     if (line?.untilMs !== 0) return [];
     const prefix = `${formatAddress(line.address)}/${pool.blockLength}`;
     return [{ ...attachment, pool: pool.name, prefix, node: line.node }];
@@ -113,14 +122,14 @@ function listed(context: PoolClaimContext, { skipped }: Guest): readonly Used[] 
  * Returns the addresses that this interface has in the VM's other pods. If there are none, the interface's network may
  * have been renamed. The result is then those pods' addresses with the same interface name, or from one of `pools`.
  */
-function toTakeOver(
+function inheritedAddresses(
   context: PoolClaimContext,
-  all: readonly Used[],
+  all: readonly UsedAddress[],
   pools: readonly OpenPool[],
-): readonly Used[] {
+): readonly UsedAddress[] {
   const others = all.filter((used) => !isInThisPod(context, used));
-  const same = others.filter((used) => isSameInterface(context, used));
-  if (same.length > 0) return same;
+  const onSameInterface = others.filter((used) => isSameInterface(context, used));
+  if (onSameInterface.length > 0) return onSameInterface;
   return others.filter(
     ({ pool, ifname }) =>
       ifname === context.attachment.ifname || pools.some(({ name }) => name === pool),
@@ -130,35 +139,39 @@ function toTakeOver(
 /** True if an earlier ADD has given the address to another interface of this pod. */
 function isInThisPod(
   { files, place, attachment }: PoolClaimContext,
-  { pool, prefix }: Used,
+  { pool, prefix }: UsedAddress,
 ): boolean {
   const block = prefixOf(prefix);
   const holder = holderAt(files, place, { pool, block, address: block });
   return holder?.attachment.containerId === attachment.containerId;
 }
 
-function cannotTakeOver(
+function refuseTakeover(
   context: PoolClaimContext,
-  used: Used,
+  used: UsedAddress,
   pools: readonly OpenPool[],
 ): Refused {
   const address = formatAddress(prefixOf(used.prefix));
-  const because = (why: string, advice: string): Refused =>
-    refused(
+  const refuseBecause = (why: string, advice: string): Refused =>
+    refuseVm(
       `this VM runs on host ${used.node} with ${address} of pool ${used.pool}, which its guest would keep, but ${why}`,
       `${advice}, or stop the VM and start it again`,
     );
   const pool = pools.find(({ name }) => name === used.pool);
   if (!isSameInterface(context, used))
-    return because(
+    return refuseBecause(
       `that address belongs to interface ${used.ifname} of network ${used.network}`,
       'keep the names of the network and the interface in a live migration',
     );
-  if (pool === undefined) return because('the network no longer uses that pool', 'add it again');
-  if (pool.outsideZone) return because(outsideZoneText([pool]), 'migrate it within its zone');
-  return because('this pod would get another', 'repeat the ADD without requesting another address');
+  if (pool === undefined)
+    return refuseBecause('the network no longer uses that pool', 'add it again');
+  if (pool.outsideZone) return refuseBecause(outsideZoneText([pool]), 'migrate it within its zone');
+  return refuseBecause(
+    'this pod would get another',
+    'repeat the ADD without requesting another address',
+  );
 }
 
-function refused(message: string, advice: string): Refused {
+function refuseVm(message: string, advice: string): Refused {
   return { ok: false, error: { code: 'not-here', message, advice } };
 }

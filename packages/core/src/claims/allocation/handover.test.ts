@@ -7,11 +7,11 @@ import { pod } from '../crash.fixture.ts';
 import { writeNames } from '../messages/namesFile.ts';
 import { createTestbed, smallPool } from '../testbed.ts';
 import { collectGarbage } from './collect.ts';
-import { offerTo, takeHandoverRequest, vmOf } from './handover.ts';
+import { setHandoverOffer, takeHandoverRequest, vmInterfaceId } from './handover.ts';
 import { nameKey } from './kept.ts';
 
 const launcher = { stickyName: 'vm', isVm: true, pod: 'lab/virt-launcher-db-x7k2p' };
-const vm = vmOf(pod('any'), launcher.pod);
+const vm = vmInterfaceId(pod('any'), launcher.pod);
 const address = must(parseAddress('10.244.0.4'));
 const block = prefixOf('10.244.0.4/32');
 
@@ -42,7 +42,7 @@ test('a launcher pod asks for the handover, and claims the address once it is of
   const { bed, at, state } = target();
   expect(bed.add(pod('c1'), launcher).ok).toBe(false);
   expect([takeHandoverRequest(at), takeHandoverRequest(at)]).toEqual([vm, undefined]);
-  offerTo(at, vm);
+  setHandoverOffer(at, vm);
   const held = must(bed.add(pod('c1'), { ...launcher, excluded: [block] }));
   expect(held.map((each) => formatAddress(each.address))).toEqual(['10.244.0.4']);
   expect(bed.add(pod('c2'), launcher)).toMatchObject({ error: { code: 'taken' } });
@@ -52,9 +52,9 @@ test('a launcher pod asks for the handover, and claims the address once it is of
 
 test('GC releases an address received by handover only when its pod is not listed', () => {
   const { bed, at, state } = target();
-  offerTo(at, vm);
+  setHandoverOffer(at, vm);
   must(bed.add(pod('c1'), launcher));
-  bed.pass(61_000);
+  bed.advanceClock(61_000);
   const collect = (isListed: boolean) => {
     collectGarbage(bed.files, bed.place, pod('c1').network, () => isListed, bed.nowMs());
     return state();
@@ -64,7 +64,7 @@ test('GC releases an address received by handover only when its pod is not liste
 
 test('no other workload claims an offered address', () => {
   const { bed, at, state } = target();
-  offerTo(at, vm);
+  setHandoverOffer(at, vm);
   bed.add(pod('c1'), { ...launcher, pod: 'lab/virt-launcher-dns-x7k2p' });
   bed.add(pod('c2'), { ...launcher, isVm: false });
   bed.add(pod('c3'), { requested: [address] });
@@ -74,9 +74,9 @@ test('no other workload claims an offered address', () => {
 
 test('a claim is undone if the offer ended meanwhile', () => {
   const { bed, at, state } = target();
-  offerTo(at, vm);
+  setHandoverOffer(at, vm);
   const files = bed.files.with({
-    before: ({ name }) => void (name === 'rename' && offerTo(at, undefined)),
+    before: ({ name }) => void (name === 'rename' && setHandoverOffer(at, undefined)),
   });
   expect(bed.add(pod('c1'), { ...launcher, files }).ok).toBe(false);
   expect(state()).toBe('empty');

@@ -8,15 +8,15 @@
 import type { Address } from '../../address/types.ts';
 import { blockOf } from '../../book/index.ts';
 import { ok, type Result } from '../../result.ts';
-import { targetOf, unlessThere } from '../layout/access.ts';
+import { ignoreExists, readLinkTarget } from '../layout/access.ts';
 import type { Attachment } from '../layout/attachment.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { addressName, poolPath, type RunPlace } from '../layout/paths.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import { followsNames } from '../messages/namesFile.ts';
+import { isStickyAcrossNodes } from '../messages/namesFile.ts';
 import type { FileError, Files } from '../types.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
-import { type AttachRefusal, ioRefused, refusalOf } from './refused.ts';
+import { type AttachRefusal, refusalOf, refuseIo } from './refused.ts';
 import { undoClaim } from './undo.ts';
 
 /** Why a handover does not begin. */
@@ -46,7 +46,7 @@ export interface HandoverRole {
 export const maxVmChars = 512;
 
 /** An address of a pool in a run directory. */
-interface At {
+interface AddressLocation {
   readonly files: Files;
   readonly place: RunPlace;
   readonly pool: string;
@@ -57,44 +57,46 @@ interface At {
  * Identifies one interface of a VM, from its launcher pod's name without the five random characters. Unlike the hash
  * `nameKey`, it cannot collide.
  */
-export function vmOf({ network, ifname }: Attachment, pod: string): string {
+export function vmInterfaceId({ network, ifname }: Attachment, pod: string): string {
   return `${network}/${pod.slice(0, -5)}:${ifname}`;
 }
 
-function directoryOf({ place, pool }: At): string {
+function directoryOf({ place, pool }: AddressLocation): string {
   return `${poolPath(place, pool)}/handovers`;
 }
 
-function offerPath(at: At): string {
-  return `${directoryOf(at)}/${addressName(at.address)}`;
+function offerPath(location: AddressLocation): string {
+  return `${directoryOf(location)}/${addressName(location.address)}`;
 }
 
-function link(at: At, path: string, vm: string): FileError {
-  at.files.mkdir(directoryOf(at));
-  return unlessThere(at.files.symlink(vm, path));
+function writeVmLink(location: AddressLocation, path: string, vm: string): FileError {
+  location.files.mkdir(directoryOf(location));
+  return ignoreExists(location.files.symlink(vm, path));
 }
 
 /** The path of the link in which the plugin names the VM that waits for an address. Older agents ignore this link. */
-function requestPath(at: At): string {
-  return `${offerPath(at)}.wanted`;
+function requestPath(location: AddressLocation): string {
+  return `${offerPath(location)}.wanted`;
 }
 
 /** For the agent: reads and removes the link that names the VM that waits for this address. */
-export function takeHandoverRequest(at: At): string | undefined {
-  const path = requestPath(at);
-  const vm = targetOf(at.files, path);
-  if (vm !== undefined) at.files.unlink(path);
+export function takeHandoverRequest(location: AddressLocation): string | undefined {
+  const path = requestPath(location);
+  const vm = readLinkTarget(location.files, path);
+  if (vm !== undefined) location.files.unlink(path);
   return vm !== undefined && vm.length <= maxVmChars ? vm : undefined;
 }
 
 /** For the agent: lets this VM claim an address during a handover. If `vm` is undefined, withdraws that offer. */
-export function offerTo(at: At, vm: string | undefined): FileError {
-  return vm === undefined ? at.files.unlink(offerPath(at)) : link(at, offerPath(at), vm);
+export function setHandoverOffer(location: AddressLocation, vm: string | undefined): FileError {
+  return vm === undefined
+    ? location.files.unlink(offerPath(location))
+    : writeVmLink(location, offerPath(location), vm);
 }
 
 /** The VM that may claim this address during a handover, if any. */
-export function offeredTo(at: At): string | undefined {
-  return targetOf(at.files, offerPath(at));
+export function readHandoverOffer(location: AddressLocation): string | undefined {
+  return readLinkTarget(location.files, offerPath(location));
 }
 
 /** The context of an ADD, with its pod's name and whether that pod runs a VM. */
@@ -105,23 +107,30 @@ type PodContext = ClaimContext & { readonly isVm?: boolean; readonly pod?: strin
  * requests the handover and returns undefined, and the ADD must wait. The pool's restrictions do not apply, because the
  * VM already has the address.
  */
-export function claimBorrowed(
+export function claimByHandover(
   context: PodContext,
   pool: OpenPool,
   address: Address,
 ): Result<HeldAddress, AttachRefusal> | undefined {
   const { files, place, attachment, isVm, pod } = context;
-  if (isVm !== true || pod === undefined || !followsNames(pool)) return undefined;
-  const vm = vmOf(attachment, pod);
-  const at = { files, place, pool: pool.name, address };
-  if (offeredTo(at) !== vm) return void link(at, requestPath(at), vm);
-  const closed = { ...context, area: 'draining' } as const;
-  const outcome = claimOne(closed, pool.name, blockOf(pool, address), [address], () => false);
+  if (isVm !== true || pod === undefined || !isStickyAcrossNodes(pool)) return undefined;
+  const vm = vmInterfaceId(attachment, pod);
+  const location = { files, place, pool: pool.name, address };
+  if (readHandoverOffer(location) !== vm)
+    return void writeVmLink(location, requestPath(location), vm);
+  const closingContext = { ...context, area: 'draining' } as const;
+  const outcome = claimOne(
+    closingContext,
+    pool.name,
+    blockOf(pool, address),
+    [address],
+    () => false,
+  );
   if (outcome.kind !== 'held') return refusalOf(outcome);
   // Check the offer again: the block may have left this node meanwhile, and returned for another VM.
-  if (offeredTo(at) === vm) return ok(outcome.held);
+  if (readHandoverOffer(location) === vm) return ok(outcome.held);
   const error = undoClaim(files, place, attachment, outcome.held.claim, { rest: false });
-  return error && ioRefused(error, 'undo a claim');
+  return error && refuseIo(error, 'undo a claim');
 }
 
 const advice: Readonly<Record<HandoverRefusal, string>> = {

@@ -30,7 +30,7 @@ describe('a sticky name', () => {
     const second = text(bed.add(pod('c2')));
     bed.del(pod('c1'));
     bed.del(pod('c2'));
-    bed.pass(restMs + 1);
+    bed.advanceClock(restMs + 1);
     const elsewhere: Attachment = { ...pod('c3'), network: 'other' };
     const others = ['c4', 'c5', 'c6', 'c7', 'c8', 'c9'].map((id) => text(bed.add(pod(id))));
     expect([...others, text(bed.add(elsewhere, named('lab/db-0')))]).toContain(second);
@@ -46,7 +46,7 @@ describe('a sticky name', () => {
     // The address now belongs to its last user, and no longer to the first name.
     bed.del(pod('x'));
     expect(text(bed.add(pod('y'), named('lab/db-4')))).toBe(given[3]);
-    bed.pass(stickyMs);
+    bed.advanceClock(stickyMs);
     bed.sweep();
     expect(bed.files.tree().filter((path) => path.includes('/kept/'))).toHaveLength(2 * 7);
     expect(text(bed.add(pod('z'), { wait: () => false }))).toBe(given[2]);
@@ -98,7 +98,7 @@ test('in any sequence of ADD and DEL, no address is duplicated, and a name gets 
       let count = 0;
       for (const [what, who] of all) {
         const running = live.get(who);
-        if (what === 'pass') bed.pass(20_000);
+        if (what === 'pass') bed.advanceClock(20_000);
         else if (what === 'sweep') bed.sweep();
         else if (what === 'del' && running !== undefined) {
           expect(bed.del(pod(running.id))).toBeUndefined();
@@ -145,7 +145,7 @@ describe('with sticky names, at each file operation', () => {
           oracle.check();
           oracle.run('add c');
           oracle.repair();
-          oracle.bed.pass(stickyMs);
+          oracle.bed.advanceClock(stickyMs);
           oracle.bed.sweep();
           expect(oracle.bed.files.tree().filter((path) => /kept\/./.test(path))).toEqual([]);
           if (!killed) break;

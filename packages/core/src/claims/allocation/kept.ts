@@ -9,7 +9,7 @@
 import { contains } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
 import { blockOf, isResting } from '../../book/index.ts';
-import { namesIn, targetOf } from '../layout/access.ts';
+import { namesIn, readLinkTarget } from '../layout/access.ts';
 import type { Attachment } from '../layout/attachment.ts';
 import { holderAt } from '../layout/list.ts';
 import {
@@ -30,7 +30,7 @@ export function nameKey({ network }: Attachment, name: string): string {
 }
 
 /** Keeps the address for the name with this key from now on, or for no name if `key` is undefined. */
-export function keepFor(
+export function bindSticky(
   files: Files,
   place: RunPlace,
   pool: string,
@@ -40,10 +40,10 @@ export function keepFor(
   const text = addressName(address);
   files.unlink(stickyPath(place, pool, text));
   if (key === undefined) return;
-  const before = parseAddressName(targetOf(files, stickyPath(place, pool, key)) ?? '');
-  if (before !== undefined) {
-    if (keyOf(files, place, pool, before) === key)
-      files.unlink(stickyPath(place, pool, addressName(before)));
+  const oldAddress = parseAddressName(readLinkTarget(files, stickyPath(place, pool, key)) ?? '');
+  if (oldAddress !== undefined) {
+    if (readStickyKey(files, place, pool, oldAddress) === key)
+      files.unlink(stickyPath(place, pool, addressName(oldAddress)));
     files.unlink(stickyPath(place, pool, key));
   }
   files.symlink(key, stickyPath(place, pool, text));
@@ -57,9 +57,9 @@ export function readStickyAddress(
   pool: Pick<OpenPool, 'name' | 'prefix'>,
   key: string,
 ): Address | undefined {
-  const address = parseAddressName(targetOf(files, stickyPath(place, pool.name, key)) ?? '');
+  const address = parseAddressName(readLinkTarget(files, stickyPath(place, pool.name, key)) ?? '');
   if (address === undefined || !contains(pool.prefix, address)) return undefined;
-  return keyOf(files, place, pool.name, address) === key ? address : undefined;
+  return readStickyKey(files, place, pool.name, address) === key ? address : undefined;
 }
 
 /**
@@ -77,7 +77,7 @@ export function keptLeft(
   if (stickyMs === 0) return 0;
   const stat = files.lstat(cooldownPath(place, name, address));
   if (typeof stat === 'string' || !isResting(stat.mtimeMs, wallMs, stickyMs)) return 0;
-  const owner = keyOf(files, place, name, address);
+  const owner = readStickyKey(files, place, name, address);
   if (owner === '' || owner === key) return 0;
   return Math.max(1, stickyMs - Math.max(0, wallMs - stat.mtimeMs));
 }
@@ -90,29 +90,33 @@ interface NameContext {
 }
 
 /** True if the file at `path` changed after the agent last scanned `kept/` for its list of names. */
-export function isNewer(files: Files, path: string, { seenAtMs }: NameLookup): boolean {
+export function isNewerThanList(files: Files, path: string, { seenAtMs }: NameLookup): boolean {
   const stat = files.lstat(path);
   return typeof stat !== 'string' && stat.mtimeMs > seenAtMs;
 }
 
 /** How many more milliseconds the address in this line of the agent's list is kept for its name. */
-export function leftOf({ untilMs }: NameLine, { stickyMs = 0 }: OpenPool, wallMs: number): number {
+export function bindingLeftMs(
+  { untilMs }: NameLine,
+  { stickyMs = 0 }: OpenPool,
+  wallMs: number,
+): number {
   return untilMs === 0 ? stickyMs : Math.max(0, untilMs - wallMs);
 }
 
 /**
  * How many more milliseconds an address is kept for another name. Unlike `keptLeft`, it covers the names of all nodes.
  */
-export function followedLeft(
+export function clusterStickyLeftMs(
   { files, place, wallMs, nameKey }: NameContext,
   pool: OpenPool,
   address: Address,
   names: NameLookup,
 ): number {
-  if (isNewer(files, cooldownPath(place, pool.name, address), names))
+  if (isNewerThanList(files, cooldownPath(place, pool.name, address), names))
     return keptLeft(files, place, pool, address, wallMs(), nameKey);
-  const line = names.ofAddress(address);
-  return line === undefined || line.key === nameKey ? 0 : leftOf(line, pool, wallMs());
+  const line = names.findByAddress(address);
+  return line === undefined || line.key === nameKey ? 0 : bindingLeftMs(line, pool, wallMs());
 }
 
 /** Removes the links of unallocated addresses that are no longer kept, and of names that have lost their address. */
@@ -125,15 +129,15 @@ export function* sweepStickyLinks(
   for (const name of namesIn(files, stickyPath(place, pool.name))) {
     yield;
     const address = parseAddressName(name);
-    const isOver =
+    const isExpired =
       address === undefined
         ? readStickyAddress(files, place, pool, name) === undefined
-        : isForgotten(files, place, pool, address, wallMs);
-    if (isOver) files.unlink(stickyPath(place, pool.name, name));
+        : isBindingExpired(files, place, pool, address, wallMs);
+    if (isExpired) files.unlink(stickyPath(place, pool.name, name));
   }
 }
 
-function isForgotten(
+function isBindingExpired(
   files: Files,
   place: RunPlace,
   pool: OpenPool,
@@ -141,11 +145,16 @@ function isForgotten(
   wallMs: number,
 ): boolean {
   if (keptLeft(files, place, pool, address, wallMs) > 0) return false;
-  const at = { pool: pool.name, block: blockOf(pool, address), address };
-  return holderAt(files, place, at) === undefined;
+  const location = { pool: pool.name, block: blockOf(pool, address), address };
+  return holderAt(files, place, location) === undefined;
 }
 
 /** The key of the name that an address is kept for, or ''. */
-export function keyOf(files: Files, place: RunPlace, pool: string, address: Address): string {
-  return targetOf(files, stickyPath(place, pool, addressName(address))) ?? '';
+export function readStickyKey(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  address: Address,
+): string {
+  return readLinkTarget(files, stickyPath(place, pool, addressName(address))) ?? '';
 }

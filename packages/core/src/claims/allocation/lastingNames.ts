@@ -1,12 +1,12 @@
 /** Decides which names of pods and containers keep an address, and binds those of running containers. */
 import { type Attachment, onlyInterface } from '../layout/attachment.ts';
-import { answeredAs } from '../layout/ending.ts';
+import { readAnsweredMarker } from '../layout/ending.ts';
 import { listEntries, ownerOf } from '../layout/list.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import { podOf } from '../layout/podName.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import type { Files } from '../types.ts';
-import { keepFor, keyOf, nameKey, readStickyAddress } from './kept.ts';
+import { bindSticky, nameKey, readStickyAddress, readStickyKey } from './kept.ts';
 
 /** Kubernetes cuts the prefix of a generated name to 58 characters, and adds five. */
 const maxGeneratedLength = 63;
@@ -25,7 +25,7 @@ function hasGeneratedName(pod: string): boolean {
 }
 
 /** True for `namespace/pod` of a KubeVirt VM. */
-export function isLauncher(pod: string): boolean {
+export function isVmLauncher(pod: string): boolean {
   return pod.includes('/virt-launcher-') && hasGeneratedName(pod);
 }
 
@@ -35,7 +35,7 @@ export function isLauncher(pod: string): boolean {
  * KubeVirt generates the name of a VM's pod from the prefix `virt-launcher-<vm>-`, so that prefix is the sticky name. A
  * prefix that Kubernetes may have truncated is not used, because several VMs could share it.
  */
-export function lastingName(pod: string): string | undefined {
+export function stickyNameOf(pod: string): string | undefined {
   if (!hasGeneratedName(pod)) return pod;
   const prefix = pod.slice(0, -5);
   return /\/virt-launcher-.{1,42}-$/.test(prefix) ? prefix : undefined;
@@ -50,20 +50,21 @@ export function withoutTaskId(container: string): string {
  * Binds the addresses of running containers to their names in a pool that has become sticky, in small steps. Of two
  * containers with one name, the first that is found gets it. Safe to repeat: it replaces no link in `kept/`.
  */
-export function* keepRunning(
+export function* bindRunningContainers(
   files: Files,
   place: RunPlace,
   pool: Pick<OpenPool, 'name' | 'prefix'>,
 ): Generator<void, void> {
   for (const entry of listEntries(files, place)) {
     yield;
-    if (entry.pool !== pool.name || keyOf(files, place, pool.name, entry.address) !== '') continue;
+    if (entry.pool !== pool.name || readStickyKey(files, place, pool.name, entry.address) !== '')
+      continue;
     const owner = ownerOf(files, place, entry);
-    const answered = owner && answeredAs(files, place, owner);
+    const answered = owner && readAnsweredMarker(files, place, owner);
     if (owner === undefined || answered === undefined) continue;
     const key = answered.key ?? derivedKey(owner, podOf(files, place, owner));
     if (key !== '' && readStickyAddress(files, place, pool, key) === undefined)
-      keepFor(files, place, pool.name, entry.address, key);
+      bindSticky(files, place, pool.name, entry.address, key);
   }
 }
 
@@ -73,6 +74,6 @@ export function* keepRunning(
 function derivedKey(owner: Attachment, pod: string | undefined): string {
   if (pod === undefined || owner.ifname === onlyInterface) return '';
   if (owner.network === 'docker') return nameKey(owner, withoutTaskId(pod));
-  const name = lastingName(pod);
+  const name = stickyNameOf(pod);
   return name === undefined ? '' : nameKey(owner, `${name}:${owner.ifname}`);
 }

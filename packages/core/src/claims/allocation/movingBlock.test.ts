@@ -27,7 +27,7 @@ function resultsOf<T>(earlier: Move[], move: Move, call: (bed: Testbed, files: F
     const bed = createTestbed({ pools: [smallPool()] });
     for (const each of earlier) each(bed);
     let operations = 0;
-    const files = bed.hooked(() => {
+    const files = bed.withHook(() => {
       if (operations++ === at) move(bed);
       return undefined;
     });

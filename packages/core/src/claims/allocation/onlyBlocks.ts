@@ -6,9 +6,9 @@ import type { PoolWish } from '../messages/wanted.ts';
 import type { Refused } from './refused.ts';
 
 /** Adds the rest of each pool to a request's exclusions. */
-export function confined(request: PoolWish, blocks: readonly Prefix[]): PoolWish {
+export function confineToBlocks(request: PoolWish, blocks: readonly Prefix[]): PoolWish {
   const excluded = [...request.excluded, ...subtract(request.pool.prefix, blocks)];
-  const fallbacks = request.fallbacks?.map((each) => confined(each, blocks));
+  const fallbacks = request.fallbacks?.map((each) => confineToBlocks(each, blocks));
   return { ...request, excluded, ...(fallbacks && { fallbacks }) };
 }
 
@@ -22,7 +22,7 @@ export function refuseUnpinned(
     requested === undefined
       ? chain.some(({ pool }) => contains(pool.prefix, block))
       : contains(block, requested);
-  return blocks.some(serves) ? undefined : notPinned(chain[0]?.pool.name ?? '');
+  return blocks.some(serves) ? undefined : notPinnedRefusal(chain[0]?.pool.name ?? '');
 }
 
 /** Refuses a claim outside the pinned blocks. A name's or a VM's own address is claimed whatever the exclusions. */
@@ -30,10 +30,10 @@ export function refuseOutside(
   { address, pool }: HeldAddress,
   blocks: readonly Prefix[],
 ): Refused | undefined {
-  return blocks.some((block) => contains(block, address)) ? undefined : notPinned(pool);
+  return blocks.some((block) => contains(block, address)) ? undefined : notPinnedRefusal(pool);
 }
 
-function notPinned(pool: string): Refused {
+function notPinnedRefusal(pool: string): Refused {
   const message = `this host may use only its pinned blocks, and none has a suitable address of pool ${pool}`;
   const advice =
     'its other blocks have been unconfirmed for too long: start the agent and the other hosts';

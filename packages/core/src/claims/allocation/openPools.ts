@@ -3,7 +3,7 @@ import { ok, type Result } from '../../result.ts';
 import { poolFilePath, poolPath, type RunPlace } from '../layout/paths.ts';
 import { listPools, maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFile.ts';
 import type { AgentFile } from '../messages/agentFile.ts';
-import { notUp } from '../messages/heard.ts';
+import { refuseNotStarted } from '../messages/heard.ts';
 import { fileProblem, type HostRefusal, ioProblem, refuseHost } from '../messages/host.ts';
 import type { Files } from '../types.ts';
 
@@ -37,8 +37,8 @@ export function readPool(files: Files, place: RunPlace, name: string): OpenPool 
 
 /** The names of all pools that have a `pool.json`, without which nothing is allocated. */
 export function openPoolNames(files: Files, place: RunPlace): readonly string[] {
-  const there = listPools(files, place);
-  const known = typeof there === 'string' ? [] : there;
+  const poolNames = listPools(files, place);
+  const known = typeof poolNames === 'string' ? [] : poolNames;
   return known.filter((pool) => files.lstat(poolFilePath(place, pool)) !== 'ENOENT');
 }
 
@@ -53,7 +53,8 @@ function unknownPool(
   agent: AgentFile | undefined,
 ): ReturnType<typeof refuseHost> {
   // An `agent.json` from an earlier boot is stale.
-  if (agent !== undefined && `${place.root}/${agent.bootId}` !== place.boot) return notUp();
+  if (agent !== undefined && `${place.root}/${agent.bootId}` !== place.boot)
+    return refuseNotStarted();
   if (agent?.wasReady !== true) {
     const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';
     return refuseHost('not-started', 'the agent has not been ready since it started', why);
@@ -70,10 +71,10 @@ function unknownPool(
       advice,
     );
   }
-  const there = openPoolNames(files, place).join(', ') || 'none';
+  const poolNames = openPoolNames(files, place).join(', ') || 'none';
   return refuseHost(
     'unknown-pool',
     `there is no pool ${name}`,
-    `pools of this cluster: ${there}; \`hedgerow pool add\` adds one`,
+    `pools of this cluster: ${poolNames}; \`hedgerow pool add\` adds one`,
   );
 }

@@ -20,8 +20,8 @@ test('fallback pools share waitMs, and leave time for a last attempt that may us
     const request: PoolWish = { pool, excluded: [], isFreeOnly };
     const pause = () => patience.pause(bed.place, undefined, request, { resting: 0, leftMs: 0 });
     const leftMs = pause()?.leftMs ?? 0;
-    bed.pass(leftMs);
-    patience.woke();
+    bed.advanceClock(leftMs);
+    patience.recordWake();
     expect(pause()).toBeUndefined();
     return leftMs;
   };

@@ -15,28 +15,28 @@ import { newBlockMs, type PoolWish } from '../messages/wanted.ts';
 import { readAgent } from './enter.ts';
 import { expectsBlock } from './previous.ts';
 import type { Shortage } from './refused.ts';
-import { isLasting, shortageFor } from './whyNoSpace.ts';
+import { isPermanentShortage, readShortage } from './whyNoSpace.ts';
 
 /**
  * How long an ADD waits for a free address from another node, before it uses a fallback pool or an address that is kept
  * for another name. This and the next two limits are in milliseconds.
  */
-const otherNodeMs = 2_000;
+const otherNodeWaitMs = 2_000;
 /** How long an ADD waits for another node's address while the agent is down or cannot open blocks. */
-const withoutAgentMs = 250;
+const noAgentWaitMs = 250;
 /**
  * How long an ADD waits for a container with the same sticky name to end on another node. That node reports a release
  * within about a second.
  */
-const releaseMs = 3_000;
+const releaseWaitMs = 3_000;
 /**
  * How long an ADD waits for a block that gives it its previous address, or spares that of another container. The agent
  * ignores a request within a second of opening a block, so this covers two repetitions.
  */
-const preferenceMs = 3_000;
+const preferenceWaitMs = 3_000;
 
 /** The state of an ADD's wait for one kind of address in one pool. */
-interface Step {
+interface WaitStep {
   readonly atMs: number;
   readonly wallMs: number;
   readonly wakesBefore: number;
@@ -62,10 +62,10 @@ export class WaitBudget<T extends Ticket> {
   waitMs: number;
   readonly #host: Host;
   readonly #nowMs: () => number;
-  readonly #steps = new Map<string, Step>();
-  readonly #beganMs: number;
-  #wokeMs: number;
-  #wakes = 0;
+  readonly #steps = new Map<string, WaitStep>();
+  readonly #startedAtMs: number;
+  #lastWakeMs: number;
+  #wakeCount = 0;
 
   /** Starts the ADD's time limit of `waitMs`. `nowMs` must read a monotonic clock. */
   constructor(host: Host, nowMs: () => number, requester: BlockRequester<T>, waitMs: number) {
@@ -73,8 +73,8 @@ export class WaitBudget<T extends Ticket> {
     this.waitMs = waitMs;
     this.#host = host;
     this.#nowMs = nowMs;
-    this.#beganMs = nowMs();
-    this.#wokeMs = this.#beganMs;
+    this.#startedAtMs = nowMs();
+    this.#lastWakeMs = this.#startedAtMs;
   }
 
   /**
@@ -85,66 +85,70 @@ export class WaitBudget<T extends Ticket> {
     place: RunPlace,
     agent: AgentFile | undefined,
     request: PoolWish,
-    lack: Shortage,
+    shortage: Shortage,
   ): Pause<T> | undefined {
-    const key = lack.isPreference ? `${keyOf(request)} preference` : keyOf(request);
-    const hasNextChoice = request.isFreeOnly || lack.isPreference;
+    const key = shortage.isPreference ? `${keyOf(request)} preference` : keyOf(request);
+    const hasNextChoice = request.isFreeOnly || shortage.isPreference;
     const step = this.#steps.get(key) ?? {
       atMs: this.#nowMs(),
       wallMs: this.#host.wallMs(),
-      wakesBefore: this.#wakes,
+      wakesBefore: this.#wakeCount,
     };
     this.#steps.set(key, step);
-    if (request.requested === undefined && this.#wakes > step.wakesBefore) {
-      const found = step.shortage ?? shortageFor(this.#host, place, request, step.wallMs);
+    if (request.requested === undefined && this.#wakeCount > step.wakesBefore) {
+      const found = step.shortage ?? readShortage(this.#host, place, request, step.wallMs);
       // Stop waiting if the shortage will last. An ADD with another choice, such as a fallback pool, stops at any
       // shortage, even one that a cooldown or an unreachable node causes.
-      if (hasNextChoice || isLasting(found)) step.shortage = found;
+      if (hasNextChoice || isPermanentShortage(found)) step.shortage = found;
       if (step.shortage !== undefined) return undefined;
     }
-    const fromMs = hasNextChoice ? step.atMs : this.#beganMs;
+    const fromMs = hasNextChoice ? step.atMs : this.#startedAtMs;
     // Leave half of the remaining time to the later choices.
-    const shareMs = hasNextChoice ? (this.#beganMs + this.waitMs - fromMs) / 2 : this.waitMs;
-    const maxMs = lack.isPreference
-      ? this.#preferenceMs(place, request)
-      : this.#limitMs(agent, request, lack);
-    const limitMs = Math.min(shareMs, maxMs);
-    const isOver = Math.max(0, this.#wokeMs - fromMs) >= limitMs;
-    const pending = this.requester.request(place, request, isOver ? undefined : step.wallMs);
+    const waitBudgetMs = hasNextChoice
+      ? (this.#startedAtMs + this.waitMs - fromMs) / 2
+      : this.waitMs;
+    const maxMs = shortage.isPreference
+      ? this.#preferenceLimitMs(place, request)
+      : this.#limitMs(agent, request, shortage);
+    const limitMs = Math.min(waitBudgetMs, maxMs);
+    const isExpired = Math.max(0, this.#lastWakeMs - fromMs) >= limitMs;
+    const pending = this.requester.request(place, request, isExpired ? undefined : step.wallMs);
     const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());
-    return isOver ? undefined : { ...pending, leftMs };
+    return isExpired ? undefined : { ...pending, leftMs };
   }
 
   /** Records that the ADD has woken from a sleep. Returns how long it has waited, in milliseconds. */
-  woke(): number {
-    this.#wakes += 1;
-    this.#wokeMs = this.#nowMs();
-    return this.#wokeMs - this.#beganMs;
+  recordWake(): number {
+    this.#wakeCount += 1;
+    this.#lastWakeMs = this.#nowMs();
+    return this.#lastWakeMs - this.#startedAtMs;
   }
 
   /** Why no other node had a block for this request, if the agent found that out during the wait. */
   shortageOf(place: RunPlace, request: PoolWish): string | undefined {
     const step = this.#steps.get(keyOf(request));
-    return step && (step.shortage ?? shortageFor(this.#host, place, request, step.wallMs));
+    return step && (step.shortage ?? readShortage(this.#host, place, request, step.wallMs));
   }
 
   /** Reads the agent's state afresh, because an ADD that began during a boot saw an agent that was not ready. */
-  #preferenceMs(place: RunPlace, request: PoolWish): number {
+  #preferenceLimitMs(place: RunPlace, request: PoolWish): number {
     const read = readAgent(this.#host, place);
     const agent = read.ok ? read.value : undefined;
     if (!isRunning(this.#host, agent)) return 0;
-    const isAble = agent?.ready && !agent.pools[request.pool.name]?.isBlocked;
-    return isAble && expectsBlock(this.#host.files, place, request) ? preferenceMs : withoutAgentMs;
+    const canOpenBlocks = agent?.ready && !agent.pools[request.pool.name]?.isBlocked;
+    return canOpenBlocks && expectsBlock(this.#host.files, place, request)
+      ? preferenceWaitMs
+      : noAgentWaitMs;
   }
 
-  #limitMs(agent: AgentFile | undefined, request: PoolWish, lack: Shortage): number {
+  #limitMs(agent: AgentFile | undefined, request: PoolWish, shortage: Shortage): number {
     // Wait at most half of the limit for the name's own address, which leaves time to find another address.
-    if (lack.isInUse) return Math.min(releaseMs, this.waitMs / 2);
-    if (lack.resting === 0 && !lack.kept && !request.isFreeOnly) return this.waitMs;
+    if (shortage.isInUse) return Math.min(releaseWaitMs, this.waitMs / 2);
+    if (shortage.resting === 0 && !shortage.kept && !request.isFreeOnly) return this.waitMs;
     const isUp = isRunning(this.#host, agent);
     const { reason, isBlocked } = agent?.pools[request.pool.name] ?? {};
-    if (lack.resting > 0) return isUp && reason === undefined ? newBlockMs : 0;
-    return isUp && agent?.ready && !isBlocked ? otherNodeMs : withoutAgentMs;
+    if (shortage.resting > 0) return isUp && reason === undefined ? newBlockMs : 0;
+    return isUp && agent?.ready && !isBlocked ? otherNodeWaitMs : noAgentWaitMs;
   }
 }
 

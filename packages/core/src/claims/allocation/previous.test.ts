@@ -4,7 +4,14 @@ import { parseAddress, prefixOf } from '../../address/index.ts';
 import { must } from '../../result.ts';
 import { drainBlock, publishBlock, removeDrained } from '../agent/publish.ts';
 import { formatReuseOrder, probeNetwork, reuseOrderPath } from '../layout/previous.ts';
-import { createTestbed, pod, smallPool, smallPool6, type Testbed, texts } from '../testbed.ts';
+import {
+  addressTexts,
+  createTestbed,
+  pod,
+  smallPool,
+  smallPool6,
+  type Testbed,
+} from '../testbed.ts';
 
 const restMs = 30_000;
 const block = prefixOf('10.244.0.4/30');
@@ -19,7 +26,7 @@ type Options = Parameters<Testbed['add']>[1];
 /** Starts a container with a new id, and returns its first address. */
 function start(bed: Testbed, previousName?: string, options?: Options): string | undefined {
   const named = previousName === undefined ? {} : { previousName };
-  return texts(bed.add(pod(`c${++ids}`), { ...named, ...options }))[0];
+  return addressTexts(bed.add(pod(`c${++ids}`), { ...named, ...options }))[0];
 }
 
 /** Starts and stops a container, and returns the address that it had. */
@@ -33,13 +40,13 @@ describe('a container', () => {
   test('gets its addresses back at once, and after the cooldown', () => {
     const pools = [smallPool('10.244.0.4/30'), smallPool6('fd00::4/126')];
     const bed = createTestbed({ pools, restMs });
-    const first = texts(bed.add(pod('a'), { previousName: 'web' }));
+    const first = addressTexts(bed.add(pod('a'), { previousName: 'web' }));
     bed.del(pod('a'));
-    expect(texts(bed.add(pod('b'), { previousName: 'web' }))).toEqual(first);
+    expect(addressTexts(bed.add(pod('b'), { previousName: 'web' }))).toEqual(first);
     bed.del(pod('b'));
-    bed.pass(10 * restMs);
+    bed.advanceClock(10 * restMs);
     bed.sweep();
-    expect(texts(bed.add(pod('c'), { previousName: 'web' }))).toEqual(first);
+    expect(addressTexts(bed.add(pod('c'), { previousName: 'web' }))).toEqual(first);
   });
 
   test('gets another address while its own is in use, or excluded', () => {
@@ -81,14 +88,14 @@ describe('a new container', () => {
   test("gets an address in cooldown rather than another container's previous address", () => {
     const bed = fourAddresses();
     const first = run(bed, 'web');
-    bed.pass(restMs);
+    bed.advanceClock(restMs);
     expect(Array.from({ length: 20 }, () => run(bed))).not.toContain(first);
   });
 
   test("gets an address of a new block rather than another container's previous address", () => {
     const bed = fourAddresses();
     for (const name of 'abcd') run(bed, name);
-    bed.pass(restMs);
+    bed.advanceClock(restMs);
     const wait = (): boolean =>
       !publishBlock(bed.files, bed.place, 'default', prefixOf('10.244.0.8/30'));
     expect(start(bed, 'e', { wait })).toBe('10.244.0.8');
@@ -97,7 +104,7 @@ describe('a new container', () => {
   test("reuses previous addresses in the agent's order, and those from before the boot last", () => {
     const bed = fourAddresses();
     for (const name of 'abcd') run(bed, name);
-    bed.pass(restMs);
+    bed.advanceClock(restMs);
     const order = {
       released: ['10.244.0.7', '10.244.0.5'],
       beforeBoot: ['10.244.0.4'],
@@ -111,15 +118,15 @@ describe('a new container', () => {
 describe("doctor's probe", () => {
   function probe(bed: Testbed): void {
     const attachment = { ...pod(`c${++ids}`), network: probeNetwork };
-    expect(texts(bed.add(attachment, { previousName: `probe${ids}` }))).toHaveLength(1);
+    expect(addressTexts(bed.add(attachment, { previousName: `probe${ids}` }))).toHaveLength(1);
     bed.del(attachment);
-    bed.pass(restMs);
+    bed.advanceClock(restMs);
   }
 
   test('does not use up the unused addresses', () => {
     const bed = fourAddresses();
     const first = run(bed, 'web');
-    bed.pass(restMs);
+    bed.advanceClock(restMs);
     for (let count = 0; count < 4; count++) probe(bed);
     expect([start(bed), start(bed), start(bed)]).not.toContain(first);
   });
@@ -127,7 +134,7 @@ describe("doctor's probe", () => {
   test('leaves a previous address to its container, even if it had to borrow it', () => {
     const bed = fourAddresses();
     const before = [...'abcd'].map((name) => run(bed, name));
-    bed.pass(restMs);
+    bed.advanceClock(restMs);
     probe(bed);
     const wait = (): boolean =>
       !publishBlock(bed.files, bed.place, 'default', prefixOf('10.244.0.8/30'));

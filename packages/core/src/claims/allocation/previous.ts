@@ -10,13 +10,18 @@ import { ok, type Result } from '../../result.ts';
 import { namesIn } from '../layout/access.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { addressName, areaPath, type RunPlace } from '../layout/paths.ts';
-import { previousOf, probeNetwork, readReuseOrder, remember } from '../layout/previous.ts';
+import {
+  probeNetwork,
+  readPreviousAddress,
+  readReuseOrder,
+  rememberHolder,
+} from '../layout/previous.ts';
 import { endCooldown } from '../layout/resting.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { Files } from '../types.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
-import { type AttachRefusal, refusalOf, refuseFor, type Shortage } from './refused.ts';
-import { mayOpen } from './whyNot.ts';
+import { type AttachRefusal, refusalOf, refuseInPool, type Shortage } from './refused.ts';
+import { blockSource } from './whyNot.ts';
 
 /** The part of an ADD's `PoolClaimContext` that this module needs. */
 interface PreviousContext extends ClaimContext {
@@ -36,7 +41,7 @@ export function claimPrevious(
   const { files, place, previousKey } = context;
   const { pool, excluded } = request;
   if (previousKey === undefined) return undefined;
-  const address = previousOf(files, place, pool.name, previousKey);
+  const address = readPreviousAddress(files, place, pool.name, previousKey);
   if (address === undefined || !contains(pool.prefix, address)) return undefined;
   const block = blockOf(pool, address);
   if (isWithheld(pool, address) || reservedReason(pool, block, address, excluded)) return undefined;
@@ -46,30 +51,30 @@ export function claimPrevious(
     return ok(outcome.held);
   }
   if (outcome.kind !== 'withdrawn') return refusalOf(outcome);
-  if (mayOpen(files, place, pool, address) !== 'own') return undefined;
+  if (blockSource(files, place, pool, address) !== 'own') return undefined;
   // While no block is open, as after a boot, the caller waits for any block. The short wait for this one begins then.
   if (namesIn(files, areaPath(place, pool.name, 'blocks')).length === 0) return undefined;
   const shortage = { resting: 0, leftMs: 0, isPreference: true };
   if (context.waitForSpace({ ...request, requested: address }, shortage)) return 'waited';
   if (!context.isPausing?.()) return undefined;
-  return refuseFor(pool, 'no-space', 'the block of the previous address is not open yet');
+  return refuseInPool(pool, 'no-space', 'the block of the previous address is not open yet');
 }
 
 /** Remembers the address of a successful ADD for the container's next start. */
-export function rememberHeld(context: PreviousContext, { pool, address }: HeldAddress): void {
+export function rememberAddress(context: PreviousContext, { pool, address }: HeldAddress): void {
   const { files, place, previousKey } = context;
   if (previousKey === undefined || context.attachment.network === probeNetwork) return;
   // Keep a link that is right, because it may have further keys of this container.
-  if (previousOf(files, place, pool, previousKey)?.value === address.value) return;
-  remember(files, place, pool, address, [previousKey]);
+  if (readPreviousAddress(files, place, pool, previousKey)?.value === address.value) return;
+  rememberHolder(files, place, pool, address, [previousKey]);
 }
 
 /** True if the node has reserve, and the request may use most of the pool. A new block will then probably serve it. */
 export function expectsBlock(files: Files, place: RunPlace, { pool, excluded }: PoolWish): boolean {
-  const closed = [...(pool.excluded ?? []), ...excluded]
+  const excludedCount = [...(pool.excluded ?? []), ...excluded]
     .filter((prefix) => overlaps(prefix, pool.prefix))
     .reduce((sum, prefix) => sum + sizeOf(prefix), 0n);
-  if (pool.ranges !== undefined || 2n * closed >= sizeOf(pool.prefix)) return false;
+  if (pool.ranges !== undefined || 2n * excludedCount >= sizeOf(pool.prefix)) return false;
   return readReuseOrder(files, place, pool.name).hasReserve;
 }
 
@@ -77,18 +82,18 @@ export function expectsBlock(files: Files, place: RunPlace, { pool, excluded }: 
  * Sorts remembered addresses for reuse by other containers: in the agent's order, then those that it has not listed yet
  * or that are in cooldown, and last those that were in use before this boot.
  */
-export function inReuseOrder<T extends { readonly address: Address; readonly leftMs: number }>(
+export function sortForReuse<T extends { readonly address: Address; readonly leftMs: number }>(
   { files, place }: PreviousContext,
   pool: string,
   remembered: readonly T[],
 ): readonly T[] {
   if (remembered.length < 2) return remembered;
   const { released, beforeBoot } = readReuseOrder(files, place, pool);
-  const middle = released.length;
+  const defaultRank = released.length;
   const ranks = new Map([...released, '', ...beforeBoot].map((name, rank) => [name, rank]));
   const ranked = remembered.map((each) => {
-    const rank = ranks.get(addressName(each.address)) ?? middle;
-    return { each, rank: each.leftMs > 0 ? middle : rank };
+    const rank = ranks.get(addressName(each.address)) ?? defaultRank;
+    return { each, rank: each.leftMs > 0 ? defaultRank : rank };
   });
   ranked.sort((a, b) => a.rank - b.rank || a.each.leftMs - b.each.leftMs);
   return ranked.map(({ each }) => each);

@@ -37,7 +37,7 @@ export interface Shortage {
  * - `not-here`: the requested address is in no open block of this node.
  * - `taken`: the requested address is in use or reserved.
  * - `held`: the attachment already has addresses.
- * - `cancelled`: a concurrent DEL removed the attachment.
+ * - `refuseCancelled`: a concurrent DEL removed the attachment.
  * - `tidied`: links were deleted from the run directory.
  * - `io`: a file operation failed.
  *
@@ -56,7 +56,7 @@ export type AttachRefusal = Refusal<
 export type Refused = { readonly ok: false; readonly error: AttachRefusal };
 
 /** A refusal about one pool. */
-export function refuseFor(
+export function refuseInPool(
   pool: OpenPool,
   code: AttachRefusal['code'],
   message: string,
@@ -68,8 +68,8 @@ export function refuseFor(
 
 /** The refusal for a claim outcome that ends the ADD. Undefined if the ADD may try other addresses. */
 export function refusalOf(outcome: ClaimOutcome): Refused | undefined {
-  if (outcome.kind === 'cancelled') return cancelled();
-  return outcome.kind === 'failed' ? ioRefused(outcome.error, outcome.doing) : undefined;
+  if (outcome.kind === 'cancelled') return refuseCancelled();
+  return outcome.kind === 'failed' ? refuseIo(outcome.error, outcome.action) : undefined;
 }
 
 /** Refuses an ADD because an earlier one gave the attachment addresses. `pod`: the container's display name. */
@@ -83,14 +83,14 @@ export function heldAlready(
 }
 
 /** Refuses an ADD that a concurrent DEL has undone. */
-export function cancelled(): Refused {
+export function refuseCancelled(): Refused {
   return refuse('cancelled', 'the attachment was deleted while it was being added');
 }
 
 /** Refuses an ADD because a file operation failed. */
-export function ioRefused(error: FileErrorCode, doing: string): Refused {
+export function refuseIo(error: FileErrorCode, action: string): Refused {
   const meaning = isAbsent(error)
     ? 'the run directory is gone or was never initialized'
     : 'nothing was allocated';
-  return refuse('io', `cannot ${doing}: ${errnoText(error)}; ${meaning}`);
+  return refuse('io', `cannot ${action}: ${errnoText(error)}; ${meaning}`);
 }

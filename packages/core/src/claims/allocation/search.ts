@@ -21,17 +21,17 @@ import { isFull, type SearchArea } from '../layout/usage.ts';
 import type { FileErrorCode, Files } from '../types.ts';
 
 /** How many addresses after the cursor are tried without listing the block. They are usually free. */
-const blindCandidates = 8;
+const fastPathCandidates = 8;
 /**
  * How many times a search restarts at the last allocated address, which concurrent ADDs keep advancing, before it lists
  * blocks.
  */
-const blindTries = 3;
+const maxFastPathTries = 3;
 /**
  * An ADD tries the blocks that begin within this many addresses of the cursor's block before it lists all blocks.
  * Listing can be slow, because a node may have thousands of small blocks.
  */
-const nearAddresses = 32n;
+const lookaheadAddresses = 32n;
 
 /** Some addresses of one block, in the order in which to try them. */
 export interface Batch {
@@ -43,20 +43,20 @@ export interface Batch {
 export function* search(area: SearchArea): Generator<Batch, FileErrorCode | undefined> {
   const { files, place, pool } = area;
   let cursor = readCursor(files, place, pool);
-  for (let tries = 0; cursor && tries < blindTries; tries++) {
+  for (let tries = 0; cursor && tries < maxFastPathTries; tries++) {
     const block = blockOf(pool, cursor);
-    const taken = takenIn(area, block);
+    const taken = usedCountUnlessFull(area, block);
     // Try addresses without listing the block only if the link count shows that the block has room. Otherwise too many
     // tries would fail.
-    if (typeof taken === 'number') yield blindBatch(area, block, cursor);
+    if (typeof taken === 'number') yield fastPathBatch(area, block, cursor);
     // Read the cursor again: in a burst, other ADDs advance it while this one waits for the CPU.
     const latest = readCursor(files, place, pool);
     if (!latest || latest.value === cursor.value) break;
     cursor = latest;
   }
-  const home = cursor && blockOf(pool, cursor);
-  for (let ahead = 0n; home && ahead < nearAddresses; ahead += sizeOf(home))
-    yield* searchBlock(area, { ...home, value: home.value + ahead }, cursor);
+  const cursorBlock = cursor && blockOf(pool, cursor);
+  for (let offset = 0n; cursorBlock && offset < lookaheadAddresses; offset += sizeOf(cursorBlock))
+    yield* searchBlock(area, { ...cursorBlock, value: cursorBlock.value + offset }, cursor);
   const names = files.readdir(areaPath(place, pool.name, 'blocks'));
   if (typeof names === 'string') return names;
   const blocks = names.map(parseBlockName).filter((block) => block !== undefined);
@@ -68,7 +68,7 @@ export function* search(area: SearchArea): Generator<Batch, FileErrorCode | unde
  * The number of allocated addresses in an open block, or `unknown` if the file system does not count subdirectories.
  * Undefined if the block is full or not open.
  */
-function takenIn(area: SearchArea, block: Prefix): number | 'unknown' | undefined {
+function usedCountUnlessFull(area: SearchArea, block: Prefix): number | 'unknown' | undefined {
   const { files, place, pool } = area;
   if (!contains(pool.prefix, block)) return undefined;
   const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
@@ -78,10 +78,10 @@ function takenIn(area: SearchArea, block: Prefix): number | 'unknown' | undefine
   return isFull(area, block, stat.nlink - 2) ? undefined : stat.nlink - 2;
 }
 
-function blindBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: Address): Batch {
+function fastPathBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: Address): Batch {
   const first: Address[] = [];
   for (const address of candidates(pool, block, excluded, cursor))
-    if (first.push(address) === blindCandidates) break;
+    if (first.push(address) === fastPathCandidates) break;
   return { block, candidates: first };
 }
 
@@ -91,9 +91,9 @@ function blindBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: Addr
  */
 function* searchBlock(area: SearchArea, block: Prefix, cursor?: Address): Generator<Batch, void> {
   const { files, place, pool, excluded } = area;
-  const count = takenIn(area, block);
+  const count = usedCountUnlessFull(area, block);
   if (count === undefined) return;
-  if (count === 0 && !cursor) yield blindBatch(area, block);
+  if (count === 0 && !cursor) yield fastPathBatch(area, block);
   const names = files.readdir(blockPath(place, pool.name, 'blocks', block));
   if (typeof names === 'string') return;
   const taken = new Set(names);
@@ -120,7 +120,7 @@ function readCursor(files: Files, place: RunPlace, pool: OpenPool): Address | un
  */
 export function writeCursor(files: Files, place: RunPlace, pool: string, address: Address): void {
   const path = cursorPath(place, pool);
-  const prepared = `${path}.new`;
-  if (files.symlink(addressName(address), prepared) === undefined) files.rename(prepared, path);
-  else files.unlink(prepared);
+  const tempPath = `${path}.new`;
+  if (files.symlink(addressName(address), tempPath) === undefined) files.rename(tempPath, path);
+  else files.unlink(tempPath);
 }

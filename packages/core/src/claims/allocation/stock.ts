@@ -14,7 +14,12 @@ import {
   type RunPlace,
 } from '../layout/paths.ts';
 import { restLeft } from '../layout/resting.ts';
-import { blockUsage, fullnessBy, type PublishedBlock, type SearchArea } from '../layout/usage.ts';
+import {
+  blockUsage,
+  estimateFullness,
+  type PublishedBlock,
+  type SearchArea,
+} from '../layout/usage.ts';
 import type { SpaceWish } from '../messages/wanted.ts';
 import type { Files } from '../types.ts';
 import { readPool } from './openPools.ts';
@@ -30,7 +35,7 @@ export interface BlockStock {
 }
 
 /**
- * Counts the free addresses outside `excluded` in each block of a pool, or in the block `only` if that is given. Blocks
+ * Counts the free addresses outside `excluded` in each block of a pool, or in the block `onlyBlock` if that is given. Blocks
  * that cannot be read are left out.
  */
 export function countFreeByBlock(
@@ -39,17 +44,17 @@ export function countFreeByBlock(
   name: string,
   excluded: readonly Prefix[],
   wallMs: number,
-  only?: Prefix,
+  onlyBlock?: Prefix,
 ): readonly BlockStock[] {
   const pool = readPool(files, place, name);
-  const blocks = blockUsage(files, place, name, only);
+  const blocks = blockUsage(files, place, name, onlyBlock);
   if (pool === undefined || typeof blocks === 'string') return [];
   const area = { files, place, pool, excluded };
   const cooldowns = cooldownsOf(area, blocks, wallMs);
   return blocks.map((each) => ({
     prefix: formatPrefix(each.block),
     used: each.used,
-    free: freeIn(area, each),
+    free: countFree(area, each),
     cooldownMs: cooldowns.get(each.block.value) ?? 0,
   }));
 }
@@ -70,13 +75,13 @@ export function countFreeForRequest(files: Files, place: RunPlace, request: Spac
   const area = { files, place, pool, excluded: (request.excluded ?? []).map(prefixOf) };
   return blocks
     .filter((each) => each.area === 'blocks' && each.isMarked)
-    .reduce((sum, each) => sum + freeIn(area, each), 0);
+    .reduce((sum, each) => sum + countFree(area, each), 0);
 }
 
-function freeIn(search: SearchArea, { block, area, used }: PublishedBlock): number {
+function countFree(search: SearchArea, { block, area, used }: PublishedBlock): number {
   const { files, place, pool, excluded } = search;
   if (used === 0) return usableCount(pool, block, excluded);
-  if (fullnessBy(used, block, search) === 'full') return 0;
+  if (estimateFullness(used, block, search) === 'full') return 0;
   const names = files.readdir(blockPath(place, pool.name, area, block));
   const taken = new Set(typeof names === 'string' ? [] : names);
   return [...candidates(pool, block, excluded)].filter((each) => !taken.has(addressName(each)))

@@ -20,7 +20,7 @@ import {
   recordPath,
 } from '../layout/attachment.ts';
 import { removeAttachment } from '../layout/ending.ts';
-import { isAbsent, removeEmpty, removeEntry } from '../layout/entry.ts';
+import { isAbsent, removeEmptyEntry, removeEntry } from '../layout/entry.ts';
 import { listEntries, ownerOf } from '../layout/list.ts';
 import {
   attachmentsPath,
@@ -36,7 +36,7 @@ import { hasAllRecords } from '../layout/records.ts';
 import { endCooldown, removeOrphanedOwner, restLeft } from '../layout/resting.ts';
 import type { Files } from '../types.ts';
 import { keptLeft, sweepStickyLinks } from './kept.ts';
-import { keepRunning } from './lastingNames.ts';
+import { bindRunningContainers } from './lastingNames.ts';
 
 /** Counts the files that a sweep removed. */
 export interface Swept {
@@ -87,7 +87,7 @@ function* sweepEntries(
     yield;
     const { pool, block, address, claim } = entry;
     if (claim === '') {
-      if (removeEmpty(files, place, pool, block, address) === undefined) leftovers++;
+      if (removeEmptyEntry(files, place, pool, block, address) === undefined) leftovers++;
       continue;
     }
     const owner = ownerOf(files, place, entry);
@@ -154,7 +154,7 @@ function* sweepCooldowns(
         endCooldown(files, place, name, address);
     }
     yield* sweepStickyLinks(files, place, pool.value, wallMs());
-    if (pool.value.stickyMs) yield* keepRunning(files, place, pool.value);
+    if (pool.value.stickyMs) yield* bindRunningContainers(files, place, pool.value);
   }
 }
 

@@ -3,16 +3,16 @@
  * process at any time: a concurrent ADD finds its prepared directory or its record gone, and fails.
  */
 import { type Attachment, attachmentPath, preparedPath, recordPath } from '../layout/attachment.ts';
-import { addOf, endingPath, removeAttachment, removeEndings } from '../layout/ending.ts';
+import { addIdOf, outcomePath, removeAttachment, removeOutcomes } from '../layout/ending.ts';
 import {
   findHeld,
   type HeldAddress,
   isAbsent,
-  isOccupied,
-  removeEmpty,
+  isNotEmptyError,
+  removeEmptyEntry,
   removeEntry,
 } from '../layout/entry.ts';
-import { claimsIn, namesOf } from '../layout/list.ts';
+import { listAttachmentFiles, parseClaimIds } from '../layout/list.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import { type ClaimRecord, parseRecord } from '../layout/record.ts';
 import type { FileError, Files } from '../types.ts';
@@ -37,7 +37,7 @@ export function undoClaim(
   claim: string,
   { rest = true, record, unplaced = false }: UndoOptions = {},
 ): FileError {
-  const error = destroyPrepared(files, preparedPath(place, attachment, claim), claim);
+  const error = removePreparedDir(files, preparedPath(place, attachment, claim), claim);
   if (error !== undefined) return error;
   const path = recordPath(place, attachment, claim);
   if (!unplaced) {
@@ -48,19 +48,19 @@ export function undoClaim(
       known && freeCandidates(files, place, claim, known, rest ? attachment : undefined);
     if (failed !== undefined) return failed;
   }
-  const last = files.unlink(path);
-  return isAbsent(last) ? undefined : last;
+  const unlinkError = files.unlink(path);
+  return isAbsent(unlinkError) ? undefined : unlinkError;
 }
 
 /**
  * Removes the temporary directory that an ADD prepares for a claim. If that ADD still runs, it may create its link
  * there meanwhile. It does so only once, so the retries are bounded.
  */
-function destroyPrepared(files: Files, path: string, claim: string): FileError {
+function removePreparedDir(files: Files, path: string, claim: string): FileError {
   for (let round = 0; ; round++) {
     const error = files.rmdir(path);
     if (error === undefined || isAbsent(error)) return undefined;
-    if (!isOccupied(error) || round === 2) return error;
+    if (!isNotEmptyError(error) || round === 2) return error;
     const unlinked = files.unlink(`${path}/${claim}`);
     if (unlinked !== undefined && !isAbsent(unlinked)) return unlinked;
   }
@@ -77,7 +77,7 @@ function freeCandidates(
   if (held !== undefined) return removeEntry(files, place, held, owner);
   // Remove empty address directories, which an earlier undo or one that raced with the ADD's rename may have left.
   for (const address of record.candidates) {
-    const error = removeEmpty(files, place, record.pool, record.block, address);
+    const error = removeEmptyEntry(files, place, record.pool, record.block, address);
     if (error !== undefined) return error;
   }
   return undefined;
@@ -88,7 +88,7 @@ function freeCandidates(
  * ADD. Continues after errors, and returns one of them.
  */
 export function detach(files: Files, place: RunPlace, attachment: Attachment): FileError {
-  const names = namesOf(files, place, attachment);
+  const names = listAttachmentFiles(files, place, attachment);
   if (typeof names === 'string') return names;
   // There is nothing to release, so succeed even on a read-only file system.
   if (names.length === 0) {
@@ -96,10 +96,10 @@ export function detach(files: Files, place: RunPlace, attachment: Attachment): F
     return undefined;
   }
   // Remove the `answered` links first: if this DEL is killed, the next ADD then undoes the remaining claims.
-  removeEndings(files, place, attachment, names);
-  const first = undoAll(files, place, attachment, claimsIn(names));
+  removeOutcomes(files, place, attachment, names);
+  const undoError = undoAll(files, place, attachment, parseClaimIds(names));
   const error = files.rmdir(attachmentPath(place, attachment));
-  return first ?? (isAbsent(error) || isOccupied(error) ? undefined : error);
+  return undoError ?? (isAbsent(error) || isNotEmptyError(error) ? undefined : error);
 }
 
 /**
@@ -112,8 +112,8 @@ export function takeBack(
   attachment: Attachment,
   held: readonly HeldAddress[],
 ): void {
-  for (const add of new Set(held.map(({ claim }) => addOf(claim))))
-    files.unlink(endingPath(place, attachment, add));
+  for (const add of new Set(held.map(({ claim }) => addIdOf(claim))))
+    files.unlink(outcomePath(place, attachment, add));
   undoUnused(files, place, attachment, held);
 }
 
@@ -138,7 +138,7 @@ export function undoAll(
   attachment: Attachment,
   claims: readonly string[],
 ): FileError {
-  let first: FileError;
-  for (const claim of claims) first = undoClaim(files, place, attachment, claim) ?? first;
-  return first;
+  let undoError: FileError;
+  for (const claim of claims) undoError = undoClaim(files, place, attachment, claim) ?? undoError;
+  return undoError;
 }

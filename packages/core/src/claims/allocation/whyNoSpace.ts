@@ -14,7 +14,7 @@ import type { Host } from '../messages/host.ts';
 import { exclusionsHash, type PoolWish } from '../messages/wanted.ts';
 import { readAgent } from './enter.ts';
 import { readPool } from './openPools.ts';
-import { type Refused, refuseFor } from './refused.ts';
+import { type Refused, refuseInPool } from './refused.ts';
 import { outsideZoneText, zoneAdvice } from './zones.ts';
 
 /**
@@ -36,11 +36,11 @@ export function whyNoSpace(
   const exclusion = whyExcluded(host, place, pool, excluded);
   if (exclusion !== undefined) return exclusion;
   // Mention blocks without a marker, because they may look free although nothing is allocated from them.
-  const unmarked = unmarkedBlocks(files, place, pool);
-  const reasons = unmarked.map((block) => `${unmarkedText(block)}: ${rebootAdvice}`);
+  const blocksWithoutMarker = unmarkedBlocks(files, place, pool);
+  const reasons = blocksWithoutMarker.map((block) => `${unmarkedText(block)}: ${rebootAdvice}`);
   const agent = readAgent(host, place);
   const file = agent.ok ? agent.value : undefined;
-  if (!isRunning(host, file)) reasons.push(whySilent(host, place.root));
+  if (!isRunning(host, file)) reasons.push(whyAgentSilent(host, place.root));
   const hint = file?.pools[pool]?.reason;
   if (hint !== undefined) reasons.push(hint);
   if (reasons.length === 0) reasons.push(...(file?.reasons ?? []));
@@ -52,7 +52,7 @@ export function agentSocketPath(root: string): string {
   return `${root}/api.sock`;
 }
 
-function whySilent(host: Host, root: string): string {
+function whyAgentSilent(host: Host, root: string): string {
   return host.isListening?.(agentSocketPath(root)) === true
     ? 'the agent is overloaded or hung, and opened no block in time: try again, and give it more CPU if this recurs'
     : 'the agent is not running, so no new block can be opened: start it';
@@ -60,7 +60,7 @@ function whySilent(host: Host, root: string): string {
 
 /**
  * The first line of the refusal of an ADD that found no address. It replaces `message`, which suggests a full pool, if the agent is
- * not ready or cannot open blocks. `shortage`: see `shortageFor`.
+ * not ready or cannot open blocks. `shortage`: see `readShortage`.
  */
 export function noSpaceMessage(
   host: Host,
@@ -89,19 +89,19 @@ export function noSpaceNotes(
   const chain = chains.find((each) => each.some(isLast)) ?? [];
   if (chain.some(({ requested }) => requested !== undefined)) return '';
   const earlier = chain.slice(0, chain.findIndex(isLast)).map(({ pool }) => pool.name);
-  const tried =
+  const triedPoolsText =
     earlier.length === 0 ? '' : `, and no address was available in pool ${earlier.join(' or ')}`;
-  const mayLag = shortage === 'full' && chain.some(({ pool }) => pool.stickyMs);
-  return mayLag
-    ? `${tried} (a sticky address that another host has just released takes about 2 s to become available)`
-    : tried;
+  const mayAwaitStickyRelease = shortage === 'full' && chain.some(({ pool }) => pool.stickyMs);
+  return mayAwaitStickyRelease
+    ? `${triedPoolsText} (a sticky address that another host has just released takes about 2 s to become available)`
+    : triedPoolsText;
 }
 
 /**
  * Why no other node has a block for this request, if the agent began to ask them after `sinceMs` by the wall clock. An
  * earlier answer does not count: a container may have stopped since.
  */
-export function shortageFor(
+export function readShortage(
   host: Host,
   place: RunPlace,
   { pool, excluded }: { readonly pool: OpenPool; readonly excluded: readonly Prefix[] },
@@ -112,12 +112,12 @@ export function shortageFor(
   if (shortage === undefined) return undefined;
   const { kind, checkedMs, wish } = shortage;
   if (checkedMs < sinceMs || checkedMs > host.wallMs()) return undefined;
-  const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
-  return wish === exclusionsHash(near) ? kind : undefined;
+  const exclusions = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
+  return wish === exclusionsHash(exclusions) ? kind : undefined;
 }
 
 /** True for a shortage that waiting does not end. */
-export function isLasting(shortage: string | undefined): boolean {
+export function isPermanentShortage(shortage: string | undefined): boolean {
   return shortage === 'full' || shortage === 'stranded';
 }
 
@@ -138,8 +138,8 @@ function hasUsable(pool: OpenPool, prefix: Prefix): boolean {
 /** True if the pool has no usable address outside `excluded`, so that no new block would help. */
 export function isAllExcluded(pool: OpenPool, excluded: readonly Prefix[]): boolean {
   const withheld = withheldSpans(pool).flatMap(prefixesOf);
-  const left = subtract(pool.prefix, [...withheld, ...(pool.excluded ?? []), ...excluded]);
-  return !left.some((each) => hasUsable(pool, each));
+  const remaining = subtract(pool.prefix, [...withheld, ...(pool.excluded ?? []), ...excluded]);
+  return !remaining.some((each) => hasUsable(pool, each));
 }
 
 function whyExcluded(
@@ -170,8 +170,10 @@ export function allocatesNothing(pool: OpenPool): boolean {
 
 /** The refusal of an ADD that no block of the pool can serve, or undefined. Such an ADD fails without waiting. */
 export function restrictedRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
-  if (pool.outsideZone !== undefined) return refuseFor(pool, 'no-space', outsideZoneText([pool]));
-  if (pool.isDisabled === true) return refuseFor(pool, 'no-space', `pool ${pool.name} is disabled`);
+  if (pool.outsideZone !== undefined)
+    return refuseInPool(pool, 'no-space', outsideZoneText([pool]));
+  if (pool.isDisabled === true)
+    return refuseInPool(pool, 'no-space', `pool ${pool.name} is disabled`);
   if (isRequested || !allocatesNothing(withoutFence(pool))) return undefined;
-  return refuseFor(pool, 'no-space', `pool ${pool.name} allocates no address automatically`);
+  return refuseInPool(pool, 'no-space', `pool ${pool.name} allocates no address automatically`);
 }

@@ -30,7 +30,7 @@ test('the error for an address in use names the attachment that has it', () => {
     'taken: 10.244.0.4 of pool default is in use by pods/a:eth0',
   );
   expect(request(bed, 'fd00::4')).toBe('taken: fd00::4 of pool six is in use by pods/a:eth0');
-  expect(bed.remains().filter((path) => path.includes('/b:'))).toEqual([]);
+  expect(bed.leftoverPaths().filter((path) => path.includes('/b:'))).toEqual([]);
 });
 
 test('a request outside the open blocks fails with no-space, or with not-here if another node owns the address', () => {
@@ -44,7 +44,7 @@ test('a request outside the open blocks fails with no-space, or with not-here if
   expect(request(bed, '10.244.9.1')).toMatch(
     /^not-here: .* belongs to host node-b: .*`hedgerow status`/,
   );
-  expect(bed.remains()).toEqual([]);
+  expect(bed.leftoverPaths()).toEqual([]);
 });
 
 test.each([

@@ -7,15 +7,15 @@ import { blockState, isMarked, unmarkedBlocks, unmarkedText } from '../layout/ma
 import type { RunPlace } from '../layout/paths.ts';
 import { calledText, podOf } from '../layout/podName.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
-import { type OwnerLine, ownerHint, ownerLine } from '../messages/owners.ts';
+import { findOwnerLine, type OwnerLine, ownerHint } from '../messages/owners.ts';
 import type { Files } from '../types.ts';
 
 /** The message for an address that another attachment on this node uses. */
 export function whyTaken(files: Files, place: RunPlace, pool: OpenPool, address: Address): string {
   const owner = takenBy(files, place, pool, address);
-  const by =
+  const holderText =
     owner === undefined ? 'by an attachment that is being added or deleted' : `by ${owner}`;
-  return `${describe(pool, address)} is in use ${by}`;
+  return `${describe(pool, address)} is in use ${holderText}`;
 }
 
 /** Describes, for a message, the attachment on this node that has the address. */
@@ -25,8 +25,8 @@ export function takenBy(
   pool: OpenPool,
   address: Address,
 ): string | undefined {
-  const at = { pool: pool.name, block: blockOf(pool, address), address };
-  const holder = holderAt(files, place, at);
+  const location = { pool: pool.name, block: blockOf(pool, address), address };
+  const holder = holderAt(files, place, location);
   return holder && calledText(holder.attachment, podOf(files, place, holder.attachment));
 }
 
@@ -40,15 +40,15 @@ export function whyNotGiven(
   if (takenBy(files, place, pool, address) !== undefined)
     return whyTaken(files, place, pool, address);
   const state = blockState(files, place, pool.name, blockOf(pool, address));
-  const isFine = state === 'open' || state === 'absent';
-  return isFine ? undefined : whyNotHere(files, place, pool, address);
+  const isAvailable = state === 'open' || state === 'absent';
+  return isAvailable ? undefined : whyBlockNotOpen(files, place, pool, address);
 }
 
 /**
  * Where the agent could get the address's block: from this node's reserve, or by a grant from another node. Undefined
  * if the block is already open or closing here, or cannot be inspected.
  */
-export function mayOpen(
+export function blockSource(
   files: Files,
   place: RunPlace,
   pool: OpenPool,
@@ -79,12 +79,12 @@ export function giverOf(
   pool: OpenPool,
   address: Address,
 ): string | undefined {
-  const whose = mayOpen(files, place, pool, address);
-  return whose === 'from another' ? ownerHint(files, place, pool.name, address) : undefined;
+  const source = blockSource(files, place, pool, address);
+  return source === 'from another' ? ownerHint(files, place, pool.name, address) : undefined;
 }
 
 /** The message for an address whose block is not open on this node. */
-export function whyNotHere(
+export function whyBlockNotOpen(
   files: Files,
   place: RunPlace,
   pool: OpenPool,
@@ -92,18 +92,18 @@ export function whyNotHere(
 ): string {
   const block = blockOf(pool, address);
   const text = describe(pool, address);
-  const isUnmarked = unmarkedBlocks(files, place, pool.name).some(
+  const lacksMarker = unmarkedBlocks(files, place, pool.name).some(
     ({ value }) => value === block.value,
   );
-  if (isUnmarked)
+  if (lacksMarker)
     return `${text} is in block ${formatPrefix(block)}, which is closed: ${unmarkedText(block)}`;
-  const owner = ownerLine(files, place, pool.name, address);
+  const owner = findOwnerLine(files, place, pool.name, address);
   const holder = takenBy(files, place, pool, address);
   if (owner?.obstacle === 'own' && holder === undefined)
     return `${text} is not available: ${owner.detail}. Run \`hedgerow status\``;
   if (blockState(files, place, pool.name, block) === 'draining') {
-    const taken = holder === undefined ? '' : `, and in use by ${holder}`;
-    return `${text} is in a block that this host is giving up${taken}. Try again later`;
+    const holderText = holder === undefined ? '' : `, and in use by ${holder}`;
+    return `${text} is in a block that this host is giving up${holderText}. Try again later`;
   }
   return owner === undefined
     ? `${text} is not ready on this host yet. Try again, or run \`hedgerow status\``
@@ -116,12 +116,12 @@ export function obstacleText(
   address: Address,
   { name, obstacle, detail }: OwnerLine,
 ): string {
-  const show = `\`hedgerow addr show ${formatAddress(address)}\` on ${name}`;
+  const showCommand = `\`hedgerow addr show ${formatAddress(address)}\` on ${name}`;
   const block = blockOf(pool, address);
   switch (obstacle) {
     case 'in-use':
       return sizeOf(block) === 1n
-        ? `a durable name or a container there uses the address. Release or stop it first; ${show} names it`
+        ? `a durable name or a container there uses the address. Release or stop it first; ${showCommand} names it`
         : `addresses of ${formatPrefix(block)} are in use there, and they can only move together. Choose an address outside that range, or use this one on ${name}`;
     case 'idle':
       return `it is free, but moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then`;

@@ -23,18 +23,20 @@ export const zoneAdvice: string =
   "On Kubernetes, label the Node with its zone, then delete the agent's pod there";
 
 /** A message names at most this many pools. */
-const maxNamed = 8;
+const maxNamedPools = 8;
 
 /** Names the node's zone and the zones of these pools, none of which serves it. */
 export function outsideZoneText(pools: readonly Pick<OpenPool, 'name' | 'outsideZone'>[]): string {
   const zone = pools[0]?.outsideZone?.node;
   const named = pools
-    .slice(0, maxNamed)
+    .slice(0, maxNamedPools)
     .map(
       ({ name, outsideZone }) => `pool ${name} serves only zone ${outsideZone?.pool.join(' and ')}`,
     );
   const more =
-    pools.length > maxNamed ? `, and ${pools.length - maxNamed} more serve other zones` : '';
+    pools.length > maxNamedPools
+      ? `, and ${pools.length - maxNamedPools} more serve other zones`
+      : '';
   return `this host ${zone ? `is in zone ${zone}` : 'has no zone'}, but ${named.join(', ')}${more}`;
 }
 
@@ -44,15 +46,15 @@ export function outsideZoneText(pools: readonly Pick<OpenPool, 'name' | 'outside
  */
 export function chooseInZone(
   all: Chains,
-  wanted: readonly string[],
+  allRequested: readonly string[],
 ): Result<ZoneChoice, Refusal<'outside'>> {
   const skipped = all.flat().filter(isSkipped);
-  if (skipped.length === 0) return ok({ chains: all, requested: wanted, skipped });
-  const chains = servedChains(all);
+  if (skipped.length === 0) return ok({ chains: all, requested: allRequested, skipped });
+  const chains = chainsInZone(all);
   if (chains.length === 0) return refuse('outside', outsideZoneText(skipped));
-  const requested = wanted.filter((text) => poolOf(text, skipped) === undefined);
+  const requested = allRequested.filter((text) => poolOf(text, skipped) === undefined);
   const families = requested.map((text) => poolOf(text, chains.flat())?.prefix.family);
-  for (const text of wanted) {
+  for (const text of allRequested) {
     const pool = poolOf(text, skipped);
     if (pool !== undefined && !families.includes(pool.prefix.family))
       return refuse('outside', `cannot allocate ${text}: ${outsideZoneText([pool])}`);
@@ -64,11 +66,11 @@ export function chooseInZone(
  * Removes the pools of other zones. The fallbacks of a removed pool go behind the first remaining pool of their address
  * family, or replace the removed pool if there is none.
  */
-function servedChains(all: Chains): Chains {
-  const served = (chain: readonly OpenPool[]): OpenPool[] =>
+function chainsInZone(all: Chains): Chains {
+  const poolsInZone = (chain: readonly OpenPool[]): OpenPool[] =>
     chain.filter((pool) => !isSkipped(pool));
-  const chains = all.filter(([first]) => !isSkipped(first)).map(served);
-  for (const pool of all.filter(([first]) => isSkipped(first)).flatMap(served)) {
+  const chains = all.filter(([first]) => !isSkipped(first)).map(poolsInZone);
+  for (const pool of all.filter(([first]) => isSkipped(first)).flatMap(poolsInZone)) {
     if (chains.flat().some(({ name }) => name === pool.name)) continue;
     const chain = chains.find(([first]) => first?.prefix.family === pool.prefix.family);
     if (chain === undefined) chains.push([pool]);

@@ -8,12 +8,12 @@ export function namesIn(files: Files, path: string): readonly string[] {
 }
 
 /** Reads the target of a link. Undefined if the link is missing or cannot be read. */
-export function targetOf(files: Files, path: string): string | undefined {
+export function readLinkTarget(files: Files, path: string): string | undefined {
   const read = files.readlink(path);
   return typeof read === 'string' ? undefined : read.target;
 }
 
 /** Treats `EEXIST` as success. */
-export function unlessThere(error: FileError): FileError {
+export function ignoreExists(error: FileError): FileError {
   return error === 'EEXIST' ? undefined : error;
 }

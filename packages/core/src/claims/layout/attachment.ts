@@ -15,7 +15,7 @@ export interface Attachment {
 }
 
 /** CNI specification: names start with a letter or digit, then also `_`, `.` and `-`. */
-const nameShape = /^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/;
+const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/;
 /** Linux: IFNAMSIZ is 16 with the final zero. */
 const maxIfnameBytes = 15;
 
@@ -35,7 +35,7 @@ function checkName(what: string, name: string): Result<string, Refusal<'bad-name
   if (typeof name !== 'string') return refuse('bad-name', wrongTypeMessage(what, 'a text', name));
   if (name.length > maxNameBytes)
     return refuse('bad-name', `the ${what} has ${name.length} bytes; the limit is ${maxNameBytes}`);
-  if (nameShape.test(name)) return ok(name);
+  if (namePattern.test(name)) return ok(name);
   const rule =
     'it must start with a letter or digit and contain only letters, digits, "_", "." or "-"';
   return refuse('bad-name', `the ${what} ${quote(name)} is not allowed: ${rule}`);

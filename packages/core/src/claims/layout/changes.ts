@@ -7,7 +7,7 @@ import type { Files } from '../types.ts';
 import { type Attachment, ownerText } from './attachment.ts';
 import { addressName, type RunPlace } from './paths.ts';
 
-interface Claimed {
+interface ClaimedAddress {
   readonly address: Address;
   readonly claim: string;
   readonly pool: string;
@@ -19,7 +19,11 @@ export function changesPath(place: RunPlace): string {
 }
 
 /** Formats an allocation for the queue of changes that the agent logs, without its time. */
-export function allocationLine(held: Claimed, attachment: Attachment, name: string = ''): string {
+export function allocationLine(
+  held: ClaimedAddress,
+  attachment: Attachment,
+  name: string = '',
+): string {
   return `${addressName(held.address)} ${held.claim} ${held.pool} ${ownerText(attachment)} ${JSON.stringify(name)}`;
 }
 
@@ -27,6 +31,6 @@ export function allocationLine(held: Claimed, attachment: Attachment, name: stri
  * Queues a release for the allocation log. Call it before the address becomes free, so that this line precedes the next
  * allocation of the address.
  */
-export function queueRelease(files: Files, place: RunPlace, held: Claimed): void {
+export function queueRelease(files: Files, place: RunPlace, held: ClaimedAddress): void {
   files.appendTimed?.(changesPath(place), `${addressName(held.address)} ${held.claim}`);
 }

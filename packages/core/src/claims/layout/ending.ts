@@ -10,44 +10,44 @@
 
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 import { type Attachment, attachmentPath } from './attachment.ts';
-import { isAbsent, isOccupied } from './entry.ts';
+import { isAbsent, isNotEmptyError } from './entry.ts';
 import { isClaimId, type RunPlace } from './paths.ts';
 
 /**
  * The outcome of an ADD. If it is `answered`, its addresses stay until a DEL. If it is `undone`, it can never succeed.
  */
-export type Ending = 'answered' | 'undone';
+export type AddOutcome = 'answered' | 'undone';
 
 const suffix = '.end';
 /** Hex digits that number the claims of one ADD. */
 const countDigits = 4;
 
-/** The id of one of the claims of an ADD. `add`: 16 to 60 hex digits that no ADD had before. */
-export function claimId(add: string, count: number): string {
-  return add + count.toString(16).padStart(countDigits, '0');
+/** The id of one of the claims of an ADD. `addId`: 16 to 60 hex digits that no ADD had before. */
+export function claimId(addId: string, count: number): string {
+  return addId + count.toString(16).padStart(countDigits, '0');
 }
 
 /** The ADD that a claim belongs to. */
-export function addOf(claim: string): string {
+export function addIdOf(claim: string): string {
   return claim.slice(0, -countDigits);
 }
 
 /** The path of the link that records an ADD's outcome. */
-export function endingPath(place: RunPlace, attachment: Attachment, add: string): string {
-  return `${attachmentPath(place, attachment)}/${add}${suffix}`;
+export function outcomePath(place: RunPlace, attachment: Attachment, addId: string): string {
+  return `${attachmentPath(place, attachment)}/${addId}${suffix}`;
 }
 
 /** Records an ADD's outcome unless it already has one. Returns the outcome that counts, or an errno. */
-export function endAdd(
+export function recordOutcome(
   files: Files,
   place: RunPlace,
   attachment: Attachment,
-  add: string,
-  ending: Ending,
-): Ending | FileErrorCode {
-  const path = endingPath(place, attachment, add);
-  const error = files.symlink(ending, path);
-  if (error === undefined) return ending;
+  addId: string,
+  outcome: AddOutcome,
+): AddOutcome | FileErrorCode {
+  const path = outcomePath(place, attachment, addId);
+  const error = files.symlink(outcome, path);
+  if (error === undefined) return outcome;
   if (error !== 'EEXIST') return error;
   const read = files.readlink(path);
   if (typeof read === 'string') return read;
@@ -55,7 +55,7 @@ export function endAdd(
 }
 
 /** A placeholder ADD id. All ADDs of an attachment compete to create its link, and only the first succeeds. */
-const anyAdd = 'e'.repeat(16);
+const sharedAddId = 'e'.repeat(16);
 
 /**
  * Lets only one of an attachment's concurrent ADDs succeed: the others get `EEXIST`. For example, a runtime sends an
@@ -64,37 +64,37 @@ const anyAdd = 'e'.repeat(16);
  *
  * The link also records the key of the container's name, for a pool that becomes sticky later.
  */
-export function beAnswered(
+export function writeAnsweredMarker(
   files: Files,
   place: RunPlace,
   attachment: Attachment,
   key: string = '',
 ): FileError {
-  return files.symlink(`answered:${key}`, endingPath(place, attachment, anyAdd));
+  return files.symlink(`answered:${key}`, outcomePath(place, attachment, sharedAddId));
 }
 
 /**
  * Reads the sticky name's key from the attachment's successful ADD, or returns undefined if there was none. `key` is
  * empty for a container without a name, and undefined if an earlier release ran the ADD.
  */
-export function answeredAs(
+export function readAnsweredMarker(
   files: Files,
   place: RunPlace,
   attachment: Attachment,
 ): { readonly key: string | undefined } | undefined {
-  const read = files.readlink(endingPath(place, attachment, anyAdd));
+  const read = files.readlink(outcomePath(place, attachment, sharedAddId));
   return typeof read === 'string' ? undefined : { key: read.target.split(':')[1] };
 }
 
 /** Removes the links that record whether an ADD was answered or undone. `names` lists the attachment's directory. */
-export function removeEndings(
+export function removeOutcomes(
   files: Files,
   place: RunPlace,
   attachment: Attachment,
   names: readonly string[],
 ): void {
   for (const name of names) {
-    if (isEnding(name)) files.unlink(`${attachmentPath(place, attachment)}/${name}`);
+    if (isOutcomeLink(name)) files.unlink(`${attachmentPath(place, attachment)}/${name}`);
   }
 }
 
@@ -103,13 +103,13 @@ export function removeAttachment(files: Files, place: RunPlace, attachment: Atta
   const path = attachmentPath(place, attachment);
   const names = files.readdir(path);
   if (typeof names === 'string') return isAbsent(names) ? undefined : names;
-  if (!names.every(isEnding)) return undefined;
-  removeEndings(files, place, attachment, names);
+  if (!names.every(isOutcomeLink)) return undefined;
+  removeOutcomes(files, place, attachment, names);
   const error = files.rmdir(path);
-  return isAbsent(error) || isOccupied(error) ? undefined : error;
+  return isAbsent(error) || isNotEmptyError(error) ? undefined : error;
 }
 
 /** True for the file name of a link that records an ADD's outcome. */
-export function isEnding(name: string): boolean {
+export function isOutcomeLink(name: string): boolean {
   return name.endsWith(suffix) && isClaimId(name.slice(0, -suffix.length));
 }

@@ -14,13 +14,13 @@ import type { ClaimRecord } from './record.ts';
 import { startCooldown } from './resting.ts';
 
 /** The directories that hold blocks, in the order in which a block passes through them. */
-export const areas: readonly Area[] = ['blocks', 'draining'];
+export const blockAreas: readonly Area[] = ['blocks', 'draining'];
 
 /**
  * The directories to search, in order, for an allocated address. `blocks` is searched twice, because the address's
  * block may move to `draining` or back during the search.
  */
-export const lookupOrder: readonly Area[] = [...areas, 'blocks'];
+export const lookupOrder: readonly Area[] = [...blockAreas, 'blocks'];
 
 /** An address that a claim holds. */
 export interface HeldAddress {
@@ -69,20 +69,20 @@ export function removeEntry(
     if (error === undefined) break;
     if (!isAbsent(error)) return error;
   }
-  return removeEmpty(files, place, held.pool, held.block, held.address);
+  return removeEmptyEntry(files, place, held.pool, held.block, held.address);
 }
 
 /** Removes the directory of an address, unless a claim has that address. */
-export function removeEmpty(
+export function removeEmptyEntry(
   files: Files,
   place: RunPlace,
   pool: string,
   block: Prefix,
   address: Address,
 ): FileError {
-  for (const area of areas) {
+  for (const area of blockAreas) {
     const error = files.rmdir(addressPath(place, pool, area, block, address));
-    if (error !== undefined && !isAbsent(error) && !isOccupied(error)) return error;
+    if (error !== undefined && !isAbsent(error) && !isNotEmptyError(error)) return error;
   }
   return undefined;
 }
@@ -93,6 +93,6 @@ export function isAbsent(error: unknown): error is 'ENOENT' | 'ENOTDIR' {
 }
 
 /** True for an errno that means that a directory is not empty. POSIX allows both. */
-export function isOccupied(error: FileError): boolean {
+export function isNotEmptyError(error: FileError): boolean {
   return error === 'ENOTEMPTY' || error === 'EEXIST';
 }

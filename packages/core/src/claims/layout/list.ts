@@ -10,7 +10,7 @@ import {
   parseOwnerText,
   recordPath,
 } from './attachment.ts';
-import { areas, findHeld, type HeldAddress, isAbsent } from './entry.ts';
+import { blockAreas, findHeld, type HeldAddress, isAbsent } from './entry.ts';
 import {
   type Area,
   addressPath,
@@ -104,7 +104,7 @@ export function listClaim(
  */
 export function* listEntries(files: Files, place: RunPlace): Generator<ListedEntry, void> {
   for (const pool of namesIn(files, poolsPath(place))) {
-    for (const area of areas) {
+    for (const area of blockAreas) {
       const path = areaPath(place, pool, area);
       for (const name of namesIn(files, path)) {
         const block = parseBlockName(name);
@@ -117,15 +117,15 @@ export function* listEntries(files: Files, place: RunPlace): Generator<ListedEnt
 function* entriesOf(
   files: Files,
   place: RunPlace,
-  where: Pick<ListedEntry, 'pool' | 'area' | 'block'>,
+  location: Pick<ListedEntry, 'pool' | 'area' | 'block'>,
 ): Generator<ListedEntry, void> {
-  const path = blockPath(place, where.pool, where.area, where.block);
+  const path = blockPath(place, location.pool, location.area, location.block);
   for (const name of namesIn(files, path)) {
     const address = parseAddressName(name);
     const claims = address === undefined ? 'ENOENT' : files.readdir(`${path}/${name}`);
     if (address === undefined || typeof claims === 'string') continue;
-    if (claims.length === 0) yield { ...where, address, claim: '' };
-    for (const claim of claims.filter(isClaimId)) yield { ...where, address, claim };
+    if (claims.length === 0) yield { ...location, address, claim: '' };
+    for (const claim of claims.filter(isClaimId)) yield { ...location, address, claim };
   }
 }
 
@@ -150,7 +150,7 @@ export function holderAt(
   place: RunPlace,
   { pool, block, address }: Pick<ListedEntry, 'pool' | 'block' | 'address'>,
 ): { readonly attachment: Attachment; readonly claim: string } | undefined {
-  for (const area of areas) {
+  for (const area of blockAreas) {
     const names = namesIn(files, addressPath(place, pool, area, block, address));
     for (const claim of names.filter(isClaimId)) {
       const attachment = ownerOf(files, place, { pool, area, block, address, claim });
@@ -166,11 +166,11 @@ export function claimsOf(
   place: RunPlace,
   attachment: Attachment,
 ): readonly string[] | FileErrorCode {
-  const names = namesOf(files, place, attachment);
-  return typeof names === 'string' ? names : claimsIn(names);
+  const names = listAttachmentFiles(files, place, attachment);
+  return typeof names === 'string' ? names : parseClaimIds(names);
 }
 
-export function namesOf(
+export function listAttachmentFiles(
   files: Files,
   place: RunPlace,
   attachment: Attachment,
@@ -179,7 +179,7 @@ export function namesOf(
   return isAbsent(names) ? [] : names;
 }
 
-export function claimsIn(names: readonly string[]): readonly string[] {
+export function parseClaimIds(names: readonly string[]): readonly string[] {
   const claims = names.map((name) => (name.endsWith('.new') ? name.slice(0, -4) : name));
   return [...new Set(claims)].filter(isClaimId);
 }

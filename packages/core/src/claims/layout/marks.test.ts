@@ -52,7 +52,7 @@ test('ADD skips a block whose symlinks were deleted, and allocates from other bl
 
 test("a block's marker is created before its directory", () => {
   const bed = createTestbed({ pools: [smallPool()] });
-  const files = bed.hooked(({ name, path }) => {
+  const files = bed.withHook(({ name, path }) => {
     if (name === 'mkdir' && path.includes('/blocks/'))
       expect(isMarked(bed.files, bed.place, 'default', prefixOf(block))).toBe(true);
   });
@@ -69,7 +69,7 @@ test.each([
   for (let index = 0; ; index++) {
     const { bed, used } = bedOfTwo();
     let count = 0;
-    const files = bed.hooked(() => {
+    const files = bed.withHook(() => {
       if (count++ === index) removeLinks(bed, isGone);
     });
     const given = bed.add(pod('c'), { files });

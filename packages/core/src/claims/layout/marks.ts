@@ -11,8 +11,8 @@
 import { formatPrefix } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
-import { namesIn, unlessThere } from './access.ts';
-import { areas, isAbsent } from './entry.ts';
+import { ignoreExists, namesIn } from './access.ts';
+import { blockAreas, isAbsent } from './entry.ts';
 import {
   areaPath,
   blockPath,
@@ -24,7 +24,7 @@ import {
 
 /** Creates a block's marker, unless it exists. Call it before creating the block's directory. */
 export function markBlock(files: Files, place: RunPlace, pool: string, block: Prefix): FileError {
-  return unlessThere(files.symlink('published', markerPath(place, pool, block)));
+  return ignoreExists(files.symlink('published', markerPath(place, pool, block)));
 }
 
 /** Removes the marker of a withdrawn block. `ENOENT` means that another process deleted it. */
@@ -51,7 +51,7 @@ export function markedBlocks(
 
 /** The pool's blocks that have lost their marker, for messages. Directories that cannot be read contribute none. */
 export function unmarkedBlocks(files: Files, place: RunPlace, pool: string): readonly Prefix[] {
-  const names = areas.flatMap((area) => namesIn(files, areaPath(place, pool, area)));
+  const names = blockAreas.flatMap((area) => namesIn(files, areaPath(place, pool, area)));
   // Read the markers after the blocks: a marker is created first, so a new block cannot appear to lack one.
   const marked = markedBlocks(files, place, pool);
   if (typeof marked === 'string') return [];
@@ -72,7 +72,7 @@ export function blockState(
   pool: string,
   block: Prefix,
 ): 'open' | 'draining' | 'absent' | { readonly error: FileErrorCode } {
-  for (const area of areas) {
+  for (const area of blockAreas) {
     const stat = files.lstat(blockPath(place, pool, area, block));
     if (typeof stat !== 'string') return area === 'blocks' ? 'open' : 'draining';
     if (!isAbsent(stat)) return { error: stat };

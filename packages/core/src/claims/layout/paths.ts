@@ -29,23 +29,23 @@ export interface RunPlace {
 /** The directory that a block is in: `blocks` while it is open, and `draining` once it is closed to new allocations. */
 export type Area = 'blocks' | 'draining';
 
-const bootIdShape = /^[0-9a-f][0-9a-f-]{7,63}$/;
-const poolShape = /^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/;
-const claimShape = /^[0-9a-f]{16,64}$/;
+const bootIdPattern = /^[0-9a-f][0-9a-f-]{7,63}$/;
+const poolNamePattern = /^[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?$/;
+const claimIdPattern = /^[0-9a-f]{16,64}$/;
 
 /** The run directory's paths for one boot. Undefined if `bootId` (`/proc/sys/kernel/random/boot_id`) is malformed. */
 export function runPlace(root: string, bootId: string): RunPlace | undefined {
-  return bootIdShape.test(bootId) ? { root, boot: `${root}/${bootId}` } : undefined;
+  return bootIdPattern.test(bootId) ? { root, boot: `${root}/${bootId}` } : undefined;
 }
 
 /** True for a name that a pool may have; it is safe as part of a path. */
 export function isPoolName(name: string): boolean {
-  return poolShape.test(name);
+  return poolNamePattern.test(name);
 }
 
 /** True for a claim id: 16 to 64 hex digits. */
 export function isClaimId(name: string): boolean {
-  return claimShape.test(name);
+  return claimIdPattern.test(name);
 }
 
 /** An address as a file name. */
@@ -63,12 +63,13 @@ export function parseAddressName(name: string): Address | undefined {
 
 /** A block as a file name: `<start>_<length>`. */
 export function blockName(block: Prefix): string {
-  if (named?.block !== block) named = { block, name: `${addressName(block)}_${block.length}` };
-  return named.name;
+  if (lastBlockName?.block !== block)
+    lastBlockName = { block, name: `${addressName(block)}_${block.length}` };
+  return lastBlockName.name;
 }
 
 /** Caches the last result of `blockName`, which one claim needs about six times. */
-let named: { readonly block: Prefix; readonly name: string } | undefined;
+let lastBlockName: { readonly block: Prefix; readonly name: string } | undefined;
 
 /** The block of a file name written by `blockName`. */
 export function parseBlockName(name: string): Prefix | undefined {

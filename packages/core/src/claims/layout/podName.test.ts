@@ -10,13 +10,13 @@ test('the pod name that the runtime passed is stored until DEL', () => {
   bed.add(container, { pod: 'default/web-1' });
   expect(podOf(bed.files, bed.place, container)).toBe('default/web-1');
   bed.del(container);
-  expect(bed.remains()).toEqual([]);
+  expect(bed.leftoverPaths()).toEqual([]);
 });
 
 test('no pod name is stored if the ADD fails or the runtime passed none', () => {
   const bed = createTestbed({ pools: [smallPool()] });
   bed.add(container, { pod: 'default/web-1' });
-  expect(bed.remains()).toEqual([]);
+  expect(bed.leftoverPaths()).toEqual([]);
   const other = createTestbed({ pools: [smallPool('10.244.0.4/30')] });
   other.add(container);
   expect(podOf(other.files, other.place, container)).toBeUndefined();

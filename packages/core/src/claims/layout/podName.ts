@@ -6,7 +6,7 @@
 import type { Files } from '../types.ts';
 import { namesIn } from './access.ts';
 import { type Attachment, attachmentPath, durableNetwork, ownerText } from './attachment.ts';
-import { type Ending, endingPath, isEnding } from './ending.ts';
+import { type AddOutcome, isOutcomeLink, outcomePath } from './ending.ts';
 import type { RunPlace } from './paths.ts';
 
 /**
@@ -14,17 +14,17 @@ import type { RunPlace } from './paths.ts';
  * no ADD makes that many claims.
  */
 const podNameSuffix = 'ffff';
-const endings: ReadonlySet<string> = new Set<Ending>(['answered', 'undone']);
+const outcomes: ReadonlySet<string> = new Set<AddOutcome>(['answered', 'undone']);
 
 /** Stores the display name. If that fails, lists show the container's id. */
-export function namePod(
+export function storePodName(
   files: Files,
   place: RunPlace,
   attachment: Attachment,
-  add: string,
+  addId: string,
   pod: string,
 ): void {
-  files.symlink(pod, endingPath(place, attachment, `${add}${podNameSuffix}`));
+  files.symlink(pod, outcomePath(place, attachment, `${addId}${podNameSuffix}`));
 }
 
 /** The link that lists a container's DNS aliases is named like the outcome of an ADD with this made-up id. */
@@ -37,7 +37,7 @@ export function storeAliases(
   attachment: Attachment,
   aliases: readonly string[],
 ): void {
-  files.symlink(aliases.join(' '), endingPath(place, attachment, aliasesId));
+  files.symlink(aliases.join(' '), outcomePath(place, attachment, aliasesId));
 }
 
 /** Reads the network aliases that the runtime passed for an attachment. */
@@ -46,7 +46,7 @@ export function aliasesOf(
   place: RunPlace,
   attachment: Attachment,
 ): readonly string[] {
-  const read = files.readlink(endingPath(place, attachment, aliasesId));
+  const read = files.readlink(outcomePath(place, attachment, aliasesId));
   return typeof read === 'string' ? [] : read.target.split(' ');
 }
 
@@ -61,11 +61,11 @@ export function calledText(attachment: Attachment, pod: string | undefined): str
 export function podOf(files: Files, place: RunPlace, attachment: Attachment): string | undefined {
   const path = attachmentPath(place, attachment);
   for (const name of namesIn(files, path)) {
-    if (!isEnding(name) || !name.includes(`${podNameSuffix}.`)) continue;
+    if (!isOutcomeLink(name) || !name.includes(`${podNameSuffix}.`)) continue;
     const read = files.readlink(`${path}/${name}`);
     // Skip a link whose target is an ADD's outcome, such as `answered`. Links to display names are recognized by the
     // suffix `ffff`, but one ADD id in 65536 has that suffix too.
-    if (typeof read !== 'string' && !endings.has(read.target)) return read.target;
+    if (typeof read !== 'string' && !outcomes.has(read.target)) return read.target;
   }
   return undefined;
 }

@@ -62,18 +62,18 @@ export const maxPoolFileBytes = 32_768;
 /** Serializes `pool.json`. `restMs`: the cooldown, unless the pool sets its own. */
 export function formatPoolFile(pool: Pool, restMs: number): string {
   const file: PoolFile = { layout: layoutVersion, restMs, ...pool };
-  const book = bookPool(pool);
-  if (!isRestricted(book)) return textOf(file);
-  const withList = (list: readonly Prefix[]): string =>
+  const parsed = bookPool(pool);
+  if (!isRestricted(parsed)) return textOf(file);
+  const formatWithExclusions = (list: readonly Prefix[]): string =>
     textOf({
       ...file,
       exclude: [...list.map(formatPrefix), ...(pool.exclude ?? [])],
       withheld: list.length,
     });
   const fits = (list: readonly Prefix[]): boolean =>
-    list.length <= maxWithheld && withList(list).length <= maxPoolFileBytes;
-  return withList(
-    coarsen(book.prefix, mergePrefixes(withheldSpans(book).flatMap(prefixesOf)), fits),
+    list.length <= maxWithheld && formatWithExclusions(list).length <= maxPoolFileBytes;
+  return formatWithExclusions(
+    coarsen(parsed.prefix, mergePrefixes(withheldSpans(parsed).flatMap(prefixesOf)), fits),
   );
 }
 
@@ -89,36 +89,44 @@ function textOf(file: PoolFile): string {
 
 /** Reads and checks the text of a `pool.json`. */
 export function parsePoolFile(text: string): Result<OpenPool, FileRefusal> {
-  return parsedFiles(text);
+  return parseCached(text);
 }
 
-const parsedFiles = memoized(16, readPoolFile);
+const parseCached = memoized(16, readPoolFile);
 
 function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   const object = parseLayoutFile('pool.json', text);
   if (!object.ok) return object;
   const { name, prefix, blockLength, subnet, restMs, stickyMs, gateway, exclude } = object.value;
   const parsed = parseCidr(String(prefix));
-  if (typeof name !== 'string' || !isPoolName(name)) return bad('name');
-  if (!parsed.ok) return bad('prefix');
+  if (typeof name !== 'string' || !isPoolName(name)) return refuseField('name');
+  if (!parsed.ok) return refuseField('prefix');
   const bits = bitsOf(parsed.value.family);
-  const shortest = Math.max(parsed.value.length, bits - 8);
-  if (!isWhole(blockLength, shortest, bits)) return bad('blockLength');
-  if (subnet !== 'pool' && subnet !== 'block') return bad('subnet');
-  if (!isWhole(restMs, 0, maxCooldownMs)) return bad('restMs');
-  if (stickyMs !== undefined && !isWhole(stickyMs, 0, maxStickyMs)) return bad('stickyMs');
+  const minLength = Math.max(parsed.value.length, bits - 8);
+  if (!isWhole(blockLength, minLength, bits)) return refuseField('blockLength');
+  if (subnet !== 'pool' && subnet !== 'block') return refuseField('subnet');
+  if (!isWhole(restMs, 0, maxCooldownMs)) return refuseField('restMs');
+  if (stickyMs !== undefined && !isWhole(stickyMs, 0, maxStickyMs)) return refuseField('stickyMs');
   const sticky = stickyMs === undefined ? {} : { stickyMs };
   const { grownFrom } = object.value;
-  const grown = Array.isArray(grownFrom) ? { grownFrom: grownFrom.map(String) } : {};
+  const grownFromField = Array.isArray(grownFrom) ? { grownFrom: grownFrom.map(String) } : {};
   const layout = { name, prefix: parsed.value, blockLength, subnet } as const;
-  const pool: OpenPool = { ...layout, restMs, ...sticky, ...grown, ...readZones(object.value) };
+  const pool: OpenPool = {
+    ...layout,
+    restMs,
+    ...sticky,
+    ...grownFromField,
+    ...readZones(object.value),
+  };
   if (gateway === undefined && exclude === undefined) return ok(pool);
   const router = readGateway(gateway);
-  if (router === undefined) return bad('gateway');
+  if (router === undefined) return refuseField('gateway');
   const excluded = readExclude(exclude, object.value);
-  if (excluded === undefined) return bad('exclude');
+  if (excluded === undefined) return refuseField('exclude');
   const limits = object.value.withheld === undefined ? {} : readLimits(object.value);
-  return limits === undefined ? bad('range') : ok({ ...pool, ...router, ...excluded, ...limits });
+  return limits === undefined
+    ? refuseField('range')
+    : ok({ ...pool, ...router, ...excluded, ...limits });
 }
 
 /**
@@ -193,7 +201,7 @@ export function withoutFence(pool: OpenPool): OpenPool {
   return fenced === undefined ? pool : { ...rest, excluded: excluded.slice(0, -fenced.length) };
 }
 
-function bad(field: string): { readonly ok: false; readonly error: FileRefusal } {
+function refuseField(field: string): { readonly ok: false; readonly error: FileRefusal } {
   return refuse(
     'bad-file',
     `pool.json has no valid ${field}: restart the agent, which rewrites it`,
@@ -217,11 +225,11 @@ export function parseLayoutFile(
   if (!isWhole(object.layout, 1, Number.MAX_SAFE_INTEGER))
     return refuse('bad-file', `${what} has no layout version: restart the agent`);
   if (object.layout === layoutVersion) return ok(object);
-  const age = object.layout > layoutVersion ? 'a newer' : 'an older';
+  const newerOrOlder = object.layout > layoutVersion ? 'a newer' : 'an older';
   const versions = `layout ${object.layout}, this program supports ${layoutVersion}`;
   return refuse(
     'other-layout',
-    `${what} was written by ${age} version (${versions}): use the same version of the agent and the plugin`,
+    `${what} was written by ${newerOrOlder} version (${versions}): use the same version of the agent and the plugin`,
   );
 }
 

@@ -8,7 +8,7 @@
  */
 import type { Address } from '../../address/types.ts';
 import type { Files } from '../types.ts';
-import { targetOf } from './access.ts';
+import { readLinkTarget } from './access.ts';
 import { addressName, parseAddressName, poolPath, type RunPlace } from './paths.ts';
 
 /** The path of a pool's `previous/`, or of one link in it. */
@@ -24,12 +24,12 @@ export const probeNetwork: string = 'hedgerow-probe';
 export const noKey = '-';
 
 /** Splits the target of an address's link into keys. */
-export function keysIn(target: string | undefined): readonly string[] {
+export function splitKeys(target: string | undefined): readonly string[] {
   return target === undefined || target === noKey ? [] : target.split(' ');
 }
 
 /** Records that the container with these keys has the address. Its earlier address stays remembered, for no key. */
-export function remember(
+export function rememberHolder(
   files: Files,
   place: RunPlace,
   pool: string,
@@ -53,7 +53,7 @@ export function forgetHolder(files: Files, place: RunPlace, pool: string, addres
 }
 
 /** True if the address should go to another container only when nothing else is free. */
-export function isRemembered(
+export function hasPreviousHolder(
   files: Files,
   place: RunPlace,
   pool: string,
@@ -63,15 +63,15 @@ export function isRemembered(
 }
 
 /** The address that the container with this key had last, unless another container has had it since. */
-export function previousOf(
+export function readPreviousAddress(
   files: Files,
   place: RunPlace,
   pool: string,
   key: string,
 ): Address | undefined {
-  const name = targetOf(files, previousPath(place, pool, key));
+  const name = readLinkTarget(files, previousPath(place, pool, key));
   const address = name === undefined ? undefined : parseAddressName(name);
-  const keys = address && keysIn(targetOf(files, previousPath(place, pool, name)));
+  const keys = address && splitKeys(readLinkTarget(files, previousPath(place, pool, name)));
   return keys?.includes(key) ? address : undefined;
 }
 

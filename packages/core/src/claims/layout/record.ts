@@ -44,25 +44,26 @@ export function formatRecord(record: ClaimRecord): string {
   const names = record.candidates.map(addressName).join(',');
   const netns = record.netns.length <= maxNetnsChars ? record.netns : '';
   const { sight } = record;
-  const seen = sight === undefined || netns === '' ? '' : `${sight.directory}:${sight.inode} `;
-  return `${record.pool} ${blockName(record.block)} ${names} ${seen}${netns}`;
+  const identityText =
+    sight === undefined || netns === '' ? '' : `${sight.directory}:${sight.inode} `;
+  return `${record.pool} ${blockName(record.block)} ${names} ${identityText}${netns}`;
 }
 
 /** Identifies the network namespace that is mounted at this path. Undefined if nothing is mounted there. */
 export function identifyNamespace(files: Files, netns: string): NamespaceSight | undefined {
   const slash = netns.lastIndexOf('/');
   if (slash < 1) return undefined;
-  const [there, around] = [files.lstat(netns), files.lstat(netns.slice(0, slash))];
-  if (typeof there === 'string' || typeof around === 'string') return undefined;
-  const [device, inode] = there.id?.split(':') ?? [];
-  const directory = around.id;
+  const [netnsStat, parentStat] = [files.lstat(netns), files.lstat(netns.slice(0, slash))];
+  if (typeof netnsStat === 'string' || typeof parentStat === 'string') return undefined;
+  const [device, inode] = netnsStat.id?.split(':') ?? [];
+  const directory = parentStat.id;
   // A mounted namespace has a different device than its parent directory.
   if (inode === undefined || directory === undefined || directory.startsWith(`${device}:`))
     return undefined;
   return { directory, inode };
 }
 
-const seenShape = /^(\d+:\d+):(\d+) (\/.*)$/s;
+const identityPattern = /^(\d+:\d+):(\d+) (\/.*)$/s;
 
 /** Parses a symlink's target as a claim record. Undefined if it is malformed. */
 export function parseRecord(target: string): ClaimRecord | undefined {
@@ -75,9 +76,9 @@ export function parseRecord(target: string): ClaimRecord | undefined {
     if (address === undefined) return undefined;
     candidates.push(address);
   }
-  const before = pool.length + blockText.length + names.length;
-  const rest = target.slice(before + 3);
-  const [, directory, inode, netns] = seenShape.exec(rest) ?? [];
+  const headLength = pool.length + blockText.length + names.length;
+  const rest = target.slice(headLength + 3);
+  const [, directory, inode, netns] = identityPattern.exec(rest) ?? [];
   if (directory === undefined || inode === undefined || netns === undefined)
     return { pool, block, candidates, netns: rest };
   return { pool, block, candidates, netns, sight: { directory, inode } };

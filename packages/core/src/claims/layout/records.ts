@@ -8,7 +8,7 @@
  */
 
 import type { FileError, Files } from '../types.ts';
-import { unlessThere } from './access.ts';
+import { ignoreExists } from './access.ts';
 import { networkPath } from './attachment.ts';
 import { listEntries, ownerOf } from './list.ts';
 import { knownNetworkPath, type RunPlace, recordsMarkerPath } from './paths.ts';
@@ -19,7 +19,7 @@ import { knownNetworkPath, type RunPlace, recordsMarkerPath } from './paths.ts';
  * `giveUpRecords`.
  */
 export function completeRecords(files: Files, place: RunPlace): FileError {
-  return unlessThere(files.symlink('published', recordsMarkerPath(place)));
+  return ignoreExists(files.symlink('published', recordsMarkerPath(place)));
 }
 
 /** True if there is no sign that claim records were deleted from outside Hedgerow. */
@@ -29,7 +29,7 @@ export function areRecordsComplete(files: Files, place: RunPlace): boolean {
 
 /** Like `areRecordsComplete`, but first marks the records as incomplete if this network's directory is missing. */
 export function hasAllRecords(files: Files, place: RunPlace, network: string): boolean {
-  if (files.lstat(networkPath(place, network)) === 'ENOENT') missRecords(files, place);
+  if (files.lstat(networkPath(place, network)) === 'ENOENT') markRecordsIncomplete(files, place);
   // Check the marker last: a concurrent deletion of the records removes it too.
   return areRecordsComplete(files, place);
 }
@@ -37,9 +37,9 @@ export function hasAllRecords(files: Files, place: RunPlace, network: string): b
 /** Makes the directory of a network. Safe to repeat. */
 export function openNetwork(files: Files, place: RunPlace, network: string): FileError {
   const error = files.mkdir(networkPath(place, network));
-  if (error !== undefined) return unlessThere(error);
+  if (error !== undefined) return ignoreExists(error);
   const markerError = files.symlink('published', knownNetworkPath(place, network));
-  if (markerError === 'EEXIST') missRecords(files, place);
+  if (markerError === 'EEXIST') markRecordsIncomplete(files, place);
   return undefined;
 }
 
@@ -56,6 +56,6 @@ export function giveUpRecords(files: Files, place: RunPlace): FileError {
   return completeRecords(files, place);
 }
 
-function missRecords(files: Files, place: RunPlace): void {
+function markRecordsIncomplete(files: Files, place: RunPlace): void {
   files.unlink(recordsMarkerPath(place));
 }

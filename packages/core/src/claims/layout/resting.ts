@@ -6,7 +6,7 @@
 import type { Address } from '../../address/types.ts';
 import { isResting } from '../../book/index.ts';
 import type { Files } from '../types.ts';
-import { targetOf } from './access.ts';
+import { readLinkTarget } from './access.ts';
 import { type Attachment, ownerText } from './attachment.ts';
 import { cooldownPath, hashOf, poolPath, type RunPlace } from './paths.ts';
 
@@ -25,7 +25,7 @@ export function restLeft(
   const path = cooldownPath(place, pool.name, address);
   const stat = files.lstat(path);
   if (typeof stat === 'string' || !isResting(stat.mtimeMs, wallMs, pool.restMs)) return 0;
-  if (asker && targetOf(files, path + ownerSuffix) === hashOf(ownerText(asker))) return 0;
+  if (asker && readLinkTarget(files, path + ownerSuffix) === hashOf(ownerText(asker))) return 0;
   return Math.max(1, pool.restMs - Math.max(0, wallMs - stat.mtimeMs));
 }
 

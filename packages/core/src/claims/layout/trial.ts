@@ -3,9 +3,9 @@ import type { FileError, FileErrorCode, Files } from '../types.ts';
 import { attachmentsPath, poolsPath, type RunPlace } from './paths.ts';
 
 /** How many directories and links an ADD creates, not counting those per pool. */
-const always = 4;
+const filesPerAdd = 4;
 
-const forEachPool = 3;
+const filesPerPool = 3;
 
 /**
  * The target of the links that `tryWriting` creates. It is as long as a typical claim record, because some file systems
@@ -16,29 +16,32 @@ const target: string = 'x'.repeat(200);
 /** Creates as many files as an ADD does, and removes them. Returns the errno on failure. Safe to run concurrently. */
 export function tryWriting(files: Files, place: RunPlace, pools: number = 1): FileError {
   const path = `${place.boot}/trial`;
-  const links = Array.from({ length: always + forEachPool * pools }, (_, at) => `${path}/${at}`);
+  const links = Array.from(
+    { length: filesPerAdd + filesPerPool * pools },
+    (_, at) => `${path}/${at}`,
+  );
   const clear = (): FileError => {
     for (const link of links) if (files.unlink(link) === 'ENOENT') break;
     return files.rmdir(path);
   };
   // Clearing first detects a read-only file system even if a killed caller left its files here.
-  let error = realError(clear()) ?? realError(files.mkdir(path));
-  for (const link of links) error ??= realError(files.symlink(target, link));
+  let error = ignoreRace(clear()) ?? ignoreRace(files.mkdir(path));
+  for (const link of links) error ??= ignoreRace(files.symlink(target, link));
   // These directories may be separate mounts. Removing a missing directory changes nothing, but fails on a read-only
   // mount.
   for (const part of [attachmentsPath(place), poolsPath(place)])
-    error ??= realError(files.rmdir(`${part}/_trial`));
+    error ??= ignoreRace(files.rmdir(`${part}/_trial`));
   clear();
   return error;
 }
 
 /** Ignores the errors that a concurrent `tryWriting` can cause. */
-function realError(error: FileError): FileError {
-  const isOthers = error === 'ENOENT' || error === 'EEXIST' || error === 'ENOTEMPTY';
-  return isOthers ? undefined : error;
+function ignoreRace(error: FileError): FileError {
+  const isRace = error === 'ENOENT' || error === 'EEXIST' || error === 'ENOTEMPTY';
+  return isRace ? undefined : error;
 }
 
-const whys: Readonly<Partial<Record<FileErrorCode, string>>> = {
+const errnoMeanings: Readonly<Partial<Record<FileErrorCode, string>>> = {
   ENOSPC: 'no space or no inodes are left on its file system',
   EROFS: 'its file system is read-only',
   EACCES: 'this user has no write permission; run as root',
@@ -48,12 +51,12 @@ const whys: Readonly<Partial<Record<FileErrorCode, string>>> = {
 
 /** Formats an errno for a message, with its meaning if that is known. */
 export function errnoText(error: FileErrorCode): string {
-  const why = whys[error];
+  const why = errnoMeanings[error];
   return why === undefined ? error : `${error}, ${why}`;
 }
 
 /** The message for a write to the run directory that failed with this errno. */
 export function unwritableText(error: FileErrorCode): string {
-  const why = whys[error] ?? 'its file system failed';
+  const why = errnoMeanings[error] ?? 'its file system failed';
   return `the run directory is not writable, so this host cannot allocate addresses: ${why} (${error})`;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { prefixOf } from '../../address/index.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
-import { fullnessBy } from './usage.ts';
+import { estimateFullness } from './usage.ts';
 
 const excludes = [[], [prefixOf('10.1.0.0/31')], [prefixOf('10.1.0.0/16')]];
 
@@ -19,7 +19,7 @@ test.each(['pool', 'block'] as const)(
         for (const excluded of excludes) {
           const usable = usableCount(pool, block, excluded);
           for (let taken = 0; taken <= 2 ** (32 - blockLength); taken++) {
-            const fullness = fullnessBy(taken, block, { pool, excluded });
+            const fullness = estimateFullness(taken, block, { pool, excluded });
             expect(fullness === 'free').toBe(taken < usable);
             if (usable === 0) expect(fullness).toBe('full');
           }
@@ -42,7 +42,8 @@ test('the check for a full block takes the exclusions of the pool into account',
     ['192.0.2.240/28', 14],
   ] as const) {
     expect(usableCount(pool, prefixOf(cidr))).toBe(usable);
-    const told = (taken: number) => fullnessBy(taken, prefixOf(cidr), { pool: open, excluded: [] });
+    const told = (taken: number) =>
+      estimateFullness(taken, prefixOf(cidr), { pool: open, excluded: [] });
     expect(told(usable - 1)).toBe('free');
     // Containers may have had addresses before the pool excluded them.
     expect(told(usable)).toBe(usable === 16 ? 'full' : 'unsure');

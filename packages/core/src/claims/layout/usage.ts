@@ -8,7 +8,7 @@ import type { Prefix } from '../../address/types.ts';
 import { isRestricted } from '../../book/candidates.ts';
 import { candidates, excludedNear, usableCount } from '../../book/index.ts';
 import type { FileErrorCode, Files } from '../types.ts';
-import { areas } from './entry.ts';
+import { blockAreas } from './entry.ts';
 import { markedBlocks } from './marks.ts';
 import {
   type Area,
@@ -39,12 +39,12 @@ export function blockUsage(
   only?: Prefix,
 ): readonly PublishedBlock[] | FileErrorCode {
   const found = new Map<string, Omit<PublishedBlock, 'isMarked'>>();
-  for (const area of areas) {
+  for (const area of blockAreas) {
     const names = only ? [blockName(only)] : files.readdir(areaPath(place, pool, area));
     if (typeof names === 'string') return names;
     for (const name of names) {
       const block = parseBlockName(name);
-      const used = block && usedIn(files, `${areaPath(place, pool, area)}/${name}`);
+      const used = block && countUsed(files, `${areaPath(place, pool, area)}/${name}`);
       // If a block moves during the scan and is listed twice, its later location wins.
       if (block !== undefined && used !== undefined) found.set(name, { block, area, used });
     }
@@ -56,7 +56,7 @@ export function blockUsage(
 }
 
 /** The number of allocated addresses in a block's directory. Undefined if the directory cannot be read. */
-function usedIn(files: Files, path: string): number | undefined {
+function countUsed(files: Files, path: string): number | undefined {
   const stat = files.lstat(path);
   if (typeof stat === 'string') return undefined;
   if (stat.nlink >= 2) return stat.nlink - 2;
@@ -74,7 +74,7 @@ export interface SearchArea {
 }
 
 /** Caches the capacity per block of pools whose blocks all reserve the same number of addresses. */
-const alike = new WeakMap<OpenPool, number>();
+const capacityCache = new WeakMap<OpenPool, number>();
 
 /** Counts a block's automatically allocated addresses. Caches the count if it is the same for all blocks. */
 function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]): number {
@@ -84,8 +84,8 @@ function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]):
     excludedNear(pool, block, excluded).length > 0
   )
     return usableCount(pool, block, excluded);
-  const known = alike.get(pool) ?? usableCount(pool, block);
-  alike.set(pool, known);
+  const known = capacityCache.get(pool) ?? usableCount(pool, block);
+  capacityCache.set(pool, known);
   return known;
 }
 
@@ -93,18 +93,19 @@ function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]):
 const maxReserved = 4;
 
 /** Estimates from the allocation count alone whether a block is full. Cheap enough for every block in every search. */
-export function fullnessBy(
+export function estimateFullness(
   taken: number,
   block: Prefix,
   { pool, excluded }: Pick<SearchArea, 'pool' | 'excluded'>,
 ): 'free' | 'full' | 'unsure' {
   const size = sizeNumber(block);
-  const isWhole = excluded.length === 0 && pool.excluded === undefined && !isRestricted(pool);
-  if (isWhole && taken < size - maxReserved) return 'free';
+  const isUnrestricted =
+    excluded.length === 0 && pool.excluded === undefined && !isRestricted(pool);
+  if (isUnrestricted && taken < size - maxReserved) return 'free';
   const capacity = capacityOf(pool, block, excluded);
   if (taken < capacity) return 'free';
-  const isPlain = capacity === size || (isWhole && pool.subnet === 'block');
-  return capacity === 0 || isPlain ? 'full' : 'unsure';
+  const isCountExact = capacity === size || (isUnrestricted && pool.subnet === 'block');
+  return capacity === 0 || isCountExact ? 'full' : 'unsure';
 }
 
 /**
@@ -114,13 +115,13 @@ export function fullnessBy(
  * another network allocated, or which were allocated before the pool excluded them.
  */
 export function isFull(area: SearchArea, block: Prefix, taken: number): boolean {
-  const fullness = fullnessBy(taken, block, area);
+  const fullness = estimateFullness(taken, block, area);
   if (fullness !== 'unsure') return fullness === 'full';
   const { files, place, pool, excluded } = area;
   const names = files.readdir(blockPath(place, pool.name, 'blocks', block));
   if (typeof names === 'string') return false;
-  const there = new Set(names);
+  const usedNames = new Set(names);
   for (const address of candidates(pool, block, excluded))
-    if (!there.has(addressName(address))) return false;
+    if (!usedNames.has(addressName(address))) return false;
   return true;
 }

@@ -9,7 +9,7 @@ export interface AddNote {
 }
 
 /** Plugins stop appending to their log at this size, because an agent that was killed no longer empties the file. */
-export const maxNotesBytes: number = 4 * 1024 * 1024;
+export const maxAppendFileBytes: number = 4 * 1024 * 1024;
 
 /** Formats the log line of one ADD, including its newline. */
 export function addNoteText({ isGiven, ms }: AddNote): string {

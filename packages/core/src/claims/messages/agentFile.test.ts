@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createTestbed, smallPool } from '../testbed.ts';
-import { type AgentFile, readAgentFile, readAgentTimes, writeAgentFile } from './agentFile.ts';
+import { type AgentFile, readAgentFile, readHeartbeatLink, writeAgentFile } from './agentFile.ts';
 
 const file: Omit<AgentFile, 'layout'> = {
   member: '12D3a',
@@ -21,7 +21,7 @@ function written(change: Partial<AgentFile>) {
   expect(writeAgentFile(files, place.root, { ...file, bootId, ...change })).toBeUndefined();
   const read = readAgentFile(files, place.root);
   if (typeof read === 'string' || !read.ok) throw new Error('it cannot be read');
-  return { read: read.value, times: readAgentTimes(files, place) };
+  return { read: read.value, times: readHeartbeatLink(files, place) };
 }
 
 test('agent.json truncates a thousand long reasons, and says how many it omits', () => {

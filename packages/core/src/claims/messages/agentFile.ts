@@ -100,31 +100,31 @@ export function writeAgentFile(
   file: Omit<AgentFile, 'layout'>,
 ): FileErrorCode | undefined {
   const { reasons, pools } = file;
-  const short = {
+  const shortened = {
     reasonCount: reasons.length,
     reasons: reasons.slice(0, maxReasons).map((reason) => shorten(reason, maxReasonChars)),
-    pools: shortPools(pools),
+    pools: shortenPoolReasons(pools),
   };
-  const text = `${JSON.stringify({ layout: layoutVersion, ...file, ...short })}\n`;
+  const text = `${JSON.stringify({ layout: layoutVersion, ...file, ...shortened })}\n`;
   const error = files.writeText(agentPath(root), text);
-  return writeTimes(files, root, file) ?? error;
+  return writeHeartbeatLink(files, root, file) ?? error;
 }
 
-function shortPools(pools: AgentFile['pools']): AgentFile['pools'] {
+function shortenPoolReasons(pools: AgentFile['pools']): AgentFile['pools'] {
   const all = Object.entries(pools);
-  const each = Math.max(maxReasonChars, Math.floor(maxPoolChars / Math.max(1, all.length)));
-  let left = maxPoolChars;
-  const short: Record<string, PoolNote> = {};
+  const charsPerPool = Math.max(maxReasonChars, Math.floor(maxPoolChars / Math.max(1, all.length)));
+  let remainingChars = maxPoolChars;
+  const shortened: Record<string, PoolNote> = {};
   for (const [name, { reason, ...flags }] of all) {
-    const text = reason === undefined ? '' : shorten(reason, each);
-    left -= text.length;
-    short[name] = text === '' || left < 0 ? flags : { reason: text, ...flags };
+    const text = reason === undefined ? '' : shorten(reason, charsPerPool);
+    remainingChars -= text.length;
+    shortened[name] = text === '' || remainingChars < 0 ? flags : { reason: text, ...flags };
   }
-  return short;
+  return shortened;
 }
 
 /** Replaces the heartbeat symlink, whose target repeats the times in `agent.json`. */
-function writeTimes(
+function writeHeartbeatLink(
   files: Files,
   root: string,
   file: Omit<AgentFile, 'layout'>,
@@ -141,7 +141,7 @@ function writeTimes(
 }
 
 /** Reads the heartbeat link, the fallback for `agent.json`. Undefined if no agent has written it on this boot. */
-export function readAgentTimes(files: Files, place: RunPlace): AgentFile | undefined {
+export function readHeartbeatLink(files: Files, place: RunPlace): AgentFile | undefined {
   const read = files.readlink(heartbeatPath(place));
   if (typeof read === 'string') return undefined;
   const numbers = read.target.split(' ').map(Number);
@@ -179,18 +179,18 @@ export function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
   const { uptimeSeconds, confirmedSeconds, cluster, quorumDeadline, pinned } = object.value;
   return ok({
     layout: layoutVersion,
-    member: textOf(member),
-    name: textOf(name),
+    member: stringOrEmpty(member),
+    name: stringOrEmpty(name),
     ...(typeof cluster === 'string' ? { cluster } : {}),
-    bootId: textOf(bootId),
-    uptimeSeconds: numberOf(uptimeSeconds),
-    confirmedSeconds: numberOf(confirmedSeconds),
+    bootId: stringOrEmpty(bootId),
+    uptimeSeconds: numberOrZero(uptimeSeconds),
+    confirmedSeconds: numberOrZero(confirmedSeconds),
     ready: ready === true,
     wasReady: wasReady === true,
-    reasons: reasonsOf(reasons, numberOf(object.value.reasonCount)),
-    forgetRestMs: numberOf(forgetRestMs),
+    reasons: reasonsOf(reasons, numberOrZero(object.value.reasonCount)),
+    forgetRestMs: numberOrZero(forgetRestMs),
     ...(object.value.isOffline === true ? { isOffline: true } : {}),
-    ...(Array.isArray(pinned) ? { pinned: pinned.map(textOf) } : {}),
+    ...(Array.isArray(pinned) ? { pinned: pinned.map(stringOrEmpty) } : {}),
     ...(quorumDeadline === 'ahead' || quorumDeadline === 'passed' ? { quorumDeadline } : {}),
     ...(object.value.wakesWaiters === true ? { wakesWaiters: true } : {}),
     ...(object.value.findsVms === true ? { findsVms: true } : {}),
@@ -199,9 +199,11 @@ export function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
 }
 
 function reasonsOf(value: unknown, count: number): readonly string[] {
-  const reasons = Array.isArray(value) ? value.map(textOf) : [];
-  const more = count - reasons.length;
-  return more > 0 ? [...reasons, `and ${more} more, see \`hedgerow status\``] : reasons;
+  const reasons = Array.isArray(value) ? value.map(stringOrEmpty) : [];
+  const omittedCount = count - reasons.length;
+  return omittedCount > 0
+    ? [...reasons, `and ${omittedCount} more, see \`hedgerow status\``]
+    : reasons;
 }
 
 function poolsOf(value: unknown): AgentFile['pools'] {
@@ -209,7 +211,7 @@ function poolsOf(value: unknown): AgentFile['pools'] {
   if (typeof value !== 'object' || value === null) return pools;
   for (const [name, pool] of Object.entries(value)) {
     const note = pool as Partial<Record<keyof PoolNote, unknown>> | null;
-    const reason = textOf(note?.reason);
+    const reason = stringOrEmpty(note?.reason);
     const flags = {
       ...(note?.isBlocked === true ? { isBlocked: true } : {}),
       ...(note?.isOnDemand === true ? { isOnDemand: true } : {}),
@@ -224,18 +226,24 @@ function poolsOf(value: unknown): AgentFile['pools'] {
 function shortageOf(value: unknown): Pick<PoolNote, 'shortage'> {
   if (typeof value !== 'object' || value === null) return {};
   const { kind, checkedMs, wish } = value as Partial<Record<keyof PoolShortage, unknown>>;
-  return { shortage: { kind: textOf(kind), checkedMs: numberOf(checkedMs), wish: textOf(wish) } };
+  return {
+    shortage: {
+      kind: stringOrEmpty(kind),
+      checkedMs: numberOrZero(checkedMs),
+      wish: stringOrEmpty(wish),
+    },
+  };
 }
 
-function textOf(value: unknown): string {
+function stringOrEmpty(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
-function numberOf(value: unknown): number {
+function numberOrZero(value: unknown): number {
   return typeof value === 'number' && Number.isFinite(value) && value >= 0 ? value : 0;
 }
 
-const seeStatus = 'Run `hedgerow status` on the host for more';
+const statusAdvice = 'Run `hedgerow status` on the host for more';
 
 /**
  * Shortens a reason to `max` characters, which must be 100 or more. It keeps the cause, which comes first, and a
@@ -243,15 +251,16 @@ const seeStatus = 'Run `hedgerow status` on the host for more';
  */
 export function shorten(text: string, max: number): string {
   if (text.length <= max) return text;
-  const maxLength = max - seeStatus.length - 2;
+  const maxLength = max - statusAdvice.length - 2;
   const end = text.lastIndexOf('. ', maxLength);
-  if (end > 0) return `${text.slice(0, end)}. ${seeStatus}`;
+  if (end > 0) return `${text.slice(0, end)}. ${statusAdvice}`;
   // Even the first sentence is too long, as when it lists the answers of many donors, so truncate that list.
-  const firstEnd = text.indexOf('. ');
-  const rest = firstEnd < 0 ? '' : text.slice(firstEnd + 2);
-  const next = rest.includes('`') && rest.length <= max / 2 ? rest : seeStatus;
+  const firstSentenceEnd = text.indexOf('. ');
+  const rest = firstSentenceEnd < 0 ? '' : text.slice(firstSentenceEnd + 2);
+  const next = rest.includes('`') && rest.length <= max / 2 ? rest : statusAdvice;
   const maxListLength = max - next.length - 4;
-  const clause = text.lastIndexOf('; ', maxListLength - 2);
-  const list = clause > 0 ? `${text.slice(0, clause)}; ` : text.slice(0, maxListLength);
+  const lastClauseEnd = text.lastIndexOf('; ', maxListLength - 2);
+  const list =
+    lastClauseEnd > 0 ? `${text.slice(0, lastClauseEnd)}; ` : text.slice(0, maxListLength);
   return `${list}... ${next}`;
 }

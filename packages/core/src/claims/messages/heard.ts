@@ -8,7 +8,7 @@ import type { AgentFile } from './agentFile.ts';
 import { type Host, type HostRefusal, refuseHost } from './host.ts';
 
 /** The agent writes a heartbeat every few seconds. After this much silence it counts as stopped. */
-const silenceSeconds = 15;
+const maxSilenceSeconds = 15;
 
 type Clock = Pick<Host, 'bootId' | 'uptimeSeconds'>;
 
@@ -17,8 +17,8 @@ type Clock = Pick<Host, 'bootId' | 'uptimeSeconds'>;
  * allocate, which `checkHeard` decides.
  */
 export function isRunning(clock: Clock, agent: AgentFile | undefined): boolean {
-  const silent = silentSeconds(clock, agent);
-  return silent !== undefined && silent <= silenceSeconds;
+  const ageSeconds = silentSeconds(clock, agent);
+  return ageSeconds !== undefined && ageSeconds <= maxSilenceSeconds;
 }
 
 /**
@@ -35,21 +35,21 @@ function silentSeconds(
   return seconds < -1 ? undefined : Math.max(0, seconds);
 }
 
-/** Refuses allocation if this node's blocks may now belong to other nodes. Codes: `not-started`, `silent`. */
+/** Refuses allocation if this node's blocks may now belong to other nodes. Codes: `not-started`, `ageSeconds`. */
 export function checkHeard(
   clock: Clock,
   agent: AgentFile | undefined,
 ): Result<undefined, HostRefusal> {
-  const silent = silentSeconds(clock, agent, 'confirmedSeconds');
-  if (agent === undefined || silent === undefined) return notUp();
-  if (agent.forgetRestMs === 0 || silent * 1000 <= agent.forgetRestMs / 2) return ok(undefined);
+  const ageSeconds = silentSeconds(clock, agent, 'confirmedSeconds');
+  if (agent === undefined || ageSeconds === undefined) return refuseNotStarted();
+  if (agent.forgetRestMs === 0 || ageSeconds * 1000 <= agent.forgetRestMs / 2) return ok(undefined);
   const reason = 'the blocks of this host may have been reclaimed by other hosts';
   if (agent.quorumDeadline === 'passed') {
     const message = 'this host has stopped allocating: it has had no quorum for too long';
     return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
   }
   if (!isRunning(clock, agent)) {
-    const message = `the agent has sent no heartbeat for ${Math.round(silent)} s`;
+    const message = `the agent has sent no heartbeat for ${Math.round(ageSeconds)} s`;
     return refuseHost('silent', message, `${reason}: start the agent`);
   }
   const message = 'the agent is starting and has not yet confirmed which blocks this host owns';
@@ -74,7 +74,7 @@ export function usableBlocksOf(
 }
 
 /** The refusal for a machine on which no agent has been ready since it booted. */
-export function notUp(): ReturnType<typeof refuseHost> {
+export function refuseNotStarted(): ReturnType<typeof refuseHost> {
   const message = 'the agent has not run since this machine booted';
   const advice = 'start it with `hedgerow agent`, or wait until it is up';
   return refuseHost('not-started', message, advice);

@@ -45,12 +45,14 @@ export interface NameList {
 /** A pool's list of sticky addresses, as an ADD reads it from the `names` file. Lines are parsed on demand. */
 export interface NameLookup {
   readonly seenAtMs: number;
-  ofKey(key: string): NameLine | undefined;
-  ofAddress(address: Address): NameLine | undefined;
+  findByKey(key: string): NameLine | undefined;
+  findByAddress(address: Address): NameLine | undefined;
 }
 
 /** True for a pool whose addresses follow names from node to node. */
-export function followsNames(pool: Pick<OpenPool, 'stickyMs' | 'blockLength' | 'prefix'>): boolean {
+export function isStickyAcrossNodes(
+  pool: Pick<OpenPool, 'stickyMs' | 'blockLength' | 'prefix'>,
+): boolean {
   return (pool.stickyMs ?? 0) > 0 && pool.blockLength === bitsOf(pool.prefix.family);
 }
 
@@ -72,8 +74,8 @@ export function writeNames(
     const name = node.replace(/[^!-~]/g, '?').slice(0, 64);
     text += `${addressName(address)} ${key} ${untilMs} ${state} ${name}${refusal ? ` ${refusal}` : ''}\n`;
   }
-  const before = files.readText(path, maxNamesBytes);
-  return typeof before !== 'string' && before.text === text
+  const existing = files.readText(path, maxNamesBytes);
+  return typeof existing !== 'string' && existing.text === text
     ? undefined
     : files.writeText(path, text);
 }
@@ -83,7 +85,7 @@ export function writeNames(
  * missing, as with an older agent.
  */
 export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLookup | undefined {
-  if (!followsNames(pool)) return undefined;
+  if (!isStickyAcrossNodes(pool)) return undefined;
   const read = files.readText(namesPath(place, pool.name), maxNamesBytes);
   if (typeof read === 'string') return undefined;
   const { text } = read;
@@ -93,8 +95,8 @@ export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLo
       : parseLine(text.slice(text.lastIndexOf('\n', at) + 1, text.indexOf('\n', at + 1)));
   return {
     seenAtMs: Number.parseInt(text.slice(0, 20), 10) || 0,
-    ofAddress: (address) => lineAt(text.indexOf(`\n${addressName(address)} `)),
-    ofKey(key) {
+    findByAddress: (address) => lineAt(text.indexOf(`\n${addressName(address)} `)),
+    findByKey(key) {
       // Check each match, because a key that has only digits can also match the time field of another line.
       for (let at = text.indexOf(` ${key} `); at >= 0; at = text.indexOf(` ${key} `, at + 1)) {
         const line = lineAt(at);

@@ -71,7 +71,7 @@ export function ownerHint(
   pool: string,
   address: Address,
 ): string | undefined {
-  const line = ownerLine(files, place, pool, address);
+  const line = findOwnerLine(files, place, pool, address);
   return line?.obstacle === 'own' ? undefined : line?.name;
 }
 
@@ -82,7 +82,7 @@ export type OwnerLine = Readonly<Record<'name' | 'obstacle' | 'detail', string>>
  * Finds the first owner hint that covers the address. The result's `obstacle`, which says why the block is unavailable,
  * can be any string, because a newer agent may write values that this version does not know.
  */
-export function ownerLine(
+export function findOwnerLine(
   files: Files,
   place: RunPlace,
   pool: string,

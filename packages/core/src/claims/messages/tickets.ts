@@ -7,7 +7,13 @@
 import { overlaps } from '../../address/index.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import type { Files } from '../types.ts';
-import { askForBlock, type PoolWish, renewMsOf, renewWishMs, requestFileName } from './wanted.ts';
+import {
+  askForBlock,
+  type PoolWish,
+  renewIntervalMs,
+  renewWishMs,
+  requestFileName,
+} from './wanted.ts';
 
 /** The directory of the tickets. Only agents that wake waiters create it. */
 export function ticketsPath(place: RunPlace): string {
@@ -23,11 +29,11 @@ export interface TicketName {
   readonly sinceMs: number;
 }
 
-const ticketShape = /^([^@]+)@(\d+)-[0-9a-f]+$/;
+const ticketPattern = /^([^@]+)@(\d+)-[0-9a-f]+$/;
 
 /** Parses `<wish>@<since>-<id>`. Returns undefined for other names, such as that of a ticket under construction. */
 export function parseTicketName(name: string): TicketName | undefined {
-  const [, requestName, since] = ticketShape.exec(name) ?? [];
+  const [, requestName, since] = ticketPattern.exec(name) ?? [];
   return requestName === undefined ? undefined : { name, requestName, sinceMs: Number(since) };
 }
 
@@ -61,7 +67,7 @@ export class BlockRequester<T extends Ticket> {
   readonly #host: TicketHost<T>;
   readonly #dueAtMs = new Map<string, number>();
   #id: string | undefined;
-  #held: { readonly path: string; readonly ticket: T | undefined } | undefined;
+  #current: { readonly path: string; readonly ticket: T | undefined } | undefined;
 
   constructor(host: TicketHost<T>) {
     this.#host = host;
@@ -74,20 +80,21 @@ export class BlockRequester<T extends Ticket> {
   request(place: RunPlace, request: PoolWish, sinceMs?: number): PendingRequest<T> {
     const { pool, excluded, requested, isFreeOnly } = request;
     const host = this.#host;
-    const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
-    const constraints = { excluded: near, requested, isFreeOnly };
+    const exclusions = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
+    const constraints = { excluded: exclusions, requested, isFreeOnly };
     const name = requestFileName(pool.name, constraints);
     // Create the ticket first, because the request makes the agent count tickets.
-    const isNew = sinceMs !== undefined && this.#hold(`${ticketsPath(place)}/${name}@${sinceMs}`);
-    const ticket = this.#held?.ticket;
+    const isNew =
+      sinceMs !== undefined && this.#ensureTicket(`${ticketsPath(place)}/${name}@${sinceMs}`);
+    const ticket = this.#current?.ticket;
     const nowMs = host.nowMs();
     let dueAtMs = this.#dueAtMs.get(name) ?? nowMs;
     if (isNew || nowMs >= dueAtMs) {
       askForBlock(host.files, place, pool.name, constraints);
       // The ADD can repeat its block request less often if the agent retries the request itself. The agent can do that
       // only for an ADD that has a ticket.
-      const isRepeated = ticket && (!requested || request.isMoving);
-      dueAtMs = nowMs + (isRepeated ? renewWishMs : renewMsOf(pool));
+      const isRetriedByAgent = ticket && (!requested || request.isMoving);
+      dueAtMs = nowMs + (isRetriedByAgent ? renewWishMs : renewIntervalMs(pool));
       this.#dueAtMs.set(name, dueAtMs);
     }
     return { ticket, dueInMs: dueAtMs - nowMs };
@@ -95,24 +102,27 @@ export class BlockRequester<T extends Ticket> {
 
   /** Removes the ticket, if there is one. */
   end(): void {
-    const held = this.#held;
-    this.#held = undefined;
-    if (held?.ticket === undefined) return;
-    held.ticket.close();
-    this.#host.files.unlink(held.path);
+    const current = this.#current;
+    this.#current = undefined;
+    if (current?.ticket === undefined) return;
+    current.ticket.close();
+    this.#host.files.unlink(current.path);
   }
 
   /** Ensures that this request has a ticket. Returns true if it had to create one. */
-  #hold(stem: string): boolean {
+  #ensureTicket(stem: string): boolean {
     const host = this.#host;
     if (host.openTicket === undefined) return false;
     this.#id ??= host.randomId().slice(0, 12);
     const path = `${stem}-${this.#id}`;
-    const held = this.#held;
-    if (held?.path === path && (held.ticket === undefined || host.files.lstat(path) !== 'ENOENT'))
+    const current = this.#current;
+    if (
+      current?.path === path &&
+      (current.ticket === undefined || host.files.lstat(path) !== 'ENOENT')
+    )
       return false;
     this.end();
-    this.#held = { path, ticket: host.openTicket(path) };
-    return this.#held.ticket !== undefined;
+    this.#current = { path, ticket: host.openTicket(path) };
+    return this.#current.ticket !== undefined;
   }
 }

@@ -3,7 +3,7 @@
  * a file `<id>.json`. Each ADD has its own id, so a report also proves that the agent ran after the ADD began.
  */
 import type { Cidr } from '../../address/types.ts';
-import { namesIn, targetOf } from '../layout/access.ts';
+import { namesIn, readLinkTarget } from '../layout/access.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import type { FileError, Files } from '../types.ts';
 
@@ -36,7 +36,7 @@ export interface VmReport {
 export const maxVmAddresses = 64;
 const maxReportBytes = 1024 * maxVmAddresses;
 /** The age in milliseconds at which a question or a report counts as left behind by a killed ADD. */
-const abandonedMs = 60_000;
+const abandonedAfterMs = 60_000;
 
 function directoryOf(place: RunPlace): string {
   return `${place.boot}/vms`;
@@ -59,17 +59,22 @@ export function readVmReport(files: Files, place: RunPlace, id: string): VmRepor
 }
 
 /** For the plugin: removes its question about where a VM runs, and the agent's report. */
-export function endVmQuestion(files: Files, place: RunPlace, id: string): void {
+export function removeVmQuery(files: Files, place: RunPlace, id: string): void {
   for (const name of [id, `${id}.json`]) files.unlink(`${directoryOf(place)}/${name}`);
 }
 
 /** For the agent: reads the open questions about where VMs run, and removes abandoned files. */
-export function vmQuestions(files: Files, place: RunPlace, wallMs: number): readonly VmQuestion[] {
+export function readVmQueries(
+  files: Files,
+  place: RunPlace,
+  wallMs: number,
+): readonly VmQuestion[] {
   return [...namesIn(files, directoryOf(place))].sort().flatMap((id) => {
     const path = `${directoryOf(place)}/${id}`;
     const stat = files.lstat(path);
-    if (typeof stat !== 'string' && wallMs - stat.mtimeMs > abandonedMs) files.unlink(path);
-    const [, key, vm] = /^([0-9a-f]{1,8}) (\S{1,512})$/.exec(targetOf(files, path) ?? '') ?? [];
+    if (typeof stat !== 'string' && wallMs - stat.mtimeMs > abandonedAfterMs) files.unlink(path);
+    const [, key, vm] =
+      /^([0-9a-f]{1,8}) (\S{1,512})$/.exec(readLinkTarget(files, path) ?? '') ?? [];
     return key && vm && /^[0-9a-f]{1,32}$/.test(id) ? [{ id, key, vm }] : [];
   });
 }

@@ -40,14 +40,14 @@ export const renewWishMs = 1_000;
  * The shorter interval for repeating a block request, for blocks so small that other containers may use up a new one at
  * once.
  */
-const renewInTinyMs = 100;
+const smallBlockRenewMs = 100;
 
 /** How often a request for a block of this pool is repeated. Milliseconds. */
-export function renewMsOf({
+export function renewIntervalMs({
   prefix,
   blockLength,
 }: Pick<OpenPool, 'prefix' | 'blockLength'>): number {
-  return bitsOf(prefix.family) - blockLength <= 4 ? renewInTinyMs : renewWishMs;
+  return bitsOf(prefix.family) - blockLength <= 4 ? smallBlockRenewMs : renewWishMs;
 }
 
 /** How long an ADD waits for a new block before it takes an address in cooldown. Opening one usually takes a few ms. */
@@ -56,7 +56,7 @@ export const newBlockMs = 100;
 /** The length limit of a link's target. If the exclusions do not fit, the largest prefixes are kept. */
 const maxTargetChars = 3_000;
 
-const freeOnly = '-free';
+const freeOnlySuffix = '-free';
 
 /** The constraints of a block request. Only exclusions that overlap the pool matter. */
 interface AskedFor {
@@ -72,7 +72,7 @@ export function askForBlock(
   pool: string,
   more: AskedFor = {},
 ): FileError {
-  const target = targetOf(more);
+  const target = formatTarget(more);
   const path = `${wantedPath(place)}/${nameOf(pool, target)}`;
   if (target === '') {
     const error = files.mkdir(path);
@@ -85,17 +85,17 @@ export function askForBlock(
 }
 
 /** The file name of a request in `wanted/`. Equal requests have the same name. */
-export function requestFileName(pool: string, more: AskedFor): string {
-  return nameOf(pool, targetOf(more));
+export function requestFileName(pool: string, constraints: AskedFor): string {
+  return nameOf(pool, formatTarget(constraints));
 }
 
 function nameOf(pool: string, target: string): string {
   return target === '' ? pool : `${pool}:${hashOf(target)}`;
 }
 
-function targetOf({ excluded = [], requested, isFreeOnly }: AskedFor): string {
-  if (requested !== undefined) return textOf(requested);
-  return excludedText(excluded) + (isFreeOnly ? freeOnly : '');
+function formatTarget({ excluded = [], requested, isFreeOnly }: AskedFor): string {
+  if (requested !== undefined) return formatRequested(requested);
+  return excludedText(excluded) + (isFreeOnly ? freeOnlySuffix : '');
 }
 
 /** A hash of a request's exclusions, by which the plugin recognizes the agent's answer to it. */
@@ -103,7 +103,7 @@ export function exclusionsHash(excluded: readonly Prefix[]): string {
   return hashOf(excludedText(excluded));
 }
 
-function textOf(address: Address): string {
+function formatRequested(address: Address): string {
   return `=${formatPrefix(enclosingPrefix(address, bitsOf(address.family)))}`;
 }
 
@@ -127,8 +127,8 @@ export function readWanted(files: Files, place: RunPlace): readonly FoundWish[] 
     if (!isPoolName(pool)) return [];
     const read = name === pool ? undefined : files.readlink(`${wantedPath(place)}/${name}`);
     const target = read === undefined || typeof read === 'string' ? '' : read.target;
-    const only = target.endsWith(freeOnly) ? { isFreeOnly: true } : {};
-    return [{ name, pool, ...parseTarget(target), ...only }];
+    const flags = target.endsWith(freeOnlySuffix) ? { isFreeOnly: true } : {};
+    return [{ name, pool, ...parseTarget(target), ...flags }];
   });
 }
 

@@ -273,7 +273,7 @@ export type Input =
     }
   /**
    * Reports that an ADD found no free address in this pool, and waits. `count` is the number of ADDs that wait with the
-   * same request (default: 1). `vm` identifies the VM whose pod needs the `requested` address: see `vmOf`.
+   * same request (default: 1). `vm` identifies the VM whose pod needs the `requested` address: see `vmInterfaceId`.
    */
   | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceWish)
   /**

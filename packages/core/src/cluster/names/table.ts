@@ -7,7 +7,7 @@
  */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
-import { followsNames, maxNames } from '../../claims/messages/namesFile.ts';
+import { isStickyAcrossNodes, maxNames } from '../../claims/messages/namesFile.ts';
 import { sha256Hex, utf8 } from '../../crypto/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { NameBinding, Piece } from '../contract/index.ts';
@@ -15,7 +15,9 @@ import { blockKey, type Names, type NodeState, type Turn } from '../state/index.
 
 /** True for a pool whose sticky addresses follow their names from node to node. */
 export function isFollowing(pool: Pool | undefined): boolean {
-  return pool?.stickyMs !== undefined && followsNames({ ...pool, prefix: prefixOf(pool.prefix) });
+  return (
+    pool?.stickyMs !== undefined && isStickyAcrossNodes({ ...pool, prefix: prefixOf(pool.prefix) })
+  );
 }
 
 /** The key of an address in the maps of `Names`. */

@@ -14,9 +14,9 @@ import {
 } from '@hedgerow/core/internal/durable';
 import {
   addressOf,
-  bindingAt,
+  buildBinding,
   durableId,
-  placeOfBinding,
+  locateBinding,
 } from '@hedgerow/core/internal/durableClaims';
 import { durableLevel } from '@hedgerow/core/internal/levels';
 import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
@@ -297,7 +297,7 @@ async function claimMissing(
     parts.durable.reconcile(id);
     const address = await claimAddress(parts, id, pool, { ...request, requested, signal });
     if (!address.ok) return address;
-    claimed.push(bindingAt(key, placeIn(pool, address.value)));
+    claimed.push(buildBinding(key, placeIn(pool, address.value)));
   }
   // Check again, because other allocations or a `leave` may have begun while this call waited.
   const allowed = claimed.length === 0 ? ok(undefined) : checkCapacity(parts, claimed.length);
@@ -368,7 +368,7 @@ function reportOf({ env, durable }: Needs, binding: DurableBinding): readonly Du
   return [
     {
       ...(name !== undefined && { name }),
-      ...allocationOf({ ...bookPool(pool), restMs: 0 }, placeOfBinding(binding).address),
+      ...allocationOf({ ...bookPool(pool), restMs: 0 }, locateBinding(binding).address),
     },
   ];
 }

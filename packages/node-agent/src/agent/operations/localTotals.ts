@@ -3,7 +3,7 @@ import { type Address, contains, type Prefix, prefixOf, subtract } from '@hedger
 import { bookPool } from '@hedgerow/core/book';
 import { namesIn, poolsPath, restLeft } from '@hedgerow/core/claims';
 import { shownHoldings } from '@hedgerow/core/cluster';
-import { placeOfBinding } from '@hedgerow/core/internal/durableClaims';
+import { locateBinding } from '@hedgerow/core/internal/durableClaims';
 import { isFollowing } from '@hedgerow/core/internal/names';
 import { countAllocatable } from '@hedgerow/core/internal/pool';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
@@ -120,7 +120,7 @@ function* inventoryOf(parts: Sources, pool: Pool, claimed: readonly string[]): S
     yield;
   }
   for (const binding of parts.durable.bound.values()) {
-    if (binding.pool === pool.name) add(inUse, placeOfBinding(binding).address);
+    if (binding.pool === pool.name) add(inUse, locateBinding(binding).address);
     yield;
   }
   const place = placeOf(parts);

@@ -6,7 +6,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { awaitsOperator } from '@hedgerow/core/internal/copies';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
 import { isFollowing } from '@hedgerow/core/internal/names';
-import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
+import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
 import { hasSynchronized } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { ForeignStatus } from '../../contract/status.ts';
@@ -91,12 +91,12 @@ export function vmWarnings(
   claims: readonly NamedClaim[],
 ): readonly Condition[] {
   const launchers = claims.filter(
-    ({ pod = '', attachment }) => !isPodNetwork(attachment) && isLauncher(pod),
+    ({ pod = '', attachment }) => !isPodNetwork(attachment) && isVmLauncher(pod),
   );
   return pools.flatMap((pool) => {
     const pods = launchers
       .flatMap(({ pool: name, pod = '' }) => (name === pool.name ? [pod] : []))
-      .filter((pod) => !isFollowing(pool) || lastingName(pod) === undefined);
+      .filter((pod) => !isFollowing(pool) || stickyNameOf(pod) === undefined);
     const [first, ...others] = [...new Set(pods)].sort();
     if (first === undefined) return [];
     const args = { pool: pool.name, pod: first, others: others.length };

@@ -5,8 +5,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import {
-  seenNames,
-  vmQuestions,
+  listObservedNames,
+  readVmQueries,
   writeNames,
   writeVmReport,
 } from '@hedgerow/core/internal/nameFiles';
@@ -46,8 +46,8 @@ export function watchNames(parts: Parts): Tasks['names'] {
     if (isStopped || shell.state.names === undefined) return watch([]);
     const atMs = Date.now();
     const pools = parts.pools.filter(isFollowing);
-    const addresses = pools.flatMap(({ name }) => seenNames(nodeFiles, place, name));
-    const seen = { addresses, questions: vmQuestions(nodeFiles, place, atMs) };
+    const addresses = pools.flatMap(({ name }) => listObservedNames(nodeFiles, place, name));
+    const seen = { addresses, questions: readVmQueries(nodeFiles, place, atMs) };
     if (shell.state.names.seen === undefined || !isDeepStrictEqual(seen, last)) {
       watch(addresses);
       shell.dispatch({ type: 'namesSeen', ...seen, atMs });

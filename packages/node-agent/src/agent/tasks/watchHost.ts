@@ -10,7 +10,7 @@ import {
   warningText,
 } from '@hedgerow/core/internal/diagnostics';
 import { isInForce } from '@hedgerow/core/internal/fence';
-import { isLauncher } from '@hedgerow/core/internal/podNames';
+import { isVmLauncher } from '@hedgerow/core/internal/podNames';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
 import { announcedInPool } from '../../host/machine/poolAddresses.ts';
 import {
@@ -94,7 +94,7 @@ export function watchHost(parts: Needs, hooks: Hooks): Tasks['host'] {
     if (isScanning) return;
     isScanning = true;
     ofHost = (await scanNetworks(parts)) ?? ofHost;
-    claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isLauncher(pod));
+    claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isVmLauncher(pod));
     isScanning = false;
     hooks.onScan();
     updateReports();

@@ -6,7 +6,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';
-import { lastingName } from '@hedgerow/core/internal/podNames';
+import { stickyNameOf } from '@hedgerow/core/internal/podNames';
 import * as z from 'zod';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { cidrIn } from './goJson.ts';
@@ -136,7 +136,7 @@ export function withPodName(
 ): Foreign & Pick<Step, 'stickyName'> {
   const name = each.name || entryFor(cache, each)?.pod;
   if (!name) return each;
-  const lasting = lastingName(name);
+  const lasting = stickyNameOf(name);
   if (lasting === undefined) return { ...each, name };
   return { ...each, name, stickyName: `${lasting}:${each.interface}` };
 }

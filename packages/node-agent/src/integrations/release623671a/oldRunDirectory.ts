@@ -12,7 +12,7 @@ import {
   poolFilePath,
   type RunPlace,
 } from '@hedgerow/core/claims';
-import { layoutIn } from '@hedgerow/core/internal/layouts';
+import { readLayoutVersion } from '@hedgerow/core/internal/layouts';
 import { convertLayout1 } from '@hedgerow/core/internal/release623671a';
 import * as z from 'zod';
 import { nodeFiles, rootProblem } from '../../rundir/index.ts';
@@ -80,7 +80,7 @@ export function readOldClaims(place: RunPlace, { stored, published }: OldState):
  */
 export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Result<void> {
   const agent = readJson(agentPath(place.root), agentShape);
-  const isDone = layoutIn(nodeFiles, place.root) === layoutVersion;
+  const isDone = readLayoutVersion(nodeFiles, place.root) === layoutVersion;
   if (!isThere(place) || agent === undefined || isDone) return ok(undefined);
   const withCooldown = pools.map((pool) => {
     const file = readJson(poolFilePath(place, pool.name), poolFileShape);
