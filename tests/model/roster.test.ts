@@ -2,11 +2,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
-  ended,
   forceForgetProof,
   network,
+  sealProof,
 } from '../../packages/core/src/cluster/reducer/testEntries.ts';
-import { emptySet } from '../../packages/core/src/cluster/reducer/testSets.ts';
+import { emptyReplica } from '../../packages/core/src/cluster/reducer/testSets.ts';
 import { fakeSigner } from '../../packages/core/src/crypto/index.ts';
 import { signMember } from '../../packages/core/src/entries/names.ts';
 
@@ -26,14 +26,14 @@ const announcement = fc
 const entry = fc.oneof(
   announcement,
   announcement,
-  member.map(ended),
+  member.map(sealProof),
   member.map((each) => forceForgetProof(each, 'a')),
 );
 
 it('the index of present members and zones matches a full scan, for entries in any order', () => {
   fc.assert(
     fc.property(fc.array(entry, { maxLength: 16 }), (entries) => {
-      const set = emptySet('a');
+      const set = emptyReplica('a');
       for (const each of entries) {
         const update = set.prepare([each]);
         if (update !== undefined) set.receive(update);

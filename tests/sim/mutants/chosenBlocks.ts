@@ -4,7 +4,7 @@ import {
   eligibleBlock,
   ineligibleBlocks,
   type Piece,
-  usableChosen,
+  usableChosenBlocks,
 } from '@hedgerow/core/internal/offline';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { Random } from '@hedgerow/core/testing/chance';
@@ -43,7 +43,9 @@ class Program {
   canUse({ prefix }: Piece): boolean {
     const { state, replica } = this.node;
     return Boolean(
-      state && replica && usableChosen(state, { replica }).some((each) => each.prefix === prefix),
+      state &&
+        replica &&
+        usableChosenBlocks(state, { replica }).some((each) => each.prefix === prefix),
     );
   }
 

@@ -442,7 +442,7 @@ const steps = {
   requested: ({ target }) => privateState(target)?.handovers?.requests.size === 1,
   closing: ({ holder, prefix }) => phaseOn(holder, prefix) === 'lent',
   writing: ({ holder }) =>
-    privateState(holder)?.handovers?.lendings.size === 1 &&
+    privateState(holder)?.handovers?.receivedRequests.size === 1 &&
     holder.state?.register.writing !== undefined,
   promised: ({ holder, prefix }) => holdingOn(holder, prefix)?.promisedTo !== undefined,
   borrowed: ({ target, prefix }) => phaseOn(target, prefix) === 'borrowed',

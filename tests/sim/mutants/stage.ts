@@ -1,6 +1,6 @@
 // What situations for mutants are made of.
 
-import { stateOf } from '@hedgerow/core/internal/state';
+import { internalState } from '@hedgerow/core/internal/state';
 import type * as testing from '@hedgerow/core/testing';
 import type { Cluster, ClusterOptions, SimNode, World } from '@hedgerow/core/testing';
 
@@ -48,8 +48,8 @@ export function at({ nodes }: Cluster, index: number): SimNode {
 }
 
 /** The state of a running node, with its private fields. */
-export function privateState({ state }: SimNode): ReturnType<typeof stateOf> | undefined {
-  return state && stateOf(state);
+export function privateState({ state }: SimNode): ReturnType<typeof internalState> | undefined {
+  return state && internalState(state);
 }
 
 /** Lets time pass. */

@@ -13,8 +13,8 @@ import type {
   RefusalReason,
 } from '../cluster/contract/index.ts';
 import {
+  maxCensusItems,
   maxCooldowns,
-  maxCounted,
   maxDisowned,
   maxHoldDowns,
   maxOffers,
@@ -297,12 +297,12 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     isShut: z.boolean(),
     own: z.exactOptional(stuck),
     consent: z.exactOptional(signature),
-    held: z.array(z.strictObject(piece)).max(maxCounted),
-    leaving: z.array(z.strictObject({ ...piece, to: member })).max(maxCounted),
+    held: z.array(z.strictObject(piece)).max(maxCensusItems),
+    leaving: z.array(z.strictObject({ ...piece, to: member })).max(maxCensusItems),
     additions: z.array(z.strictObject({ record, epoch: counter, ballot })).max(maxOwners),
     dealings: z
       .array(z.strictObject({ member, out: counter, given: counter, taken: counter }))
-      .max(maxCounted),
+      .max(maxCensusItems),
     owned: z.string().regex(/^([0-9a-f]{64})?$/, '64 hex digits, or nothing'),
     problem: z.exactOptional(z.string().max(maxTextLength)),
   }),

@@ -1,7 +1,12 @@
 /** Durable addresses in the register, for the agent. */
-export { hasEnded, isVacating, isWritingDurable, knowsDurable } from '../cluster/blocks/index.ts';
+export {
+  hasSelfDeparted,
+  isVacating,
+  isWritingDurable,
+  mayChangeDurable,
+} from '../cluster/blocks/index.ts';
 export { maxHoldings } from '../cluster/contract/index.ts';
-export { knownDurable } from '../cluster/guarding/index.ts';
+export { knownDurableCount } from '../cluster/guarding/index.ts';
 export { isDurableInheritable } from '../cluster/members/index.ts';
 export type { DurableBinding, DurableChange } from '../estate/changes.ts';
 export {

@@ -1,3 +1,3 @@
 /** The migration fence, for the agent and for tests. */
-export { isStating, positionOf } from '../cluster/fences/index.ts';
+export { isFencePending, migrationState } from '../cluster/fences/index.ts';
 export * from '../fence/index.ts';

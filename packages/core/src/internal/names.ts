@@ -2,7 +2,7 @@
 export type { NameBinding } from '../cluster/contract/index.ts';
 export {
   bindingsOf,
-  isFollowing,
+  isClusterSticky,
   nameListsOf,
   stickyBindingAt,
   vmReportsOf,

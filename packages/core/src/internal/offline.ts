@@ -2,15 +2,15 @@
 export { departedPins, isStatic } from '../cluster/blocks/index.ts';
 export type { Piece } from '../cluster/contract/index.ts';
 export {
-  awaitedByPins,
   eligibleBlock,
   ineligibleBlocks,
   isCutOff,
   isServingOffline,
+  membersBlockingPins,
   offlineBlocksOf,
   offlineCount,
-  offlineTerm,
+  offlineValidity,
   pinnedBlocksOf,
-  usableChosen,
+  usableChosenBlocks,
 } from '../cluster/supply/index.ts';
 export { maxPins, signPins } from '../membership/pins.ts';

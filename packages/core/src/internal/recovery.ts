@@ -4,22 +4,22 @@ export {
   isHeldForPin,
   isHoldDownExtended,
   isServing,
-  wantedForProbe,
+  prefixesToProbeFirst,
 } from '../cluster/blocks/index.ts';
 export { hasSynchronized, seemsAlive } from '../cluster/members/index.ts';
-export { heldDownFor } from '../cluster/recovery/index.ts';
+export { holdDownFormerOwners } from '../cluster/recovery/index.ts';
 export {
-  dueForProbe,
+  holdingsToProbe,
+  minSilenceMs,
   planRemoval,
   previewForget,
   remediesOf,
-  settleMs,
   unattendedSteps,
   waitingForHoldDowns,
 } from '../cluster/reducer/index.ts';
 export {
-  guardedFrom,
   hasConfirmedQuorum,
   isIsolated,
+  minGuardedMembers,
   storesRegisterAlone,
 } from '../cluster/register/index.ts';

@@ -1,2 +1,2 @@
 /** The private fields of a node's state, for the agent. */
-export { stateOf } from '../cluster/state/index.ts';
+export { internalState } from '../cluster/state/index.ts';

@@ -62,7 +62,7 @@ export type AcceptorInput<V, C> =
 
 /**
  * An action that an acceptor requests. The caller performs the actions in order, and answers each `persist` with
- * `persisted` or `persistFailed`.
+ * `persisted` or `onPersistFailed`.
  */
 export type AcceptorEffect<V, C> =
   | { readonly type: 'persist'; readonly record: AcceptorRecord<V, C> }

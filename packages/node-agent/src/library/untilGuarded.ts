@@ -3,7 +3,7 @@
  * one that is lost without guardians can only be removed by force.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { guardedFrom } from '@hedgerow/core/internal/recovery';
+import { minGuardedMembers } from '@hedgerow/core/internal/recovery';
 import type { Agent } from '../contract/agent.ts';
 
 type Needs = Pick<Agent, 'members' | 'status'>;
@@ -23,12 +23,12 @@ function isGuarded(agent: Needs): boolean {
   const current = agent.members().filter(({ isGone }) => !isGone);
   const running =
     agent.status().sharedNames?.voters ?? current.filter(({ connected }) => connected);
-  if (running.length < guardedFrom) return true;
+  if (running.length < minGuardedMembers) return true;
   const currentIds = new Set(current.map(({ member }) => member));
   return current
     .filter(({ connected }) => connected)
     .every(({ guardians }) => {
       const remaining = guardians?.members.filter((member) => currentIds.has(member)) ?? [];
-      return remaining.length >= guardedFrom;
+      return remaining.length >= minGuardedMembers;
     });
 }

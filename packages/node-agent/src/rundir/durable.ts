@@ -27,8 +27,8 @@ import {
   durableKey,
   escapeName,
   isWritingDurable,
-  knowsDurable,
   maxWeightWithNames,
+  mayChangeDurable,
   nameHashOf,
   namesOf,
   weightOf,
@@ -191,7 +191,7 @@ export class DurableAddresses {
       if (isLogged && was) this.#log('released', this.#row(was));
       if (isLogged && is) this.#log('allocated', this.#row(is));
       this.#trackDuplicate(id, isLogged);
-      if (was && !this.#pending.has(id) && knowsDurable(state) && !state.isLeaving)
+      if (was && !this.#pending.has(id) && mayChangeDurable(state) && !state.isLeaving)
         this.#endangered.set(id, [was, this.#label(was)]);
     }
   }
@@ -309,7 +309,7 @@ export class DurableAddresses {
     if (hasEnded()) {
       this.#pending.clear();
       this.stored({ holdings: [] }, false);
-    } else if (!knowsDurable(state)) return false;
+    } else if (!mayChangeDurable(state)) return false;
     if (!isWritingDurable(state)) this.#write();
     for (const binding of this.#vacated.advance(this.blocks).flatMap(bindingsOf))
       this.recheck(durableId(binding));

@@ -30,7 +30,7 @@ import {
 import type { BlockUsage } from '@hedgerow/core/cluster';
 import {
   type DurableBinding,
-  hasEnded,
+  hasSelfDeparted,
   isDurableInheritable,
 } from '@hedgerow/core/internal/durable';
 import { buildBinding, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
@@ -45,7 +45,7 @@ import {
   writeVmQuery,
   writeVmReport,
 } from '@hedgerow/core/internal/nameFiles';
-import { isFollowing } from '@hedgerow/core/internal/names';
+import { isClusterSticky } from '@hedgerow/core/internal/names';
 import { type BlockStock, countFreeByBlock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
@@ -205,7 +205,7 @@ export class ClaimsRunDir implements RunDir {
   }
 
   seenNames(): ReturnType<typeof listObservedNames> {
-    const pools = [...this.pools.values()].filter(isFollowing);
+    const pools = [...this.pools.values()].filter(isClusterSticky);
     return pools.flatMap(({ name }) => listObservedNames(this.files, this.place, name));
   }
 
@@ -230,7 +230,7 @@ export class ClaimsRunDir implements RunDir {
     more?: Parameters<RunDir['add']>[3],
   ): readonly number[] | undefined {
     const { files, place } = this;
-    const isFollowed = pools.some((name) => isFollowing(this.pools.get(name)));
+    const isFollowed = pools.some((name) => isClusterSticky(this.pools.get(name)));
     if (!more?.name?.startsWith('virt-launcher-') || !isFollowed)
       return this.allocate(container, pools, more);
     const attachment = attachmentOf(container);
@@ -379,7 +379,7 @@ export class ClaimsRunDir implements RunDir {
         notes,
         state,
         dispatch: (input) => node.take(input),
-        hasEnded: () => hasEnded(state, { replica }),
+        hasEnded: () => hasSelfDeparted(state, { replica }),
         isInheritable: () => isDurableInheritable({ replica: node.replica ?? replica }),
         nowMs: () => node.cluster.nowMs,
       });

@@ -5,7 +5,7 @@ import {
   durableCount,
   durableKey,
   isDurableInheritable,
-  knowsDurable,
+  mayChangeDurable,
 } from '@hedgerow/core/internal/durable';
 import { durableId } from '@hedgerow/core/internal/durableClaims';
 import { durableEvents, noteAnswer, noteRelease } from '@hedgerow/core/internal/durableTesting';
@@ -49,7 +49,7 @@ function serve(node: Machine, random: Random | undefined): void {
   if (!durable || !state || node.pausedUntilMs > cluster.nowMs) return;
   const isBusy = durable.pending.size > 0;
   const isOver = cluster.healedAtMs !== undefined || (node.isLeaving && releasesOnLeave(node));
-  if (knowsDurable(state)) {
+  if (mayChangeDurable(state)) {
     for (const [id, binding] of durable.bound) {
       if (durable.pending.has(id)) continue;
       if (isOver) release(node, durable, binding);

@@ -23,24 +23,24 @@ import {
 export function beginCooldown(turn: Turn, { pool, prefix }: Piece, leftMs: number): void {
   const { state, env } = turn;
   const cooldown = { pool, prefix, untilMs: env.nowMs + leftMs };
-  remember(state, [cooldown]);
+  addCooldowns(state, [cooldown]);
   for (const { member } of estateOf(state).guardians.members)
     if (member !== state.member) sendCooldowns(turn, member, [cooldown]);
 }
 
 /** Tells the recipient of a grant of the cooldowns in it. Call it before sending the grant. */
-export function passOnCooldowns(turn: Turn, to: MemberId, granted: Piece): void {
-  const inside = cooldownsOf(turn.state).filter(
+export function sendGrantCooldowns(turn: Turn, to: MemberId, granted: Piece): void {
+  const inGrant = listCooldowns(turn.state).filter(
     ({ pool, prefix }) =>
       pool === granted.pool && overlaps(prefixOf(prefix), prefixOf(granted.prefix)),
   );
-  sendCooldowns(turn, to, inside);
+  sendCooldowns(turn, to, inGrant);
 }
 
 /** Tells a peer that has sent `hello` of the cooldowns in its own space, because its agent may have restarted. */
-export function remindOfCooldowns(turn: Turn, to: MemberId): void {
+export function resendCooldowns(turn: Turn, to: MemberId): void {
   const { view } = turn.env.replica;
-  const owned = cooldownsOf(turn.state).filter(
+  const owned = listCooldowns(turn.state).filter(
     ({ pool, prefix }) => view.lookup(pool, prefix)?.owner === to,
   );
   sendCooldowns(turn, to, owned);
@@ -62,29 +62,29 @@ export function onCooldowns(
     const untilMs = Math.min(env.nowMs + leftMs, (isOwn ? state.startedAtMs : env.nowMs) + restMs);
     return untilMs > env.nowMs ? [{ pool, prefix, untilMs }] : [];
   });
-  remember(state, valid);
+  addCooldowns(state, valid);
 }
 
 /** Drops the cooldowns that have ended. */
-export function cooldownsDue({ state, env }: Turn): void {
+export function expireCooldowns({ state, env }: Turn): void {
   if (cooldownsWakeMs(state) > env.nowMs) return;
   const running = [...(state.cooldowns ?? [])].filter(([, { untilMs }]) => untilMs > env.nowMs);
   sliceOf(state, 'blocks').cooldowns = new Map(running);
 }
 
 /** When the next cooldown ends, in one pool or in all. */
-export function cooldownsWakeMs({ cooldowns }: State, only?: string): number {
+export function cooldownsWakeMs({ cooldowns }: State, onlyPool?: string): number {
   let atMs = Number.POSITIVE_INFINITY;
   for (const { pool, untilMs } of cooldowns?.values() ?? [])
-    if (only === undefined || pool === only) atMs = Math.min(atMs, untilMs);
+    if (onlyPool === undefined || pool === onlyPool) atMs = Math.min(atMs, untilMs);
   return atMs;
 }
 
-function cooldownsOf({ cooldowns }: State): readonly Cooldown[] {
+function listCooldowns({ cooldowns }: State): readonly Cooldown[] {
   return [...(cooldowns?.values() ?? [])];
 }
 
-function remember(state: State, added: readonly Cooldown[]): void {
+function addCooldowns(state: State, added: readonly Cooldown[]): void {
   const all = new Map(state.cooldowns);
   for (const each of added) {
     const key = blockKey(each.pool, each.prefix);

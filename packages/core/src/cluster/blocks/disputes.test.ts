@@ -1,20 +1,20 @@
 import { expect, it } from 'vitest';
 import { overlaps, prefixOf } from '../../address/index.ts';
 import { pool } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
-import { closeContradicted } from './disputes.ts';
-import { estateFor } from './estateFor.ts';
-import { letGo, noteFound } from './letGo.ts';
+import { bootedNode } from '../reducer/testNode.ts';
+import { closeContradictedBlocks } from './disputes.ts';
+import { usableEstate } from './estateFor.ts';
+import { closeUnownedBlocks, recordFoundBlocks } from './letGo.ts';
 
 it.each([
   ['another pool', 'before', '10.0.4.0/26'],
   ['larger blocks', pool.name, '10.0.4.0/24'],
 ])('a node opens no space that containers of an earlier member use in %s', (_, name, prefix) => {
-  const node = running();
+  const node = bootedNode();
   const turn = node.turn();
-  noteFound(turn, [{ pool: name, prefix, used: 3 }]);
-  letGo(turn, node.estate);
-  const { holdings } = estateFor(turn, 'open', node.estate);
+  recordFoundBlocks(turn, [{ pool: name, prefix, used: 3 }]);
+  closeUnownedBlocks(turn, node.estate);
+  const { holdings } = usableEstate(turn, 'open', node.estate);
   const overlapping = holdings.filter((each) => overlaps(prefixOf(each.prefix), prefixOf(prefix)));
   expect(overlapping).toEqual([]);
   expect(holdings.length).toBeGreaterThan(1);
@@ -27,7 +27,7 @@ it.each([
 ] as const)(
   'when a checkpoint assigns a block to another member, the node closes it unless it is withdrawn: phase %s',
   (before, after, alarms) => {
-    const node = running();
+    const node = bootedNode();
     const turn = node.turn();
     for (const block of turn.state.blocks.values()) Object.assign(block, { phase: before });
     const view = { hasBase: true, status: () => 'void', lookup: () => ({ owner: 'b' }) };
@@ -35,7 +35,7 @@ it.each([
       checkpoint: { value: {} },
       view: { value: view },
     });
-    closeContradicted({ ...turn, env: { ...turn.env, replica } });
+    closeContradictedBlocks({ ...turn, env: { ...turn.env, replica } });
     expect(node.blocks).toEqual([`10.0.0.0/26 ${after}`]);
     expect(node.alarms).toEqual(alarms);
   },

@@ -8,18 +8,25 @@ import { alarm } from '../../diagnostics/index.ts';
 import type { Holding } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/index.ts';
 import type { Dispute } from '../../ownership/types.ts';
-import { blockKey, estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import {
+  blockKey,
+  clearAlarm,
+  estateOf,
+  type NodeState,
+  raiseAlarm,
+  type Turn,
+} from '../state/index.ts';
 import { closeBlock } from './shut.ts';
 
 /** Closes this node's disputed blocks and raises the alarms. Called after new records or dispute resolutions. */
-export function watchDisputes(turn: Turn): void {
+export function checkDisputes(turn: Turn): void {
   const disputes = turn.env.replica.view.disputes();
-  lowerEnded(turn, disputes);
+  clearResolvedAlarms(turn, disputes);
   if (disputes.length === 0) return;
   for (const dispute of disputes) {
     const { signer: member, pool, prefix, records } = dispute;
     const args = { member, pool, prefix, records };
-    raise(turn, records.join(' '), { ...alarm('dispute', 'granted-twice', args), dispute });
+    raiseAlarm(turn, records.join(' '), { ...alarm('dispute', 'granted-twice', args), dispute });
     for (const holding of estateOf(turn.state).holdings) {
       if (holding.use !== 'committed' || holding.pool !== dispute.pool) continue;
       if (!overlaps(prefixOf(holding.prefix), prefixOf(dispute.prefix))) continue;
@@ -29,15 +36,15 @@ export function watchDisputes(turn: Turn): void {
 }
 
 /** Clears the alarms about resolved disputes, and about invalid grants from members that have since been revoked. */
-function lowerEnded(turn: Turn, disputes: readonly Dispute[]): void {
+function clearResolvedAlarms(turn: Turn, disputes: readonly Dispute[]): void {
   const { rulings, admissions, view } = turn.env.replica;
   if (rulings.standing.length === 0) return;
-  const left = new Set(disputes.map(({ records }) => records.join(' ')));
+  const openSubjects = new Set(disputes.map(({ records }) => records.join(' ')));
   for (const [key, { code, member = '' }] of turn.state.alarms) {
     const subject = key.slice('dispute '.length);
-    if (code !== 'dispute' || left.has(subject)) continue;
-    const isOfRecords = view.status(subject.split(' ')[0] ?? '') !== undefined;
-    if (isOfRecords || admissions.isRevoked(member)) lower(turn, 'dispute', subject);
+    if (code !== 'dispute' || openSubjects.has(subject)) continue;
+    const isRecordDispute = view.status(subject.split(' ')[0] ?? '') !== undefined;
+    if (isRecordDispute || admissions.isRevoked(member)) clearAlarm(turn, 'dispute', subject);
   }
 }
 
@@ -56,7 +63,7 @@ export function isContradicted(state: NodeState, view: OwnershipView, holding: H
 }
 
 /** Closes the open blocks that the checkpoint assigns to another member. Their containers keep their addresses. */
-export function closeContradicted(turn: Turn): void {
+export function closeContradictedBlocks(turn: Turn): void {
   const { state, env } = turn;
   if (env.replica.checkpoint === undefined || !state.booted) return;
   const contradicted = estateOf(state).holdings.filter(
@@ -69,7 +76,7 @@ export function closeContradicted(turn: Turn): void {
   );
   for (const { pool, prefix } of blocks) closeBlock(turn, 'doubt', pool, prefix);
   const [first] = blocks;
-  if (first === undefined || state.quarantined) return lower(turn, 'checkpoint', 'space-lost');
+  if (first === undefined || state.quarantined) return clearAlarm(turn, 'checkpoint', 'space-lost');
   const args = { pool: first.pool, prefix: first.prefix, blocks: blocks.length };
-  raise(turn, 'space-lost', alarm('checkpoint', 'space-lost', args));
+  raiseAlarm(turn, 'space-lost', alarm('checkpoint', 'space-lost', args));
 }

@@ -3,31 +3,31 @@
 import type { DurableChange } from '../../estate/changes.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Env, Piece } from '../contract/index.ts';
-import { blockKey, estateOf, mayOpen, type NodeState, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay } from '../writes/index.ts';
+import { blockKey, estateOf, mayOpenBlocks, type NodeState, type Turn } from '../state/index.ts';
+import { isChangePending, queueIntent } from '../writes/index.ts';
 
 /** True once this start has confirmed its register, and has no reason to doubt it. */
-export function knowsDurable(state: NodeState): boolean {
-  return mayOpen(state) && state.register.doubt === undefined;
+export function mayChangeDurable(state: NodeState): boolean {
+  return mayOpenBlocks(state) && state.register.doubt === undefined;
 }
 
 /**
  * Queues changes of durable addresses. They may be dropped, since the shell repeats each until the stored register
  * shows it.
  */
-export function onDurable(turn: Turn, changes: readonly DurableChange[]): void {
-  if (!knowsDurable(turn.state)) return;
-  for (const change of changes) intend(turn, { kind: 'change', change });
+export function onDurableChanges(turn: Turn, changes: readonly DurableChange[]): void {
+  if (!mayChangeDurable(turn.state)) return;
+  for (const change of changes) queueIntent(turn, { kind: 'change', change });
 }
 
 /** True while a change of durable addresses is queued, proposed or being stored. */
 export function isWritingDurable(state: NodeState): boolean {
   const kinds = ['bindDurable', 'unbindDurable', 'nameDurable'] as const;
-  return kinds.some((kind) => isChangeOnItsWay(state, kind));
+  return kinds.some((kind) => isChangePending(state, kind));
 }
 
 /** True for a block with a durable address. */
-export function hasDurable(state: NodeState, { pool, prefix }: Piece): boolean {
+export function hasDurableAddress(state: NodeState, { pool, prefix }: Piece): boolean {
   return estateOf(state).holdings.some(
     (each) => each.durableKeys !== undefined && each.prefix === prefix && each.pool === pool,
   );
@@ -39,7 +39,7 @@ export function isVacating(state: NodeState, { pool, prefix }: Piece): boolean {
 }
 
 /** True once this member has left or was forgotten, and so has no durable addresses. */
-export function hasEnded(state: NodeState, { replica }: Pick<Env, 'replica'>): boolean {
+export function hasSelfDeparted(state: NodeState, { replica }: Pick<Env, 'replica'>): boolean {
   return (
     estateOf(state).sealed === true ||
     replica.registers.isGone(state.member) ||

@@ -6,7 +6,7 @@ import { containing, type Estate, ofUse, without } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Env } from '../contract/index.ts';
-import { estateOf, type NodeState, stateOf } from '../state/index.ts';
+import { estateOf, internalState, type NodeState } from '../state/index.ts';
 import { isContradicted } from './disputes.ts';
 import { capacityOf } from './usable.ts';
 
@@ -19,9 +19,10 @@ type Holdings = Estate['holdings'];
 type Filter = (holdings: Holdings, state: NodeState, view: OwnershipView) => Holdings;
 
 /** Filters out blocks with an address that is live on this host without a claim. */
-const held = removing(
-  (state) => stateOf(state).held,
-  (state) => [...stateOf(state).held.values()].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
+const withoutHeld = createFilter(
+  (state) => internalState(state).held,
+  (state) =>
+    [...internalState(state).held.values()].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
 );
 
 /**
@@ -29,7 +30,7 @@ const held = removing(
  * the exclusion ends. The same holds for blocks that are withheld entirely: a recipient might not know of the machines
  * that use them.
  */
-const forbidden = removing(
+const withoutExcluded = createFilter(
   (state) => state.withheld,
   ({ pools, withheld }) =>
     [...pools.values()].flatMap(({ name, blockLength, exclude = [] }) =>
@@ -40,17 +41,17 @@ const forbidden = removing(
 );
 
 /** Filters out blocks that have left a draining node before the end of their cooldown. */
-const cooling = removing(
-  (state) => stateOf(state).cooldowns,
+const withoutCooldowns = createFilter(
+  (state) => internalState(state).cooldowns,
   (state) =>
-    [...(stateOf(state).cooldowns?.values() ?? [])].map(({ pool, prefix }) => [
+    [...(internalState(state).cooldowns?.values() ?? [])].map(({ pool, prefix }) => [
       pool,
       prefixOf(prefix),
     ]),
 );
 
 /** Filters out blocks in which no address is allocated automatically. */
-const unusable = removing(
+const withoutUnusable = createFilter(
   (state) => state.pools,
   ({ pools }) =>
     [...pools.values()].flatMap((pool) =>
@@ -59,7 +60,7 @@ const unusable = removing(
 );
 
 /** Filters out single-address reserve blocks that are kept for a sticky name. */
-const withoutSticky = removing(
+const withoutSticky = createFilter(
   (state) => state.names?.kept,
   ({ names }, holdings) => {
     const reserve = holdings.filter(({ use }) => use === 'reserve');
@@ -73,31 +74,36 @@ const withoutSticky = removing(
  * Filters out blocks in which old containers still hold every address after a migration. Waiting nodes would pass such
  * a block back and forth. During a migration, fenced blocks are granted, because a node needs a block to become ready.
  */
-const fenced = removing(
+const withoutFenced = createFilter(
   (state) => state.fences,
   ({ pools, fences }, holdings) =>
     [...pools.values()].flatMap((pool) => {
       const fence = fences?.get(pool.name);
       if (fence?.state !== 'ended') return [];
       const reserve = ofUse(holdings, pool.name, 'reserve').map(({ prefix }) => prefixOf(prefix));
-      const taken = fence.fenced.filter((each) => reserve.some((own) => overlaps(own, each)));
-      return blocksFilledBy(pool, taken).map((prefix) => [pool.name, prefix] as const);
+      const fencedPrefixes = fence.fenced.filter((each) =>
+        reserve.some((own) => overlaps(own, each)),
+      );
+      return blocksFilledBy(pool, fencedPrefixes).map((prefix) => [pool.name, prefix] as const);
     }),
 );
 
-/** The prefixes whose blocks have no usable address outside `taken`. */
-function blocksFilledBy(pool: Pool, taken: readonly Prefix[]): readonly Prefix[] {
-  const book = bookPool(pool);
-  const whole = taken.filter(({ length }) => length <= pool.blockLength);
-  const partial = new Map<bigint, { block: Prefix; parts: Prefix[] }>();
-  for (const part of taken.filter(({ length }) => length > pool.blockLength)) {
+/** The prefixes whose blocks have no usable address outside `fencedPrefixes`. */
+function blocksFilledBy(pool: Pool, fencedPrefixes: readonly Prefix[]): readonly Prefix[] {
+  const poolLayout = bookPool(pool);
+  const wholeBlocks = fencedPrefixes.filter(({ length }) => length <= pool.blockLength);
+  const partsByBlock = new Map<bigint, { block: Prefix; parts: Prefix[] }>();
+  for (const part of fencedPrefixes.filter(({ length }) => length > pool.blockLength)) {
     const block = enclosingPrefix(part, pool.blockLength);
-    partial.set(block.value, { block, parts: [...(partial.get(block.value)?.parts ?? []), part] });
+    partsByBlock.set(block.value, {
+      block,
+      parts: [...(partsByBlock.get(block.value)?.parts ?? []), part],
+    });
   }
-  const filled = [...partial.values()].filter(
-    ({ block, parts }) => usableCount(book, block, parts) === 0,
+  const filled = [...partsByBlock.values()].filter(
+    ({ block, parts }) => usableCount(poolLayout, block, parts) === 0,
   );
-  return [...whole, ...filled.map(({ block }) => block)];
+  return [...wholeBlocks, ...filled.map(({ block }) => block)];
 }
 
 type Purpose =
@@ -112,35 +118,53 @@ type Purpose =
   | 'grant';
 
 /** For each purpose, the filters that remove the space which may not be used for it. */
-const leftOut: Readonly<Record<Purpose, readonly Filter[]>> = {
+const filtersByPurpose: Readonly<Record<Purpose, readonly Filter[]>> = {
   /** The space that this node may treat as its own. */
-  own: [uncertain],
+  own: [withoutUncertain],
   /** The space that this node may open for a requested address. */
-  openNamed: [uncertain, forbidden],
+  openNamed: [withoutUncertain, withoutExcluded],
   /** The space that this node may open for any container. */
-  open: [uncertain, forbidden, unusable, withoutSticky, cooling],
+  open: [withoutUncertain, withoutExcluded, withoutUnusable, withoutSticky, withoutCooldowns],
   /** The space that this node may pass on even if containers cannot use it, as it does when it leaves. */
-  transfer: [held, uncertain, unpublished],
+  transfer: [withoutHeld, withoutUncertain, withoutUnpublished],
   /** The same, for a recipient that cannot be told of cooldowns. */
-  transferCooled: [held, uncertain, unpublished, cooling],
+  transferCooled: [withoutHeld, withoutUncertain, withoutUnpublished, withoutCooldowns],
   /** The space that this node may grant to a member that requests a specific block. */
-  grantNamed: [held, uncertain, unpublished, forbidden],
+  grantNamed: [withoutHeld, withoutUncertain, withoutUnpublished, withoutExcluded],
   /** The space that this node counts when it reports its free addresses. This includes sticky addresses. */
-  count: [held, uncertain, unpublished, forbidden, unusable],
+  count: [withoutHeld, withoutUncertain, withoutUnpublished, withoutExcluded, withoutUnusable],
   /** The space that this node may grant to a member that requests any free space. */
-  grant: [held, uncertain, unpublished, forbidden, unusable, fenced, withoutSticky, cooling],
+  grant: [
+    withoutHeld,
+    withoutUncertain,
+    withoutUnpublished,
+    withoutExcluded,
+    withoutUnusable,
+    withoutFenced,
+    withoutSticky,
+    withoutCooldowns,
+  ],
   /** The same, once the cooldowns have ended. */
-  grantSoon: [held, uncertain, unpublished, forbidden, unusable, fenced, withoutSticky],
+  grantSoon: [
+    withoutHeld,
+    withoutUncertain,
+    withoutUnpublished,
+    withoutExcluded,
+    withoutUnusable,
+    withoutFenced,
+    withoutSticky,
+  ],
 };
 
 /** The part of an estate that may be used for a purpose. The default is the estate that the register decided last. */
-export function estateFor(
+export function usableEstate(
   { state, env }: { readonly state: NodeState; readonly env: Pick<Env, 'replica'> },
   purpose: Purpose,
   estate: Estate = estateOf(state),
 ): Estate {
   let { holdings } = estate;
-  for (const filter of leftOut[purpose]) holdings = filter(holdings, state, env.replica.view);
+  for (const filter of filtersByPurpose[purpose])
+    holdings = filter(holdings, state, env.replica.view);
   return holdings === estate.holdings ? estate : { ...estate, holdings };
 }
 
@@ -148,20 +172,23 @@ export function estateFor(
  * For the simulator's checkers: the part of an estate that the pools allow for requested or automatic allocation, even
  * if its ownership is in doubt.
  */
-export function allowedFor(
+export function allowedEstate(
   addresses: 'requested' | 'automatic',
   state: NodeState,
   estate: Estate,
 ): Estate {
-  const holdings = forbidden(estate.holdings, state);
-  return { ...estate, holdings: addresses === 'requested' ? holdings : unusable(holdings, state) };
+  const holdings = withoutExcluded(estate.holdings, state);
+  return {
+    ...estate,
+    holdings: addresses === 'requested' ? holdings : withoutUnusable(holdings, state),
+  };
 }
 
 /**
  * Returns the holdings without disputed space, and without space that another member's containers use on this machine,
  * whatever pool and block size that member had.
  */
-function uncertain(all: Holdings, state: NodeState, view: OwnershipView): Holdings {
+function withoutUncertain(all: Holdings, state: NodeState, view: OwnershipView): Holdings {
   let holdings = all;
   for (const { phase, prefix } of state.blocks.values()) {
     if (phase !== 'lost') continue;
@@ -181,27 +208,28 @@ function uncertain(all: Holdings, state: NodeState, view: OwnershipView): Holdin
  * for that record, and so would all later grants. Example: this node accepted a Byzantine member's record, and crashed
  * before publishing it.
  */
-function unpublished(holdings: Holdings, _state: NodeState, view: OwnershipView): Holdings {
+function withoutUnpublished(holdings: Holdings, _state: NodeState, view: OwnershipView): Holdings {
   const published = holdings.filter(({ record }) => view.status(record) !== undefined);
   return published.length === holdings.length ? holdings : published;
 }
 
 /**
  * Creates a filter that removes the prefixes from `prefixesOf`. Most reducer steps run the filter, so it caches its
- * result until the holdings, the pools or the value of `sourceOf` are replaced.
+ * result until the holdings, the pools or the value of `cacheKeyOf` are replaced.
  */
-function removing(
-  sourceOf: (state: NodeState) => unknown,
+function createFilter(
+  cacheKeyOf: (state: NodeState) => unknown,
   prefixesOf: (state: NodeState, holdings: Holdings) => (readonly [pool: string, Prefix])[],
 ): (holdings: Holdings, state: NodeState) => Holdings {
-  const cache = new WeakMap<Holdings, { pools: unknown; source: unknown; left: Holdings }>();
+  const cache = new WeakMap<Holdings, { pools: unknown; cacheKey: unknown; remaining: Holdings }>();
   return (holdings, state) => {
-    const source = sourceOf(state);
+    const cacheKey = cacheKeyOf(state);
     const cached = cache.get(holdings);
-    if (cached?.pools === state.pools && cached.source === source) return cached.left;
-    let left = holdings;
-    for (const [pool, prefix] of prefixesOf(state, holdings)) left = without(left, pool, prefix);
-    cache.set(holdings, { pools: state.pools, source, left });
-    return left;
+    if (cached?.pools === state.pools && cached.cacheKey === cacheKey) return cached.remaining;
+    let remaining = holdings;
+    for (const [pool, prefix] of prefixesOf(state, holdings))
+      remaining = without(remaining, pool, prefix);
+    cache.set(holdings, { pools: state.pools, cacheKey, remaining });
+    return remaining;
   };
 }

@@ -5,8 +5,8 @@
 import { prefixOf } from '../../address/index.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import type { Input } from '../contract/index.ts';
-import { sliceOf, type Turn, unusableIn } from '../state/index.ts';
-import { noteHeld } from './held.ts';
+import { sliceOf, type Turn, unusablePrefixes } from '../state/index.ts';
+import { setHeldAddresses } from './held.ts';
 import { closeBlock } from './shut.ts';
 
 /** Records which addresses of a pool other machines use, so that they no longer count as free. */
@@ -18,15 +18,15 @@ export function onWithheld(
   if (prefixes.length === 0) withheld.delete(pool);
   else withheld.set(pool, prefixes.map(prefixOf));
   sliceOf(turn.state, 'blocks').withheld = withheld;
-  noteHeld(turn, pool, held);
-  recount(turn);
+  setHeldAddresses(turn, pool, held);
+  recountUsable(turn);
 }
 
 /**
  * Recounts each block's usable addresses, after exclusions or gateways changed. Closes the blocks of a pool that no
  * longer exists, which happens if a Byzantine member added two overlapping pools.
  */
-export function recount(turn: Turn): void {
+export function recountUsable(turn: Turn): void {
   const { state } = turn;
   for (const block of sliceOf(state, 'blocks').blocks.values()) {
     const pool = state.pools.get(block.pool);
@@ -40,7 +40,7 @@ export function recount(turn: Turn): void {
     block.usable = usableCount(
       bookPool(pool),
       prefixOf(block.prefix),
-      unusableIn(state, pool.name),
+      unusablePrefixes(state, pool.name),
     );
   }
 }

@@ -9,12 +9,12 @@ import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
 import { containing, reservedBlock } from '../../estate/index.ts';
 import { maxHoldings } from '../contract/index.ts';
-import { blockKey, estateOf, mayOpen, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay } from '../writes/index.ts';
-import { estateFor } from './estateFor.ts';
+import { blockKey, estateOf, mayOpenBlocks, sliceOf, type Turn } from '../state/index.ts';
+import { isChangePending, queueIntent } from '../writes/index.ts';
+import { usableEstate } from './estateFor.ts';
 
 /** Replaces the list of a pool's addresses that are live on this host without a claim. */
-export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr[]): void {
+export function setHeldAddresses({ state }: Turn, name: string, addresses: readonly Cidr[]): void {
   const held = new Map([...state.held].filter(([, { pool }]) => pool !== name));
   const pool = state.pools.get(name);
   for (const address of addresses) {
@@ -34,13 +34,18 @@ const maxPieces = maxHoldings / 2;
  * Commits the reserve blocks that have held addresses. It commits one block at a time, so that it can check the
  * estate's size limit before each commit.
  */
-export function heldDue(turn: Turn): void {
+export function commitHeldBlocks(turn: Turn): void {
   const { state, env } = turn;
   if (state.held.size === 0) return;
   const estate = estateOf(state);
-  if (!mayOpen(state) || state.isLeaving || estate.sealed || estate.holdings.length > maxPieces)
+  if (
+    !mayOpenBlocks(state) ||
+    state.isLeaving ||
+    estate.sealed ||
+    estate.holdings.length > maxPieces
+  )
     return;
-  if (isChangeOnItsWay(state, 'commit')) return;
+  if (isChangePending(state, 'commit')) return;
   for (const [key, { pool: name, prefix: block }] of state.held) {
     const pool = state.pools.get(name);
     if (pool === undefined || containing(estate.holdings, name, prefixOf(block))?.use !== 'reserve')
@@ -48,9 +53,9 @@ export function heldDue(turn: Turn): void {
     // Ignore this block's own entry in the run directory, which an earlier member on this machine may have left. Such a
     // block stays closed when it is committed, so the commit is safe.
     const blocks = new Map([...state.blocks].filter(([other]) => other !== key));
-    const usable = estateFor({ state: { ...state, blocks }, env }, 'own');
+    const usable = usableEstate({ state: { ...state, blocks }, env }, 'own');
     if (reservedBlock(usable, pool, prefixOf(block)) === undefined) continue;
-    intend(turn, { kind: 'change', change: { kind: 'commit', pool: name, block } });
+    queueIntent(turn, { kind: 'change', change: { kind: 'commit', pool: name, block } });
     return;
   }
 }

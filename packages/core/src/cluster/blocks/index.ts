@@ -6,55 +6,67 @@
 
 export {
   beginCooldown,
-  cooldownsDue,
   cooldownsWakeMs,
+  expireCooldowns,
   onCooldowns,
-  passOnCooldowns,
-  remindOfCooldowns,
+  resendCooldowns,
+  sendGrantCooldowns,
 } from './cooldowns.ts';
-export { closeContradicted, watchDisputes } from './disputes.ts';
+export { checkDisputes, closeContradictedBlocks } from './disputes.ts';
 export {
-  hasDurable,
-  hasEnded,
+  hasDurableAddress,
+  hasSelfDeparted,
   isVacating,
   isWritingDurable,
-  knowsDurable,
-  onDurable,
+  mayChangeDurable,
+  onDurableChanges,
 } from './durable.ts';
-export { allowedFor, estateFor } from './estateFor.ts';
-export { onWithheld, recount } from './excluded.ts';
-export { heldDue } from './held.ts';
-export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
-export { isMovable, isStatic, stayingOffline } from './movable.ts';
+export { allowedEstate, usableEstate } from './estateFor.ts';
+export { onWithheld, recountUsable } from './excluded.ts';
+export { commitHeldBlocks } from './held.ts';
 export {
-  freeCommitted,
-  hasOpen,
-  lateAtMs,
-  openAgain,
-  openAll,
+  closeAllIfSealed,
+  closeUnownedAtStart,
+  closeUnownedBlocks,
+  hasBlocks,
+  recordFoundBlocks,
+} from './letGo.ts';
+export { isMovable, isStatic, retainedOfflineBlocks } from './movable.ts';
+export {
+  countFreeAddresses,
+  hasOpenOrOpening,
+  markLateBlocks,
+  openAllBlocks,
   openBlock,
-  openingDue,
-  openMissing,
+  openDeadlineMs,
+  openMissingBlocks,
   openUnconfirmed,
+  reopenWithdrawn,
 } from './open.ts';
-export { departedPins, pinsOfOthers, waiversDue } from './pinned.ts';
-export { noteRequestedInHoldDown, wantedForProbe } from './probeOrder.ts';
-export { endWiped, quarantine } from './quarantine.ts';
+export { applyWaivers, departedPins, pinsOfOthers } from './pinned.ts';
+export { noteRequestedInHoldDown, prefixesToProbeFirst } from './probeOrder.ts';
+export { clearWipedAlarm, quarantine } from './quarantine.ts';
 export { isStaleAnswer } from './requests.ts';
 export {
   endExpiredHoldDowns,
+  extendHoldDowns,
   holdDownLeftMs,
   isHeldForPin,
   isHoldDownExtended,
   minHoldDownMs,
   onProbed,
   overdueHoldDowns,
-  postpone,
   startHoldDowns,
-  valueChanged,
+  updateHoldDownTimers,
 } from './rests.ts';
 export { applyResolutions } from './rulings.ts';
-export { borrow, keepBorrowed, lend, reopenShared, withdrawHandoverBlock } from './shared.ts';
+export {
+  addHandoverBlock,
+  closeForHandover,
+  keepHandoverBlock,
+  reopenAfterHandover,
+  withdrawHandoverBlock,
+} from './shared.ts';
 export {
   closeAllBlocks,
   closeBlock,
@@ -66,6 +78,6 @@ export {
   withdrawLongestEmpty,
   yieldStickyBlock,
 } from './shut.ts';
-export { closeUnlisted } from './unlisted.ts';
-export { capacityOf, sharesIn, sizeIn, usableShares } from './usable.ts';
-export { noteOpened, noteReleased, noteUse, noteWiped, noteWithdrawn } from './usage.ts';
+export { closeUnlistedBlocks } from './unlisted.ts';
+export { capacityOf, overlapSize, sharesWithin, usableShares } from './usable.ts';
+export { noteOpened, noteReleased, noteWiped, noteWithdrawn, recordUsage } from './usage.ts';

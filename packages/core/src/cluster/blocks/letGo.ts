@@ -11,10 +11,10 @@ import type { Estate } from '../../estate/index.ts';
 import type { BlockUsage } from '../contract/index.ts';
 import {
   blockKey,
+  clearAlarm,
   estateOf,
-  lower,
   type NodeState,
-  raise,
+  raiseAlarm,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
@@ -22,7 +22,7 @@ import { quarantine } from './quarantine.ts';
 import { closeBlock } from './shut.ts';
 
 /** Records the blocks that were in the run directory when the agent started. */
-export function noteFound({ state, env }: Turn, found: readonly BlockUsage[]): void {
+export function recordFoundBlocks({ state, env }: Turn, found: readonly BlockUsage[]): void {
   for (const { pool, prefix, used, isBorrowed } of found) {
     sliceOf(state, 'blocks').blocks.set(blockKey(pool, prefix), {
       pool,
@@ -45,11 +45,11 @@ export function committedKeys({ holdings }: Estate): ReadonlySet<string> {
 }
 
 /** Closes every block that the decided estate does not have. */
-export function letGo(turn: Turn, estate: Estate): void {
-  if (estate.sealed) return letGoOfAll(turn);
-  const mine = committedKeys(estate);
+export function closeUnownedBlocks(turn: Turn, estate: Estate): void {
+  if (estate.sealed) return onOwnSeal(turn);
+  const ownedKeys = committedKeys(estate);
   for (const [key, { pool, prefix }] of turn.state.blocks) {
-    if (!mine.has(key)) closeBlock(turn, 'foreign', pool, prefix);
+    if (!ownedKeys.has(key)) closeBlock(turn, 'foreign', pool, prefix);
   }
   updateOrphanAlarm(turn);
 }
@@ -62,18 +62,19 @@ export function updateOrphanAlarm(turn: Turn): void {
   const { blocks, handovers } = turn.state;
   if (
     ![...blocks].some(
-      ([key, { phase, used }]) => phase === 'lost' && used > 0 && !handovers?.loans.has(key),
+      ([key, { phase, used }]) =>
+        phase === 'lost' && used > 0 && !handovers?.incomingBlocks.has(key),
     )
   )
-    return lower(turn, 'strays', '');
-  raise(turn, '', { ...alarm('strays', 'blocks-not-owned', {}), countsLive: true });
+    return clearAlarm(turn, 'strays', '');
+  raiseAlarm(turn, '', { ...alarm('strays', 'blocks-not-owned', {}), countsLive: true });
 }
 
 /**
  * Reacts to the seal of this node's register. Unless the node left and has no blocks, it was forgotten and quarantines
  * itself.
  */
-function letGoOfAll(turn: Turn): void {
+function onOwnSeal(turn: Turn): void {
   if (turn.state.isLeaving && !hasBlocks(turn.state)) return;
   quarantine(turn, '', alarm('forgotten', 'forgotten', {}));
 }
@@ -82,22 +83,22 @@ function letGoOfAll(turn: Turn): void {
  * Closes blocks at startup, before any guardian has answered. A stored seal needs no confirmation, because it is
  * permanent.
  */
-export function letGoAtStart(turn: Turn): void {
+export function closeUnownedAtStart(turn: Turn): void {
   const { state } = turn;
   const estate = estateOf(state);
-  if (state.register.isRead || estate.sealed) letGo(turn, estate);
-  else learnSeal(turn);
+  if (state.register.isRead || estate.sealed) closeUnownedBlocks(turn, estate);
+  else closeAllIfSealed(turn);
 }
 
 /**
  * Closes all blocks if the replicated set proves that this node's register is sealed. No guardian needs to confirm that
  * proof.
  */
-export function learnSeal(turn: Turn): void {
+export function closeAllIfSealed(turn: Turn): void {
   const { state, env } = turn;
   const { registers } = env.replica;
   if (!registers.isGone(state.member) || registers.isOverridden(state.member)) return;
-  letGoOfAll(turn);
+  onOwnSeal(turn);
 }
 
 /** True while any block is in the run directory, this node's or not. */

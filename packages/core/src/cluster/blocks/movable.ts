@@ -30,7 +30,7 @@ export function isMovable(state: NodeState, block: Piece): boolean {
 }
 
 /** The offline blocks on disk, without the movable ones that have left the run directory. */
-export function stayingOffline(state: NodeState): readonly Piece[] {
+export function retainedOfflineBlocks(state: NodeState): readonly Piece[] {
   return (state.offline?.stored?.blocks ?? []).filter((block) => {
     const { phase } = state.blocks.get(blockKey(block.pool, block.prefix)) ?? {};
     return phase !== 'withdrawn' || !isMovable(state, block);

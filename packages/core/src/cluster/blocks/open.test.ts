@@ -1,30 +1,37 @@
 import { describe, expect, it } from 'vitest';
 import { phaseOf } from '../reducer/report.ts';
-import { granted, pieceOf, pool } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
-import { textsOf } from '../reducer/testTexts.ts';
+import { grantedHolding, grantRecord, pool } from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
+import { describeEffects } from '../reducer/testTexts.ts';
 import type { Turn } from '../state/index.ts';
-import { freeCommitted, openAll, openBlock, openingDue, openingMs, openMissing } from './open.ts';
+import {
+  countFreeAddresses,
+  markLateBlocks,
+  openAllBlocks,
+  openBlock,
+  openMissingBlocks,
+  openTimeoutMs,
+} from './open.ts';
 import { quarantine } from './quarantine.ts';
-import { bring, phases, stored } from './testBlock.ts';
+import { bringToPhase, phases, storedProof } from './testBlock.ts';
 import { noteOpened, noteReleased } from './usage.ts';
 
 const prefix = '10.0.9.0/26';
 
 /** A member that owns nothing. */
 function poor(): TestNode {
-  return running({ member: 'b' });
+  return bootedNode({ member: 'b' });
 }
 
 /** Returns the effects on the run directory, followed by the resulting blocks. */
 function does(node: TestNode, what: (turn: Turn) => void): readonly string[] {
   const turn = node.turn();
   what(turn);
-  return [...textsOf(turn.effects), ...node.blocks];
+  return [...describeEffects(turn.effects), ...node.blocks];
 }
 
 describe('a block that is being opened', () => {
-  const open = (turn: Turn): void => openBlock(turn, stored, pool, prefix, true);
+  const open = (turn: Turn): void => openBlock(turn, storedProof, pool, prefix, true);
 
   it('is published, and open once the run directory has it', () => {
     const node = poor();
@@ -40,25 +47,25 @@ describe('a block that is being opened', () => {
 
   it('is not published while its withdrawal as an unowned block is still running', () => {
     const node = poor();
-    bring(node.turn(), 'lost', prefix);
+    bringToPhase(node.turn(), 'lost', prefix);
     expect(does(node, open)).toEqual([`${prefix} withdrawing`]);
   });
 
   it('is marked as late after a timeout, because an earlier agent may have left it draining', () => {
     const node = poor();
-    bring(node.turn(), 'found', prefix);
+    bringToPhase(node.turn(), 'found', prefix);
     open(node.turn());
-    node.clock.nowMs += openingMs - 1;
-    expect(does(node, openingDue)).toEqual([`${prefix} opening`]);
+    node.clock.nowMs += openTimeoutMs - 1;
+    expect(does(node, markLateBlocks)).toEqual([`${prefix} opening`]);
     node.clock.nowMs += 1;
-    expect(does(node, openingDue)).toEqual([`${prefix} late`]);
+    expect(does(node, markLateBlocks)).toEqual([`${prefix} late`]);
   });
 
   it('is not marked as late during a slow check of the host', () => {
     const node = poor();
     open(node.turn());
     node.clock.nowMs += 30_000;
-    expect(does(node, openingDue)).toEqual([`${prefix} opening`]);
+    expect(does(node, markLateBlocks)).toEqual([`${prefix} opening`]);
   });
 
   it.each([
@@ -67,7 +74,7 @@ describe('a block that is being opened', () => {
     ['open', 'ready'],
   ] as const)('and has the phase %s puts the node in the state %s', (phase, expected) => {
     const turn = poor().turn();
-    bring(turn, phase, prefix);
+    bringToPhase(turn, phase, prefix);
     expect(phaseOf(turn.state, 1)).toBe(expected);
   });
 });
@@ -76,37 +83,37 @@ describe('free addresses', () => {
   it('are counted in open and opening blocks, without reserved and allocated addresses', () => {
     const free = phases.map((phase) => {
       const node = poor();
-      bring(node.turn(), phase, prefix);
-      return [phase, freeCommitted(node.turn().state, pool)] as const;
+      bringToPhase(node.turn(), phase, prefix);
+      return [phase, countFreeAddresses(node.turn().state, pool)] as const;
     });
     expect(free.filter(([, count]) => count > 0)).toEqual([
       ['opening', 64],
       ['open', 64],
     ]);
-    const node = running();
-    node.take({ type: 'usage', blocks: [{ pool: pool.name, prefix: '10.0.0.0/26', used: 3 }] });
-    expect(freeCommitted(node.turn().state, pool)).toBe(59);
-    expect(freeCommitted(node.turn().state, { ...pool, name: 'other' })).toBe(0);
+    const node = bootedNode();
+    node.applyRaw({ type: 'usage', blocks: [{ pool: pool.name, prefix: '10.0.0.0/26', used: 3 }] });
+    expect(countFreeAddresses(node.turn().state, pool)).toBe(59);
+    expect(countFreeAddresses(node.turn().state, { ...pool, name: 'other' })).toBe(0);
   });
 });
 
 describe('committed blocks', () => {
   const holdings = [
-    { ...pieceOf(granted('10.0.1.0/26', 'b')), use: 'committed' as const },
-    pieceOf(granted('10.0.2.0/26', 'b')),
+    { ...grantedHolding(grantRecord('10.0.1.0/26', 'b')), use: 'committed' as const },
+    grantedHolding(grantRecord('10.0.2.0/26', 'b')),
   ];
-  const missing = (turn: Turn): void => openMissing(turn, stored);
+  const missing = (turn: Turn): void => openMissingBlocks(turn, storedProof);
 
   it('are opened after a start, unlike spare blocks', () => {
     const node = new TestNode({ member: 'b', past: { holdings } });
-    expect(does(node, (turn) => openAll(turn, stored))).toEqual([
+    expect(does(node, (turn) => openAllBlocks(turn, storedProof))).toEqual([
       'publishBlock 10.0.1.0/26',
       '10.0.1.0/26 opening',
     ]);
   });
 
   it('are opened later if they are missing, as after a write that seemed lost but was decided', () => {
-    const node = running({ member: 'b', past: { holdings } });
+    const node = bootedNode({ member: 'b', past: { holdings } });
     expect(does(node, missing)).toEqual(['10.0.1.0/26 open']);
     noteReleased(node.turn(), pool.name, '10.0.1.0/26');
     expect(does(node, missing)).toEqual(['publishBlock 10.0.1.0/26', '10.0.1.0/26 opening']);

@@ -8,38 +8,38 @@ import type { Piece } from '../contract/index.ts';
 import {
   type BlockState,
   blockKey,
-  type Durable,
   estateOf,
   isSticky,
   type NodeState,
+  type StoredProof,
   sliceOf,
   type Turn,
-  unusableIn,
+  unusablePrefixes,
 } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
-import { watchDisputes } from './disputes.ts';
-import { requestBlock } from './requests.ts';
-import { isEarmarked, lend, reopenShared } from './shared.ts';
+import { checkDisputes } from './disputes.ts';
+import { sendBlockEffect } from './requests.ts';
+import { closeForHandover, isEarmarked, reopenAfterHandover } from './shared.ts';
 
 /**
  * A block that has not opened after this time no longer counts as free space. An earlier start may have been closing
  * it, and its containers may never end. Milliseconds.
  */
-export const openingMs = 2_000;
+export const openTimeoutMs = 2_000;
 
 /**
- * Replaces `openingMs` for a block that the run directory did not have. It normally waits only for the check of the
+ * Replaces `openTimeoutMs` for a block that the run directory did not have. It normally waits only for the check of the
  * host's addresses, for which any other block would wait too.
  */
-const creatingMs = 60_000;
+const createTimeoutMs = 60_000;
 
 /** The time at which an opening block becomes `late`. */
-export function lateAtMs({ openedAtMs, wasAbsent }: Readonly<BlockState>): number {
-  return openedAtMs + (wasAbsent ? creatingMs : openingMs);
+export function openDeadlineMs({ openedAtMs, wasAbsent }: Readonly<BlockState>): number {
+  return openedAtMs + (wasAbsent ? createTimeoutMs : openTimeoutMs);
 }
 
 /** True if this node has a block of the pool that is open or opening. */
-export function hasOpen({ blocks }: NodeState, { name }: Pool): boolean {
+export function hasOpenOrOpening({ blocks }: NodeState, { name }: Pool): boolean {
   for (const { pool, phase } of blocks.values())
     if (pool === name && (phase === 'open' || phase === 'opening')) return true;
   return false;
@@ -53,7 +53,7 @@ function isUsableOffline({ offline }: NodeState, { pool, prefix }: Piece): boole
 }
 
 /** Addresses that containers could take now, in blocks that are open or about to be. */
-export function freeCommitted(state: NodeState, pool: Pool): number {
+export function countFreeAddresses(state: NodeState, pool: Pool): number {
   let free = 0;
   for (const block of state.blocks.values()) {
     const isOffline = block.phase === 'found' && isUsableOffline(state, block);
@@ -69,12 +69,18 @@ export function freeCommitted(state: NodeState, pool: Pool): number {
  * found at startup. Does nothing if this node's ownership is in doubt, or it is yielding the block after a dispute
  * resolution: either may have begun during the write.
  */
-export function openBlock(turn: Turn, _: Durable, pool: Pool, prefix: Cidr, isNew: boolean): void {
+export function openBlock(
+  turn: Turn,
+  _: StoredProof,
+  pool: Pool,
+  prefix: Cidr,
+  isNew: boolean,
+): void {
   open(turn, pool, prefix, isNew);
 }
 
 /** Opens an offline block that was withdrawn empty, and is still committed. */
-export function openAgain(turn: Turn, { pool: name, prefix }: Piece): void {
+export function reopenWithdrawn(turn: Turn, { pool: name, prefix }: Piece): void {
   const pool = turn.state.pools.get(name);
   if (pool !== undefined) open(turn, pool, prefix, true);
 }
@@ -89,16 +95,16 @@ export function openUnconfirmed(turn: Turn, { pool: name, prefix }: Piece): void
   if (pool === undefined) return;
   const { blocks } = sliceOf(state, 'blocks');
   const key = blockKey(name, prefix);
-  const usable = usableCount(bookPool(pool), prefixOf(prefix), unusableIn(state, name));
-  const found = blocks.get(key);
-  if (found !== undefined) {
-    found.usable = usable;
+  const usable = usableCount(bookPool(pool), prefixOf(prefix), unusablePrefixes(state, name));
+  const existing = blocks.get(key);
+  if (existing !== undefined) {
+    existing.usable = usable;
     return;
   }
-  const empty = { used: 0, isCounted: true, emptySinceMs: env.nowMs };
-  const opening = { openedAtMs: env.nowMs, isAwaited: true, isPublishing: true };
-  blocks.set(key, { pool: name, prefix, phase: 'found', usable, ...empty, ...opening });
-  requestBlock(turn, { type: 'publishBlock', pool: name, prefix, isNew: false });
+  const emptyUsage = { used: 0, isCounted: true, emptySinceMs: env.nowMs };
+  const openingFields = { openedAtMs: env.nowMs, isAwaited: true, isPublishing: true };
+  blocks.set(key, { pool: name, prefix, phase: 'found', usable, ...emptyUsage, ...openingFields });
+  sendBlockEffect(turn, { type: 'publishBlock', pool: name, prefix, isNew: false });
 }
 
 function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
@@ -106,52 +112,52 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
   if (state.isInDoubt || isYielding(state, pool.name, prefix)) return;
   const key = blockKey(pool.name, prefix);
   const { blocks } = sliceOf(state, 'blocks');
-  const found = blocks.get(key);
+  const existing = blocks.get(key);
   // The block is still being withdrawn, because this node did not own it earlier. Let the withdrawal finish, after
   // which the block returns to the reserve.
-  if (found?.phase === 'lost') {
-    found.phase = 'withdrawing';
+  if (existing?.phase === 'lost') {
+    existing.phase = 'withdrawing';
     return;
   }
-  const at = { pool: pool.name, prefix };
-  if (!isNew && isEarmarked(state, at)) return lend(turn, at);
-  if (found?.phase === 'borrowed') return reopenShared(turn, at);
+  const piece = { pool: pool.name, prefix };
+  if (!isNew && isEarmarked(state, piece)) return closeForHandover(turn, piece);
+  if (existing?.phase === 'borrowed') return reopenAfterHandover(turn, piece);
   blocks.set(key, {
     pool: pool.name,
     prefix,
     phase: 'opening',
     openedAtMs: env.nowMs,
     isAwaited: state.wanted.has(pool.name),
-    usable: usableCount(bookPool(pool), prefixOf(prefix), unusableIn(state, pool.name)),
-    used: found?.used ?? 0,
-    wasAbsent: found === undefined || found.isPublishing === true,
-    isCounted: isNew || found !== undefined,
-    emptySinceMs: found === undefined ? env.nowMs : found.emptySinceMs,
+    usable: usableCount(bookPool(pool), prefixOf(prefix), unusablePrefixes(state, pool.name)),
+    used: existing?.used ?? 0,
+    wasAbsent: existing === undefined || existing.isPublishing === true,
+    isCounted: isNew || existing !== undefined,
+    emptySinceMs: existing === undefined ? env.nowMs : existing.emptySinceMs,
   });
   // Send no second request to publish the block. The pending request may be answered with `withdrawn`, and this node
   // would then release a block that the second request reopens.
-  if (found?.phase === 'found' && found.isPublishing === true) return;
-  requestBlock(turn, { type: 'publishBlock', pool: pool.name, prefix, isNew });
+  if (existing?.phase === 'found' && existing.isPublishing === true) return;
+  sendBlockEffect(turn, { type: 'publishBlock', pool: pool.name, prefix, isNew });
 }
 
 /**
  * Opens every committed block after a start. It closes disputed blocks again at once, because the check for disputes
  * otherwise waits for a new record.
  */
-export function openAll(turn: Turn, durable: Durable): void {
+export function openAllBlocks(turn: Turn, durable: StoredProof): void {
   for (const pool of turn.state.pools.values()) {
     for (const { prefix } of ofUse(estateOf(turn.state).holdings, pool.name, 'committed')) {
       openBlock(turn, durable, pool, prefix, false);
     }
   }
-  watchDisputes(turn);
+  checkDisputes(turn);
 }
 
 /**
  * Opens committed blocks that this start does not remember committing. Example: a write got no quorum in time and
  * seemed lost, but a guardian later built on it, which decided it after all.
  */
-export function openMissing(turn: Turn, durable: Durable): void {
+export function openMissingBlocks(turn: Turn, durable: StoredProof): void {
   const { state } = turn;
   if (!state.booted || state.quarantined) return;
   // A leaving node opens blocks only if it has had durable addresses. It may have inherited a block with such
@@ -166,10 +172,10 @@ export function openMissing(turn: Turn, durable: Durable): void {
 }
 
 /** Marks blocks that have not opened in time as `late`, so that they no longer count as free space. */
-export function openingDue(turn: Turn): void {
+export function markLateBlocks(turn: Turn): void {
   const { state, env } = turn;
   for (const block of sliceOf(state, 'blocks').blocks.values()) {
-    const isLate = env.nowMs >= lateAtMs(block);
+    const isLate = env.nowMs >= openDeadlineMs(block);
     if (block.phase === 'opening' && isLate) block.phase = 'late';
   }
 }

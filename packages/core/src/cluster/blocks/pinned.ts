@@ -9,7 +9,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { PinStatement } from '../../membership/pins.ts';
 import type { Env, Piece } from '../contract/index.ts';
 import { estateOf, type NodeState, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay } from '../writes/index.ts';
+import { isChangePending, queueIntent } from '../writes/index.ts';
 
 type Node = { readonly state: NodeState; readonly env: Pick<Env, 'replica'> };
 
@@ -40,7 +40,7 @@ export function departedPins({ replica }: Pick<Env, 'replica'>): readonly PinSta
 }
 
 /** Returns a test of whether other members pin all of a prefix. It reads the pins once for each pool. */
-export function whollyPinned(node: Node): (piece: Piece) => boolean {
+export function createPinCheck(node: Node): (piece: Piece) => boolean {
   const byPool = new Map<string, readonly Prefix[]>();
   return ({ pool, prefix }) => {
     const pins = byPool.get(pool) ?? pinsOfOthers(node, pool);
@@ -54,25 +54,25 @@ export function endHoldDown(turn: Turn, { pool, prefix }: Piece): void {
   const parts = subtract(prefixOf(prefix), pinsOfOthers(turn, pool)).map(formatPrefix);
   if (parts.length > maxParts) return;
   for (const part of parts)
-    intend(turn, { kind: 'change', change: { kind: 'rested', pool, prefix: part } });
+    queueIntent(turn, { kind: 'change', change: { kind: 'rested', pool, prefix: part } });
 }
 
 /** Ends the hold-downs that an operator has waived after the `forget`. Called in every step. */
-export function waiversDue(turn: Turn): void {
+export function applyWaivers(turn: Turn): void {
   const { state, env } = turn;
   if (state.rests.size === 0 && state.pinnedHoldDowns.size === 0) return;
   if (!state.booted || state.quarantined) return;
   const waivers = (env.replica.pins?.confirmations() ?? []).flatMap((each) => each.waivers);
-  if (waivers.length === 0 || isChangeOnItsWay(state, 'rested')) return;
+  if (waivers.length === 0 || isChangePending(state, 'rested')) return;
   for (const { pool, prefix, use, record } of estateOf(state).holdings) {
     if (use !== 'resting') continue;
-    const held = prefixOf(prefix);
+    const heldPrefix = prefixOf(prefix);
     for (const waiver of waivers) {
       const waived = prefixOf(waiver.prefix);
-      if (!record.startsWith(waiver.record) || !overlaps(waived, held)) continue;
+      if (!record.startsWith(waiver.record) || !overlaps(waived, heldPrefix)) continue;
       // Skip a part of a block, which only a Byzantine member would list.
       if (waived.length > (state.pools.get(pool)?.blockLength ?? 0)) continue;
-      endHoldDown(turn, { pool, prefix: covers(waived, held) ? prefix : waiver.prefix });
+      endHoldDown(turn, { pool, prefix: covers(waived, heldPrefix) ? prefix : waiver.prefix });
     }
   }
 }

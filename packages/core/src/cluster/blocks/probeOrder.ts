@@ -5,28 +5,28 @@ import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
-import { type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
+import { internalState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 /** The most requests of other nodes that are remembered. */
 const maxRequestedBlocks = 64;
 
 /** Remembers that a container on another node has requested an address of this block. */
 export function noteRequestedInHoldDown({ state }: Turn, block: Piece): void {
-  const own = sliceOf(state, 'blocks');
-  const others = (own.requestedInHoldDown ?? []).filter(
+  const slice = sliceOf(state, 'blocks');
+  const others = (slice.requestedInHoldDown ?? []).filter(
     ({ pool, prefix }) => pool !== block.pool || prefix !== block.prefix,
   );
-  own.requestedInHoldDown = [block, ...others].slice(0, maxRequestedBlocks);
+  slice.requestedInHoldDown = [block, ...others].slice(0, maxRequestedBlocks);
 }
 
 /**
  * The parts of a pool that containers wait for, most specific first: the blocks of requested addresses, then the ranges
  * to which waiting containers on this node are restricted.
  */
-export function wantedForProbe(state: NodeState, pool: Pool): readonly Prefix[] {
-  const { requests, requestedInHoldDown = [], searches } = stateOf(state);
-  const here = [...requests.values()].map(({ pool, block }) => ({ pool, prefix: block }));
-  const blocks = [...here, ...requestedInHoldDown].filter((each) => each.pool === pool.name);
+export function prefixesToProbeFirst(state: NodeState, pool: Pool): readonly Prefix[] {
+  const { requests, requestedInHoldDown = [], searches } = internalState(state);
+  const localBlocks = [...requests.values()].map(({ pool, block }) => ({ pool, prefix: block }));
+  const blocks = [...localBlocks, ...requestedInHoldDown].filter((each) => each.pool === pool.name);
   const ranges = [...searches.values()]
     .filter((search) => search.pool === pool.name && search.excluded.length > 0)
     .flatMap(({ excluded }) => usableBlocks(bookPool(pool), excluded.map(prefixOf)));

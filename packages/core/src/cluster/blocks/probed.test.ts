@@ -2,36 +2,39 @@ import { describe, expect, it } from 'vitest';
 import { formatPrefix } from '../../address/index.ts';
 import type { Earmarked } from '../../estate/types.ts';
 import { checkRequestedBlock } from '../exchange/certain.ts';
-import { dueForProbe, waitingForHoldDowns } from '../reducer/report.ts';
-import { granted, pieceOf } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
-import { wantedForProbe } from './probeOrder.ts';
-import { holdDownLeftMs, isHoldDownExtended, postpone, startHoldDowns } from './rests.ts';
+import { holdingsToProbe, waitingForHoldDowns } from '../reducer/report.ts';
+import { grantedHolding, grantRecord } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
+import { prefixesToProbeFirst } from './probeOrder.ts';
+import { extendHoldDowns, holdDownLeftMs, isHoldDownExtended, startHoldDowns } from './rests.ts';
 
 const minute = 60_000;
 const whole = '10.0.1.0/24';
 
 /** The heir of four blocks whose hold-down has expired. */
 function heir(prefix = whole, promised: Earmarked = {}): TestNode {
-  const holdings = [{ ...pieceOf(granted(prefix, 'b')), ...promised, use: 'resting' as const }];
+  const holdings = [
+    { ...grantedHolding(grantRecord(prefix, 'b')), ...promised, use: 'resting' as const },
+  ];
   const tuning = { forgetRestMs: 10 * minute, heartbeatMs: minute, reserveBlocks: 0 };
-  const node = running({ member: 'b', past: { holdings }, tuning });
+  const node = bootedNode({ member: 'b', past: { holdings }, tuning });
   startHoldDowns(node.turn(), true);
-  node.waits(10 * minute);
+  node.advance(10 * minute);
   return node;
 }
 
 const poolOf = (node: TestNode): string => [...node.turn().state.pools.keys()][0] ?? '';
-const resting = (node: TestNode): string[] => node.holds.filter((each) => each.endsWith('resting'));
+const resting = (node: TestNode): string[] =>
+  node.holdings.filter((each) => each.endsWith('resting'));
 const causes = (node: TestNode) => waitingForHoldDowns(node.turn().state).map(({ cause }) => cause);
 
 function due(node: TestNode): readonly string[] {
   const { state, env } = node.turn();
-  return dueForProbe(state, env.nowMs).map(({ prefix }) => prefix);
+  return holdingsToProbe(state, env.nowMs).map(({ prefix }) => prefix);
 }
 
 function report(node: TestNode, prefix: string, result: object = {}): void {
-  node.does({
+  node.apply({
     type: 'probed',
     pool: poolOf(node),
     prefix,
@@ -50,7 +53,7 @@ describe('an expired hold-down', () => {
       [],
       ['answers'],
     ]);
-    node.waits(minute);
+    node.advance(minute);
     expect(due(node)).toEqual(['10.0.1.64/26']);
     report(node, '10.0.1.64/26');
     expect([resting(node), causes(node)]).toEqual([[], []]);
@@ -68,7 +71,7 @@ describe('an expired hold-down', () => {
 
   it('ignores a batch if the former owner was in contact during its probe', () => {
     const node = heir();
-    postpone(node.turn());
+    extendHoldDowns(node.turn());
     report(node, '10.0.1.192/26');
     expect(resting(node)).toEqual([`${whole} resting`]);
   });
@@ -78,7 +81,7 @@ describe('an expired hold-down', () => {
     const wanted = [...turn.state.pools.values()].flatMap((pool) => {
       checkRequestedBlock(turn, pool, '10.0.1.128/26');
       checkRequestedBlock(turn, pool, '10.0.1.128/26');
-      return wantedForProbe(turn.state, pool).map(formatPrefix);
+      return prefixesToProbeFirst(turn.state, pool).map(formatPrefix);
     });
     expect(wanted).toEqual(['10.0.1.128/26']);
   });
@@ -88,8 +91,8 @@ describe('an expired hold-down', () => {
     (member) => {
       const node = heir('10.0.1.0/26', { promisedTo: { member, id: '0123456789abcdef' } });
       expect(due(node)).toEqual([]);
-      node.waits(minute);
-      expect(node.holds).toEqual(['10.0.1.0/26 committed']);
+      node.advance(minute);
+      expect(node.holdings).toEqual(['10.0.1.0/26 committed']);
     },
   );
 
@@ -106,7 +109,7 @@ describe('an expired hold-down', () => {
     const node = heir();
     const { state, env } = node.turn();
     expect(isHoldDownExtended(state, poolOf(node))).toBe(false);
-    postpone(node.turn());
+    extendHoldDowns(node.turn());
     report(node, whole);
     expect([resting(node), causes(node)]).toEqual([[`${whole} resting`], ['contact']]);
     expect(isHoldDownExtended(state, poolOf(node))).toBe(true);

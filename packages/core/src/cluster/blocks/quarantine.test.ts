@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Alarm } from '../contract/index.ts';
 import { pool } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
-import { textsOf } from '../reducer/testTexts.ts';
-import { raise } from '../state/index.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
+import { describeEffects } from '../reducer/testTexts.ts';
+import { raiseAlarm } from '../state/index.ts';
 import { quarantine } from './quarantine.ts';
-import { borrow, keepBorrowed, withdrawHandoverBlock } from './shared.ts';
+import { addHandoverBlock, keepHandoverBlock, withdrawHandoverBlock } from './shared.ts';
 import { isServing } from './shut.ts';
-import { bring } from './testBlock.ts';
+import { bringToPhase } from './testBlock.ts';
 
 const block = '10.0.0.0/26';
 const other = '10.0.9.0/26';
@@ -20,13 +20,13 @@ function alarm(code: Alarm['code']): Alarm {
 function stopping(node: TestNode, code: Alarm['code']): readonly string[] {
   const turn = node.turn();
   quarantine(turn, '', alarm(code));
-  return textsOf(turn.effects);
+  return describeEffects(turn.effects);
 }
 
 describe('quarantine', () => {
   it('closes every open or opening block before it raises the alarm', () => {
-    const node = running();
-    bring(node.turn(), 'opening', other);
+    const node = bootedNode();
+    bringToPhase(node.turn(), 'opening', other);
     expect(stopping(node, 'rolled-back')).toEqual([
       `closeBlock ${block}`,
       `closeBlock ${other}`,
@@ -36,7 +36,7 @@ describe('quarantine', () => {
   });
 
   it('leaves intact blocks open if its cause is a wiped run directory', () => {
-    const node = running();
+    const node = bootedNode();
     expect(stopping(node, 'wiped')).toEqual(['alarm wiped']);
     expect(node.blocks).toEqual([`${block} open`]);
     expect(node.isQuarantined).toBe(true);
@@ -45,7 +45,7 @@ describe('quarantine', () => {
   it('lets an agent finish starting after a wipe, but not as a clone', () => {
     const boots = (code: Alarm['code']): boolean => {
       const node = new TestNode();
-      bring(node.turn(), 'found', block);
+      bringToPhase(node.turn(), 'found', block);
       stopping(node, code);
       node.start({ isAlone: true });
       return node.isBooted;
@@ -60,18 +60,18 @@ describe('a block that a node uses during a handover', () => {
   it.each(['revoked', 'forgotten', 'clone', 'rolled-back', 'wiped'] as const)(
     'closes in every quarantine except after a wipe: %s',
     (code) => {
-      const node = running();
-      borrow(node.turn(), borrowed, 'vm');
+      const node = bootedNode();
+      addHandoverBlock(node.turn(), borrowed, 'vm');
       expect(stopping(node, code).includes(`closeBlock ${borrowed.prefix}`)).toBe(code !== 'wiped');
     },
   );
 
   it('closes if its withdrawal fails during a quarantine', () => {
-    const node = running();
+    const node = bootedNode();
     withdrawHandoverBlock(node.turn(), borrowed);
     stopping(node, 'revoked');
     const turn = node.turn();
-    keepBorrowed(turn, borrowed);
+    keepHandoverBlock(turn, borrowed);
     expect(turn.effects).toEqual([
       { type: 'closeBlock', ...borrowed, request: expect.any(Number) },
     ]);
@@ -83,23 +83,23 @@ describe('a node whose run directory was wiped', () => {
   const lost = { type: 'wiped', pool: pool.name, prefix: block, lost: 'block' } as const;
 
   it('withdraws the lost block and opens a spare block instead', () => {
-    const node = running();
-    expect(node.does(lost)).toContain('publishBlock 10.0.0.64/26');
+    const node = bootedNode();
+    expect(node.apply(lost)).toContain('publishBlock 10.0.0.64/26');
     expect(node.blocks).toEqual([`${block} withdrawing`, '10.0.0.64/26 open']);
     expect([node.isQuarantined, node.alarms]).toEqual([true, ['wiped']]);
   });
 
   it('opens no block if it was also rolled back', () => {
-    const node = running();
+    const node = bootedNode();
     stopping(node, 'rolled-back');
-    expect([...node.does(lost), ...node.does(waits)].join()).not.toContain('publishBlock');
+    expect([...node.apply(lost), ...node.apply(waits)].join()).not.toContain('publishBlock');
   });
 
   it('requests no space', () => {
     const asks = (node: TestNode): boolean =>
-      [...node.meets('a'), ...node.does(waits)].join().includes('request');
-    expect(asks(running({ member: 'b' }))).toBe(true);
-    const node = running({ member: 'b' });
+      [...node.connect('a'), ...node.apply(waits)].join().includes('request');
+    expect(asks(bootedNode({ member: 'b' }))).toBe(true);
+    const node = bootedNode({ member: 'b' });
     stopping(node, 'wiped');
     expect(asks(node)).toBe(false);
   });
@@ -116,17 +116,17 @@ describe('the alarm of a quarantine', () => {
   const used = { type: 'usage', blocks: [{ pool: pool.name, prefix: block, used: 3 }] } as const;
 
   it('counts the addresses that are still in use', () => {
-    const node = running();
-    node.take(used);
+    const node = bootedNode();
+    node.applyRaw(used);
     expect(messages(node, 'clone')).toEqual([
       'something is wrong. 3 addresses are still in use here (in 1 block)',
     ]);
   });
 
   it('replaces a warning with the same code, and is raised once', () => {
-    const node = running();
-    node.take(used);
-    raise(node.turn(), '', alarm('clone'));
+    const node = bootedNode();
+    node.applyRaw(used);
+    raiseAlarm(node.turn(), '', alarm('clone'));
     expect(messages(node, 'clone')).toHaveLength(1);
     expect(messages(node, 'clone')).toEqual([]);
   });

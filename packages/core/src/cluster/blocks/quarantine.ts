@@ -6,8 +6,15 @@
  */
 
 import type { Alarm } from '../contract/index.ts';
-import { alarmOf, lower, lowerAll, raise, sliceOf, type Turn } from '../state/index.ts';
-import { closeBorrowed } from './shared.ts';
+import {
+  clearAlarm,
+  clearAlarms,
+  findAlarm,
+  raiseAlarm,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
+import { closeHandoverBlocks } from './shared.ts';
 import { closeAllBlocks } from './shut.ts';
 
 /**
@@ -19,23 +26,23 @@ import { closeAllBlocks } from './shut.ts';
  * `mayOpen`).
  */
 export function quarantine(turn: Turn, subject: string, alarm: Alarm): void {
-  const closes = alarm.code !== 'wiped';
-  if (closes) closeAllBlocks(turn, 'doubt');
+  const closesBlocks = alarm.code !== 'wiped';
+  if (closesBlocks) closeAllBlocks(turn, 'doubt');
   const slice = sliceOf(turn.state, 'blocks');
   slice.quarantined = true;
-  slice.isInDoubt ||= closes;
-  closeBorrowed(turn);
+  slice.isInDoubt ||= closesBlocks;
+  closeHandoverBlocks(turn);
   // Replace an earlier warning with the same code, such as a guardian's report of a clone.
-  const isWarning = alarmOf(turn, alarm.code, subject)?.countsLive !== true;
-  if (closes && isWarning) lower(turn, alarm.code, subject);
-  raise(turn, subject, closes ? { ...alarm, countsLive: true } : alarm);
+  const wasOnlyWarning = findAlarm(turn, alarm.code, subject)?.countsLive !== true;
+  if (closesBlocks && wasOnlyWarning) clearAlarm(turn, alarm.code, subject);
+  raiseAlarm(turn, subject, closesBlocks ? { ...alarm, countsLive: true } : alarm);
 }
 
 /**
  * Clears the alarm `wiped`, once the operator's confirmation is stored that no container uses the wiped blocks. The run
  * directory then reports them as withdrawn. A quarantine that also has another cause continues.
  */
-export function endWiped(turn: Turn): void {
-  lowerAll(turn, 'wiped');
+export function clearWipedAlarm(turn: Turn): void {
+  clearAlarms(turn, 'wiped');
   if (!turn.state.isInDoubt) sliceOf(turn.state, 'blocks').quarantined = false;
 }

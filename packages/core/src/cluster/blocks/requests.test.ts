@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { pool } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import type { Turn } from '../state/index.ts';
-import { lend, reopenShared } from './shared.ts';
+import { closeForHandover, reopenAfterHandover } from './shared.ts';
 import { closeBlock } from './shut.ts';
 
 const at = { pool: pool.name, prefix: '10.0.0.0/26' };
@@ -17,40 +17,40 @@ function requested(node: TestNode, act: (turn: Turn, block: typeof at) => void):
 const withdraw = (turn: Turn): void => closeBlock(turn, 'spare', at.pool, at.prefix);
 
 it('a node ignores a stale "withdrawn" reply after it has asked to reopen the block', () => {
-  const node = running();
-  const closing = requested(node, lend);
-  const opening = requested(node, reopenShared);
+  const node = bootedNode();
+  const closing = requested(node, closeForHandover);
+  const opening = requested(node, reopenAfterHandover);
   for (const request of [0, closing])
-    expect(node.does({ type: 'withdrawn', ...at, request })).toEqual([]);
-  node.take({ type: 'published', ...at, request: opening });
+    expect(node.apply({ type: 'withdrawn', ...at, request })).toEqual([]);
+  node.applyRaw({ type: 'published', ...at, request: opening });
   expect(node.blocks).toEqual([`${at.prefix} open`]);
 });
 
 it('a node does not mistake a stale "published" reply for a refused withdrawal', () => {
-  const node = running();
+  const node = bootedNode();
   const request = requested(node, withdraw);
-  node.take({ type: 'published', ...at, request: request - 1 });
+  node.applyRaw({ type: 'published', ...at, request: request - 1 });
   expect(node.blocks).toEqual([`${at.prefix} withdrawing`]);
 });
 
 it('a node still accepts the reply to a withdrawal after a check for a handover', () => {
-  const node = running();
+  const node = bootedNode();
   const request = requested(node, withdraw);
-  lend(node.turn(), at, 'vm');
-  node.take({ type: 'published', ...at, request });
+  closeForHandover(node.turn(), at, 'vm');
+  node.applyRaw({ type: 'published', ...at, request });
   expect(node.blocks).toEqual([`${at.prefix} open`]);
 });
 
 it('a node accepts a "withdrawn" reply without a request number', () => {
-  const node = running();
+  const node = bootedNode();
   requested(node, withdraw);
   node.isDiskSlow = true;
-  node.take({ type: 'withdrawn', ...at });
+  node.applyRaw({ type: 'withdrawn', ...at });
   expect(node.blocks).toEqual([`${at.prefix} withdrawn`]);
 });
 
 it('a node raises the alarm for a wiped block whatever request number the report has', () => {
-  const node = running();
-  node.take({ type: 'wiped', ...at, lost: 'block', request: 0 });
+  const node = bootedNode();
+  node.applyRaw({ type: 'wiped', ...at, lost: 'block', request: 0 });
   expect(node.alarms).toEqual(['wiped']);
 });

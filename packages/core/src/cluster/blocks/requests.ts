@@ -10,7 +10,7 @@ import { blockKey, type State, sliceOf, type Turn } from '../state/index.ts';
 type BlockEffect = Extract<Effect, { readonly type: `${string}Block` }>;
 
 /** Sends a request that supersedes all earlier ones for its block. */
-export function requestBlock({ state, effects }: Turn, effect: BlockEffect): void {
+export function sendBlockEffect({ state, effects }: Turn, effect: BlockEffect): void {
   const slice = sliceOf(state, 'blocks');
   const request = slice.nextBlockRequest++;
   slice.blockRequests.set(blockKey(effect.pool, effect.prefix), request);
@@ -21,7 +21,7 @@ export function requestBlock({ state, effects }: Turn, effect: BlockEffect): voi
  * Sends the run directory a request under the number of the block's latest request, whose answer therefore still
  * counts.
  */
-export function amendRequest({ state, effects }: Turn, effect: BlockEffect): void {
+export function amendBlockEffect({ state, effects }: Turn, effect: BlockEffect): void {
   effects.push({ ...effect, request: latestRequest(state, effect) ?? 0 });
 }
 

@@ -18,13 +18,13 @@ import type { Input, Piece } from '../contract/index.ts';
 import {
   blockKey,
   estateOf,
+  internalState,
   type NodeState,
   type State,
   sliceOf,
-  stateOf,
   type Turn,
 } from '../state/index.ts';
-import { endHoldDown, whollyPinned } from './pinned.ts';
+import { createPinCheck, endHoldDown } from './pinned.ts';
 
 /** A hold-down lasts at least this many heartbeats from its start, and from each contact with the former owner. */
 const minHoldDownHeartbeats = 2;
@@ -39,7 +39,7 @@ export function startHoldDowns({ state }: Turn, probes: boolean | undefined): vo
  * member needs no probe: the VM there would answer, and no other workload can get the address.
  */
 function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): boolean {
-  const { probesHoldDowns, handovers } = stateOf(state);
+  const { probesHoldDowns, handovers } = internalState(state);
   if (!probesHoldDowns) return false;
   if (promisedTo === undefined) return true;
   return handovers?.earmarks.get(blockKey(pool, prefix))?.departedSinceMs !== undefined;
@@ -49,7 +49,7 @@ function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): bo
 export function endExpiredHoldDowns(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
-  followPins(turn);
+  syncTimersWithPins(turn);
   for (const holding of estateOf(state).holdings) {
     const { pool, prefix, use } = holding;
     if (use !== 'resting' || needsProbe(state, holding)) continue;
@@ -62,11 +62,11 @@ export function endExpiredHoldDowns(turn: Turn): void {
 }
 
 /** Stops the timers of holdings that another member pins, and resumes those whose pins have ended. */
-function followPins(turn: Turn): void {
+function syncTimersWithPins(turn: Turn): void {
   const { state, env } = turn;
-  const { rests, pinnedHoldDowns, extended } = sliceOf(state, 'blocks');
+  const { rests, pinnedHoldDowns, holdDownExtensions } = sliceOf(state, 'blocks');
   if (rests.size === 0 && pinnedHoldDowns.size === 0) return;
-  const isPinned = whollyPinned(turn);
+  const isPinned = createPinCheck(turn);
   for (const holding of estateOf(state).holdings) {
     if (holding.use !== 'resting') continue;
     const key = blockKey(holding.pool, holding.prefix);
@@ -75,7 +75,7 @@ function followPins(turn: Turn): void {
     if (isPinned(holding)) {
       pinnedHoldDowns.set(key, untilMs);
       rests.delete(key);
-      extended.delete(key);
+      holdDownExtensions.delete(key);
     } else if (pinnedHoldDowns.delete(key)) {
       rests.set(key, Math.max(untilMs, env.nowMs + minHoldDownMs(state)));
     }
@@ -84,19 +84,20 @@ function followPins(turn: Turn): void {
 
 /**
  * Extends hold-downs to at least `minHoldDownMs` from now. The estate does not record each block's former owner, so this
- * applies to all of them, or to those that overlap `only`.
+ * applies to all of them, or to those that overlap `onlyPiece`.
  */
-export function postpone({ state, env }: Turn, only?: Piece): void {
+export function extendHoldDowns({ state, env }: Turn, onlyPiece?: Piece): void {
   const atMs = env.nowMs + minHoldDownMs(state);
-  const own = sliceOf(state, 'blocks');
-  for (const [key, untilMs] of own.rests) {
-    if (untilMs >= atMs || (only !== undefined && !isAbout(state, key, only))) continue;
-    own.rests.set(key, atMs);
-    own.extended.set(key, { cause: 'contact' });
+  const slice = sliceOf(state, 'blocks');
+  for (const [key, untilMs] of slice.rests) {
+    if (untilMs >= atMs || (onlyPiece !== undefined && !holdingOverlaps(state, key, onlyPiece)))
+      continue;
+    slice.rests.set(key, atMs);
+    slice.holdDownExtensions.set(key, { cause: 'contact' });
   }
 }
 
-function isAbout(state: NodeState, key: string, { pool, prefix }: Piece): boolean {
+function holdingOverlaps(state: NodeState, key: string, { pool, prefix }: Piece): boolean {
   const piece = prefixOf(prefix);
   return estateOf(state).holdings.some(
     (each) =>
@@ -107,7 +108,7 @@ function isAbout(state: NodeState, key: string, { pool, prefix }: Piece): boolea
 }
 
 /** The keys of the hold-downs in a pool on this node, within `area` if given. */
-function holdDownsIn(state: NodeState, name: string, area?: readonly Prefix[]): readonly string[] {
+function holdDownKeys(state: NodeState, name: string, area?: readonly Prefix[]): readonly string[] {
   return estateOf(state)
     .holdings.filter(({ pool, use }) => use === 'resting' && pool === name)
     .filter(({ prefix }) => area?.some((each) => overlaps(each, prefixOf(prefix))) !== false)
@@ -116,11 +117,17 @@ function holdDownsIn(state: NodeState, name: string, area?: readonly Prefix[]): 
 
 /** True if this node keeps the block unused because another member pins it. */
 export function isHeldForPin(state: NodeState, name: string, block: Prefix): boolean {
-  return holdDownsIn(state, name, [block]).some((key) => stateOf(state).pinnedHoldDowns.has(key));
+  return holdDownKeys(state, name, [block]).some((key) =>
+    internalState(state).pinnedHoldDowns.has(key),
+  );
 }
 
-function timersIn(state: NodeState, name: string, area?: readonly Prefix[]): readonly string[] {
-  return holdDownsIn(state, name, area).filter((key) => state.rests.has(key));
+function timedHoldDownKeys(
+  state: NodeState,
+  name: string,
+  area?: readonly Prefix[],
+): readonly string[] {
+  return holdDownKeys(state, name, area).filter((key) => state.rests.has(key));
 }
 
 /**
@@ -132,8 +139,8 @@ export function isHoldDownExtended(
   name: string,
   area?: readonly Prefix[],
 ): boolean {
-  const keys = timersIn(state, name, area);
-  return keys.length > 0 && keys.every((key) => stateOf(state).extended.has(key));
+  const keys = timedHoldDownKeys(state, name, area);
+  return keys.length > 0 && keys.every((key) => internalState(state).holdDownExtensions.has(key));
 }
 
 /**
@@ -146,14 +153,14 @@ export function holdDownLeftMs(
   nowMs: number,
   area?: readonly Prefix[],
 ): number | undefined {
-  let first: number | undefined;
-  const keys = timersIn(state, name, area);
-  const timed = keys.filter((key) => !stateOf(state).extended.has(key));
-  for (const key of timed.length > 0 ? timed : keys) {
+  let earliestMs: number | undefined;
+  const keys = timedHoldDownKeys(state, name, area);
+  const unextended = keys.filter((key) => !internalState(state).holdDownExtensions.has(key));
+  for (const key of unextended.length > 0 ? unextended : keys) {
     const untilMs = state.rests.get(key);
-    if (untilMs !== undefined) first = Math.min(first ?? untilMs, untilMs);
+    if (untilMs !== undefined) earliestMs = Math.min(earliestMs ?? untilMs, untilMs);
   }
-  return first === undefined ? undefined : Math.max(0, Math.ceil(first - nowMs));
+  return earliestMs === undefined ? undefined : Math.max(0, Math.ceil(earliestMs - nowMs));
 }
 
 /**
@@ -177,16 +184,16 @@ export function minHoldDownMs({ tuning }: NodeState): number {
  * Starts hold-down timers for holdings that are new in the decided estate. The timers restart with the agent. A block
  * that was already in hold-down at a forgotten heir waits only for the remainder (see guarding/holdDowns.ts).
  */
-export function valueChanged(turn: Turn): void {
+export function updateHoldDownTimers(turn: Turn): void {
   const { state, env } = turn;
-  const { rests, pinnedHoldDowns, extended } = sliceOf(state, 'blocks');
+  const { rests, pinnedHoldDowns, holdDownExtensions } = sliceOf(state, 'blocks');
   const keys = new Set<string>();
   for (const { pool, prefix, use, record } of state.register.value.estate.holdings) {
     if (use !== 'resting') continue;
     const key = blockKey(pool, prefix);
     keys.add(key);
     if (rests.has(key) || pinnedHoldDowns.has(key)) continue;
-    if (continuesProbed(state, env.nowMs, pool, prefix)) continue;
+    if (inheritProbedTimer(state, env.nowMs, pool, prefix)) continue;
     const holdDownMs = Math.min(
       state.tuning.forgetRestMs,
       inheritedEndMs(state, record) - env.nowMs,
@@ -194,24 +201,24 @@ export function valueChanged(turn: Turn): void {
     rests.set(key, env.nowMs + Math.max(holdDownMs, minHoldDownMs(state)));
   }
   for (const key of rests.keys()) if (!keys.has(key)) rests.delete(key);
-  for (const key of extended.keys()) if (!keys.has(key)) extended.delete(key);
+  for (const key of holdDownExtensions.keys()) if (!keys.has(key)) holdDownExtensions.delete(key);
   for (const key of pinnedHoldDowns.keys()) if (!keys.has(key)) pinnedHoldDowns.delete(key);
-  followPins(turn);
+  syncTimersWithPins(turn);
 }
 
 /**
  * Copies the deadline and cause of an expired or extended hold-down to `prefix`, which remains of a holding after a
  * probe has released other parts. Returns false if no such hold-down covers `prefix`.
  */
-function continuesProbed(state: NodeState, nowMs: number, pool: string, prefix: Cidr): boolean {
-  const { rests, extended } = sliceOf(state, 'blocks');
+function inheritProbedTimer(state: NodeState, nowMs: number, pool: string, prefix: Cidr): boolean {
+  const { rests, holdDownExtensions } = sliceOf(state, 'blocks');
   for (const [key, untilMs] of rests) {
-    const extension = extended.get(key);
+    const extension = holdDownExtensions.get(key);
     if (extension === undefined && untilMs > nowMs) continue;
-    const [name, whole = ''] = key.split(' ');
-    if (name !== pool || !covers(prefixOf(whole), prefixOf(prefix))) continue;
+    const [name, parentPrefix = ''] = key.split(' ');
+    if (name !== pool || !covers(prefixOf(parentPrefix), prefixOf(prefix))) continue;
     rests.set(blockKey(pool, prefix), untilMs);
-    if (extension !== undefined) extended.set(blockKey(pool, prefix), extension);
+    if (extension !== undefined) holdDownExtensions.set(blockKey(pool, prefix), extension);
     return true;
   }
   return false;
@@ -248,27 +255,30 @@ export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Hold
 export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>): void {
   const { state, env } = turn;
   const { pool, prefix, answered, failure } = result;
-  const held = estateOf(state).holdings.filter(({ use }) => use === 'resting');
-  const holding = containing(held, pool, prefixOf(prefix));
+  const inHoldDown = estateOf(state).holdings.filter(({ use }) => use === 'resting');
+  const holding = containing(inHoldDown, pool, prefixOf(prefix));
   if (holding === undefined) return;
   const key = blockKey(pool, holding.prefix);
-  const isWhole = holding.prefix === prefix;
+  const isWholeHolding = holding.prefix === prefix;
   const blockLength = state.pools.get(pool)?.blockLength;
   // Check the deadline again, because the hold-down may have been extended while its addresses were probed.
-  const isOver = (state.rests.get(key) ?? Number.POSITIVE_INFINITY) <= env.nowMs;
-  if (!isOver || blockLength === undefined || state.quarantined) return;
-  const own = sliceOf(state, 'blocks');
-  if (isWhole) own.rests.set(key, env.nowMs + state.tuning.heartbeatMs);
-  if (answered.length > 0) own.extended.set(key, { cause: 'answers', addresses: answered });
-  else if (failure !== undefined) own.extended.set(key, { cause: 'probe-failed', detail: failure });
-  else if (isWhole || own.extended.get(key)?.cause !== 'answers') own.extended.delete(key);
+  const isExpired = (state.rests.get(key) ?? Number.POSITIVE_INFINITY) <= env.nowMs;
+  if (!isExpired || blockLength === undefined || state.quarantined) return;
+  const slice = sliceOf(state, 'blocks');
+  if (isWholeHolding) slice.rests.set(key, env.nowMs + state.tuning.heartbeatMs);
+  if (answered.length > 0)
+    slice.holdDownExtensions.set(key, { cause: 'answers', addresses: answered });
+  else if (failure !== undefined)
+    slice.holdDownExtensions.set(key, { cause: 'probe-failed', detail: failure });
+  else if (isWholeHolding || slice.holdDownExtensions.get(key)?.cause !== 'answers')
+    slice.holdDownExtensions.delete(key);
   if (failure !== undefined) return;
-  const live = answered.flatMap((text) => {
+  const liveBlocks = answered.flatMap((text) => {
     const address = parseAddress(text);
     return address.ok ? [enclosingPrefix(address.value, blockLength)] : [];
   });
-  const silent = subtract(prefixOf(prefix), live).map(formatPrefix);
-  if (silent.length > maxParts) return;
-  if (live.length > 0 && held.length + silent.length > maxHoldDownHoldings) return;
-  for (const part of silent) endHoldDown(turn, { pool, prefix: part });
+  const silentParts = subtract(prefixOf(prefix), liveBlocks).map(formatPrefix);
+  if (silentParts.length > maxParts) return;
+  if (liveBlocks.length > 0 && inHoldDown.length + silentParts.length > maxHoldDownHoldings) return;
+  for (const part of silentParts) endHoldDown(turn, { pool, prefix: part });
 }

@@ -6,20 +6,20 @@ import { signRuling } from '../../entries/index.ts';
 import { recordId } from '../../entries/names.ts';
 import type { RulingBody, SignedRecord, SignedRuling } from '../../entries/types.ts';
 import { settlementOf } from '../../replica/settlement.ts';
-import { founder, granted, network, pool, root } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
+import { founder, grantRecord, network, pool, root } from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
 
 const block = '10.0.4.0/26';
-const mine = granted(block, 'b');
-const theirs = granted(block, 'c');
+const mine = grantRecord(block, 'b');
+const theirs = grantRecord(block, 'c');
 
 /** A member that accepted this block and has it open. */
 function holder(record: SignedRecord): TestNode {
   const { body } = record;
   const held = { pool: pool.name, prefix: block, version: 2, record: recordId(body) };
   const past = { holdings: [{ ...held, use: 'committed' as const }], in: { [founder]: 1 } };
-  const node = running({ member: body.owner, past });
-  node.learns(record);
+  const node = bootedNode({ member: body.owner, past });
+  node.receiveGossip(record);
   return node;
 }
 
@@ -34,58 +34,58 @@ describe('in a dispute between two members over a block', () => {
   it('the upheld member reopens it once the other has signed the resolution', () => {
     const node = holder(mine);
     expect(node.blocks).toEqual([`${block} open`]);
-    node.learns(theirs);
+    node.receiveGossip(theirs);
     expect([node.blocks, node.alarms]).toEqual([[`${block} closed`], ['dispute']]);
     const body = ruling(mine, 'c');
-    expect(node.learns(signed(body))).not.toContain(`reopenBlock ${block}`);
+    expect(node.receiveGossip(signed(body))).not.toContain(`reopenBlock ${block}`);
     expect([node.blocks, node.alarms]).toEqual([[`${block} closed`], ['dispute']]);
-    expect(node.learns(signed(body, 'c'))).toContain(`reopenBlock ${block}`);
+    expect(node.receiveGossip(signed(body, 'c'))).toContain(`reopenBlock ${block}`);
     expect([node.blocks, node.alarms]).toEqual([[`${block} open`], []]);
-    node.learns(granted('10.0.0.0/16', 'z'));
+    node.receiveGossip(grantRecord('10.0.0.0/16', 'z'));
     expect([node.blocks, node.alarms]).toEqual([[`${block} open`], []]);
   });
 
   it('a member keeps the block closed and the alarm raised after a restart', () => {
     const node = holder(mine);
-    node.learns(theirs);
+    node.receiveGossip(theirs);
     node.start({ isAlone: true });
     expect([node.blocks, node.alarms]).toEqual([[`${block} closed`], ['dispute']]);
   });
 
   it('the yielding member does not sign before it has the upheld record', () => {
     const node = holder(theirs);
-    node.learns(signed(ruling(mine, 'c')));
+    node.receiveGossip(signed(ruling(mine, 'c')));
     expect(node.replica.rulings.waiting).toMatchObject([{ missing: ['c'] }]);
-    expect(node.learns(mine)).toContain(`withdrawBlock ${block}`);
+    expect(node.receiveGossip(mine)).toContain(`withdrawBlock ${block}`);
     expect(node.replica.rulings.waiting).toMatchObject([{ missing: ['c'] }]);
   });
 
   it('the yielding member does not sign before it has its own record of the block', () => {
     const held = { pool: pool.name, prefix: block, version: 2, record: recordId(theirs.body) };
     const past = { holdings: [{ ...held, use: 'committed' as const }], in: { [founder]: 1 } };
-    const node = running({ member: 'c', past });
-    node.learns(mine, signed(ruling(mine, 'c')));
+    const node = bootedNode({ member: 'c', past });
+    node.receiveGossip(mine, signed(ruling(mine, 'c')));
     expect(node.replica.rulings.waiting).toMatchObject([{ missing: ['c'] }]);
-    expect(node.learns(theirs)).toContain(`withdrawBlock ${block}`);
+    expect(node.receiveGossip(theirs)).toContain(`withdrawBlock ${block}`);
   });
 
   it('the yielding member reports orphaned allocations, and signs once the block is empty and withdrawn', () => {
     const node = holder(theirs);
     const used = (count: number): readonly string[] =>
-      node.does({
+      node.apply({
         type: 'usage',
         blocks: count === 0 ? [] : [{ pool: pool.name, prefix: block, used: count }],
       });
     used(2);
-    node.learns(mine);
+    node.receiveGossip(mine);
     const body = ruling(mine, 'c');
-    expect(node.learns(signed(body))).toContain(`withdrawBlock ${block}`);
+    expect(node.receiveGossip(signed(body))).toContain(`withdrawBlock ${block}`);
     expect(node.alarms).toEqual(['dispute', 'strays']);
     expect(node.replica.rulings.waiting).toMatchObject([{ missing: ['c'] }]);
-    expect(node.holds).toEqual([`${block} committed`]);
+    expect(node.holdings).toEqual([`${block} committed`]);
     used(0);
-    node.does({ type: 'withdrawn', pool: pool.name, prefix: block });
-    expect([node.holds, node.blocks]).toEqual([[], []]);
+    node.apply({ type: 'withdrawn', pool: pool.name, prefix: block });
+    expect([node.holdings, node.blocks]).toEqual([[], []]);
     expect(node.replica.rulings.standing).toEqual(body.stands);
     expect(node.alarms).toEqual([]);
   });
@@ -100,10 +100,10 @@ describe('a block whose commit is waiting for the disk', () => {
       { ...held, prefix: block, use: 'reserve' as const },
     ];
     const node = new TestNode({ member: 'c', past: { holdings }, tuning: { lowFree: 1 } });
-    node.learns(theirs);
+    node.receiveGossip(theirs);
     node.start({ isAlone: true });
     node.isDiskSlow = true;
-    node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix: '10.0.5.0/26', used: 64 }] });
+    node.apply({ type: 'usage', blocks: [{ pool: pool.name, prefix: '10.0.5.0/26', used: 64 }] });
     return node;
   }
 
@@ -113,27 +113,27 @@ describe('a block whose commit is waiting for the disk', () => {
 
   it('is never opened, and leaves the register, if a dispute resolution assigns it to another member', () => {
     const node = committing();
-    node.learns(mine, signed(ruling(mine, 'c')));
+    node.receiveGossip(mine, signed(ruling(mine, 'c')));
     const done = [...node.store(), ...node.store(), ...node.store()];
     expect(done).not.toContain(`publishBlock ${block}`);
-    expect(node.holds).toEqual(['10.0.5.0/26 committed']);
+    expect(node.holdings).toEqual(['10.0.5.0/26 committed']);
     expect(node.replica.rulings.standing).toEqual([recordId(mine.body)]);
   });
 });
 
 it('a member that holds none of the disputed space signs the resolution at once, and only for itself', () => {
   const body = ruling(mine, 'c', 'd');
-  const node = running({ member: 'd' });
-  node.learns(mine, theirs, signed(body));
+  const node = bootedNode({ member: 'd' });
+  node.receiveGossip(mine, theirs, signed(body));
   expect(node.replica.rulings.waiting).toMatchObject([{ missing: ['c'] }]);
 });
 
 it('a node drops a block whose record a resolution voids, even if it was not asked to yield', () => {
   const node = holder(theirs);
-  node.learns(mine, signed(ruling(mine)));
+  node.receiveGossip(mine, signed(ruling(mine)));
   expect(node.blocks).toEqual([`${block} lost`]);
-  node.does({ type: 'withdrawn', pool: pool.name, prefix: block });
-  expect(node.holds).toEqual([]);
+  node.apply({ type: 'withdrawn', pool: pool.name, prefix: block });
+  expect(node.holdings).toEqual([]);
 });
 
 describe('a proposed dispute resolution', () => {
@@ -142,7 +142,7 @@ describe('a proposed dispute resolution', () => {
 
   it('upholds the accepted grant, and asks only members that may also hold the space to yield', () => {
     const node = holder(mine);
-    node.learns(granted('10.0.0.0/16', 'c'));
+    node.receiveGossip(grantRecord('10.0.0.0/16', 'c'));
     expect(settle(node).rulings).toEqual([]);
     const { replica } = node;
     const update = replica.republish(replica.ids());

@@ -11,10 +11,10 @@ import { recordId } from '../../entries/names.ts';
 import type { RulingBody } from '../../entries/types.ts';
 import type { Piece } from '../contract/index.ts';
 import { blockKey, estateOf, recordedOfflineBlocks, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay, isEntryOnItsWay, isYielding } from '../writes/index.ts';
-import { estateFor } from './estateFor.ts';
+import { isChangePending, isEntryPending, isYielding, queueIntent } from '../writes/index.ts';
+import { usableEstate } from './estateFor.ts';
 import { updateOrphanAlarm } from './letGo.ts';
-import { requestBlock } from './requests.ts';
+import { sendBlockEffect } from './requests.ts';
 import { closeBlock } from './shut.ts';
 
 /**
@@ -25,15 +25,15 @@ export function applyResolutions(turn: Turn): void {
   const { state, env } = turn;
   const { standing, waiting } = env.replica.rulings;
   if (standing.length + waiting.length === 0 || !state.booted || state.quarantined) return;
-  yieldPieces(turn, fallen(turn));
+  yieldPieces(turn, overruledHoldings(turn));
   for (const { body, missing } of waiting) {
     if (missing.includes(state.member)) yieldAndSign(turn, body);
   }
-  if (standing.length > 0 && !state.isLeaving) reopen(turn);
+  if (standing.length > 0 && !state.isLeaving) reopenResolvedBlocks(turn);
 }
 
 /** The holdings whose records were overruled by a dispute resolution that did not need this node's signature. */
-function fallen({ state, env }: Turn): readonly Piece[] {
+function overruledHoldings({ state, env }: Turn): readonly Piece[] {
   return estateOf(state).holdings.filter(
     ({ record }) => env.replica.view.status(record) === 'fallen',
   );
@@ -46,28 +46,28 @@ function yieldAndSign(turn: Turn, body: RulingBody): void {
   // Wait until the upheld records, and those of this node's holdings, have arrived. Until then this node cannot tell
   // which addresses to yield.
   const statuses = body.stands.map((id) => view.status(id));
-  let isClear = !statuses.includes(undefined) && !statuses.includes('pending');
-  const lost = (pool: string, held: Parameters<typeof view.lostTo>[1]): readonly Piece[] => {
+  let hasAllRecords = !statuses.includes(undefined) && !statuses.includes('pending');
+  const lostPieces = (pool: string, held: Parameters<typeof view.lostTo>[1]): readonly Piece[] => {
     const prefixes = view.lostTo(body.stands, held);
-    isClear &&= prefixes !== undefined;
+    hasAllRecords &&= prefixes !== undefined;
     return (prefixes ?? []).map((prefix) => ({ pool, prefix }));
   };
-  const held = holdings.flatMap((holding) => lost(holding.pool, holding));
+  const held = holdings.flatMap((holding) => lostPieces(holding.pool, holding));
   const lostGrants = outbox.flatMap(({ record: { body: grant } }) => {
     if (body.stands.includes(recordId(grant))) return [];
     return grant.predecessors.flatMap((record) =>
-      lost(grant.pool, { prefix: grant.prefix, record }),
+      lostPieces(grant.pool, { prefix: grant.prefix, record }),
     );
   });
   if (held.length > 0) return yieldPieces(turn, held);
-  if (!isClear) return;
+  if (!hasAllRecords) return;
   // Wait for the grants that this node is still accepting too, because they may bring space that this node must yield.
-  if (lostGrants.length > 0 || isChangeOnItsWay(state, 'accept')) return;
-  const isSigning = isEntryOnItsWay(
+  if (lostGrants.length > 0 || isChangePending(state, 'accept')) return;
+  const isSigning = isEntryPending(
     state,
     (entry) => entry.type === 'ruling' && entry.body === body,
   );
-  if (!isSigning) intend(turn, { kind: 'publish', entries: [signRuling(env.signer, body)] });
+  if (!isSigning) queueIntent(turn, { kind: 'publish', entries: [signRuling(env.signer, body)] });
 }
 
 /**
@@ -86,17 +86,17 @@ function yieldPieces(turn: Turn, pieces: readonly Piece[]): void {
       (block) => block.pool === pool && overlaps(prefixOf(block.prefix), prefixOf(prefix)),
     );
     if (isOffline) continue;
-    intend(turn, { kind: 'change', change: { kind: 'yield', pool, prefix } });
+    queueIntent(turn, { kind: 'change', change: { kind: 'yield', pool, prefix } });
   }
   updateOrphanAlarm(turn);
 }
 
 /** Reopens the blocks that a resolved dispute had closed, including those that stayed closed through a restart. */
-function reopen(turn: Turn): void {
+function reopenResolvedBlocks(turn: Turn): void {
   const { state, env } = turn;
   const blocks = [...state.blocks.values()];
   if (!blocks.some(({ phase }) => phase === 'closed' || phase === 'late')) return;
-  const usable = estateFor(turn, 'own');
+  const usable = usableEstate(turn, 'own');
   for (const { pool, prefix, use, promisedTo } of usable.holdings) {
     if (!state.pools.has(pool)) continue;
     const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
@@ -104,6 +104,6 @@ function reopen(turn: Turn): void {
     block.phase = promisedTo === undefined ? 'opening' : 'lent';
     if (promisedTo !== undefined) continue;
     block.openedAtMs = env.nowMs;
-    requestBlock(turn, { type: 'reopenBlock', pool, prefix });
+    sendBlockEffect(turn, { type: 'reopenBlock', pool, prefix });
   }
 }

@@ -1,23 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { pool } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
-import { textsOf } from '../reducer/testTexts.ts';
+import { bootedNode } from '../reducer/testNode.ts';
+import { describeEffects } from '../reducer/testTexts.ts';
 import type { BlockPhase } from '../state/index.ts';
-import { type Cause, closeAllBlocks, closeBlock, isServing } from './shut.ts';
-import { bring, phases } from './testBlock.ts';
+import { type CloseCause, closeAllBlocks, closeBlock, isServing } from './shut.ts';
+import { bringToPhase, phases } from './testBlock.ts';
 
 const prefix = '10.0.9.0/26';
 const inRunDirectory: readonly BlockPhase[] = ['found', 'opening', 'late', 'open', 'withdrawing'];
 
 /** Expects this outcome for blocks in the phases `from`, and no change for the others. */
-function expectShut(cause: Cause, from: readonly BlockPhase[], ends: readonly string[]): void {
+function expectShut(cause: CloseCause, from: readonly BlockPhase[], ends: readonly string[]): void {
   for (const phase of phases) {
-    const node = running({ member: 'b' });
-    bring(node.turn(), phase, prefix);
+    const node = bootedNode({ member: 'b' });
+    bringToPhase(node.turn(), phase, prefix);
     expect(node.blocks).toEqual([`${prefix} ${phase}`]);
     const turn = node.turn();
     closeBlock(turn, cause, pool.name, prefix);
-    const did = [...textsOf(turn.effects), ...node.blocks];
+    const did = [...describeEffects(turn.effects), ...node.blocks];
     const expected = from.includes(phase) ? ends : [`${prefix} ${phase}`];
     expect(did, `a block that is ${phase}`).toEqual(expected);
   }
@@ -50,7 +50,7 @@ describe('shutting a block', () => {
 });
 
 it('shutting an unknown block does nothing', () => {
-  const turn = running({ member: 'b' }).turn();
+  const turn = bootedNode({ member: 'b' }).turn();
   for (const cause of ['doubt', 'foreign', 'leaving', 'spare'] as const) {
     closeBlock(turn, cause, pool.name, prefix);
   }
@@ -58,20 +58,23 @@ it('shutting an unknown block does nothing', () => {
 });
 
 it('shutAll closes every block, and the node stops allocating', () => {
-  const node = running({ member: 'b' });
-  bring(node.turn(), 'open', prefix);
-  bring(node.turn(), 'found', '10.0.9.64/26');
+  const node = bootedNode({ member: 'b' });
+  bringToPhase(node.turn(), 'open', prefix);
+  bringToPhase(node.turn(), 'found', '10.0.9.64/26');
   const turn = node.turn();
   expect(isServing(turn.state)).toBe(true);
   closeAllBlocks(turn, 'doubt');
-  expect(textsOf(turn.effects)).toEqual([`closeBlock ${prefix}`, 'closeBlock 10.0.9.64/26']);
+  expect(describeEffects(turn.effects)).toEqual([
+    `closeBlock ${prefix}`,
+    'closeBlock 10.0.9.64/26',
+  ]);
   expect(isServing(turn.state)).toBe(false);
 });
 
 it('a node serves containers while its run directory has a block that is not closed', () => {
   const serving = phases.filter((phase) => {
-    const node = running({ member: 'b' });
-    bring(node.turn(), phase, prefix);
+    const node = bootedNode({ member: 'b' });
+    bringToPhase(node.turn(), phase, prefix);
     return isServing(node.turn().state);
   });
   expect(serving).toEqual(inRunDirectory);

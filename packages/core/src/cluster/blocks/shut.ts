@@ -16,34 +16,34 @@ import type { Piece } from '../contract/index.ts';
 import {
   type BlockPhase,
   blockKey,
-  isAwaitedHere,
   isOfflineBlock,
   isSticky,
+  isStickyAwaited,
   type NodeState,
   type State,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { requestBlock } from './requests.ts';
+import { sendBlockEffect } from './requests.ts';
 
 /** Why allocation from a block stops. The top of this file describes each cause. */
-export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
+export type CloseCause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
 
-interface Way {
+interface Transition {
   /** The block phases in which this cause for stopping allocation applies. Blocks in other phases are left alone. */
   readonly from: readonly BlockPhase[];
   readonly to: BlockPhase;
   readonly effects: readonly ('closeBlock' | 'withdrawBlock')[];
 }
 
-const inRunDirectory: readonly BlockPhase[] = ['found', 'opening', 'late', 'open', 'withdrawing'];
+const activePhases: readonly BlockPhase[] = ['found', 'opening', 'late', 'open', 'withdrawing'];
 
-const ways: Readonly<Record<Cause, Way>> = {
-  doubt: { from: inRunDirectory, to: 'closed', effects: ['closeBlock'] },
-  // A block that turns out to be another member's may already be `closed`, because it was in doubt. `foreign` covers
+const transitions: Readonly<Record<CloseCause, Transition>> = {
+  doubt: { from: activePhases, to: 'closed', effects: ['closeBlock'] },
+  // A block that turns out to be another member's may already be `closedPhases`, because it was in doubt. `foreign` covers
   // that phase too, so that the block's allocations count as orphaned and the block is not reused.
   foreign: {
-    from: [...inRunDirectory, 'closed', 'lent'],
+    from: [...activePhases, 'closed', 'lent'],
     to: 'lost',
     effects: ['closeBlock', 'withdrawBlock'],
   },
@@ -57,14 +57,14 @@ const ways: Readonly<Record<Cause, Way>> = {
 };
 
 /** Closes or withdraws one block, as the cause requires. */
-export function closeBlock(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void {
+export function closeBlock(turn: Turn, cause: CloseCause, pool: string, prefix: Cidr): void {
   const block = sliceOf(turn.state, 'blocks').blocks.get(blockKey(pool, prefix));
-  const { from, to, effects } = ways[cause];
+  const { from, to, effects } = transitions[cause];
   if (block === undefined || !from.includes(block.phase)) return;
   if (to === 'withdrawing' && cause !== 'leaving' && isHeld(turn.state, pool, prefix)) return;
   block.phase = to;
-  const hurry = cause === 'moved' ? { skipsCooldown: true as const } : {};
-  for (const type of effects) requestBlock(turn, { type, pool, prefix, ...hurry });
+  const cooldownOption = cause === 'moved' ? { skipsCooldown: true as const } : {};
+  for (const type of effects) sendBlockEffect(turn, { type, pool, prefix, ...cooldownOption });
 }
 
 /**
@@ -73,23 +73,26 @@ export function closeBlock(turn: Turn, cause: Cause, pool: string, prefix: Cidr)
  * `isClosable`).
  */
 export function withdrawLongestEmpty(turn: Turn, pool: string, openMs: number): void {
-  const [first] = emptyOf(turn, pool, openMs).sort((a, b) => a.emptySinceMs - b.emptySinceMs);
+  const [first] = emptyOpenBlocks(turn, pool, openMs).sort(
+    (a, b) => a.emptySinceMs - b.emptySinceMs,
+  );
   if (first !== undefined && countOpen(turn, pool) > 1)
     closeBlock(turn, 'spare', pool, first.prefix);
 }
 
 /**
  * Withdraws this block if it is empty. A block that was opened for a waiting container must have been open for
- * `openMs`. The last open block stays, unless `isReplaced` says that the reserve can replace it.
+ * `openMs`. The last open block stays, unless `hasReplacement` says that the reserve can replace it.
  */
 export function withdrawIfEmpty(
   turn: Turn,
   { pool, prefix }: { readonly pool: string; readonly prefix: Cidr },
   openMs: number,
-  isReplaced: boolean,
+  hasReplacement: boolean,
 ): void {
-  const isEmpty = emptyOf(turn, pool, openMs).some((block) => block.prefix === prefix);
-  if (isEmpty && (isReplaced || countOpen(turn, pool) > 1)) closeBlock(turn, 'spare', pool, prefix);
+  const isEmpty = emptyOpenBlocks(turn, pool, openMs).some((block) => block.prefix === prefix);
+  if (isEmpty && (hasReplacement || countOpen(turn, pool) > 1))
+    closeBlock(turn, 'spare', pool, prefix);
 }
 
 /**
@@ -126,10 +129,10 @@ function awaitsLaterPool(
   pool: string,
   nowMs: number,
 ): boolean {
-  const arrived = [...blocks.values()].filter(
+  const justOpened = [...blocks.values()].filter(
     ({ isAwaited, openedAtMs }) => isAwaited && nowMs - openedAtMs < minOpenMs,
   );
-  return [...searches.values(), ...arrived].some((each) => each.pool > pool);
+  return [...searches.values(), ...justOpened].some((each) => each.pool > pool);
 }
 
 function countOpen({ state }: Turn, pool: string): number {
@@ -140,25 +143,25 @@ function countOpen({ state }: Turn, pool: string): number {
 }
 
 /** Open blocks that no container uses, except offline blocks and those kept for a name. */
-function emptyOf({ state, env }: Turn, pool: string, openMs: number) {
+function emptyOpenBlocks({ state, env }: Turn, pool: string, openMs: number) {
   return [...state.blocks.values()].flatMap((block) => {
     const { prefix, openedAtMs, isAwaited, isCounted, emptySinceMs } = block;
     const isOpen = block.pool === pool && block.phase === 'open';
     if (isOpen && isOfflineBlock(state, pool, prefix)) return [];
     if (isOpen && (isSticky(state, pool, prefix) || isHeld(state, pool, prefix))) return [];
-    const isOld = !isAwaited || env.nowMs - openedAtMs >= openMs;
-    return isOpen && isCounted && isOld && emptySinceMs !== undefined
+    const isOpenLongEnough = !isAwaited || env.nowMs - openedAtMs >= openMs;
+    return isOpen && isCounted && isOpenLongEnough && emptySinceMs !== undefined
       ? [{ prefix, emptySinceMs }]
       : [];
   });
 }
 
 /** Closes or withdraws every block, as the cause requires. */
-export function closeAllBlocks(turn: Turn, cause: Cause): void {
+export function closeAllBlocks(turn: Turn, cause: CloseCause): void {
   for (const { pool, prefix } of turn.state.blocks.values()) closeBlock(turn, cause, pool, prefix);
 }
 
-const closed: ReadonlySet<BlockPhase> = new Set([
+const closedPhases: ReadonlySet<BlockPhase> = new Set([
   'closed',
   'lost',
   'lent',
@@ -168,7 +171,7 @@ const closed: ReadonlySet<BlockPhase> = new Set([
 
 /** True while containers may get addresses on this node. */
 export function isServing({ blocks }: NodeState): boolean {
-  return [...blocks.values()].some(({ phase }) => !closed.has(phase));
+  return [...blocks.values()].some(({ phase }) => !closedPhases.has(phase));
 }
 
 /** True for a block with an address that is live on this host without a claim. */
@@ -183,7 +186,7 @@ export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
  */
 export function yieldStickyBlock(turn: Turn, { pool, prefix }: Piece): boolean {
   const { state } = turn;
-  if (isAwaitedHere(state, pool, prefix)) return false;
+  if (isStickyAwaited(state, pool, prefix)) return false;
   if (!isSticky(state, pool, prefix) || isOfflineBlock(state, pool, prefix)) return true;
   if (state.blocks.get(blockKey(pool, prefix))?.used === 0) closeBlock(turn, 'moved', pool, prefix);
   return true;

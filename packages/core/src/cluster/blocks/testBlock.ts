@@ -1,13 +1,13 @@
 /** Puts a block into a given phase, for the tests of this module. */
 import type { Cidr } from '../../address/types.ts';
-import type { BlockPhase, Durable, Turn } from '../state/index.ts';
-import { noteFound } from './letGo.ts';
-import { openBlock, openingDue, openingMs } from './open.ts';
+import type { BlockPhase, StoredProof, Turn } from '../state/index.ts';
+import { recordFoundBlocks } from './letGo.ts';
+import { markLateBlocks, openBlock, openTimeoutMs } from './open.ts';
 import { closeBlock } from './shut.ts';
 import { noteOpened, noteWithdrawn } from './usage.ts';
 
 /** A stand-in for the proof that a write is stored. */
-export const stored: Durable = {} as Durable;
+export const storedProof: StoredProof = {} as StoredProof;
 
 type OrdinaryPhase = Exclude<BlockPhase, 'lent' | 'borrowed'>;
 
@@ -24,22 +24,22 @@ export const phases: readonly OrdinaryPhase[] = [
 ];
 
 /** Brings an empty block into `phase`, by the same transitions as on a running node. */
-export function bring(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): void {
+export function bringToPhase(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): void {
   const [pool] = turn.state.pools.values();
   if (pool === undefined) throw new Error('a node has pools');
   const { name } = pool;
   const open = (): void => {
-    openBlock(turn, stored, pool, prefix, true);
+    openBlock(turn, storedProof, pool, prefix, true);
     noteOpened(turn, name, prefix);
   };
-  const ways: Readonly<Record<OrdinaryPhase, () => void>> = {
-    found: () => noteFound(turn, [{ pool: name, prefix, used: 0 }]),
-    opening: () => openBlock(turn, stored, pool, prefix, true),
+  const setups: Readonly<Record<OrdinaryPhase, () => void>> = {
+    found: () => recordFoundBlocks(turn, [{ pool: name, prefix, used: 0 }]),
+    opening: () => openBlock(turn, storedProof, pool, prefix, true),
     late: () => {
-      ways.found();
-      openBlock(turn, stored, pool, prefix, false);
+      setups.found();
+      openBlock(turn, storedProof, pool, prefix, false);
       const { env } = turn;
-      openingDue({ ...turn, env: { ...env, nowMs: env.nowMs + openingMs } });
+      markLateBlocks({ ...turn, env: { ...env, nowMs: env.nowMs + openTimeoutMs } });
     },
     open,
     withdrawing: () => {
@@ -60,5 +60,5 @@ export function bring(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): void {
       noteWithdrawn(turn, name, prefix);
     },
   };
-  ways[phase]();
+  setups[phase]();
 }

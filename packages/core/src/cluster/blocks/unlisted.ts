@@ -7,17 +7,17 @@
  */
 import { alarm } from '../../diagnostics/index.ts';
 import type { BlockUsage } from '../contract/index.ts';
-import { type BlockPhase, blockKey, estateOf, raise, type Turn } from '../state/index.ts';
-import { committedKeys, noteFound } from './letGo.ts';
+import { type BlockPhase, blockKey, estateOf, raiseAlarm, type Turn } from '../state/index.ts';
+import { committedKeys, recordFoundBlocks } from './letGo.ts';
 import { closeBlock } from './shut.ts';
 
 /** In these phases the node has already told the run directory to close the block. */
-const closing: ReadonlySet<BlockPhase | undefined> = new Set(['closed', 'lost', 'borrowed']);
+const closingPhases: ReadonlySet<BlockPhase | undefined> = new Set(['closed', 'lost', 'borrowed']);
 
 /** Closes each open block that the register does not list. Its alarm stands until the block is withdrawn. */
-export function closeUnlisted(turn: Turn, usages: readonly BlockUsage[]): void {
+export function closeUnlistedBlocks(turn: Turn, usages: readonly BlockUsage[]): void {
   const { state } = turn;
-  // Skip the check until this start has booted, because the stored estate may be out of date. `letGo` checks the blocks
+  // Skip the check until this start has booted, because the stored estate may be out of date. `closeUnownedBlocks` checks the blocks
   // once the register has been read.
   if (!state.booted) return;
   const committed = committedKeys(estateOf(state));
@@ -25,10 +25,10 @@ export function closeUnlisted(turn: Turn, usages: readonly BlockUsage[]): void {
     const { pool, prefix, isOpen } = usage;
     const key = blockKey(pool, prefix);
     const phase = state.blocks.get(key)?.phase;
-    if (!isOpen || closing.has(phase)) continue;
+    if (!isOpen || closingPhases.has(phase)) continue;
     if (committed.has(key) && phase !== 'withdrawn') continue;
-    noteFound(turn, [usage]);
+    recordFoundBlocks(turn, [usage]);
     closeBlock(turn, 'foreign', pool, prefix);
-    raise(turn, key, alarm('strays', 'block-unlisted', { pool, prefix }));
+    raiseAlarm(turn, key, alarm('strays', 'block-unlisted', { pool, prefix }));
   }
 }

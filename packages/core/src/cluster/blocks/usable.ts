@@ -24,19 +24,19 @@ export interface Capacity {
 
 /** Caches for results that most steps need. Pools and shares are immutable. */
 const capacities = new WeakMap<Pool, Capacity>();
-const counted = new WeakMap<Shares, { readonly pool: Pool; readonly shares: Shares }>();
+const sharesCache = new WeakMap<Shares, { readonly pool: Pool; readonly shares: Shares }>();
 
 /** The capacity of a pool. A disabled pool has none. */
 export function capacityOf(pool: Pool): Capacity {
-  const known = capacities.get(pool);
-  if (known !== undefined) return known;
-  const book = bookPool(pool);
-  const usable = usableBlocks(book);
+  const cached = capacities.get(pool);
+  if (cached !== undefined) return cached;
+  const poolLayout = bookPool(pool);
+  const usable = usableBlocks(poolLayout);
   const capacity = {
     usable,
-    unusable: subtract(book.prefix, usable),
+    unusable: subtract(poolLayout.prefix, usable),
     blocks: usable.reduce((sum, { length }) => sum + 2 ** (pool.blockLength - length), 0),
-    addresses: Number(countSpans(automaticSpans(book, book.prefix))),
+    addresses: Number(countSpans(automaticSpans(poolLayout, poolLayout.prefix))),
   };
   capacities.set(pool, capacity);
   return capacity;
@@ -47,25 +47,25 @@ export function usableShares(view: OwnershipView, pool: Pool): Shares {
   const all = view.shares(pool.name);
   const { usable, unusable } = capacityOf(pool);
   if (unusable.length === 0) return all;
-  const known = counted.get(all);
-  if (known?.pool === pool) return known.shares;
-  const shares = sharesIn(view, pool, usable);
-  counted.set(all, { pool, shares });
+  const cached = sharesCache.get(all);
+  if (cached?.pool === pool) return cached.shares;
+  const shares = sharesWithin(view, pool, usable);
+  sharesCache.set(all, { pool, shares });
   return shares;
 }
 
 /** How many addresses of these disjoint prefixes each member owns. Members that own none are left out. */
-export function sharesIn(view: OwnershipView, pool: Pool, area: readonly Prefix[]): Shares {
+export function sharesWithin(view: OwnershipView, pool: Pool, area: readonly Prefix[]): Shares {
   const shares = new Map<MemberId, bigint>();
   for (const { owner, prefix } of view.pieces(pool.name)) {
-    const size = sizeIn(prefixOf(prefix), area);
+    const size = overlapSize(prefixOf(prefix), area);
     if (size > 0n) shares.set(owner, (shares.get(owner) ?? 0n) + size);
   }
   return shares;
 }
 
 /** How many addresses of a prefix lie in these disjoint prefixes. */
-export function sizeIn(prefix: Prefix, area: readonly Prefix[]): bigint {
+export function overlapSize(prefix: Prefix, area: readonly Prefix[]): bigint {
   let size = 0n;
   for (const part of area) {
     if (covers(part, prefix)) return sizeOf(prefix);

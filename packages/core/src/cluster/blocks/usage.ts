@@ -1,7 +1,7 @@
 /** Handles the run directory's reports about this node's blocks. */
 import type { Cidr } from '../../address/types.ts';
 import type { BlockUsage } from '../contract/index.ts';
-import { type BlockPhase, blockKey, lower, sliceOf, type Turn } from '../state/index.ts';
+import { type BlockPhase, blockKey, clearAlarm, sliceOf, type Turn } from '../state/index.ts';
 import { updateOrphanAlarm } from './letGo.ts';
 
 /**
@@ -9,23 +9,27 @@ import { updateOrphanAlarm } from './letGo.ts';
  * pool, the increase since the last report. A block's first report adds nothing to that increase, because it may
  * include containers from before this start.
  */
-export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<string, number> {
+export function recordUsage(
+  turn: Turn,
+  usages: readonly BlockUsage[],
+): ReadonlyMap<string, number> {
   const { state, env } = turn;
   const reported = new Map(usages.map((each) => [blockKey(each.pool, each.prefix), each]));
-  const taken = new Map<string, number>();
+  const increaseByPool = new Map<string, number>();
   for (const [key, block] of sliceOf(state, 'blocks').blocks) {
     const before = block.used;
     const { used = 0, previous } = reported.get(key) ?? {};
     block.used = used;
     if (previous !== block.previous) block.previous = previous;
-    const more = block.isCounted ? Math.max(0, block.used - before) : 0;
+    const increase = block.isCounted ? Math.max(0, block.used - before) : 0;
     block.isCounted = true;
-    if (more > 0) taken.set(block.pool, (taken.get(block.pool) ?? 0) + more);
+    if (increase > 0)
+      increaseByPool.set(block.pool, (increaseByPool.get(block.pool) ?? 0) + increase);
     if (block.used > 0) block.emptySinceMs = undefined;
     else block.emptySinceMs ??= env.nowMs;
   }
   updateOrphanAlarm(turn);
-  return taken;
+  return increaseByPool;
 }
 
 /**
@@ -49,10 +53,10 @@ export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): bo
 export function noteWiped({ state }: Turn, pool: string, prefix: Cidr): void {
   const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
   if (block?.isPublishing) block.isPublishing = false;
-  if (block !== undefined && offering.has(block.phase)) block.phase = 'withdrawing';
+  if (block !== undefined && allocatablePhases.has(block.phase)) block.phase = 'withdrawing';
 }
 
-const offering: ReadonlySet<BlockPhase> = new Set(['opening', 'late', 'open']);
+const allocatablePhases: ReadonlySet<BlockPhase> = new Set(['opening', 'late', 'open']);
 
 /**
  * Handles the report that a withdrawn block has left the run directory. Returns true if this node owns the block and
@@ -62,7 +66,7 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
   const { blocks, blockRequests } = sliceOf(turn.state, 'blocks');
   const key = blockKey(pool, prefix);
   blockRequests.delete(key);
-  lower(turn, 'strays', key);
+  clearAlarm(turn, 'strays', key);
   const block = blocks.get(key);
   if (block === undefined) return false;
   const { quarantined, booted } = turn.state;

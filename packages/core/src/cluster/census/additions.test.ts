@@ -5,10 +5,10 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
 import { latestAcceptor } from '../guarding/index.ts';
-import { founder, wanted } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
+import { founder, poolRequest } from '../reducer/testEntries.ts';
+import { bootedNode } from '../reducer/testNode.ts';
 import type { Census, NodeState } from '../state/index.ts';
-import { publishAdditions } from './additions.ts';
+import { publishPoolAdditions } from './additions.ts';
 
 /** An empty census reply. */
 const silence = {
@@ -47,12 +47,12 @@ test('a census takes over a pool whose addition only the guardians of the lost m
 });
 
 test('a census ignores a forged pool addition, and publishes a genuine one only once', () => {
-  const lost = running();
+  const lost = bootedNode();
   lost.isDiskSlow = true;
-  lost.learns(wanted('more', '10.9.0.0/20'));
+  lost.receiveGossip(poolRequest('more', '10.9.0.0/20'));
   lost.store();
   const [record] = lost.estate.unpublished as readonly [SignedRecord];
-  const turn = running({ member: 'b' }).turn();
+  const turn = bootedNode({ member: 'b' }).turn();
   const censusWith = (addition: SignedRecord): Census => ({
     ...{ named: [founder], owners: [founder], orders: [], now: false, deadlineMs: 0, nextAtMs: 0 },
     ...{ stuck: [], added: new Set(), inherits: undefined },
@@ -64,7 +64,10 @@ test('a census ignores a forged pool addition, and publishes a genuine one only 
     ]),
   });
   const forged = { ...signRecord(fakeSigner('c'), record.body), certificate: record.certificate };
-  expect(publishAdditions(turn, censusWith(forged as SignedRecord))).toBe(false);
+  expect(publishPoolAdditions(turn, censusWith(forged as SignedRecord))).toBe(false);
   const census = censusWith(record);
-  expect([publishAdditions(turn, census), publishAdditions(turn, census)]).toEqual([true, false]);
+  expect([publishPoolAdditions(turn, census), publishPoolAdditions(turn, census)]).toEqual([
+    true,
+    false,
+  ]);
 });

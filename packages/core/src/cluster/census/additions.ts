@@ -5,16 +5,16 @@
 import { entryId } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { compareBallots } from '../../register/index.ts';
-import type { CensusOf, KeptAddition } from '../contract/index.ts';
+import type { CensusScope, KeptAddition } from '../contract/index.ts';
 import { latestAcceptor } from '../guarding/index.ts';
 import { isSigned } from '../replication/index.ts';
 import type { Census, NodeState, Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { queueIntent } from '../writes/index.ts';
 
 /** The unpublished pool additions in this node's copies of the registers of the members being force-forgotten. */
 export function unpublishedPoolAdditions(
   state: NodeState,
-  { owners }: CensusOf,
+  { owners }: CensusScope,
 ): readonly KeptAddition[] {
   return owners.flatMap((owner) => {
     const { accepted, set } = latestAcceptor(state, owner)?.record ?? {};
@@ -30,22 +30,22 @@ export function unpublishedPoolAdditions(
  *
  * It may be unknowable whether a quorum decided an addition, but publishing an undecided one is harmless. Its owner can
  * decide nothing else any more. If it granted the keystone to a surviving member instead, that grant is in the set, and
- * `fits` rejects the addition.
+ * `isPublishable` rejects the addition.
  */
-export function publishAdditions(turn: Turn, { answers, owners, added }: Census): boolean {
+export function publishPoolAdditions(turn: Turn, { answers, owners, added }: Census): boolean {
   const reported = [...answers.values()].flatMap(({ additions }) => additions);
   // Publish at most one pool addition for each member that is being force-forgotten, since a register holds only one at
   // a time. An attacker with such a member's key could otherwise prolong the census forever.
   const records = owners
     .filter((owner) => !added.has(owner))
     .flatMap((owner) => {
-      const fitting = reported.filter(
-        ({ record }) => record.body.owner === owner && fits(turn, record),
+      const publishable = reported.filter(
+        ({ record }) => record.body.owner === owner && isPublishable(turn, record),
       );
-      return fitting.sort(byAge).at(-1)?.record ?? [];
+      return publishable.sort(byAge).at(-1)?.record ?? [];
     });
   for (const { body } of records) added.add(body.owner);
-  if (records.length > 0) intend(turn, { kind: 'publish', entries: records });
+  if (records.length > 0) queueIntent(turn, { kind: 'publish', entries: records });
   return records.length > 0;
 }
 
@@ -53,13 +53,15 @@ export function publishAdditions(turn: Turn, { answers, owners, added }: Census)
  * True if the record is a valid, unpublished pool addition, and its predecessor is the keystone's current record in the
  * ownership view.
  */
-function fits(turn: Turn, record: SignedRecord): boolean {
+function isPublishable(turn: Turn, record: SignedRecord): boolean {
   const { pool, prefix, owner, predecessors, kind } = record.body;
   const { replica } = turn.env;
   if (kind !== 'pool' || record.writer !== owner) return false;
   if (replica.has(entryId(record)) || !isSigned(turn, record)) return false;
-  const shown = replica.view.lookup(pool, prefix);
-  return shown?.owner === owner && !shown.disputed && predecessors.includes(shown.record);
+  const viewEntry = replica.view.lookup(pool, prefix);
+  return (
+    viewEntry?.owner === owner && !viewEntry.disputed && predecessors.includes(viewEntry.record)
+  );
 }
 
 function byAge(one: KeptAddition, other: KeptAddition): number {

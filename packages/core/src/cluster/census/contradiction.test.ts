@@ -3,10 +3,10 @@ import { fakeSigner } from '../../crypto/index.ts';
 import { signStuck } from '../../register/index.ts';
 import type { CensusAnswer } from '../contract/index.ts';
 import { network } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
-import { contradiction } from './contradiction.ts';
+import { bootedNode } from '../reducer/testNode.ts';
+import { findContradiction } from './contradiction.ts';
 
-const { view } = running().turn().env.replica;
+const { view } = bootedNode().turn().env.replica;
 const owned = [...view.ownedBy('a')];
 const stuck = [signStuck(network, fakeSigner('a'), { epoch: 2, store: 'sa' })];
 
@@ -14,7 +14,7 @@ function problemWith(own: object, other: object = {}): string | undefined {
   const answer = (lists: object) =>
     ({ held: [], leaving: [], dealings: [], ...lists }) as unknown as CensusAnswer;
   const answers = new Map(Object.entries({ a: answer(own), b: answer(other) }));
-  return contradiction(view, stuck, answers)?.problem;
+  return findContradiction(view, stuck, answers)?.problem;
 }
 
 it('a census returns no register to a member that lacks space which it has accepted', () => {

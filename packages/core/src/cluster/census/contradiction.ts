@@ -11,23 +11,23 @@ import type { CensusAnswer, Piece } from '../contract/index.ts';
  * That member may not know of its register's last write, which others may have read and acted on before its guardians
  * were lost.
  */
-export function contradiction(
+export function findContradiction(
   view: OwnershipView,
   stuck: readonly Stuck[],
   answers: ReadonlyMap<MemberId, CensusAnswer>,
 ): { readonly member: MemberId; readonly problem: string } | undefined {
   for (const { member } of stuck) {
-    const own = answers.get(member);
-    if (own === undefined) continue;
+    const ownAnswer = answers.get(member);
+    if (ownAnswer === undefined) continue;
     for (const [other, answer] of answers) {
       if (other === member) continue;
-      const problem = between(member, own, other, answer);
+      const problem = findConflict(member, ownAnswer, other, answer);
       if (problem !== undefined) return { member, problem };
     }
-    const lost = unreported(view, member, answers);
+    const lost = findUnreportedPiece(view, member, answers);
     if (lost === undefined) continue;
-    const what = `${member} has accepted ${lost.prefix} of pool ${lost.pool}, which is missing from its own state`;
-    return { member, problem: `${what}; ${adviceFor(member)}` };
+    const description = `${member} has accepted ${lost.prefix} of pool ${lost.pool}, which is missing from its own state`;
+    return { member, problem: `${description}; ${recoveryAdvice(member)}` };
   }
   return undefined;
 }
@@ -36,13 +36,13 @@ export function contradiction(
  * Finds a piece that the ownership view assigns to this member, but that no census answer lists. If the piece's donor
  * is gone, only the published record shows that the member accepted the piece.
  */
-function unreported(
+function findUnreportedPiece(
   view: OwnershipView,
   member: MemberId,
   answers: ReadonlyMap<MemberId, CensusAnswer>,
 ): Piece | undefined {
   const listed = [...answers.values()]
-    .flatMap(({ held, leaving }) => [...held, ...leaving])
+    .flatMap(({ held, leaving: outgoingGrants }) => [...held, ...outgoingGrants])
     .map(({ pool, prefix }) => ({ pool, range: prefixOf(prefix) }));
   return [...view.ownedBy(member)].find(({ pool, prefix, disputed }) => {
     const range = prefixOf(prefix);
@@ -50,30 +50,34 @@ function unreported(
   });
 }
 
-function adviceFor(member: MemberId): string {
+function recoveryAdvice(member: MemberId): string {
   return `its register has lost its quorum and cannot be recovered: stop ${member} and forget it with \`unsafe\` as well`;
 }
 
-function between(
+function findConflict(
   member: MemberId,
-  own: CensusAnswer,
+  ownAnswer: CensusAnswer,
   other: MemberId,
   answer: CensusAnswer,
 ): string | undefined {
-  const theirs = answer.dealings.find((each) => each.member === member);
-  const ours = own.dealings.find((each) => each.member === other);
+  const peerCounters = answer.dealings.find((each) => each.member === member);
+  const ownCounters = ownAnswer.dealings.find((each) => each.member === other);
   const isAhead =
-    (theirs?.taken ?? 0) > (ours?.out ?? 0) || (theirs?.given ?? 0) > (ours?.taken ?? 0);
-  const advice = adviceFor(member);
+    (peerCounters?.taken ?? 0) > (ownCounters?.out ?? 0) ||
+    (peerCounters?.given ?? 0) > (ownCounters?.taken ?? 0);
+  const advice = recoveryAdvice(member);
   if (isAhead)
     return `${other} has recorded grants from or to ${member} that are missing from that host's own state; ${advice}`;
-  const leaving = answer.leaving.filter(({ to }) => to !== member);
-  const both = own.held.find((each) =>
-    [...answer.held, ...leaving].some((piece) => meet(each, piece)),
+  const outgoingGrants = answer.leaving.filter(({ to }) => to !== member);
+  const sharedPiece = ownAnswer.held.find((each) =>
+    [...answer.held, ...outgoingGrants].some((piece) => piecesOverlap(each, piece)),
   );
-  return both && `both ${member} and ${other} own ${both.prefix} of pool ${both.pool}; ${advice}`;
+  return (
+    sharedPiece &&
+    `both ${member} and ${other} own ${sharedPiece.prefix} of pool ${sharedPiece.pool}; ${advice}`
+  );
 }
 
-function meet(one: Piece, other: Piece): boolean {
+function piecesOverlap(one: Piece, other: Piece): boolean {
   return one.pool === other.pool && overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
 }

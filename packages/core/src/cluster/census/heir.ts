@@ -23,11 +23,11 @@ import {
   type Stuck,
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import type { CensusAnswer, CensusOf, Input } from '../contract/index.ts';
-import { endangeredDurable, isPublishing, publishProof } from '../guarding/index.ts';
-import { isInReach, isOwnSealed } from '../members/index.ts';
-import { noteConfirmation, reportEnd } from '../recovery/index.ts';
-import { trustAlone } from '../register/index.ts';
+import type { CensusAnswer, CensusScope, Input } from '../contract/index.ts';
+import { countDurableAtRisk, isPublishingProof, publishProof } from '../guarding/index.ts';
+import { isOwnSealed, mayBeReachable } from '../members/index.ts';
+import { emitForgotten, noteConfirmation } from '../recovery/index.ts';
+import { waiveConfirmation } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
   type Census,
@@ -38,19 +38,19 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
-import { publishAdditions } from './additions.ts';
-import { contradiction } from './contradiction.ts';
+import { isChangePending, isIntentPending } from '../writes/index.ts';
+import { publishPoolAdditions } from './additions.ts';
+import { findContradiction } from './contradiction.ts';
 import { inheritFrom } from './inheritance.ts';
 import {
+  censusParticipants,
   censusTimeoutMs,
-  countedMembers,
+  forceForgetProblem,
   hasLeftovers,
-  isLast,
+  isLastMember,
   orderFor,
-  unsafeProblem,
 } from './mayTake.ts';
-import { onCensus, ownedHash } from './witness.ts';
+import { onCensus, ownershipHash } from './witness.ts';
 
 type ForceForgetInput = Extract<Input, { type: 'giveUp' }>;
 
@@ -66,13 +66,15 @@ export function onForceForget(
   // An operator may repeat the command after it timed out. The running census then continues.
   const { taken } = turn.state.censuses;
   if (taken?.named.join() === named.join() && taken.now === now) return;
-  const problem = unsafeProblem(turn, named, orders) ?? durableProblem(turn, named, releaseDurable);
+  const problem =
+    forceForgetProblem(turn, named, orders) ?? durableProblem(turn, named, releaseDurable);
   if (problem !== undefined) {
-    for (const each of named) reportEnd(turn, each, 'refused', `${problem}; nothing was changed`);
+    for (const each of named)
+      emitForgotten(turn, each, 'refused', `${problem}; nothing was changed`);
     return;
   }
   for (const member of named) noteConfirmation(turn, member, now);
-  if (isLast(turn, named)) trustAlone(turn);
+  if (isLastMember(turn, named)) waiveConfirmation(turn);
   // The census need not reclaim from a member that departed without a force-forget and has no space left. An operator
   // may still name such a member, because the census also restores the registers that lost their quorum with it.
   const { registers } = turn.env.replica;
@@ -85,10 +87,10 @@ export function onForceForget(
 function durableProblem(
   { state, env }: Turn,
   members: readonly MemberId[],
-  confirmed?: number,
+  confirmedCount?: number,
 ): string | undefined {
-  const count = endangeredDurable(state, env, members);
-  return isReleaseConfirmed(count, confirmed)
+  const count = countDurableAtRisk(state, env, members);
+  return isReleaseConfirmed(count, confirmedCount)
     ? undefined
     : notForgotten('durable', { members, count });
 }
@@ -96,11 +98,11 @@ function durableProblem(
 /** Starts a census. `named` are the members for which the outcome is reported. */
 export function startCensus(
   turn: Turn,
-  begun: Pick<Census, 'named' | 'owners' | 'orders' | 'now' | 'allDestroyed'>,
+  options: Pick<Census, 'named' | 'owners' | 'orders' | 'now' | 'allDestroyed'>,
 ): void {
   const { state, env } = turn;
   sliceOf(state, 'census').censuses.taken = {
-    ...begun,
+    ...options,
     deadlineMs: env.nowMs + censusTimeoutMs(turn),
     nextAtMs: env.nowMs,
     stuck: [],
@@ -114,76 +116,79 @@ export function startCensus(
 export function onCensusAnswer(turn: Turn, from: MemberId, answer: CensusAnswer): void {
   const census = sliceOf(turn.state, 'census').censuses.taken;
   if (census === undefined || census.inherits !== undefined) return;
-  if (!isAbout(answer, census)) return;
-  if (answer.problem !== undefined) return fail(turn, census, answer.problem);
+  if (!matchesCensus(answer, census)) return;
+  if (answer.problem !== undefined) return failCensus(turn, census, answer.problem);
   census.answers.set(from, answer);
 }
 
 /** Records this node's answer to its own census. If it is the last one missing, the census continues at once. */
-export function answerOwn(turn: Turn, answer: CensusAnswer | undefined): void {
+export function recordOwnAnswer(turn: Turn, answer: CensusAnswer | undefined): void {
   if (answer === undefined) return;
   onCensusAnswer(turn, turn.state.member, answer);
   const census = sliceOf(turn.state, 'census').censuses.taken;
   if (census === undefined) return;
-  const isWhole = countedMembers(turn, census.owners).every((each) => census.answers.has(each));
-  if (isWhole) census.nextAtMs = turn.env.nowMs;
+  const isComplete = censusParticipants(turn, census.owners).every((each) =>
+    census.answers.has(each),
+  );
+  if (isComplete) census.nextAtMs = turn.env.nowMs;
 }
 
-function isAbout(answer: CensusOf, { owners, stuck }: Census): boolean {
-  const keys = (of: CensusOf): string =>
-    [...of.owners, '', ...of.stuck.flatMap(({ member, epoch }) => [member, epoch])].join(' ');
-  return keys(answer) === keys({ owners, stuck });
+function matchesCensus(answer: CensusScope, { owners, stuck }: Census): boolean {
+  const scopeKey = (scope: CensusScope): string =>
+    [...scope.owners, '', ...scope.stuck.flatMap(({ member, epoch }) => [member, epoch])].join(' ');
+  return scopeKey(answer) === scopeKey({ owners, stuck });
 }
 
 /**
  * Repeats the poll of this node's census, continues once all members have answered, and fails at the deadline. Called
  * in every step.
  */
-export function censusDue(turn: Turn): void {
+export function advanceCensus(turn: Turn): void {
   const { state, env } = turn;
   const census = sliceOf(state, 'census').censuses.taken;
   if (census === undefined) return;
-  if (census.inherits !== undefined) return finish(turn, census, census.inherits);
+  if (census.inherits !== undefined) return finishCensus(turn, census, census.inherits);
   // Wait while disk writes are failing, because each round ends in a write.
   if (state.retryAtMs !== undefined && env.nowMs < census.deadlineMs) return;
   // In a large cluster, evaluate the answers on a timer instead of after each one.
   if (isLargeCluster(state) && env.nowMs < censusWakeMs(state)) return;
-  const counted = countedMembers(turn, census.owners);
+  const participants = censusParticipants(turn, census.owners);
   if (env.nowMs >= census.deadlineMs) {
-    const silent = counted.filter((member) => !census.answers.has(member));
-    const who = silent.length > 0 ? silent.join(', ') : 'some hosts';
-    return fail(turn, census, `no complete answer from ${who}`);
+    const silent = participants.filter((member) => !census.answers.has(member));
+    const memberNames = silent.length > 0 ? silent.join(', ') : 'some hosts';
+    return failCensus(turn, census, `no complete answer from ${memberNames}`);
   }
   if (env.nowMs >= census.nextAtMs) {
     census.nextAtMs = env.nowMs + 2 * state.tuning.registerMs * (0.75 + env.random() / 2);
     const { owners, stuck, orders } = census;
     const question = { type: 'census', owners, stuck, orders } as const;
-    const silent = counted.filter((member) => !census.answers.has(member));
+    const silent = participants.filter((member) => !census.answers.has(member));
     for (const member of isLargeCluster(state) ? silent.slice(0, maxConcurrentPolls) : silent) {
-      if (member === state.member) answerOwn(turn, onCensus(turn, member, question));
+      if (member === state.member) recordOwnAnswer(turn, onCensus(turn, member, question));
       else send(turn, member, question);
     }
   }
-  if (counted.every((member) => census.answers.has(member))) goOn(turn, census, counted);
+  if (participants.every((member) => census.answers.has(member)))
+    evaluateRound(turn, census, participants);
 }
 
 /**
  * Evaluates a census round that all members have answered. The heir then polls again, returns registers to the members
  * that lost their quorum, or inherits the space.
  */
-function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
+function evaluateRound(turn: Turn, census: Census, participants: readonly MemberId[]): void {
   const { state } = turn;
-  const mine = ownedHash(turn, census);
+  const ownHash = ownershipHash(turn, census);
   for (const [member, { owned }] of census.answers) {
-    if (owned === mine) continue;
+    if (owned === ownHash) continue;
     census.answers.delete(member);
     if (member !== state.member) requestDiff(turn, member);
   }
-  if (!counted.every((member) => census.answers.has(member))) return;
-  if (publishAdditions(turn, census)) return startRound(census, census.stuck);
+  if (!participants.every((member) => census.answers.has(member))) return;
+  if (publishPoolAdditions(turn, census)) return startRound(census, census.stuck);
   if (census.stuck.length > 0) return restoreRegisters(turn, census);
-  const unable = [...census.answers].filter(([, { isShut }]) => !isShut);
-  if (unable.length > 0) return wait(turn, census, unable);
+  const unbarredAnswers = [...census.answers].filter(([, { isShut }]) => !isShut);
+  if (unbarredAnswers.length > 0) return retryUnbarred(turn, census, unbarredAnswers);
   const answers = [...census.answers.values()];
   census.inherits = new Map(
     census.owners.map((owner) => {
@@ -192,25 +197,25 @@ function goOn(turn: Turn, census: Census, counted: readonly MemberId[]): void {
     }),
   );
   // With nothing to inherit, no write follows whose result would end the census.
-  finish(turn, census, census.inherits);
+  finishCensus(turn, census, census.inherits);
 }
 
 /**
  * Handles members whose census answers show that they could not yet bar the force-forgotten members. If some have lost
  * their quorum, starts a round that makes each of those its own only guardian. Otherwise polls them again.
  */
-function wait(
+function retryUnbarred(
   { state, env }: Turn,
   census: Census,
-  unable: readonly (readonly [MemberId, CensusAnswer])[],
+  unbarredAnswers: readonly (readonly [MemberId, CensusAnswer])[],
 ): void {
   const { registers } = env.replica;
-  const stuck = unable.flatMap(([member, { own }]) => {
+  const stuck = unbarredAnswers.flatMap(([member, { own }]) => {
     const isOwn = own?.member === member && isStuckSigned(state.network, env.verify, own);
     return isOwn && (registers.givenBack(member)?.epoch ?? 0) <= own.epoch ? [own] : [];
   });
   if (stuck.length > 0) return startRound(census, stuck);
-  for (const [member] of unable) census.answers.delete(member);
+  for (const [member] of unbarredAnswers) census.answers.delete(member);
 }
 
 function startRound(census: Census, stuck: readonly Stuck[]): void {
@@ -228,15 +233,15 @@ function restoreRegisters(turn: Turn, census: Census): void {
   const isRestored = ({ member, epoch }: Stuck): boolean =>
     (env.replica.registers.givenBack(member)?.epoch ?? 0) > epoch;
   const missing = census.stuck.filter((each) => !isRestored(each));
-  const overrides = missing.flatMap((each) => consentOf(turn, census, each) ?? []);
+  const overrides = missing.flatMap((each) => buildConsentedOverride(turn, census, each) ?? []);
   // Restart the poll if a member that reported a lost quorum has not consented to becoming its own only guardian. It
   // may have moved to other guardians meanwhile, and would lose the writes that they decided.
   if (overrides.length < missing.length) return startRound(census, []);
-  const found = contradiction(env.replica.view, census.stuck, census.answers);
-  sliceOf(state, 'census').censuses.contradicted = found?.member;
-  if (found !== undefined) return fail(turn, census, found.problem);
+  const conflict = findContradiction(env.replica.view, census.stuck, census.answers);
+  sliceOf(state, 'census').censuses.contradicted = conflict?.member;
+  if (conflict !== undefined) return failCensus(turn, census, conflict.problem);
   for (const override of overrides) {
-    if (isPublishing(state, override.owner)) continue;
+    if (isPublishingProof(state, override.owner)) continue;
     publishProof(turn, override.owner, encodeOverride(override));
   }
   if (missing.length === 0) startRound(census, []);
@@ -246,7 +251,11 @@ function restoreRegisters(turn: Turn, census: Census): void {
  * Builds the override that makes `stuck`, a running member that has lost its quorum, its own only guardian. Returns
  * undefined unless its answer in this round of the census has a valid consent for the same epoch.
  */
-function consentOf({ state, env }: Turn, census: Census, stuck: Stuck): Override | undefined {
+function buildConsentedOverride(
+  { state, env }: Turn,
+  census: Census,
+  stuck: Stuck,
+): Override | undefined {
   const { own, consent } = census.answers.get(stuck.member) ?? {};
   const [order] = census.orders;
   if (own?.epoch !== stuck.epoch || consent === undefined || order === undefined) return undefined;
@@ -256,25 +265,34 @@ function consentOf({ state, env }: Turn, census: Census, stuck: Stuck): Override
 }
 
 /** Ends a census whose records are all signed, once this node has stored and published them. */
-function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, number>): void {
+function finishCensus(
+  turn: Turn,
+  census: Census,
+  targetCounters: ReadonlyMap<MemberId, number>,
+): void {
   const { state, env } = turn;
-  const isComing =
-    isChangeOnItsWay(state, 'inherit') || isOnItsWay(state, ({ kind }) => kind === 'publish');
+  const isWritePending =
+    isChangePending(state, 'inherit') || isIntentPending(state, ({ kind }) => kind === 'publish');
   const estate = estateOf(state);
-  if (isComing || estate.unpublished !== undefined) return;
+  if (isWritePending || estate.unpublished !== undefined) return;
   const { registers } = env.replica;
   sliceOf(state, 'census').censuses.taken = undefined;
   for (const member of census.named) {
-    const count = inherits.get(member);
+    const count = targetCounters.get(member);
     // A retired member counts as force-forgotten without a proof, because the replicated set ignores proofs about it.
     // The records that transfer its space carry the override themselves.
     const isForceForgotten = registers.isOverridden(member) || isRetired(env.replica, member);
     if (count === undefined) {
-      reportEnd(turn, member, 'done', 'it was already forgotten; no register depends on it now');
+      emitForgotten(
+        turn,
+        member,
+        'done',
+        'it was already forgotten; no register depends on it now',
+      );
     } else if (isForceForgotten && (estate.in[member] ?? 0) >= count) {
-      reportEnd(turn, member, 'done', 'this host now owns its addresses', state.member);
+      emitForgotten(turn, member, 'done', 'this host now owns its addresses', state.member);
     } else
-      reportEnd(
+      emitForgotten(
         turn,
         member,
         'refused',
@@ -283,11 +301,11 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
   }
 }
 
-function fail(turn: Turn, census: Census, problem: string): void {
+function failCensus(turn: Turn, census: Census, problem: string): void {
   sliceOf(turn.state, 'census').censuses.taken = undefined;
   for (const owner of census.named) {
     const message = `${problem}; its addresses have not been reclaimed yet. Hosts that answered now reject it, so it cannot return: fix the cause and repeat the command`;
-    reportEnd(turn, owner, 'refused', message);
+    emitForgotten(turn, owner, 'refused', message);
   }
 }
 
@@ -306,7 +324,7 @@ export function censusWakeMs({ censuses }: NodeState): number {
  * Starts a census if force-forgotten members whose heir is this node still own space. Tries once for each such set of
  * pieces.
  */
-export function takeLeftovers(turn: Turn): void {
+export function reclaimLeftovers(turn: Turn): void {
   const { state, env } = turn;
   const { registers, view } = env.replica;
   if (!state.booted || state.quarantined || isOwnSealed(turn)) return;
@@ -315,14 +333,14 @@ export function takeLeftovers(turn: Turn): void {
   const pieces: string[] = [];
   for (const [owner, order] of registers.overridden) {
     if (order.heir !== state.member) continue;
-    const left = [...view.ownedBy(owner)].filter(({ disputed }) => !disputed);
-    if (left.length > 0) orders.push(order);
-    pieces.push(...left.map(({ pool, prefix, record }) => `${pool} ${prefix} ${record}`));
+    const leftovers = [...view.ownedBy(owner)].filter(({ disputed }) => !disputed);
+    if (leftovers.length > 0) orders.push(order);
+    pieces.push(...leftovers.map(({ pool, prefix, record }) => `${pool} ${prefix} ${record}`));
   }
   const hash = sha256Hex(utf8(pieces.sort().join('\n')));
   if (orders.length === 0 || hash === state.censuses.leftovers) return;
   const owners = orders.map(({ member }) => member).sort();
-  if (!countedMembers(turn, owners).every((member) => isInReach(turn, member))) return;
+  if (!censusParticipants(turn, owners).every((member) => mayBeReachable(turn, member))) return;
   sliceOf(state, 'census').censuses.leftovers = hash;
   startCensus(turn, { named: [], owners, orders, now: false });
 }

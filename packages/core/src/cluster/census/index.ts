@@ -5,20 +5,20 @@
  * Never: take anything before every remaining member has answered.
  */
 export {
-  answerOwn,
-  censusDue,
+  advanceCensus,
   censusWakeMs,
   onCensusAnswer,
   onForceForget,
-  takeLeftovers,
+  reclaimLeftovers,
+  recordOwnAnswer,
 } from './heir.ts';
 export { onRelayedGrant, relayGrants } from './lostRecords.ts';
 export {
   canBeForgotten,
   censusProblem,
+  hasStrandedSpace,
   isCensusRunning,
-  isStranded,
   seemsToHaveQuorum,
 } from './mayTake.ts';
-export { overruledDue } from './overruled.ts';
-export { countDue, onCensus } from './witness.ts';
+export { stopIfForceForgotten } from './overruled.ts';
+export { answerCensusIfReady, onCensus } from './witness.ts';

@@ -13,7 +13,7 @@ import { pinsOfOthers } from '../blocks/index.ts';
 import type { CensusAnswer } from '../contract/index.ts';
 import { latestAcceptor, publishProof } from '../guarding/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { queueIntent } from '../writes/index.ts';
 
 /** The most inherited records that the heir puts into one register write. */
 const recordsPerWrite = 64;
@@ -27,23 +27,27 @@ export function inheritFrom(
   turn: Turn,
   order: GiveUpOrder,
   answers: readonly CensusAnswer[],
-  now: boolean,
+  skipsHoldDown: boolean,
 ): number {
   const { state, env } = turn;
   const { member: owner } = order;
-  const last = estateOf(state).in[owner] ?? 0;
-  const bodies = leftOf(turn, owner, answers);
-  if (bodies.length === 0 && env.replica.registers.isOverridden(owner)) return last;
-  let counter = last;
-  for (const part of inWrites(turn, certified(turn, order, bodies), now)) {
+  const lastCounter = estateOf(state).in[owner] ?? 0;
+  const bodies = unclaimedRecordBodies(turn, owner, answers);
+  if (bodies.length === 0 && env.replica.registers.isOverridden(owner)) return lastCounter;
+  let counter = lastCounter;
+  for (const part of splitIntoWrites(
+    turn,
+    certifyWithOverride(turn, order, bodies),
+    skipsHoldDown,
+  )) {
     const change = { kind: 'inherit' as const, from: owner, counter: counter + 1, ...part };
-    intend(turn, { kind: 'change', change });
+    queueIntent(turn, { kind: 'change', change });
     counter += part.records.length;
   }
   return counter;
 }
 
-interface Part {
+interface RecordBatch {
   readonly records: readonly SignedRecord[];
   readonly rest?: true;
 }
@@ -51,12 +55,16 @@ interface Part {
 /**
  * Splits inherited records into register writes, and separates records that need a hold-down from the others.
  *
- * `now` waives the hold-down, except for space that the force-forgotten member had itself reclaimed. No member can tell
+ * `skipsHoldDown` waives the hold-down, except for space that the force-forgotten member had itself reclaimed. No member can tell
  * any more whether that space was still in hold-down, which only `allDestroyed` makes irrelevant. Nor does it
  * waive the pins of other members. A
  * `durable=only` pool has no containers, and so needs no hold-down.
  */
-function inWrites(turn: Turn, records: readonly SignedRecord[], now: boolean): readonly Part[] {
+function splitIntoWrites(
+  turn: Turn,
+  records: readonly SignedRecord[],
+  skipsHoldDown: boolean,
+): readonly RecordBatch[] {
   const { state, env } = turn;
   const isPinned = ({ pool, prefix }: RecordBody): boolean =>
     pinsOfOthers(turn, pool, state.censuses.taken?.named).some((pin) =>
@@ -67,15 +75,18 @@ function inWrites(turn: Turn, records: readonly SignedRecord[], now: boolean): r
     env.replica.view.kindOf(body.predecessors[0] ?? '') === 'reclaim';
   const needsHoldDown = ({ body }: SignedRecord): boolean =>
     !env.replica.pools.current.get(body.pool)?.durable &&
-    (!now || mayBeInHoldDown(body) || isPinned(body));
-  const parts: Part[] = [];
-  const cut = (some: readonly SignedRecord[], more: Omit<Part, 'records'>): void => {
-    for (let at = 0; at < some.length; at += recordsPerWrite) {
-      parts.push({ records: some.slice(at, at + recordsPerWrite), ...more });
+    (!skipsHoldDown || mayBeInHoldDown(body) || isPinned(body));
+  const parts: RecordBatch[] = [];
+  const addBatches = (
+    subset: readonly SignedRecord[],
+    extraFields: Omit<RecordBatch, 'records'>,
+  ): void => {
+    for (let index = 0; index < subset.length; index += recordsPerWrite) {
+      parts.push({ records: subset.slice(index, index + recordsPerWrite), ...extraFields });
     }
   };
-  cut(records.filter(needsHoldDown), { rest: true });
-  cut(
+  addBatches(records.filter(needsHoldDown), { rest: true });
+  addBatches(
     records.filter((record) => !needsHoldDown(record)),
     {},
   );
@@ -83,23 +94,23 @@ function inWrites(turn: Turn, records: readonly SignedRecord[], now: boolean): r
 }
 
 /** Records that give this node each of the owner's pieces that no census answer lists. Disputed pieces are skipped. */
-function leftOf(
+function unclaimedRecordBodies(
   { state, env }: Turn,
   owner: MemberId,
   answers: readonly CensusAnswer[],
 ): readonly RecordBody[] {
-  const taken = new Map<string, Prefix[]>();
+  const listedByPool = new Map<string, Prefix[]>();
   for (const { held, leaving } of answers) {
     for (const { pool, prefix } of [...held, ...leaving]) {
-      const list = taken.get(pool);
-      if (list === undefined) taken.set(pool, [prefixOf(prefix)]);
+      const list = listedByPool.get(pool);
+      if (list === undefined) listedByPool.set(pool, [prefixOf(prefix)]);
       else list.push(prefixOf(prefix));
     }
   }
   const bodies: RecordBody[] = [];
   for (const { pool, prefix, version, record, disputed } of env.replica.view.ownedBy(owner)) {
     if (disputed) continue;
-    for (const piece of subtract(prefixOf(prefix), taken.get(pool) ?? [])) {
+    for (const piece of subtract(prefixOf(prefix), listedByPool.get(pool) ?? [])) {
       bodies.push({
         network: state.network,
         pool,
@@ -118,7 +129,7 @@ function leftOf(
  * Signs and publishes the override, and returns the signed records, each with the override and its Merkle path as the
  * certificate.
  */
-function certified(
+function certifyWithOverride(
   turn: Turn,
   order: GiveUpOrder,
   bodies: readonly RecordBody[],

@@ -6,7 +6,7 @@ import { remediesOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, network } from '../reducer/testEntries.ts';
 import type { Turn } from '../state/index.ts';
-import { unsafeProblem } from './mayTake.ts';
+import { forceForgetProblem } from './mayTake.ts';
 
 const minute = 60_000;
 const tuning = { heartbeatMs: 5_000 };
@@ -16,7 +16,7 @@ function joinedTooLate(): TestCluster {
   const cluster = new TestCluster([founder, 'b'], tuning);
   cluster.down(founder, 'b');
   cluster.join('c');
-  cluster.pass(minute);
+  cluster.advance(minute);
   return cluster;
 }
 
@@ -26,7 +26,7 @@ function orderOf(heir: string, member: string) {
 
 /** The test genesis lists all members as founders. While `read` runs, only the first is one. */
 function readOn<T>(cluster: TestCluster, member: string, read: (turn: Turn) => T): T {
-  const turn = cluster.of(member).turn();
+  const turn = cluster.node(member).turn();
   const { admissions } = turn.env.replica;
   const { roots } = admissions;
   Object.assign(admissions, { roots: { ...roots, founders: [{ member: founder }] } });
@@ -36,13 +36,15 @@ function readOn<T>(cluster: TestCluster, member: string, read: (turn: Turn) => T
 }
 
 function problemOn(cluster: TestCluster, heir: string, member = founder): string | undefined {
-  return readOn(cluster, heir, (turn) => unsafeProblem(turn, [member], [orderOf(heir, member)]));
+  return readOn(cluster, heir, (turn) =>
+    forceForgetProblem(turn, [member], [orderOf(heir, member)]),
+  );
 }
 
 function restart(cluster: TestCluster, member: string): void {
   cluster.down(member);
   cluster.restart(member);
-  cluster.pass(minute);
+  cluster.advance(minute);
 }
 
 it('a node that has never synchronized refuses a census, also after a restart', () => {
@@ -55,8 +57,8 @@ it('a node that has never synchronized refuses a census, also after a restart', 
 it('a node that has never synchronized still refuses after it meets another unsynchronized node', () => {
   const cluster = joinedTooLate();
   cluster.join('d');
-  cluster.pass(minute);
-  expect(cluster.of('c').replica.members.has('d')).toBe(true);
+  cluster.advance(minute);
+  expect(cluster.node('c').replica.members.has('d')).toBe(true);
   expect(problemOn(cluster, 'c')).toMatch(/never synchronized/);
 });
 
@@ -73,13 +75,13 @@ it("an unsynchronized node advises synchronizing, after which its census leaves 
   const plan = readOn(cluster, 'c', ({ state, env }) => remediesOf(state, env));
   expect(plan).toEqual([{ action: 'synchronize', members: [founder] }]);
   cluster.up('b');
-  cluster.pass(minute);
-  const { view, registers } = cluster.of('c').replica;
-  const open = cluster.of('b').estate.holdings.find(({ use }) => use === 'committed');
+  cluster.advance(minute);
+  const { view, registers } = cluster.node('c').replica;
+  const open = cluster.node('b').estate.holdings.find(({ use }) => use === 'committed');
   assert(open);
   expect(problemOn(cluster, 'c')).toBeUndefined();
-  cluster.does('c', { type: 'giveUp', orders: [orderOf('c', founder)], now: false });
-  cluster.pass(minute);
+  cluster.apply('c', { type: 'giveUp', orders: [orderOf('c', founder)], now: false });
+  cluster.advance(minute);
   expect(registers.isOverridden(founder)).toBe(true);
   expect(view.lookup(open.pool, open.prefix)).toMatchObject({ owner: 'b', disputed: false });
 });

@@ -9,22 +9,23 @@ import { recordId } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { OutboxEntry } from '../../estate/index.ts';
 import { latestAcceptor } from '../guarding/index.ts';
-import { isInReach } from '../members/index.ts';
-import { ensureInSet } from '../recovery/index.ts';
+import { mayBeReachable } from '../members/index.ts';
+import { ensureInReplica } from '../recovery/index.ts';
 import { estateOf, send, type Turn } from '../state/index.ts';
 
 function outboxOf({ state }: Turn, donor: MemberId): readonly OutboxEntry[] {
   return latestAcceptor(state, donor)?.record.accepted?.cell.value.outbox ?? [];
 }
 
-function publishIfHeld(turn: Turn, record: SignedRecord): void {
+function publishIfOwned(turn: Turn, record: SignedRecord): void {
   const id = recordId(record.body);
-  if (estateOf(turn.state).holdings.some((each) => each.record === id)) ensureInSet(turn, record);
+  if (estateOf(turn.state).holdings.some((each) => each.record === id))
+    ensureInReplica(turn, record);
 }
 
 /** Publishes the records of grants that this node accepted from `donor`, from its own copy of the donor's register. */
-export function publishAccepted(turn: Turn, donor: MemberId): void {
-  for (const { record } of outboxOf(turn, donor)) publishIfHeld(turn, record);
+export function publishAcceptedGrants(turn: Turn, donor: MemberId): void {
+  for (const { record } of outboxOf(turn, donor)) publishIfOwned(turn, record);
 }
 
 /** Sends each recipient the grants whose space is still listed under a force-forgotten donor. Call it once per heartbeat. */
@@ -34,8 +35,8 @@ export function relayGrants(turn: Turn): void {
     for (const { to, counter, record } of outboxOf(turn, donor)) {
       const { kind, pool, prefix } = record.body;
       if (kind !== 'grant' || to === turn.state.member || registers.isGone(to)) continue;
-      const shown = view.lookup(pool, prefix);
-      if (shown?.owner === donor && !shown.disputed && isInReach(turn, to))
+      const viewEntry = view.lookup(pool, prefix);
+      if (viewEntry?.owner === donor && !viewEntry.disputed && mayBeReachable(turn, to))
         send(turn, to, { type: 'grant', counter, record });
     }
   }
@@ -43,5 +44,5 @@ export function relayGrants(turn: Turn): void {
 
 /** Handles a grant that a member other than its donor has sent. */
 export function onRelayedGrant(turn: Turn, record: SignedRecord): void {
-  if (turn.env.replica.registers.isOverridden(record.writer)) publishIfHeld(turn, record);
+  if (turn.env.replica.registers.isOverridden(record.writer)) publishIfOwned(turn, record);
 }

@@ -6,13 +6,13 @@ import type { SimNode } from '../../testing/machine/node.ts';
 import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
 import type { Message } from '../contract/index.ts';
 import { network } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 
 /** The key of `a` is the authority. The heir `b` force-forgets `x`. */
 const order = signGiveUp(network, fakeSigner('a'), { member: 'x', heir: 'b' });
 
 function asked(node: TestNode, from: string, ...orders: readonly GiveUpOrder[]): readonly string[] {
-  node.meets(from);
+  node.connect(from);
   const owners = orders.map(({ member }) => member);
   const question: Message = { type: 'census', owners, stuck: [], orders };
   return node.receive(from, question);
@@ -32,7 +32,7 @@ describe('a census', () => {
   });
 
   it("with an authority's order makes the polled member bar the force-forgotten one", () => {
-    const node = running();
+    const node = bootedNode();
     asked(node, 'b', order);
     expect(node.estate.shut).toEqual(['x']);
   });
@@ -49,9 +49,9 @@ describe('a census', () => {
     ],
     ['an order that names another member', [{ ...order, member: 'y' }]],
   ])('is not answered with %s, and nothing changes', (_name, orders) => {
-    const node = running();
+    const node = bootedNode();
     const before = node.estate;
-    node.meets('b');
+    node.connect('b');
     const said = node.receive('b', { type: 'census', owners: ['x'], stuck: [], orders });
     expect(said).toEqual([]);
     expect(node.estate).toBe(before);
@@ -59,8 +59,8 @@ describe('a census', () => {
 });
 
 it('a node ignores a census with a forged statement that a member has lost its quorum', () => {
-  const node = running();
-  node.meets('b');
+  const node = bootedNode();
+  node.connect('b');
   const stuck = [{ member: 'y', epoch: 9, store: 'sy', signature: order.signature }];
   expect(node.receive('b', { type: 'census', owners: ['x'], stuck, orders: [order] })).toEqual([]);
   expect(node.estate.shut).toBeUndefined();

@@ -7,28 +7,28 @@ import { quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { isBarredByCensus, latestAcceptor } from '../guarding/index.ts';
 import {
+  hasRecentlyTimedOut,
   hasSynchronized,
-  isInReach,
   isOwnSealed,
   isReachable,
-  type Knowledge,
   knownMembers,
   type Moment,
-  mayLive,
+  mayBeReachable,
+  type NodeContext,
   seemsAlive,
 } from '../members/index.ts';
 import { maxBackoffMs } from '../recovery/index.ts';
-import { isStuck } from '../register/index.ts';
+import { hasLostQuorum } from '../register/index.ts';
 import { estateOf, mayBeOutdated, type NodeState, type Turn } from '../state/index.ts';
 
 /** Why these members cannot be force-forgotten now, as a message; undefined if they can. */
-export function unsafeProblem(
+export function forceForgetProblem(
   turn: Turn,
   owners: readonly MemberId[],
   orders: readonly GiveUpOrder[],
 ): string | undefined {
   const { state } = turn;
-  if (!areOrdered(turn, state.member, owners, orders)) {
+  if (!hasValidOrders(turn, state.member, owners, orders)) {
     return notForgotten('not-signed', {});
   }
   return censusProblem(turn, owners);
@@ -45,12 +45,12 @@ export function censusProblem(turn: Turn, owners: readonly MemberId[]): string |
   if (mayBeOutdated(state)) return notForgotten('behind', {});
   if (!hasSynchronized(turn)) return notForgotten('never-synchronized', {});
   if (state.censuses.taken !== undefined) return notForgotten('census-running', {});
-  if (!state.booted && !isStuck(turn, owners) && !isLast(turn, owners)) {
+  if (!state.booted && !hasLostQuorum(turn, owners) && !isLastMember(turn, owners)) {
     return notForgotten('starting', {});
   }
   for (const owner of owners) {
-    const isOwed = isRetired(env.replica, owner) && hasLeftovers(turn, owner);
-    if (!isOwed && !env.replica.admissions.wasAdmitted(owner))
+    const isRetiredOwner = isRetired(env.replica, owner) && hasLeftovers(turn, owner);
+    if (!isRetiredOwner && !env.replica.admissions.wasAdmitted(owner))
       return notForgotten('unknown', { member: owner });
     if (!env.replica.registers.isGone(owner) && isReachable(state, owner)) {
       return notForgotten('connected', { member: owner });
@@ -59,14 +59,14 @@ export function censusProblem(turn: Turn, owners: readonly MemberId[]): string |
       return notForgotten('quorum-reachable', { member: owner });
     }
   }
-  const absent = countedMembers(turn, owners).filter((each) => !isInReach(turn, each));
+  const absent = censusParticipants(turn, owners).filter((each) => !mayBeReachable(turn, each));
   if (absent.length === 0) return undefined;
   return notForgotten('census-incomplete', { members: absent });
 }
 
 /** True if this node would be the only remaining member, so that no other could confirm its register. */
-export function isLast(turn: Turn, owners: readonly MemberId[]): boolean {
-  return countedMembers(turn, owners).every((member) => member === turn.state.member);
+export function isLastMember(turn: Turn, owners: readonly MemberId[]): boolean {
+  return censusParticipants(turn, owners).every((member) => member === turn.state.member);
 }
 
 /**
@@ -77,15 +77,16 @@ export function isLast(turn: Turn, owners: readonly MemberId[]): boolean {
  */
 function mustForgetFirst(turn: Turn, owner: MemberId, owners: readonly MemberId[]): boolean {
   if (!turn.state.booted || !canBeForgotten(turn, owner)) return false;
-  return !isStuck(turn, owners) || mayLive(turn, owner);
+  return !hasLostQuorum(turn, owners) || hasRecentlyTimedOut(turn, owner);
 }
 
 /**
  * True while a quorum of the owner's guardians seems to be left, so that an ordinary forget can seal its register. Some
  * guardians may have stopped voting, or may never have been seeded. Only a failed `forget` reveals that.
  */
-export function canBeForgotten(turn: Knowledge & Moment, owner: MemberId): boolean {
-  if (isTried(turn.state, owner) || turn.env.replica.registers.isGone(owner)) return false;
+export function canBeForgotten(turn: NodeContext & Moment, owner: MemberId): boolean {
+  if (hasRecoveryFailed(turn.state, owner) || turn.env.replica.registers.isGone(owner))
+    return false;
   return seemsToHaveQuorum(turn, owner);
 }
 
@@ -93,15 +94,15 @@ export function canBeForgotten(turn: Knowledge & Moment, owner: MemberId): boole
  * True if a departed, unreachable member still owns space in the view, or this node's outbox has a grant to it. A
  * census treats such a member as if its register had never been sealed.
  */
-export function hasLeftovers({ state, env }: Knowledge, member: MemberId): boolean {
+export function hasLeftovers({ state, env }: NodeContext, member: MemberId): boolean {
   const { registers, view } = env.replica;
   if (!registers.isGone(member) || isReachable(state, member)) return false;
-  const isOwed = estateOf(state).outbox.some(({ to }) => to === member);
-  return isOwed || [...view.ownedBy(member)].some(({ disputed }) => !disputed);
+  const hasPendingGrant = estateOf(state).outbox.some(({ to }) => to === member);
+  return hasPendingGrant || [...view.ownedBy(member)].some(({ disputed }) => !disputed);
 }
 
 /** True if a departed member has leftover space that only a census can reclaim. */
-export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean {
+export function hasStrandedSpace(turn: NodeContext & Moment, member: MemberId): boolean {
   if (!hasLeftovers(turn, member)) return false;
   const { state, env } = turn;
   const { registers } = env.replica;
@@ -109,9 +110,9 @@ export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean 
   // heir has departed or is unreachable too.
   const heir = registers.overridden.get(member)?.heir;
   if (heir !== undefined) return registers.isGone(heir) || !seemsAlive(turn, heir);
-  if (owesRetired(turn, member)) return true;
+  if (hasGrantToRetired(turn, member)) return true;
   const { pauseMs = 0 } = state.recoveries.get(member) ?? state.errands.get(member) ?? {};
-  const isStalled = pauseMs >= maxBackoffMs(turn) || isTried(state, member);
+  const isStalled = pauseMs >= maxBackoffMs(turn) || hasRecoveryFailed(state, member);
   return isStalled || !seemsToHaveQuorum(turn, member);
 }
 
@@ -119,7 +120,7 @@ export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean 
  * True if this node's copy of the donor's register has a grant to a retired member, and the view still assigns that
  * space to the donor. Guardians cannot settle such a grant, because the recipient's register is deleted.
  */
-function owesRetired({ state, env }: Knowledge, donor: MemberId): boolean {
+function hasGrantToRetired({ state, env }: NodeContext, donor: MemberId): boolean {
   const { replica } = env;
   const outbox = latestAcceptor(state, donor)?.record.accepted?.cell.value.outbox ?? [];
   return outbox.some(
@@ -129,7 +130,7 @@ function owesRetired({ state, env }: Knowledge, donor: MemberId): boolean {
 }
 
 /** True once recovery through the member's guardians has failed here, or a census has ended that recovery. */
-function isTried(state: NodeState, member: MemberId): boolean {
+function hasRecoveryFailed(state: NodeState, member: MemberId): boolean {
   // Treat the longest retry pause as a failure: the guardians were asked many times, and did not answer.
   const pauseMs = state.recoveries.get(member)?.proposing.pauseMs ?? 0;
   const hasFailed = state.failedForgets.has(member) || pauseMs >= state.tuning.registerMaxMs;
@@ -138,7 +139,7 @@ function isTried(state: NodeState, member: MemberId): boolean {
 
 /** True if the owner's guardians are known, and those that are not absent form a quorum. */
 export function seemsToHaveQuorum(
-  turn: Knowledge & Moment,
+  turn: NodeContext & Moment,
   owner: MemberId,
   isAbsent: (member: MemberId) => boolean = (member) => !seemsAlive(turn, member),
 ): boolean {
@@ -149,12 +150,12 @@ export function seemsToHaveQuorum(
 }
 
 /** The members that must answer a census, including this node. */
-export function countedMembers(turn: Turn, owners: readonly MemberId[]): readonly MemberId[] {
+export function censusParticipants(turn: Turn, owners: readonly MemberId[]): readonly MemberId[] {
   return knownMembers(turn).filter((member) => !owners.includes(member));
 }
 
 /** True if authorities signed orders for `heir` to force-forget all these members. */
-export function areOrdered(
+export function hasValidOrders(
   { state, env }: Turn,
   heir: MemberId,
   owners: readonly MemberId[],
@@ -179,28 +180,28 @@ export function orderFor(orders: readonly GiveUpOrder[], owner: MemberId): GiveU
 }
 
 /**
- * A census may take `eachMs` per member, and at least `minTimeoutMs`. The limit grows with the cluster, because the heir in
+ * A census may take `timeoutPerMemberMs` per member, and at least `minTimeoutMs`. The limit grows with the cluster, because the heir in
  * a large cluster dials every member in each round.
  */
 const minTimeoutMs = 45_000;
-const eachMs = 250;
+const timeoutPerMemberMs = 250;
 
 /** A census fails if a member has not answered after this many milliseconds. */
-export function censusTimeoutMs({ env }: Knowledge): number {
-  return Math.max(minTimeoutMs, eachMs * env.replica.present.size);
+export function censusTimeoutMs({ env }: NodeContext): number {
+  return Math.max(minTimeoutMs, timeoutPerMemberMs * env.replica.present.size);
 }
 
 /**
  * After answering a census, this node refuses the census of any other heir for this many milliseconds. The first census
  * has ended by then, so two censuses never overlap.
  */
-export function apartMs(turn: Knowledge): number {
+export function minCensusGapMs(turn: NodeContext): number {
   return (censusTimeoutMs(turn) * 4) / 3;
 }
 
 /** True while this node runs a census, or would refuse another because it has just answered one. */
-export function isCensusRunning(turn: Knowledge & Moment): boolean {
+export function isCensusRunning(turn: NodeContext & Moment): boolean {
   const { taken, answered } = turn.state.censuses;
   if (taken !== undefined) return true;
-  return answered !== undefined && turn.env.nowMs - answered.sinceMs < apartMs(turn);
+  return answered !== undefined && turn.env.nowMs - answered.sinceMs < minCensusGapMs(turn);
 }

@@ -9,12 +9,12 @@ it('a repeated force-forget with nothing to inherit ends at once', () => {
   const order = signGiveUp(network, fakeSigner('a'), { member: 'b', heir: 'a' });
   const command = { type: 'giveUp', now: false, orders: [order] } as const;
   cluster.down('b');
-  cluster.pass(200_000);
-  cluster.does('a', command);
-  cluster.pass(60_000);
-  cluster.does('a', command);
+  cluster.advance(200_000);
+  cluster.apply('a', command);
+  cluster.advance(60_000);
+  cluster.apply('a', command);
   cluster.clock.nowMs += 1;
-  expect(cluster.of('a').take({ type: 'tick' })).toContainEqual({
+  expect(cluster.node('a').applyRaw({ type: 'tick' })).toContainEqual({
     type: 'event',
     event: expect.objectContaining({ member: 'b', outcome: 'done' }),
   });

@@ -6,24 +6,24 @@ import { checkGuardedRegisters } from '../recovery/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { founder, network, pool } from '../reducer/testEntries.ts';
 import { sliceOf } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { queueIntent } from '../writes/index.ts';
 
 /** The founder has granted a block to `e`, which died before it accepted and is now forgotten. */
 function withPendingGrant() {
   const cluster = new TestCluster([...'abcde'], { heartbeatMs: 5_000 });
-  const donor = cluster.of(founder);
-  const inCounter = cluster.of('e').estate.in[founder] ?? 0;
+  const donor = cluster.node(founder);
+  const inCounter = cluster.node('e').estate.in[founder] ?? 0;
   const request = { type: 'request', pool: pool.name, length: 26, needed: true } as const;
   cluster.down('e');
-  cluster.does(founder, { type: 'message', from: 'e', message: { ...request, inCounter } });
+  cluster.apply(founder, { type: 'message', from: 'e', message: { ...request, inCounter } });
   const prefix = donor.estate.outbox[0]?.record.body.prefix;
   assert(prefix);
-  cluster.pass(60_000);
-  cluster.does(founder, { type: 'forget', member: 'e', now: true });
+  cluster.advance(60_000);
+  cluster.apply(founder, { type: 'forget', member: 'e', now: true });
   const { view } = donor.replica;
   const shown = () => view.lookup(pool.name, prefix);
   const until = (isDone: () => boolean): void => {
-    for (let steps = 0; steps < 1_000 && !isDone(); steps += 1) cluster.pass(100);
+    for (let steps = 0; steps < 1_000 && !isDone(); steps += 1) cluster.advance(100);
     expect([isDone(), donor.estate.outbox.length]).toEqual([true, 1]);
   };
   const isTakenBack = () => view.kindOf(shown()?.record ?? '') === 'take-back';
@@ -31,7 +31,7 @@ function withPendingGrant() {
   const census = (): void => {
     const orders = [signGiveUp(network, fakeSigner(founder), { member: 'e', heir: 'b' })];
     const message = { type: 'census', owners: ['e'], stuck: [], orders } as const;
-    cluster.does(founder, { type: 'message', from: 'b', message });
+    cluster.apply(founder, { type: 'message', from: 'b', message });
     expect(donor.estate).toMatchObject({ shut: ['e'], outbox: [] });
   };
   return { cluster, donor, shown, until, isTakenBack, isHeld, census };
@@ -60,7 +60,7 @@ it('a donor publishes no take-back while it is barring the recipient', () => {
   until(() => shown()?.owner === 'e');
   cluster.clock.nowMs += 10_000;
   const turn = donor.turn();
-  intend(turn, { kind: 'change', change: { kind: 'shut', member: 'e' } });
+  queueIntent(turn, { kind: 'change', change: { kind: 'shut', member: 'e' } });
   checkGuardedRegisters(turn);
   expect(turn.state.queue.map(({ kind }) => kind)).toEqual(['change']);
 });

@@ -3,14 +3,14 @@ import { fakeSigner } from '../../crypto/index.ts';
 import { recordId, signRecord } from '../../entries/names.ts';
 import { grantBody } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
-import { takeUp } from '../guarding/index.ts';
+import { addAcceptor } from '../guarding/index.ts';
 import { founder } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
-import { countDue } from './witness.ts';
+import { bootedNode } from '../reducer/testNode.ts';
+import { answerCensusIfReady } from './witness.ts';
 
 it("in a census, a guardian of the donor publishes a grant that it holds, and no other grant in the donor's outbox", () => {
-  const donor = running().estate;
-  const turn = running({ member: 'b' }).turn();
+  const donor = bootedNode().estate;
+  const turn = bootedNode({ member: 'b' }).turn();
   const { state } = turn;
   const reserve = donor.holdings.find(({ use }) => use === 'reserve');
   assert(reserve);
@@ -22,11 +22,11 @@ it("in a census, a guardian of the donor publishes a grant that it holds, and no
   }));
   const accepted = { cell: { value: { ...donor, outbox } } };
   const kept = { owner: founder, set: setOf(2, 'b'), accepted, abstains: 'census' };
-  takeUp(state, kept as never);
+  addAcceptor(state, kept as never);
   const { value } = state.register;
   const holdings = [{ ...reserve, version: body.version, record: recordId(body) }];
   Object.assign(state.register, { value: { ...value, estate: { ...value.estate, holdings } } });
   Object.assign(state.censuses, { answered: { from: 'c', of: { owners: [founder], stuck: [] } } });
-  countDue(turn);
+  answerCensusIfReady(turn);
   expect(state.queue).toEqual([{ kind: 'publish', entries: [outbox[0]?.record] }]);
 });

@@ -13,71 +13,76 @@ import { acknowledgedCounter, heldPrefixes, isShut } from '../../estate/index.ts
 import { isStuckSigned, signConsent } from '../../register/index.ts';
 import {
   type CensusAnswer,
-  type CensusOf,
+  type CensusScope,
   type Dealings,
   type Message,
-  maxCounted,
+  maxCensusItems,
 } from '../contract/index.ts';
-import { feed, latestAcceptor } from '../guarding/index.ts';
+import { latestAcceptor, stepAcceptor } from '../guarding/index.ts';
 import { isReachable, knownMembers } from '../members/index.ts';
-import { dropRecovery, ensureInSet, publishedTakeBacks, withOwnVotes } from '../recovery/index.ts';
-import { isStuck, ownStuck } from '../register/index.ts';
+import {
+  dropRecovery,
+  ensureInReplica,
+  publishedTakeBacks,
+  withOwnVotes,
+} from '../recovery/index.ts';
+import { hasLostQuorum, signLostQuorum } from '../register/index.ts';
 import { unprovenReclaims } from '../replication/index.ts';
 import {
-  type Counting,
+  type CensusPoll,
   estateOf,
   type NodeState,
   send,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { intend, isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
+import { isChangePending, isIntentPending, queueIntent } from '../writes/index.ts';
 import { unpublishedPoolAdditions } from './additions.ts';
-import { publishAccepted } from './lostRecords.ts';
-import { apartMs, areOrdered } from './mayTake.ts';
+import { publishAcceptedGrants } from './lostRecords.ts';
+import { hasValidOrders, minCensusGapMs } from './mayTake.ts';
 
-type Question = Extract<Message, { type: 'census' }>;
+type CensusMessage = Extract<Message, { type: 'census' }>;
 
 /** The reason that an acceptor stores when a census stops its voting. */
-const reason = 'census';
+const stopVotingReason = 'census';
 
 /**
  * Handles a census poll, which the heir repeats until it gets an answer. Ignores a poll without an authority's order.
- * Sends a refusal at once, and leaves any other answer to `countDue`. If this node is the heir, returns the refusal
+ * Sends a refusal at once, and leaves any other answer to `answerCensusIfReady`. If this node is the heir, returns the refusal
  * instead of sending it.
  */
 export function onCensus(
   turn: Turn,
   from: MemberId,
-  { owners, stuck, orders }: Question,
+  { owners, stuck, orders }: CensusMessage,
 ): CensusAnswer | undefined {
   const { state, env } = turn;
-  if (!areOrdered(turn, from, owners, orders) || env.replica.registers.isGone(from))
+  if (!hasValidOrders(turn, from, owners, orders) || env.replica.registers.isGone(from))
     return undefined;
   // Require each member's own signature on the claim that it has lost its quorum. A Byzantine heir could otherwise make
   // a healthy member's guardians stop voting.
   if (!stuck.every((each) => isStuckSigned(state.network, env.verify, each))) return undefined;
   if (state.quarantined || state.hasLeft) return undefined;
-  const of = { owners, stuck };
-  const isNew = (each: MemberId): boolean => !env.replica.registers.isOverridden(each);
-  const reachableOwner = owners.find((each) => isNew(each) && isReachable(state, each));
+  const scope = { owners, stuck };
+  const isNotForgotten = (each: MemberId): boolean => !env.replica.registers.isOverridden(each);
+  const reachableOwner = owners.find((each) => isNotForgotten(each) && isReachable(state, each));
   if (reachableOwner !== undefined) {
-    return answer(turn, from, {
-      ...refusal(of),
+    return sendAnswer(turn, from, {
+      ...emptyAnswer(scope),
       problem: `${state.member} is connected to ${reachableOwner}`,
     });
   }
-  const counting = state.censuses.answered;
-  const isOther = counting !== undefined && counting.from !== from;
-  if (isOther && env.nowMs - counting.sinceMs < apartMs(turn)) {
-    return answer(turn, from, {
-      ...refusal(of),
-      problem: `${counting.from} is also running a census`,
+  const poll = state.censuses.answered;
+  const isOtherHeir = poll !== undefined && poll.from !== from;
+  if (isOtherHeir && env.nowMs - poll.sinceMs < minCensusGapMs(turn)) {
+    return sendAnswer(turn, from, {
+      ...emptyAnswer(scope),
+      problem: `${poll.from} is also running a census`,
     });
   }
   sliceOf(state, 'census').censuses.answered = {
     from,
-    of,
+    of: scope,
     sinceMs: env.nowMs,
     fencesAtMs: env.nowMs,
     isAnswered: false,
@@ -89,25 +94,26 @@ export function onCensus(
  * Completes the preparations for answering a census, then answers. Called in every step; returns the answer if the
  * census is this node's own.
  */
-export function countDue(turn: Turn): CensusAnswer | undefined {
+export function answerCensusIfReady(turn: Turn): CensusAnswer | undefined {
   const { state } = turn;
-  const counting = state.censuses.answered;
-  if (counting === undefined || counting.isAnswered) return undefined;
-  const { owners, stuck } = counting.of;
+  const poll = state.censuses.answered;
+  if (poll === undefined || poll.isAnswered) return undefined;
+  const { owners, stuck } = poll.of;
   for (const { member } of [...stuck, ...owners.map((member) => ({ member }))]) {
     dropRecovery(turn, member);
   }
-  if (!fenceAll(turn, counting)) return undefined;
-  for (const owner of owners) publishAccepted(turn, owner);
-  if (isOnItsWay(state, ({ kind }) => kind === 'publish' || kind === 'republish')) return undefined;
-  const isLost = isStuck(turn, owners);
-  if (!isLost && (!state.booted || !barMembers(turn, owners))) return undefined;
-  sliceOf(state, 'census').censuses.answered = { ...counting, isAnswered: true };
-  const counted = count(turn, counting.of, !isLost);
-  return answer(
+  if (!stopVotingForCensus(turn, poll)) return undefined;
+  for (const owner of owners) publishAcceptedGrants(turn, owner);
+  if (isIntentPending(state, ({ kind }) => kind === 'publish' || kind === 'republish'))
+    return undefined;
+  const hasNoQuorum = hasLostQuorum(turn, owners);
+  if (!hasNoQuorum && (!state.booted || !barMembers(turn, owners))) return undefined;
+  sliceOf(state, 'census').censuses.answered = { ...poll, isAnswered: true };
+  const ownAnswer = buildAnswer(turn, poll.of, !hasNoQuorum);
+  return sendAnswer(
     turn,
-    counting.from,
-    isLost ? { ...counted, ...lostQuorumFields(turn, stuck) } : counted,
+    poll.from,
+    hasNoQuorum ? { ...ownAnswer, ...lostQuorumFields(turn, stuck) } : ownAnswer,
   );
 }
 
@@ -117,10 +123,10 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
  */
 function lostQuorumFields(
   turn: Turn,
-  stuck: CensusOf['stuck'],
+  stuck: CensusScope['stuck'],
 ): Pick<CensusAnswer, 'own' | 'consent'> {
   const { state, env } = turn;
-  const own = ownStuck(turn);
+  const own = signLostQuorum(turn);
   const isListed = stuck.some(({ member, epoch }) => member === own.member && epoch === own.epoch);
   return isListed ? { own, consent: signConsent(state.network, env.signer, own) } : { own };
 }
@@ -129,23 +135,23 @@ function lostQuorumFields(
  * Stops voting on the registers that the census concerns, and returns true once that is stored. A failed write is
  * retried after a pause, not in every step.
  */
-function fenceAll(turn: Turn, counting: Counting): boolean {
+function stopVotingForCensus(turn: Turn, poll: CensusPoll): boolean {
   const { state, env } = turn;
-  const { owners, stuck } = counting.of;
-  const isDue = env.nowMs >= counting.fencesAtMs;
-  let areAll = true;
+  const { owners, stuck } = poll.of;
+  const isDue = env.nowMs >= poll.fencesAtMs;
+  let areAllStopped = true;
   for (const [key, { record, flight }] of state.acceptors) {
     const { owner, set } = record;
-    const ends = stuck.some(({ member, epoch }) => member === owner && set.epoch <= epoch);
-    if (!ends && !owners.includes(owner)) continue;
+    const endsEpoch = stuck.some(({ member, epoch }) => member === owner && set.epoch <= epoch);
+    if (!endsEpoch && !owners.includes(owner)) continue;
     if (record.abstains !== undefined || record.frozen !== undefined) continue;
-    areAll = false;
+    areAllStopped = false;
     if (!isDue || flight?.record.abstains !== undefined) continue;
     const fencesAtMs = env.nowMs + state.tuning.persistRetryMs;
-    sliceOf(state, 'census').censuses.answered = { ...counting, fencesAtMs };
-    feed(turn, key, { type: 'suspect', reason });
+    sliceOf(state, 'census').censuses.answered = { ...poll, fencesAtMs };
+    stepAcceptor(turn, key, { type: 'suspect', reason: stopVotingReason });
   }
-  return areAll;
+  return areAllStopped;
 }
 
 /**
@@ -157,51 +163,59 @@ function barMembers(turn: Turn, owners: readonly MemberId[]): boolean {
   const estate = estateOf(state);
   const missing = owners.filter((owner) => !isShut(estate, owner));
   for (const member of missing) {
-    const isComing = isChangeOnItsWay(state, 'shut', (change) => change.member === member);
-    if (isComing) continue;
-    const unproven = unprovenReclaims(turn, estate, member);
-    for (const record of unproven) ensureInSet(turn, withOwnVotes(turn, record));
-    if (unproven.length > 0) continue;
+    const isPending = isChangePending(state, 'shut', (change) => change.member === member);
+    if (isPending) continue;
+    const reclaimsWithoutProof = unprovenReclaims(turn, estate, member);
+    for (const record of reclaimsWithoutProof) ensureInReplica(turn, withOwnVotes(turn, record));
+    if (reclaimsWithoutProof.length > 0) continue;
     for (const change of publishedTakeBacks(turn, estate, member))
-      intend(turn, { kind: 'change', change });
-    intend(turn, { kind: 'change', change: { kind: 'shut', member } });
+      queueIntent(turn, { kind: 'change', change });
+    queueIntent(turn, { kind: 'change', change: { kind: 'shut', member } });
   }
   if (missing.length > 0 || estate.unpublished !== undefined) return false;
   return state.register.decided.length === 0 && state.register.writing === undefined;
 }
 
-function count(turn: Turn, of: CensusOf, isDone: boolean): CensusAnswer {
+function buildAnswer(turn: Turn, scope: CensusScope, hasBarred: boolean): CensusAnswer {
   const { state } = turn;
   const estate = estateOf(state);
   const held = heldPrefixes(estate);
-  const leaving = estate.outbox.map(({ to, record: { body } }) => ({
+  const outgoingGrants = estate.outbox.map(({ to, record: { body } }) => ({
     pool: body.pool,
     prefix: body.prefix,
     to,
   }));
-  const dealings = dealingsOf(state, of);
-  const longestList = Math.max(held.length, leaving.length, dealings.length);
-  if (longestList > maxCounted) {
+  const counters = grantCounters(state, scope);
+  const longestList = Math.max(held.length, outgoingGrants.length, counters.length);
+  if (longestList > maxCensusItems) {
     return {
-      ...refusal(of),
-      problem: `${state.member} has ${longestList} prefixes to report, and the limit of a census reply is ${maxCounted}`,
+      ...emptyAnswer(scope),
+      problem: `${state.member} has ${longestList} prefixes to report, and the limit of a census reply is ${maxCensusItems}`,
     };
   }
-  const owned = ownedHash(turn, of);
-  const additions = unpublishedPoolAdditions(state, of);
-  return { ...of, isShut: isDone, held, leaving, additions, dealings, owned };
+  const owned = ownershipHash(turn, scope);
+  const additions = unpublishedPoolAdditions(state, scope);
+  return {
+    ...scope,
+    isShut: hasBarred,
+    held,
+    leaving: outgoingGrants,
+    additions,
+    dealings: counters,
+    owned,
+  };
 }
 
 /**
  * Returns this node's grant counters for the members that have lost their quorum. If this node has lost its own,
  * returns all its counters.
  */
-function dealingsOf(state: NodeState, { stuck }: CensusOf): readonly Dealings[] {
+function grantCounters(state: NodeState, { stuck }: CensusScope): readonly Dealings[] {
   const estate = estateOf(state);
-  const isAbout = (member: MemberId): boolean => stuck.some((each) => each.member === member);
+  const lacksQuorum = (member: MemberId): boolean => stuck.some((each) => each.member === member);
   const all = new Set([...Object.keys(estate.in), ...Object.keys(estate.out)]);
   return [...all]
-    .filter((member) => stuck.length > 0 && (isAbout(state.member) || isAbout(member)))
+    .filter((member) => stuck.length > 0 && (lacksQuorum(state.member) || lacksQuorum(member)))
     .map((member) => ({
       member,
       out: estate.out[member] ?? 0,
@@ -214,7 +228,7 @@ function dealingsOf(state: NodeState, { stuck }: CensusOf): readonly Dealings[] 
  * A hash of this node's knowledge: the members, the space of those that the census concerns, and the epochs of those
  * that have lost their quorum. The heir compares it to check that all answers have the same basis.
  */
-export function ownedHash(turn: Turn, { owners, stuck }: CensusOf): string {
+export function ownershipHash(turn: Turn, { owners, stuck }: CensusScope): string {
   const { view, registers } = turn.env.replica;
   const members = [...owners, ...stuck.map(({ member }) => member)].sort();
   const pieces = members.map((member) => [
@@ -230,11 +244,11 @@ export function ownedHash(turn: Turn, { owners, stuck }: CensusOf): string {
   return sha256Hex(encode([knownMembers(turn), pieces, epochs]));
 }
 
-function refusal(of: CensusOf): CensusAnswer {
-  return { ...of, isShut: false, held: [], leaving: [], additions: [], dealings: [], owned: '' };
+function emptyAnswer(scope: CensusScope): CensusAnswer {
+  return { ...scope, isShut: false, held: [], leaving: [], additions: [], dealings: [], owned: '' };
 }
 
-function answer(turn: Turn, to: MemberId, reply: CensusAnswer): CensusAnswer | undefined {
+function sendAnswer(turn: Turn, to: MemberId, reply: CensusAnswer): CensusAnswer | undefined {
   if (to === turn.state.member) return reply;
   send(turn, to, { type: 'censusAnswer', ...reply });
   return undefined;

@@ -17,8 +17,8 @@ import { encodeVector } from '../../replica/wire.ts';
 import { quarantine } from '../blocks/index.ts';
 import { alarmsOf, remediesOf, waitingOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, network } from '../reducer/testEntries.ts';
-import { checkpointsOf } from './state.ts';
+import { announcements, network } from '../reducer/testEntries.ts';
+import { checkpointState } from './state.ts';
 import { checkpointStatus } from './status.ts';
 import { mayVote } from './vote.ts';
 
@@ -35,7 +35,7 @@ function announce(cluster: TestCluster, member: string) {
     dial: [],
     name: `${member}${++renames}`,
   };
-  cluster.does(member, { type: 'announce', body, level: 2 });
+  cluster.apply(member, { type: 'announce', body, level: 2 });
 }
 
 function upgraded(members: readonly string[], old: readonly string[] = []) {
@@ -47,11 +47,11 @@ function upgraded(members: readonly string[], old: readonly string[] = []) {
 /** Enough entries and time for one more checkpoint. */
 function age(cluster: TestCluster, by = 'a') {
   for (let count = 0; count < 30; count += 1) announce(cluster, by);
-  cluster.pass(130_000);
+  cluster.advance(130_000);
 }
 
 function statusOf(cluster: TestCluster, member: string) {
-  const { state, env } = cluster.of(member).turn();
+  const { state, env } = cluster.node(member).turn();
   return checkpointStatus(state, env);
 }
 
@@ -69,7 +69,7 @@ function afterTurnover() {
   cluster.down('b', 'c', 'd');
   age(cluster, 'e');
   cluster.up('a');
-  cluster.pass(700_000);
+  cluster.advance(700_000);
   return cluster;
 }
 
@@ -80,15 +80,15 @@ describe('a checkpoint', () => {
 
   it('shortens the logs of all members and changes no view', () => {
     const cluster = upgraded(five);
-    const { replica } = cluster.of('c');
+    const { replica } = cluster.node('c');
     const view = replica.view.canonicalBytes();
     age(cluster);
     expect(generations(cluster, five)).toEqual([1, 1, 1, 1, 1]);
     // The cut itself, and the support and vote of each member.
     expect(entriesAfterCut(replica)).toBeLessThanOrEqual(11);
     expect(replica.view.canonicalBytes()).toEqual(view);
-    expect(new Set(five.map((member) => cluster.of(member).replica.mark())).size).toBe(1);
-    expect(five.flatMap((member) => cluster.of(member).alarms)).toEqual([]);
+    expect(new Set(five.map((member) => cluster.node(member).replica.mark())).size).toBe(1);
+    expect(five.flatMap((member) => cluster.node(member).alarms)).toEqual([]);
   });
 
   it('needs a majority of the previous voters as long as that many are still members', () => {
@@ -96,7 +96,7 @@ describe('a checkpoint', () => {
     const cluster = new TestCluster([...'abcdef'], { ...tuning, checkpointMs: 400_000 });
     const forget = (member: string) => {
       cluster.down(member);
-      cluster.does('a', { type: 'forget', member, now: true });
+      cluster.apply('a', { type: 'forget', member, now: true });
       age(cluster);
     };
     for (const member of 'abcdef') announce(cluster, member);
@@ -116,34 +116,34 @@ describe('a checkpoint', () => {
     age(cluster);
     cluster.join('f');
     announce(cluster, 'f');
-    cluster.pass(120_000);
+    cluster.advance(120_000);
     expect(statusOf(cluster, 'f').id).toBe(statusOf(cluster, 'a').id);
-    const [held] = cluster.of('f').estate.holdings;
-    expect(cluster.of('b').replica.view.lookup('default', held?.prefix ?? '')?.owner).toBe('f');
+    const [held] = cluster.node('f').estate.holdings;
+    expect(cluster.node('b').replica.view.lookup('default', held?.prefix ?? '')?.owner).toBe('f');
   });
 
   it('waits for a member of an earlier release, and names it', () => {
     const cluster = upgraded([...'abcd'], ['e']);
     age(cluster);
-    cluster.pass(700_000);
+    cluster.advance(700_000);
     expect(statusOf(cluster, 'a')).toMatchObject({
       generation: 0,
       waitsFor: ['e'],
       isOverdue: true,
     });
     announce(cluster, 'e');
-    cluster.pass(130_000);
+    cluster.advance(130_000);
     expect(statusOf(cluster, 'a')).toMatchObject({ generation: 1, waitsFor: [], isOverdue: false });
   });
 
   it('is not overdue on a node that was forgotten', () => {
     const cluster = upgraded([...'abcd'], ['e']);
     age(cluster);
-    cluster.pass(700_000);
+    cluster.advance(700_000);
     expect(statusOf(cluster, 'd').isOverdue).toBe(true);
-    quarantine(cluster.of('d').turn(), '', alarm('forgotten', 'force-forgotten', {}));
-    cluster.pass(130_000);
-    expect(alarmsOf(cluster.of('d').turn().state).map(({ code }) => code)).toEqual(['forgotten']);
+    quarantine(cluster.node('d').turn(), '', alarm('forgotten', 'force-forgotten', {}));
+    cluster.advance(130_000);
+    expect(alarmsOf(cluster.node('d').turn().state).map(({ code }) => code)).toEqual(['forgotten']);
   });
 
   it('is not made by two members, or without a quorum', () => {
@@ -165,14 +165,14 @@ describe('a checkpoint', () => {
     expect(generation).toBeGreaterThanOrEqual(3);
     expect(generations(cluster, five)).toEqual([0, ...Array(4).fill(generation)]);
     cluster.up('a');
-    cluster.pass(40_000);
-    expect(cluster.of('a').replica.mark()).toBe(cluster.of('b').replica.mark());
+    cluster.advance(40_000);
+    expect(cluster.node('a').replica.mark()).toBe(cluster.node('b').replica.mark());
     expect(statusOf(cluster, 'a').generation).toBe(generation);
   });
 
   it('keeps a node that is behind from force-forgetting the members that it knew', () => {
     const cluster = afterTurnover();
-    const node = cluster.of('a');
+    const node = cluster.node('a');
     const { state, env } = node.turn();
     expect(alarmsOf(state).map(({ cause }) => cause)).toEqual(['unconfirmed']);
     expect(remediesOf(state, env)).toEqual([]);
@@ -180,58 +180,61 @@ describe('a checkpoint', () => {
     expect(starting.filter(({ code }) => code !== 'space')).toMatchObject([{ cause: 'behind' }]);
     const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'a' });
     const orders = [order('b'), order('c'), order('d')] as const;
-    expect(node.take({ type: 'giveUp', now: true, orders })).toContainEqual({
+    expect(node.applyRaw({ type: 'giveUp', now: true, orders })).toContainEqual({
       type: 'event',
       event: expect.objectContaining({
         outcome: 'refused',
         message: expect.stringContaining('behind'),
       }),
     });
-    cluster.does('a', { type: 'takeCheckpoint', id: statusOf(cluster, 'e').id });
+    cluster.apply('a', { type: 'takeCheckpoint', id: statusOf(cluster, 'e').id });
     expect(statusOf(cluster, 'a').id).toBe(statusOf(cluster, 'e').id);
   });
 
   it('that a node has missed prevents its force-forget, even if one sponsor admitted all the voters', () => {
     const cluster = afterTurnover();
-    const node = cluster.of('a');
+    const node = cluster.node('a');
     const { state, env } = node.turn();
     Object.assign(state.checkpoints?.offered ?? {}, { independent: 1 });
     expect(remediesOf(state, env).map(({ action }) => action)).not.toContain('force-forget');
     const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'a' });
     const orders = [order('b'), order('c'), order('d')] as const;
-    expect(JSON.stringify(node.take({ type: 'giveUp', now: true, orders }))).toContain('is behind');
+    expect(JSON.stringify(node.applyRaw({ type: 'giveUp', now: true, orders }))).toContain(
+      'is behind',
+    );
   });
 
   it('keeps a node without a checkpoint from voting, until no peer offers it', () => {
     const cluster = afterTurnover();
     expect(statusOf(cluster, 'a').generation).toBe(0);
-    expect(mayVote(cluster.of('a').turn())).toBe(false);
+    expect(mayVote(cluster.node('a').turn())).toBe(false);
     // All peers disconnect. Before the next heartbeat, one returns without the checkpoint.
-    const node = cluster.of('a');
+    const node = cluster.node('a');
     cluster.down(...'efghijkl');
-    node.knows(...announced('e'), signLevel(fakeSigner('e'), network, 2));
-    node.take({ type: 'connected', peer: 'e' });
+    node.preload(...announcements('e'), signLevel(fakeSigner('e'), network, 2));
+    node.applyRaw({ type: 'connected', peer: 'e' });
     const message = { type: 'syncHash', hash: node.replica.mark() } as const;
-    node.take({ type: 'message', from: 'e', message });
-    cluster.pass(130_000);
-    expect(mayVote(cluster.of('a').turn())).toBe(true);
+    node.applyRaw({ type: 'message', from: 'e', message });
+    cluster.advance(130_000);
+    expect(mayVote(cluster.node('a').turn())).toBe(true);
   });
 
   it('is adopted only after it is stored on disk', () => {
     const cluster = upgraded(five);
-    const node = cluster.of('e');
+    const node = cluster.node('e');
     node.isDiskSlow = true;
     age(cluster);
     node.fail();
     expect(generations(cluster, ['a', 'e'])).toEqual([1, 0]);
     node.isDiskSlow = false;
-    cluster.pass(70_000);
+    cluster.advance(70_000);
     expect(statusOf(cluster, 'e').generation).toBe(1);
   });
 });
 
 describe('a checkpoint that takes many steps to compute', () => {
-  const workOf = (cluster: TestCluster, member: string) => checkpointsOf(cluster.of(member).turn());
+  const workOf = (cluster: TestCluster, member: string) =>
+    checkpointState(cluster.node(member).turn());
 
   /** Five members that handle two entries per step, at the moment when `member` begins to compute. */
   function computing(member: string) {
@@ -240,7 +243,7 @@ describe('a checkpoint that takes many steps to compute', () => {
       Object.assign(workOf(cluster, each), { itemsPerStep: 2, areLevelsVerified: true });
     for (let count = 0; count < 100; count += 1) announce(cluster, 'a');
     for (let ms = 0; ms < 130_000 && workOf(cluster, member).jobs.length === 0; ms += 5)
-      cluster.pass(5);
+      cluster.advance(5);
     expect(workOf(cluster, member).jobs).toHaveLength(1);
     return cluster;
   }
@@ -250,10 +253,10 @@ describe('a checkpoint that takes many steps to compute', () => {
     const before = renames;
     while (generations(cluster, five).includes(0) && renames < before + 80) {
       announce(cluster, 'c');
-      cluster.pass(10);
+      cluster.advance(10);
     }
     expect(renames - before).toBeGreaterThan(10);
-    const replicas = five.map((member) => cluster.of(member).replica);
+    const replicas = five.map((member) => cluster.node(member).replica);
     expect(replicas.map(({ checkpoint }) => checkpoint?.round)).toEqual([1, 1, 1, 1, 1]);
     expect(new Set(replicas.map((replica) => replica.mark())).size).toBe(1);
     for (const { members } of replicas) expect(members.get('c')?.name).toBe(`c${renames}`);
@@ -263,10 +266,10 @@ describe('a checkpoint that takes many steps to compute', () => {
     const cluster = upgraded(five);
     const work = workOf(cluster, 'b');
     Object.assign(work, { itemsPerStep: 8, notBeforeMs: 0, areLevelsVerified: false });
-    const lookUp = vi.spyOn(cluster.of('b').replica.levels as Levels, 'of');
+    const lookUp = vi.spyOn(cluster.node('b').replica.levels as Levels, 'of');
     for (let count = 0; count < 30; count += 1) announce(cluster, 'a');
     expect(lookUp).toHaveBeenCalledTimes(2);
-    cluster.pass(130_000);
+    cluster.advance(130_000);
     expect(statusOf(cluster, 'b').generation).toBe(1);
   });
 
@@ -275,31 +278,31 @@ describe('a checkpoint that takes many steps to compute', () => {
     const next = vi.spyOn(workOf(cluster, 'b').jobs[0] as Generator, 'next');
     announce(cluster, 'c');
     expect(next).toHaveBeenCalledTimes(0);
-    cluster.does('b', { type: 'tick' });
+    cluster.apply('b', { type: 'tick' });
     expect(next).toHaveBeenCalledTimes(2);
   });
 
   it('is not supported by a node that learns of a new member meanwhile', () => {
     const cluster = computing('b');
     cluster.down('a', 'c', 'd', 'e');
-    const node = cluster.of('b');
-    node.learns(...announced('f'), signLevel(fakeSigner('f'), network, 2));
-    cluster.pass(1_000);
+    const node = cluster.node('b');
+    node.receiveGossip(...announcements('f'), signLevel(fakeSigner('f'), network, 2));
+    cluster.advance(1_000);
     expect(workOf(cluster, 'b').computed.size).toBe(1);
     expect(node.replica.proposals?.roundOf('b')).toBe(0);
   });
 
   it('is prepared only once although the disk fails', () => {
     const cluster = computing('b');
-    const node = cluster.of('b');
-    for (let ms = 0; ms < 2_000 && !workOf(cluster, 'b').taking; ms += 1) cluster.pass(1);
+    const node = cluster.node('b');
+    for (let ms = 0; ms < 2_000 && !workOf(cluster, 'b').taking; ms += 1) cluster.advance(1);
     node.isDiskSlow = true;
-    cluster.pass(500);
+    cluster.advance(500);
     const started = vi.spyOn(workOf(cluster, 'b').jobs, 'push');
     node.fail();
     node.isDiskSlow = false;
     expect(statusOf(cluster, 'b').generation).toBe(0);
-    cluster.pass(1_200);
+    cluster.advance(1_200);
     expect(statusOf(cluster, 'b').generation).toBe(1);
     expect(started).toHaveBeenCalledTimes(0);
   });
@@ -313,7 +316,7 @@ describe('a checkpoint that takes many steps to compute', () => {
     workOf(cluster, 'f').itemsPerStep = 2;
     for (const member of five) cluster.up(member);
     expect(workOf(cluster, 'f').jobs).toHaveLength(1);
-    cluster.pass(5_000);
+    cluster.advance(5_000);
     expect(statusOf(cluster, 'f').id).toBe(statusOf(cluster, 'a').id);
   });
 });
@@ -322,11 +325,11 @@ describe('outdated proposals', () => {
   /** Signs six different proposals, which is more than a node caches, and delivers none. No checkpoint is due afterwards. */
   function proposals(cluster: TestCluster, supporters: readonly string[]) {
     for (const member of five)
-      Object.assign(cluster.of(member).turn().state.tuning, { checkpointEntries: 10_000 });
-    const { replica } = cluster.of('a');
+      Object.assign(cluster.node(member).turn().state.tuning, { checkpointEntries: 10_000 });
+    const { replica } = cluster.node('a');
     return [1, 2, 3, 4, 5, 6].flatMap((round) => {
       announce(cluster, 'a');
-      cluster.pass(1_000);
+      cluster.advance(1_000);
       const cut = wholeCut(replica);
       const base = baseAt(replica, cut) as Base;
       const choice = { generation: base.generation, round, id: baseId(base) };
@@ -339,12 +342,12 @@ describe('outdated proposals', () => {
 
   /** Delivers the proposals to the node `e`, and counts the bases that it computes in ten minutes. */
   function computations(cluster: TestCluster, entries: ReturnType<typeof proposals>) {
-    const node = cluster.of('e');
-    const cached = vi.spyOn(checkpointsOf(node.turn()).computed, 'set');
+    const node = cluster.node('e');
+    const cached = vi.spyOn(checkpointState(node.turn()).computed, 'set');
     cluster.down('a', 'b', 'c', 'd');
-    node.learns(...entries);
+    node.receiveGossip(...entries);
     expect(node.replica.proposals?.all()).toHaveLength(6);
-    cluster.pass(600_000);
+    cluster.advance(600_000);
     return cached.mock.calls.length;
   }
 
@@ -352,7 +355,7 @@ describe('outdated proposals', () => {
     const cluster = upgraded(five);
     const entries = proposals(cluster, ['a']);
     for (let count = 0; count < 100; count += 1) announce(cluster, 'a');
-    cluster.pass(1_000);
+    cluster.advance(1_000);
     expect(computations(cluster, entries)).toBe(6);
   });
 
@@ -362,7 +365,7 @@ describe('outdated proposals', () => {
     const entries = proposals(cluster, ['a', 'b']);
     cluster.join('f');
     announce(cluster, 'f');
-    cluster.pass(10_000);
+    cluster.advance(10_000);
     cluster.down('f');
     expect(computations(cluster, entries)).toBe(0);
   });

@@ -3,11 +3,11 @@
 import { maxCheckpointBytes } from '../../checkpoint/index.ts';
 import { concat, type MemberId } from '../../crypto/index.ts';
 import type { Message } from '../contract/index.ts';
-import { type Download, type Report, send, type Turn } from '../state/index.ts';
+import { type CheckpointReport, type Download, send, type Turn } from '../state/index.ts';
 import { isForceForgotten, withholdsCheckpoint } from './forgotten.ts';
 import { isConnected, mayNotify } from './notices.ts';
-import { checkpointsOf } from './state.ts';
-import { consider } from './trust.ts';
+import { checkpointState } from './state.ts';
+import { onDownloaded } from './trust.ts';
 
 /**
  * The size of each part of a checkpoint download except the last, in bytes. It is fixed, so that a faulty peer cannot
@@ -26,8 +26,8 @@ function partTimeoutMs({ state }: Turn): number {
 }
 
 /** Starts a download if a peer reports a checkpoint that this node lacks. Returns the time of the next check. */
-export function downloadDue(turn: Turn): number {
-  const slice = checkpointsOf(turn);
+export function advanceDownload(turn: Turn): number {
+  const slice = checkpointState(turn);
   const { nowMs } = turn.env;
   if (slice.download !== undefined) {
     const { untilMs, peer } = slice.download;
@@ -44,11 +44,11 @@ export function downloadDue(turn: Turn): number {
   return requestPart(turn, slice.download);
 }
 
-function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Report): boolean {
+function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: CheckpointReport): boolean {
   const own = turn.env.replica.checkpoint;
-  const offered = checkpointsOf(turn).offered?.checkpoint;
+  const offered = checkpointState(turn).offered?.checkpoint;
   if (id === own?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
-  if (isForceForgotten(turn, peer) || checkpointsOf(turn).undone.has(id)) return false;
+  if (isForceForgotten(turn, peer) || checkpointState(turn).refusedIds.has(id)) return false;
   return generation >= (own?.generation ?? 1);
 }
 
@@ -60,7 +60,7 @@ function requestPart(turn: Turn, download: Download): number {
 }
 
 function endDownload(turn: Turn, { peer }: Download): void {
-  const slice = checkpointsOf(turn);
+  const slice = checkpointState(turn);
   const report = slice.reports.get(peer);
   if (report !== undefined) report.askAtMs = turn.env.nowMs + partTimeoutMs(turn);
   slice.download = undefined;
@@ -87,7 +87,7 @@ export function onCheckpointPart(
   { id, offset, total, bytes }: Extract<Message, { type: 'checkpointPart' }>,
 ): void {
   if (turn.state.checkpoints?.download?.peer !== from) return;
-  const { download } = checkpointsOf(turn);
+  const { download } = checkpointState(turn);
   if (download === undefined || download.id !== id || download.offset !== offset) return;
   if (total > maxCheckpointBytes || bytes.length !== Math.min(partBytes, total - offset))
     return endDownload(turn, download);
@@ -95,5 +95,5 @@ export function onCheckpointPart(
   download.offset += bytes.length;
   if (download.offset < total) return void requestPart(turn, download);
   endDownload(turn, download);
-  consider(turn, id, concat(...download.parts));
+  onDownloaded(turn, id, concat(...download.parts));
 }

@@ -6,27 +6,27 @@
 import { checkpointQuorum } from '../../checkpoint/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
-import { closeContradicted } from '../blocks/index.ts';
+import { closeContradictedBlocks } from '../blocks/index.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
-import { livingMembers, seemsAlive } from '../members/index.ts';
+import { currentMembers, seemsAlive } from '../members/index.ts';
 import {
-  alarmOf,
+  clearAlarm,
+  findAlarm,
+  internalState,
   isSetOutdated,
-  lower,
   type NodeState,
-  raise,
-  stateOf,
+  raiseAlarm,
   type Turn,
 } from '../state/index.ts';
-import { downloadDue } from './download.ts';
+import { advanceDownload } from './download.ts';
 import { advanceJob, isComputing } from './jobs.ts';
 import { announceCheckpoint } from './notices.ts';
-import { checkpointsOf } from './state.ts';
-import { checkpointStatus, isDue } from './status.ts';
-import { switchDue } from './take.ts';
-import { offeredDue } from './trust.ts';
-import { watchUndone } from './undone.ts';
-import { votingDue } from './vote.ts';
+import { checkpointState } from './state.ts';
+import { checkpointStatus, isCheckpointDue } from './status.ts';
+import { switchIfStored } from './take.ts';
+import { adoptOfferIfTrusted } from './trust.ts';
+import { updateUndoneAlarm } from './undone.ts';
+import { advanceVoting } from './vote.ts';
 
 /** A checkpoint is overdue once it has been due for this many times `checkpointMs`: a day by default. */
 const overdueIntervals = 4;
@@ -35,7 +35,7 @@ const overdueIntervals = 4;
  * True if this node's feature level includes checkpoints. A shell with a lower level may be unable to perform the
  * effects that checkpoints need.
  */
-function takesPart({ level = 0 }: NodeState): boolean {
+function supportsCheckpoints({ level = 0 }: NodeState): boolean {
   return level >= checkpointLevel;
 }
 
@@ -43,41 +43,41 @@ function takesPart({ level = 0 }: NodeState): boolean {
  * The least time between two checks that new entries cause, in milliseconds: none below 250 members, and a second at
  * 5,000. A check passes over all members, and each member publishes two entries per round.
  */
-function pauseMs({ env }: Turn): number {
+function checkIntervalMs({ env }: Turn): number {
   return 50 * Math.floor(env.replica.present.size / 250);
 }
 
 /** Advances voting, downloading and taking of checkpoints. Called in every step. */
-export function checkpointsDue(turn: Turn, input: Input): void {
+export function advanceCheckpoints(turn: Turn, input: Input): void {
   const { state, env } = turn;
-  if (!takesPart(state)) return;
-  const slice = checkpointsOf(turn);
+  if (!supportsCheckpoints(state)) return;
+  const slice = checkpointState(turn);
   // Only a tick advances a job, because the shell may handle many other inputs in one turn of its event loop.
   if (input.type === 'tick' && isComputing(turn)) {
     advanceJob(turn);
     slice.lookAtMs = 0;
   }
-  switchDue(turn);
+  switchIfStored(turn);
   const { proposals, size } = env.replica;
   if (slice.taking !== undefined || proposals === undefined || isComputing(turn)) return;
   if (slice.lookedAtSize !== size) slice.lookAtMs = Math.min(slice.lookAtMs, slice.pausedUntilMs);
   if (env.nowMs < slice.lookAtMs) return;
   slice.lookedAtSize = size;
-  slice.pausedUntilMs = env.nowMs + pauseMs(turn);
+  slice.pausedUntilMs = env.nowMs + checkIntervalMs(turn);
   const deadlines = [
-    votingDue(turn, proposals),
-    offeredDue(turn),
+    advanceVoting(turn, proposals),
+    adoptOfferIfTrusted(turn),
     ...slice.computeAtMs.values(),
     slice.retryAtMs,
   ];
-  if (slice.taking === undefined) deadlines.push(downloadDue(turn));
+  if (slice.taking === undefined) deadlines.push(advanceDownload(turn));
   slice.lookAtMs = Math.min(...deadlines.filter((atMs) => atMs > env.nowMs));
 }
 
-/** When `checkpointsDue` must run again. */
+/** When `advanceCheckpoints` must run again. */
 export function checkpointsWakeMs(state: NodeState): number {
-  const { checkpoints } = stateOf(state);
-  if (!takesPart(state) || checkpoints === undefined) return Number.POSITIVE_INFINITY;
+  const { checkpoints } = internalState(state);
+  if (!supportsCheckpoints(state) || checkpoints === undefined) return Number.POSITIVE_INFINITY;
   if (checkpoints.jobs.length > 0) return 0;
   return checkpoints.taking === undefined ? checkpoints.lookAtMs : Number.POSITIVE_INFINITY;
 }
@@ -86,32 +86,32 @@ export function checkpointsWakeMs(state: NodeState): number {
  * Once per heartbeat, tells peers about this node's checkpoint, closes the blocks that the checkpoint assigns to
  * others, and updates the alarms about undone and overdue checkpoints.
  */
-export function checkpointsBeat(turn: Turn): void {
-  if (!takesPart(turn.state)) return;
-  checkpointsOf(turn).lookAtMs = 0;
+export function checkpointsOnHeartbeat(turn: Turn): void {
+  if (!supportsCheckpoints(turn.state)) return;
+  checkpointState(turn).lookAtMs = 0;
   announceCheckpoint(turn);
-  closeContradicted(turn);
-  watchUndone(turn);
-  watchOverdue(turn);
+  closeContradictedBlocks(turn);
+  updateUndoneAlarm(turn);
+  updateOverdueAlarm(turn);
 }
 
-function watchOverdue(turn: Turn): void {
+function updateOverdueAlarm(turn: Turn): void {
   const { state, env } = turn;
-  const slice = checkpointsOf(turn);
+  const slice = checkpointState(turn);
   // Do not report an overdue checkpoint if this node may have been removed from the cluster. Another alarm already
   // tells the operator what to do.
-  const isWaiting = isDue(turn) && !isSetOutdated(state) && !state.isInDoubt;
+  const isWaiting = isCheckpointDue(turn) && !isSetOutdated(state) && !state.isInDoubt;
   slice.dueSinceMs = isWaiting ? (slice.dueSinceMs ?? env.nowMs) : undefined;
   const limitMs = overdueIntervals * checkpointTuning(state.tuning).checkpointMs;
   const waitedMs = env.nowMs - (slice.dueSinceMs ?? env.nowMs);
   if (waitedMs < Math.max(limitMs, 10 * state.tuning.heartbeatMs))
-    return lower(turn, 'checkpoint', 'overdue');
+    return clearAlarm(turn, 'checkpoint', 'overdue');
   const { waitsFor: members } = checkpointStatus(state, env);
-  const living = livingMembers(turn);
+  const living = currentMembers(turn);
   const unreachable = living.filter((member) => !seemsAlive(turn, member)).sort();
   const counts = { voters: living.length, quorum: checkpointQuorum(living.length) };
-  const raised = alarm('checkpoint', 'overdue', { members, ...counts, unreachable });
-  if (alarmOf(turn, 'checkpoint', 'overdue')?.message !== raised.message)
-    lower(turn, 'checkpoint', 'overdue');
-  raise(turn, 'overdue', raised);
+  const newAlarm = alarm('checkpoint', 'overdue', { members, ...counts, unreachable });
+  if (findAlarm(turn, 'checkpoint', 'overdue')?.message !== newAlarm.message)
+    clearAlarm(turn, 'checkpoint', 'overdue');
+  raiseAlarm(turn, 'overdue', newAlarm);
 }

@@ -4,8 +4,8 @@ import { fakeSigner } from '../../crypto/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
 import { alarmsOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { network, wanted } from '../reducer/testEntries.ts';
-import { refuseIfUndone } from './undone.ts';
+import { network, poolRequest } from '../reducer/testEntries.ts';
+import { refuseIfUndoesCensus } from './undone.ts';
 import { mayVote } from './vote.ts';
 
 let renames = 0;
@@ -15,23 +15,23 @@ function age(cluster: TestCluster, members = 'abcd') {
   for (const member of members.repeat(10)) {
     const name = `${member}${++renames}`;
     const body = { zone: '', store: `s${member}`, nodeAddresses: [], dial: [], name };
-    cluster.does(member, { type: 'announce', body, level: 2 });
+    cluster.apply(member, { type: 'announce', body, level: 2 });
   }
-  cluster.pass(130_000);
+  cluster.advance(130_000);
 }
 
 function forceForget(cluster: TestCluster, members: string) {
   const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'd' });
   const [first = '', ...others] = members;
-  cluster.does('d', { type: 'giveUp', now: true, orders: [order(first), ...others.map(order)] });
-  cluster.pass(60_000);
+  cluster.apply('d', { type: 'giveUp', now: true, orders: [order(first), ...others.map(order)] });
+  cluster.advance(60_000);
 }
 
 function join(cluster: TestCluster, member: string) {
   const node = cluster.join(member);
   const body = { zone: '', store: `s${member}`, nodeAddresses: [], dial: [], name: member };
-  cluster.does(member, { type: 'announce', body, level: 2 });
-  cluster.pass(5_000);
+  cluster.apply(member, { type: 'announce', body, level: 2 });
+  cluster.advance(5_000);
   return node;
 }
 
@@ -39,29 +39,29 @@ function join(cluster: TestCluster, member: string) {
 function afterCensus(hasCheckpoint: boolean) {
   const cluster = new TestCluster([...'abcd'], { checkpointEntries: 8, checkpointMs: 60_000 });
   const body = { zone: '', store: 'sd', nodeAddresses: [], dial: [], name: 'd' };
-  cluster.does('d', { type: 'announce', body, level: 2 });
+  cluster.apply('d', { type: 'announce', body, level: 2 });
   if (hasCheckpoint) age(cluster);
   cluster.down('d');
-  cluster.does('a', { type: 'membership', entries: [wanted('undone', '10.9.0.0/20')] });
+  cluster.apply('a', { type: 'membership', entries: [poolRequest('undone', '10.9.0.0/20')] });
   age(cluster);
   cluster.down('a', 'b', 'c');
-  for (const peer of 'abc') cluster.of('d').take({ type: 'disconnected', peer });
+  for (const peer of 'abc') cluster.node('d').applyRaw({ type: 'disconnected', peer });
   cluster.up('d');
-  cluster.pass(200_000);
+  cluster.advance(200_000);
   forceForget(cluster, 'abc');
-  cluster.does('d', { type: 'membership', entries: [wanted('added', '10.9.0.0/21')] });
-  cluster.pass(60_000);
+  cluster.apply('d', { type: 'membership', entries: [poolRequest('added', '10.9.0.0/21')] });
+  cluster.advance(60_000);
   expect(poolsOf(cluster, 'a')).toEqual(['default', 'undone']);
   expect(poolsOf(cluster, 'd')).toEqual(['default', 'added']);
   return cluster;
 }
 
 const poolsOf = (cluster: TestCluster, member: string) => [
-  ...cluster.of(member).replica.pools.current.keys(),
+  ...cluster.node(member).replica.pools.current.keys(),
 ];
 
 const causesOf = (cluster: TestCluster, member: string) =>
-  alarmsOf(cluster.of(member).turn().state).map(({ cause }) => cause);
+  alarmsOf(cluster.node(member).turn().state).map(({ cause }) => cause);
 
 describe.each([
   ['the first checkpoint', false],
@@ -69,33 +69,33 @@ describe.each([
 ])('a force-forgotten machine that returns with %s', (_, hasCheckpoint) => {
   it('does not undo the census', () => {
     const cluster = afterCensus(hasCheckpoint);
-    const view = cluster.of('d').replica.view.canonicalBytes();
+    const view = cluster.node('d').replica.view.canonicalBytes();
     cluster.restart('a');
-    cluster.pass(300_000);
+    cluster.advance(300_000);
     const causes = causesOf(cluster, 'd');
-    const id = cluster.of('a').replica.checkpoint?.id ?? '';
-    cluster.does('d', { type: 'takeCheckpoint', id });
+    const id = cluster.node('a').replica.checkpoint?.id ?? '';
+    cluster.apply('d', { type: 'takeCheckpoint', id });
     expect(poolsOf(cluster, 'd')).toEqual(['default', 'added']);
-    expect(cluster.of('d').replica.view.canonicalBytes()).toEqual(view);
+    expect(cluster.node('d').replica.view.canonicalBytes()).toEqual(view);
     expect(causes).toEqual([]);
   });
 
   it('does not pass it to a joining node', () => {
     const cluster = afterCensus(hasCheckpoint);
     cluster.up('a');
-    cluster.pass(1_000);
+    cluster.advance(1_000);
     cluster.down('d');
     const { replica } = join(cluster, 'e');
     cluster.up('d');
-    cluster.pass(60_000);
-    expect(replica.checkpoint?.id).toBe(cluster.of('d').replica.checkpoint?.id);
+    cluster.advance(60_000);
+    expect(replica.checkpoint?.id).toBe(cluster.node('d').replica.checkpoint?.id);
     expect(poolsOf(cluster, 'e')).toEqual(['default', 'added']);
   });
 
   it('learns that it was forgotten', () => {
     const cluster = afterCensus(hasCheckpoint);
     cluster.up('a');
-    cluster.pass(1_000);
+    cluster.advance(1_000);
     expect(causesOf(cluster, 'a')).toContain('force-forgotten');
   });
 });
@@ -108,7 +108,7 @@ function mislead(cluster: TestCluster, remaining = 'd') {
   expect(poolsOf(cluster, 'e')).toEqual(['default', 'undone']);
   cluster.down('a');
   for (const member of remaining) cluster.up(member);
-  cluster.pass(200_000);
+  cluster.advance(200_000);
   return id;
 }
 
@@ -116,23 +116,26 @@ describe('a checkpoint that a census has invalidated and a joining node offers',
   it.each([false, true])('is not taken, earlier checkpoint: %s', (hasCheckpoint) => {
     const cluster = afterCensus(hasCheckpoint);
     const id = mislead(cluster);
-    cluster.does('d', { type: 'takeCheckpoint', id });
+    cluster.apply('d', { type: 'takeCheckpoint', id });
     expect(poolsOf(cluster, 'd')).toEqual(['default', 'added']);
-    expect([...cluster.of('d').replica.view.ownedBy('a')]).toEqual([]);
+    expect([...cluster.node('d').replica.view.ownedBy('a')]).toEqual([]);
     expect(causesOf(cluster, 'd')).toEqual(['undone']);
   });
 
   it('does not replace a checkpoint that contains the census', () => {
     const cluster = afterCensus(false);
     for (const member of 'fg') join(cluster, member);
-    cluster.pass(130_000);
+    cluster.advance(130_000);
     const id = mislead(cluster, 'dfg');
     expect(causesOf(cluster, 'd')).toEqual(['undone']);
-    cluster.does('d', { type: 'takeCheckpoint', id });
+    cluster.apply('d', { type: 'takeCheckpoint', id });
     expect(poolsOf(cluster, 'd')).toEqual(['default', 'added']);
     expect(causesOf(cluster, 'e')).toContain('conflict');
-    cluster.does('e', { type: 'takeCheckpoint', id: cluster.of('d').replica.checkpoint?.id ?? '' });
-    cluster.pass(60_000);
+    cluster.apply('e', {
+      type: 'takeCheckpoint',
+      id: cluster.node('d').replica.checkpoint?.id ?? '',
+    });
+    cluster.advance(60_000);
     expect(poolsOf(cluster, 'e')).toEqual(['default', 'added']);
     expect(causesOf(cluster, 'd')).toEqual([]);
   });
@@ -140,42 +143,42 @@ describe('a checkpoint that a census has invalidated and a joining node offers',
   it('blocks neither votes nor the removal of that node', () => {
     const cluster = afterCensus(false);
     mislead(cluster);
-    expect(mayVote(cluster.of('d').turn())).toBe(true);
+    expect(mayVote(cluster.node('d').turn())).toBe(true);
     cluster.down('e');
-    cluster.pass(200_000);
+    cluster.advance(200_000);
     forceForget(cluster, 'e');
-    expect(cluster.of('d').replica.registers.isGone('e')).toBe(true);
+    expect(cluster.node('d').replica.registers.isGone('e')).toBe(true);
     expect(causesOf(cluster, 'd')).toEqual([]);
   });
 });
 
 it('a node adopts a checkpoint from before a census if the heir has it, and later checkpoints too', () => {
   const cluster = new TestCluster([...'abcd'], { checkpointEntries: 8, checkpointMs: 60_000 });
-  const idOf = (member: string) => cluster.of(member).replica.checkpoint?.id;
-  cluster.does('a', { type: 'membership', entries: [wanted('kept', '10.9.0.0/20')] });
+  const idOf = (member: string) => cluster.node(member).replica.checkpoint?.id;
+  cluster.apply('a', { type: 'membership', entries: [poolRequest('kept', '10.9.0.0/20')] });
   age(cluster);
   cluster.down('a', 'b', 'c');
-  cluster.pass(200_000);
+  cluster.advance(200_000);
   forceForget(cluster, 'abc');
   const before = idOf('d');
-  const heir = cluster.of('d');
-  expect(refuseIfUndone(heir.turn(), heir.replica.checkpoint as Checkpoint)).toBe(false);
+  const heir = cluster.node('d');
+  expect(refuseIfUndoesCensus(heir.turn(), heir.replica.checkpoint as Checkpoint)).toBe(false);
   expect(join(cluster, 'e').replica.registers.isOverridden('a')).toBe(true);
   expect(idOf('e')).toBe(before);
   for (const member of 'fg') join(cluster, member);
   cluster.down('e');
   age(cluster, 'dfg');
   cluster.up('e');
-  cluster.pass(60_000);
+  cluster.advance(60_000);
   expect(idOf('e')).not.toBe(before);
   expect(idOf('e')).toBe(idOf('d'));
 });
 
 it('a node does not refuse a checkpoint if it has missed entries of the previous owner', () => {
   const cluster = afterCensus(false);
-  const checkpoint = cluster.of('a').replica.checkpoint as Checkpoint;
+  const checkpoint = cluster.node('a').replica.checkpoint as Checkpoint;
   const logs = checkpoint.base.logs.map((log) => ({ ...log, next: log.next + 1_000 }));
   const later = { ...checkpoint, base: { ...checkpoint.base, logs } };
-  expect(refuseIfUndone(cluster.of('d').turn(), later)).toBe(false);
-  expect(refuseIfUndone(cluster.of('d').turn(), checkpoint)).toBe(true);
+  expect(refuseIfUndoesCensus(cluster.node('d').turn(), later)).toBe(false);
+  expect(refuseIfUndoesCensus(cluster.node('d').turn(), checkpoint)).toBe(true);
 });

@@ -5,11 +5,11 @@
  */
 
 import type { MemberId } from '../../crypto/index.ts';
-import type { Knowledge } from '../members/index.ts';
+import type { NodeContext } from '../members/index.ts';
 import { send, type Turn } from '../state/index.ts';
 
 /** True if the peer was force-forgotten and this node was not. */
-export function isForceForgotten({ state, env }: Knowledge, peer: MemberId): boolean {
+export function isForceForgotten({ state, env }: NodeContext, peer: MemberId): boolean {
   const { registers } = env.replica;
   return registers.isOverridden(peer) && !registers.isOverridden(state.member);
 }
@@ -17,8 +17,8 @@ export function isForceForgotten({ state, env }: Knowledge, peer: MemberId): boo
 /** True for a force-forgotten peer that reports a later checkpoint than this node's. */
 export function isForgottenAhead(turn: Turn, peer: MemberId): boolean {
   const { generation = 0 } = turn.state.checkpoints?.reports.get(peer) ?? {};
-  const own = turn.env.replica.checkpoint?.generation ?? 0;
-  return generation > own && isForceForgotten(turn, peer);
+  const ownGeneration = turn.env.replica.checkpoint?.generation ?? 0;
+  return generation > ownGeneration && isForceForgotten(turn, peer);
 }
 
 /**

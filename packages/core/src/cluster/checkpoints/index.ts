@@ -5,7 +5,7 @@
  * Never: change a register because of a checkpoint.
  */
 export { onCheckpointPart, onCheckpointRequest } from './download.ts';
-export { checkpointsBeat, checkpointsDue, checkpointsWakeMs } from './due.ts';
+export { advanceCheckpoints, checkpointsOnHeartbeat, checkpointsWakeMs } from './due.ts';
 export { hasOtherCheckpoint, onCheckpointNotice } from './notices.ts';
 export { type CheckpointStatus, checkpointStatus, isCheckpointRefused } from './status.ts';
 export { onCheckpointStored } from './take.ts';

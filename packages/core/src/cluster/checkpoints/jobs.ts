@@ -5,31 +5,31 @@
 
 import { runSlice, type Work } from '../../work.ts';
 import type { Job, Turn } from '../state/index.ts';
-import { checkpointsOf } from './state.ts';
+import { checkpointState } from './state.ts';
 
-/** Runs `work`, and then `done` in the step in which it ends. For a short computation, that is this step. */
+/** Runs `work`, and then `onDone` in the step in which it ends. For a short computation, that is this step. */
 export function startJob<T>(
   turn: Turn,
   work: Work<T>,
-  done: (turn: Turn, result: T) => void,
+  onDone: (turn: Turn, result: T) => void,
 ): void {
   function* job(): Job<Turn> {
     const result = yield* work;
-    return (later) => done(later, result);
+    return (laterTurn) => onDone(laterTurn, result);
   }
-  if (checkpointsOf(turn).jobs.push(job()) === 1) advanceJob(turn);
+  if (checkpointState(turn).jobs.push(job()) === 1) advanceJob(turn);
 }
 
 /** True while a computation is unfinished. */
 export function isComputing(turn: Turn): boolean {
-  return checkpointsOf(turn).jobs.length > 0;
+  return checkpointState(turn).jobs.length > 0;
 }
 
 /** Does one step's share of the oldest computation. */
 export function advanceJob(turn: Turn): void {
-  const { jobs, itemsPerStep } = checkpointsOf(turn);
-  const ended = jobs[0] && runSlice(jobs[0] as Job<Turn>, itemsPerStep);
-  if (ended === undefined) return;
+  const { jobs, itemsPerStep } = checkpointState(turn);
+  const completion = jobs[0] && runSlice(jobs[0] as Job<Turn>, itemsPerStep);
+  if (completion === undefined) return;
   jobs.shift();
-  ended.value(turn);
+  completion.value(turn);
 }

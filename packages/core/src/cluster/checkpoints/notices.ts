@@ -11,10 +11,10 @@ import { provesAdmission } from '../../membership/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Message } from '../contract/index.ts';
 import { requireConfirmation } from '../register/index.ts';
-import { sendLacking } from '../replication/index.ts';
+import { sendMissingEntries } from '../replication/index.ts';
 import { carriesCheckpointId, type NodeState, send, type Turn } from '../state/index.ts';
 import { isForgottenAhead, offerEntries, withholdsCheckpoint } from './forgotten.ts';
-import { checkpointsOf } from './state.ts';
+import { checkpointState } from './state.ts';
 
 type Notice = Extract<Message, { type: 'checkpoint' }>;
 
@@ -22,7 +22,7 @@ type Notice = Extract<Message, { type: 'checkpoint' }>;
  * How long this node waits before it downloads a peer's checkpoint, in milliseconds. The votes may arrive by gossip
  * meanwhile, which makes the download unnecessary.
  */
-const votesMs = 2_000;
+const downloadDelayMs = 2_000;
 
 /**
  * True if this node may tell the peer about its checkpoint. That includes retired members, which learn from the
@@ -46,18 +46,18 @@ export function isConnected({ peers, strangers }: NodeState, peer: MemberId): bo
  */
 export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message): boolean {
   if (!carriesCheckpointId(message)) return false;
-  const [id, own] = [message.checkpoint ?? '', turn.env.replica.checkpoint?.id ?? ''];
+  const [id, ownId] = [message.checkpoint ?? '', turn.env.replica.checkpoint?.id ?? ''];
   // A peer can lose the checkpoint that it reported. Its outdated report would keep this node from voting.
   const hasReported = turn.state.checkpoints?.reports.has(from) === true;
-  if (id === '' && own === '' && !hasReported) return false;
-  if (!mayNotify(turn, from)) return id !== own;
-  const { reports } = checkpointsOf(turn);
-  const known = reports.get(from);
-  if (known?.id !== id) reports.set(from, { id, askAtMs: known?.askAtMs ?? 0 });
+  if (id === '' && ownId === '' && !hasReported) return false;
+  if (!mayNotify(turn, from)) return id !== ownId;
+  const { reports } = checkpointState(turn);
+  const lastReport = reports.get(from);
+  if (lastReport?.id !== id) reports.set(from, { id, askAtMs: lastReport?.askAtMs ?? 0 });
   if (message.type === 'syncVector' && isForgottenAhead(turn, from))
-    sendLacking(turn, from, message.vector);
-  else if (id !== own) sendNotice(turn, from);
-  return id !== own;
+    sendMissingEntries(turn, from, message.vector);
+  else if (id !== ownId) sendNotice(turn, from);
+  return id !== ownId;
 }
 
 /**
@@ -67,24 +67,27 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
 export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): void {
   const { replica, nowMs } = turn.env;
   const { generation, id } = notice;
-  const own = replica.checkpoint?.generation ?? 0;
+  const ownGeneration = replica.checkpoint?.generation ?? 0;
   const isSame = id === replica.checkpoint?.id;
   // A retired node sends no notices of its own, so it replies to confirm that it has the checkpoint. Otherwise peers
   // would notify it at every heartbeat.
   const isConfirming = isSame && isRetired(replica, turn.state.member) && !isRetired(replica, from);
-  if (isConfirming || (generation < own && mayNotify(turn, from))) sendNotice(turn, from);
-  if (isSame && isRetired(replica, from)) checkpointsOf(turn).reports.set(from, { id, askAtMs: 0 });
+  if (isConfirming || (generation < ownGeneration && mayNotify(turn, from))) sendNotice(turn, from);
+  if (isSame && isRetired(replica, from))
+    checkpointState(turn).reports.set(from, { id, askAtMs: 0 });
   if (!replica.admissions.isAdmitted(from) && !provesMembership(turn, from, notice)) return;
-  const slice = checkpointsOf(turn);
-  const known = slice.reports.get(from);
+  const slice = checkpointState(turn);
+  const lastReport = slice.reports.get(from);
   const isProposed = replica.proposals?.all().some((each) => each.id === id) === true;
-  const firstMs = isProposed ? nowMs + Math.min(votesMs, turn.state.tuning.heartbeatMs) : nowMs;
-  const isRepeated = known?.id === id && known.generation !== undefined;
-  const askAtMs = isRepeated ? known.askAtMs : Math.max(known?.askAtMs ?? 0, firstMs);
+  const earliestMs = isProposed
+    ? nowMs + Math.min(downloadDelayMs, turn.state.tuning.heartbeatMs)
+    : nowMs;
+  const isRepeated = lastReport?.id === id && lastReport.generation !== undefined;
+  const askAtMs = isRepeated ? lastReport.askAtMs : Math.max(lastReport?.askAtMs ?? 0, earliestMs);
   slice.reports.set(from, { id, generation, askAtMs });
   slice.lookAtMs = 0;
   if (isForgottenAhead(turn, from)) return offerEntries(turn, from, id);
-  if (generation > own) requireConfirmation(turn);
+  if (generation > ownGeneration) requireConfirmation(turn);
 }
 
 function provesMembership({ state, env }: Turn, from: MemberId, { proof }: Notice): boolean {
@@ -110,13 +113,13 @@ function sendNotice(turn: Turn, peer: MemberId): void {
  */
 export function announceCheckpoint(turn: Turn): void {
   const { state, env } = turn;
-  const { reports } = checkpointsOf(turn);
+  const { reports } = checkpointState(turn);
   for (const peer of reports.keys()) if (!isConnected(state, peer)) reports.delete(peer);
   const id = env.replica.checkpoint?.id;
   if (id === undefined || isRetired(env.replica, state.member)) return;
   for (const peer of [...state.peers.keys(), ...state.strangers]) {
     if (isForgottenAhead(turn, peer)) continue;
-    const isUninformed = isConnected(state, peer) && reports.get(peer)?.id !== id;
-    if (isUninformed && mayNotify(turn, peer)) sendNotice(turn, peer);
+    const needsNotice = isConnected(state, peer) && reports.get(peer)?.id !== id;
+    if (needsNotice && mayNotify(turn, peer)) sendNotice(turn, peer);
   }
 }

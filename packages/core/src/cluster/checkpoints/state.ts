@@ -2,7 +2,7 @@ import { checkpointTuning } from '../contract/index.ts';
 import { type CheckpointWork, sliceOf, type Turn } from '../state/index.ts';
 
 /** This module's writable state, created at its first use. */
-export function checkpointsOf({ state, env }: Turn): CheckpointWork {
+export function checkpointState({ state, env }: Turn): CheckpointWork {
   const slice = sliceOf(state, 'checkpoints');
   slice.checkpoints ??= {
     reports: new Map(),
@@ -16,7 +16,7 @@ export function checkpointsOf({ state, env }: Turn): CheckpointWork {
     lookedAtSize: -1,
     lookAtMs: 0,
     pausedUntilMs: 0,
-    undone: new Set(),
+    refusedIds: new Set(),
     jobs: [],
     itemsPerStep: 1024,
   };

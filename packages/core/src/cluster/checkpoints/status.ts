@@ -5,7 +5,7 @@ import type { MemberId } from '../../crypto/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
 import { entriesAfterCut } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Env } from '../contract/index.ts';
-import { type Knowledge, livingMembers } from '../members/index.ts';
+import { currentMembers, type NodeContext } from '../members/index.ts';
 import { type NodeState, sliceOf } from '../state/index.ts';
 import { isForceForgotten } from './forgotten.ts';
 
@@ -33,25 +33,25 @@ export interface CheckpointStatus {
  * The number of entries at which a checkpoint is due. It grows with the membership, so that the votes on one checkpoint
  * cannot make the next one due.
  */
-function dueAt({ state, env }: Knowledge): number {
+function entryThreshold({ state, env }: NodeContext): number {
   const members = env.replica.present.size;
   return Math.max(checkpointTuning(state.tuning).checkpointEntries + members, 4 * members);
 }
 
 /** True if the cluster is large enough for checkpoints, and the logs are long enough for the next one. */
-export function isDue(known: Knowledge): boolean {
-  if (entriesAfterCut(known.env.replica) < dueAt(known)) return false;
-  return livingMembers(known).length >= minVoters;
+export function isCheckpointDue(node: NodeContext): boolean {
+  if (entriesAfterCut(node.env.replica) < entryThreshold(node)) return false;
+  return currentMembers(node).length >= minVoters;
 }
 
 /**
  * Lists the current members whose feature level is too low for checkpoints. The list is empty once a checkpoint exists,
  * because sponsors then admit no such member.
  */
-export function lackingLevel(known: Knowledge): readonly MemberId[] {
-  const { checkpoint, levels } = known.env.replica;
+export function membersBelowLevel(node: NodeContext): readonly MemberId[] {
+  const { checkpoint, levels } = node.env.replica;
   if (checkpoint !== undefined) return [];
-  return livingMembers(known).filter((member) => (levels?.of(member) ?? 0) < checkpointLevel);
+  return currentMembers(node).filter((member) => (levels?.of(member) ?? 0) < checkpointLevel);
 }
 
 /** The members that voted for a checkpoint or report that they have it. */
@@ -59,30 +59,32 @@ export function witnessesOf(
   { checkpoints }: NodeState,
   { checkpoint, voters }: { checkpoint: { readonly id: string }; voters: readonly MemberId[] },
 ): ReadonlySet<MemberId> {
-  const reporting = [...(checkpoints?.reports ?? [])].filter(([, { id }]) => id === checkpoint.id);
-  return new Set([...voters, ...reporting.map(([peer]) => peer)]);
+  const matchingReports = [...(checkpoints?.reports ?? [])].filter(
+    ([, { id }]) => id === checkpoint.id,
+  );
+  return new Set([...voters, ...matchingReports.map(([peer]) => peer)]);
 }
 
 /** True if this node refuses a checkpoint because it would undo a census, or only force-forgotten peers report it. */
-export function isCheckpointRefused(known: Knowledge, id: string): boolean {
-  const { reports = [], undone } = sliceOf(known.state, 'checkpoints').checkpoints ?? {};
-  if (undone?.has(id)) return true;
+export function isCheckpointRefused(node: NodeContext, id: string): boolean {
+  const { reports = [], refusedIds } = sliceOf(node.state, 'checkpoints').checkpoints ?? {};
+  if (refusedIds?.has(id)) return true;
   const sources = [...reports].filter(([, report]) => report.id === id);
-  return sources.length > 0 && sources.every(([peer]) => isForceForgotten(known, peer));
+  return sources.length > 0 && sources.every(([peer]) => isForceForgotten(node, peer));
 }
 
 /** Reports this node's checkpoint, and the progress towards the next. */
 export function checkpointStatus(state: NodeState, env: Pick<Env, 'replica'>): CheckpointStatus {
-  const known = { state, env };
+  const node = { state, env };
   const { generation = 0, id = '' } = env.replica.checkpoint ?? {};
   const offered = state.checkpoints?.offered;
   return {
     generation,
     id,
     entries: entriesAfterCut(env.replica),
-    dueAt: dueAt(known),
+    dueAt: entryThreshold(node),
     isOverdue: [...state.alarms.values()].some(({ cause }) => cause === 'overdue'),
-    waitsFor: lackingLevel(known).toSorted(),
+    waitsFor: membersBelowLevel(node).toSorted(),
     ...(offered && {
       offered: {
         generation: offered.checkpoint.generation,

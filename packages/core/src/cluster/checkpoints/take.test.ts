@@ -6,31 +6,31 @@ import { fakeSigner } from '../../crypto/index.ts';
 import { signRevocation } from '../../entries/index.ts';
 import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts';
 import type { Update } from '../../replica/types.ts';
-import { announced, founder, network } from '../reducer/testEntries.ts';
+import { announcements, founder, network } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
-import { emptySet } from '../reducer/testSets.ts';
-import { take } from './take.ts';
+import { emptyReplica } from '../reducer/testSets.ts';
+import { beginAdoption } from './take.ts';
 
 function cloned() {
-  const clone = emptySet(founder);
-  clone.receive(clone.prepare(announced(...'abcdefgh')) as Update);
+  const clone = emptyReplica(founder);
+  clone.receive(clone.prepare(announcements(...'abcdefgh')) as Update);
   const checkpoint = buildCheckpoint(baseAt(clone, wholeCut(clone)) as Base, 1, new Map());
   const node = new TestNode();
   node.start();
   const body = { name: 'a', zone: '', store: 'sa', nodeAddresses: [], dial: [] };
-  node.take({ type: 'announce', body, level: 2 });
+  node.applyRaw({ type: 'announce', body, level: 2 });
   node.isDiskSlow = true;
   return {
     node,
     checkpoint,
     revoke(member: string) {
       const entries = [signRevocation(fakeSigner(founder), { network, member, sequence: 1 })];
-      return node.take({ type: 'membership', entries }).map(({ type }) => type);
+      return node.applyRaw({ type: 'membership', entries }).map(({ type }) => type);
     },
     /** Returns the write of the checkpoint, if it starts at once. */
     startTaking() {
       const turn = node.turn();
-      take(turn, checkpoint, false);
+      beginAdoption(turn, checkpoint, false);
       return turn.effects.find((effect) => effect.type === 'persistCheckpoint');
     },
   };
@@ -41,11 +41,11 @@ it('a node keeps a revocation that the checkpoint lacks, both when it adopts the
   revoke('b');
   node.store();
   const write = startTaking();
-  node.take({ type: 'checkpointStored' });
+  node.applyRaw({ type: 'checkpointStored' });
   expect(node.replica.checkpoint).toBe(checkpoint);
   expect(node.replica.admissions.isRevoked('b')).toBe(true);
 
-  const restarted = emptySet(founder);
+  const restarted = emptyReplica(founder);
   adoptCheckpoint(restarted, checkpoint);
   restarted.receive(write?.update as Update);
   expect(restarted.mark()).toBe(node.replica.mark());
@@ -56,7 +56,10 @@ it('a node asks the shell to store the entries that an adopted checkpoint lacks'
   revoke('b');
   node.store();
   const update = startTaking()?.update;
-  expect(node.take({ type: 'checkpointStored' })).toContainEqual({ type: 'storeLater', update });
+  expect(node.applyRaw({ type: 'checkpointStored' })).toContainEqual({
+    type: 'storeLater',
+    update,
+  });
 });
 
 it('a node keeps a revocation that is being stored while it adopts a checkpoint', () => {
@@ -75,7 +78,7 @@ it.each([{}, { failure: 'disk full' }])(
     const { node, revoke, startTaking } = cloned();
     startTaking();
     expect(revoke('b')).not.toContain('persist');
-    node.take({ type: 'checkpointStored', ...result });
+    node.applyRaw({ type: 'checkpointStored', ...result });
     node.store();
     expect(node.replica.admissions.isRevoked('b')).toBe(true);
   },

@@ -15,45 +15,54 @@ import {
 } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
 import { gossipUpdate } from '../replication/index.ts';
-import { lower, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { clearAlarm, type Turn } from '../state/index.ts';
+import { queueIntent } from '../writes/index.ts';
 import { startJob } from './jobs.ts';
 import { announceCheckpoint } from './notices.ts';
-import { checkpointsOf } from './state.ts';
+import { checkpointState } from './state.ts';
 
 /**
  * Before it adopts a checkpoint, this node republishes the late entries of retiring members in at most this many
  * writes. A retiring member that keeps publishing cannot delay the checkpoint any further.
  */
-const maxRescues = 4;
+const maxRepublishWrites = 4;
 
 /**
- * Starts storing and adopting a checkpoint, unless that is under way for another one. `isChecked` means that this node
+ * Starts storing and adopting a checkpoint, unless that is under way for another one. `isComputedLocally` means that this node
  * has computed the base itself.
  */
-export function take(turn: Turn, checkpoint: Checkpoint, isChecked: boolean): void {
-  const slice = checkpointsOf(turn);
+export function beginAdoption(
+  turn: Turn,
+  checkpoint: Checkpoint,
+  isComputedLocally: boolean,
+): void {
+  const slice = checkpointState(turn);
   if (slice.taking !== undefined || turn.env.nowMs < slice.retryAtMs) return;
   // After a failed write, the work of the first attempt still counts.
   if (slice.successor?.checkpoint.id !== checkpoint.id) slice.successor = undefined;
-  const taken = slice.successor?.checkpoint ?? checkpoint;
-  slice.taking = { checkpoint: taken, isChecked, isStored: false, isDeferred: true };
-  if (slice.successor !== undefined) return storeDue(turn);
-  startJob(turn, preparingSuccessor(turn.env.replica, taken), (later, successor) => {
+  const target = slice.successor?.checkpoint ?? checkpoint;
+  slice.taking = {
+    checkpoint: target,
+    isChecked: isComputedLocally,
+    isStored: false,
+    isDeferred: true,
+  };
+  if (slice.successor !== undefined) return storeIfReady(turn);
+  startJob(turn, preparingSuccessor(turn.env.replica, target), (laterTurn, successor) => {
     slice.successor = successor;
-    storeDue(later);
+    storeIfReady(laterTurn);
   });
 }
 
-function storeDue(turn: Turn): void {
-  const { taking, successor } = checkpointsOf(turn);
+function storeIfReady(turn: Turn): void {
+  const { taking, successor } = checkpointState(turn);
   if (successor === undefined) return;
-  if (taking?.isDeferred !== true || rescueStranded(turn)) return;
-  const carried = carriedTo(turn.env.replica, successor);
-  if (carried !== undefined && turn.state.inFlight !== undefined) return;
-  checkpointsOf(turn).carried = carried;
+  if (taking?.isDeferred !== true || republishLateEntries(turn)) return;
+  const carriedOver = carriedTo(turn.env.replica, successor);
+  if (carriedOver !== undefined && turn.state.inFlight !== undefined) return;
+  checkpointState(turn).carried = carriedOver;
   taking.isDeferred = false;
-  turn.effects.push({ type: 'persistCheckpoint', bytes: taking.checkpoint.bytes, ...carried });
+  turn.effects.push({ type: 'persistCheckpoint', bytes: taking.checkpoint.bytes, ...carriedOver });
 }
 
 /**
@@ -61,18 +70,18 @@ function storeDue(turn: Turn): void {
  * of a pool. Adopting the checkpoint would otherwise drop those entries, and a crash would lose them. Returns true
  * while the checkpoint must wait for that write.
  */
-function rescueStranded(turn: Turn): boolean {
+function republishLateEntries(turn: Turn): boolean {
   const { state, env } = turn;
-  const { taking, successor, carried } = checkpointsOf(turn);
-  if (successor === undefined || carried !== undefined) return false;
+  const { taking, successor, carried: carriedOver } = checkpointState(turn);
+  if (successor === undefined || carriedOver !== undefined) return false;
   if (taking === undefined || taking.checkpoint.base.tombstones.has(state.member)) return false;
   const { rescues = 0 } = taking;
   const intents = [...state.queue, ...(state.inFlight?.applied.map(({ intent }) => intent) ?? [])];
   if (rescues > 0 && intents.some(({ kind }) => kind === 'republish')) return true;
-  const ids = rescues < maxRescues ? strandedBy(env.replica, successor) : [];
+  const ids = rescues < maxRepublishWrites ? strandedBy(env.replica, successor) : [];
   if (ids.length === 0) return false;
   taking.rescues = rescues + 1;
-  intend(turn, { kind: 'republish', ids });
+  queueIntent(turn, { kind: 'republish', ids });
   return true;
 }
 
@@ -81,7 +90,7 @@ export function onCheckpointStored(
   turn: Turn,
   { failure }: Extract<Input, { type: 'checkpointStored' }>,
 ): void {
-  const slice = checkpointsOf(turn);
+  const slice = checkpointState(turn);
   if (slice.taking === undefined) return;
   slice.taking.isStored = true;
   if (failure === undefined) return;
@@ -94,15 +103,15 @@ export function onCheckpointStored(
  * Switches the replica to a checkpoint once that is stored. It first waits for any disk write in flight, because that
  * write's log positions could fall before the checkpoint's cut.
  */
-export function switchDue(turn: Turn): void {
+export function switchIfStored(turn: Turn): void {
   const { state, env, effects } = turn;
-  const slice = checkpointsOf(turn);
+  const slice = checkpointState(turn);
   if (slice.successor === undefined) return;
-  storeDue(turn);
+  storeIfReady(turn);
   if (slice.taking?.isStored !== true || state.inFlight !== undefined) return;
-  if (rescueStranded(turn)) return;
-  const { checkpoint, isChecked } = slice.taking;
-  const lost = adoptSuccessor(env.replica, slice.successor);
+  if (republishLateEntries(turn)) return;
+  const { checkpoint, isChecked: isComputedLocally } = slice.taking;
+  const droppedEntries = adoptSuccessor(env.replica, slice.successor);
   const update = slice.carried?.update;
   if (update !== undefined && env.replica.receive(update).refused === undefined) {
     // A shell written for 0.4.0 has stored only the checkpoint.
@@ -110,7 +119,7 @@ export function switchDue(turn: Turn): void {
     gossipUpdate(turn, update);
   }
   // Publishing skips the carried entries, which leaves those that arrived later or did not fit into one update.
-  if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
+  if (droppedEntries.length > 0) queueIntent(turn, { kind: 'publish', entries: droppedEntries });
   slice.taking = slice.offered = slice.download = slice.turn = slice.dueSinceMs = undefined;
   slice.supported = slice.rejected = slice.successor = slice.carried = slice.draft = undefined;
   // Unfinished jobs read the set that was just replaced.
@@ -120,11 +129,15 @@ export function switchDue(turn: Turn): void {
   slice.voters.clear();
   slice.wrongCuts.clear();
   slice.lookAtMs = 0;
-  if (isChecked) slice.notBeforeMs = env.nowMs + checkpointTuning(state.tuning).checkpointMs;
-  for (const subject of ['offered', 'overdue']) lower(turn, 'checkpoint', subject);
+  if (isComputedLocally)
+    slice.notBeforeMs = env.nowMs + checkpointTuning(state.tuning).checkpointMs;
+  for (const subject of ['offered', 'overdue']) clearAlarm(turn, 'checkpoint', subject);
   const { generation, id } = checkpoint;
-  effects.push({ type: 'event', event: { type: 'checkpoint', generation, id, isChecked } });
-  turn.happens(turn, { type: 'checkpoint', isChecked });
+  effects.push({
+    type: 'event',
+    event: { type: 'checkpoint', generation, id, isChecked: isComputedLocally },
+  });
+  turn.emit(turn, { type: 'checkpoint', isChecked: isComputedLocally });
   effects.push({ type: 'event', event: { type: 'ownership', records: [] } });
   const members = [...env.replica.members.values()];
   effects.push({ type: 'event', event: { type: 'members', members } });

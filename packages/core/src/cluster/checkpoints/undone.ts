@@ -9,14 +9,14 @@ import type { MemberId } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { BaseRecord, OwnershipView } from '../../ownership/types.ts';
 import { wholeCut } from '../../replica/checkpoints.ts';
-import { livingMembers } from '../members/index.ts';
-import { alarmOf, lower, raise, type Turn } from '../state/index.ts';
-import { checkpointsOf } from './state.ts';
+import { currentMembers } from '../members/index.ts';
+import { clearAlarm, findAlarm, raiseAlarm, type Turn } from '../state/index.ts';
+import { checkpointState } from './state.ts';
 
 /** Returns true if the checkpoint would undo a census, and then remembers not to download it again. */
-export function refuseIfUndone(turn: Turn, { id, base }: Checkpoint): boolean {
+export function refuseIfUndoesCensus(turn: Turn, { id, base }: Checkpoint): boolean {
   if (!undoesCensus(turn, base)) return false;
-  checkpointsOf(turn).undone.add(id);
+  checkpointState(turn).refusedIds.add(id);
   return true;
 }
 
@@ -27,7 +27,7 @@ export function refuseIfUndone(turn: Turn, { id, base }: Checkpoint): boolean {
 function undoesCensus(turn: Turn, base: Base): boolean {
   const { registers, view } = turn.env.replica;
   if (registers.overridden.size === 0 || registers.isOverridden(turn.state.member)) return false;
-  const living = new Set(livingMembers(turn));
+  const living = new Set(currentMembers(turn));
   const lacksCensus = base.voters.some((voter) => registers.isOverridden(voter));
   // A base that lacks the census can also list members that only the force-forgotten ones knew.
   const isRemoved = (member: MemberId): boolean =>
@@ -57,14 +57,15 @@ function currentOwners(view: OwnershipView, { pool, owns }: BaseRecord): readonl
 }
 
 /** Raises an alarm while members report a refused checkpoint. Discards the refusals that no peer's report needs. */
-export function watchUndone(turn: Turn): void {
-  const { reports, undone } = checkpointsOf(turn);
-  const misled = [...reports].filter(([, { id }]) => undone.has(id));
-  for (const id of undone) if (!misled.some(([, report]) => report.id === id)) undone.delete(id);
+export function updateUndoneAlarm(turn: Turn): void {
+  const { reports, refusedIds } = checkpointState(turn);
+  const refusedReports = [...reports].filter(([, { id }]) => refusedIds.has(id));
+  for (const id of refusedIds)
+    if (!refusedReports.some(([, report]) => report.id === id)) refusedIds.delete(id);
   const { registers } = turn.env.replica;
-  const members = misled.map(([peer]) => peer).filter((peer) => !registers.isGone(peer));
+  const members = refusedReports.map(([peer]) => peer).filter((peer) => !registers.isGone(peer));
   const [member] = members.sort();
-  if (alarmOf(turn, 'checkpoint', 'undone')?.args?.['member'] !== member)
-    lower(turn, 'checkpoint', 'undone');
-  if (member !== undefined) raise(turn, 'undone', alarm('checkpoint', 'undone', { member }));
+  if (findAlarm(turn, 'checkpoint', 'undone')?.args?.['member'] !== member)
+    clearAlarm(turn, 'checkpoint', 'undone');
+  if (member !== undefined) raiseAlarm(turn, 'undone', alarm('checkpoint', 'undone', { member }));
 }

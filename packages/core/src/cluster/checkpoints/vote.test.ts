@@ -3,16 +3,16 @@ import { type Base, type Proposals, signSupport } from '../../checkpoint/index.t
 import { fakeSigner } from '../../crypto/index.ts';
 import { checkpointLevel, signLevel } from '../../membership/levels.ts';
 import { baseAt, wholeCut } from '../../replica/checkpoints.ts';
-import { announced, ended, founder, network } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
-import { computedFor, mayVote, remember, votersOf } from './vote.ts';
+import { announcements, founder, network, sealProof } from '../reducer/testEntries.ts';
+import { bootedNode } from '../reducer/testNode.ts';
+import { cacheBase, computedBase, mayVote, votersOf } from './vote.ts';
 
 it('the voters of a proposed checkpoint stay known after other proposals evict it from the cache', () => {
-  const node = running();
-  node.learns(...announced('a', 'b', 'c'));
+  const node = bootedNode();
+  node.receiveGossip(...announcements('a', 'b', 'c'));
   const turn = node.turn();
   const base = baseAt(node.replica, wholeCut(node.replica)) as Base;
-  for (let id = 0; id < 10; id += 1) remember(turn, `${id}`, base);
+  for (let id = 0; id < 10; id += 1) cacheBase(turn, `${id}`, base);
   const first = {
     generation: 1,
     round: 1,
@@ -21,7 +21,7 @@ it('the voters of a proposed checkpoint stay known after other proposals evict i
     votes: new Map(),
     cuts: new Map(),
   };
-  expect(computedFor(turn, first)).toBe(undefined);
+  expect(computedBase(turn, first)).toBe(undefined);
   expect(votersOf(turn, first)).toEqual(['a', 'b', 'c']);
 });
 
@@ -29,9 +29,9 @@ it('a node votes on the first checkpoint only once it knows of a founder', () =>
   const levels = ['b', founder].map((each) =>
     signLevel(fakeSigner(each), network, checkpointLevel),
   );
-  const votes = [[], announced(founder), [ended(founder)]].map((entries) => {
-    const node = running({ member: 'b' });
-    node.knows(...levels, ...entries);
+  const votes = [[], announcements(founder), [sealProof(founder)]].map((entries) => {
+    const node = bootedNode({ member: 'b' });
+    node.preload(...levels, ...entries);
     return mayVote(node.turn());
   });
   expect(votes).toEqual([false, true, true]);
@@ -41,10 +41,10 @@ const supportOf = (member: string) =>
   signSupport(fakeSigner(member), network, { generation: 1, round: 1, id: '0'.repeat(64) });
 
 it('support for a checkpoint is not reported as a change of members', () => {
-  const node = running();
-  const effects = vi.spyOn(node, 'take');
-  node.learns(...announced('b'));
-  node.learns(supportOf('b'));
+  const node = bootedNode();
+  const effects = vi.spyOn(node, 'applyRaw');
+  node.receiveGossip(...announcements('b'));
+  node.receiveGossip(supportOf('b'));
   const events = effects.mock.results.map(({ value }) =>
     JSON.stringify(value).includes('"type":"members"'),
   );
@@ -52,14 +52,14 @@ it('support for a checkpoint is not reported as a change of members', () => {
 });
 
 it('a node of a large cluster tallies a burst of checkpoint support in one pass', () => {
-  const node = running();
+  const node = bootedNode();
   const members = Array.from({ length: 250 }, (_, at) => `m${at}`);
-  node.knows(...announced(...members));
+  node.preload(...announcements(...members));
   const body = { zone: '', store: 'sa', nodeAddresses: [], dial: [], name: 'a' };
-  node.does({ type: 'announce', body, level: checkpointLevel });
+  node.apply({ type: 'announce', body, level: checkpointLevel });
   const counted = vi.spyOn(node.replica.proposals as Proposals, 'all');
-  for (const member of members.slice(0, 30)) node.learns(supportOf(member));
+  for (const member of members.slice(0, 30)) node.receiveGossip(supportOf(member));
   expect(counted).toHaveBeenCalledTimes(0);
-  node.waits(50);
+  node.advance(50);
   expect(counted).toHaveBeenCalledTimes(1);
 });

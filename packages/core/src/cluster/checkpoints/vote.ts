@@ -38,19 +38,19 @@ import {
 import { decodeVector, encodeVector } from '../../replica/wire.ts';
 import type { Work } from '../../work.ts';
 import { checkpointTuning } from '../contract/index.ts';
-import { isPublishing } from '../guarding/index.ts';
-import { livingMembers, seemsAlive } from '../members/index.ts';
-import { canTake } from '../register/index.ts';
-import { type Computed, mayBeOutdated, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { isPublishingProof } from '../guarding/index.ts';
+import { currentMembers, seemsAlive } from '../members/index.ts';
+import { hasOwnQuorum } from '../register/index.ts';
+import { type ComputedBase, mayBeOutdated, type Turn } from '../state/index.ts';
+import { queueIntent } from '../writes/index.ts';
 import { isComputing, startJob } from './jobs.ts';
-import { checkpointsOf } from './state.ts';
-import { isDue, lackingLevel } from './status.ts';
-import { take } from './take.ts';
+import { checkpointState } from './state.ts';
+import { isCheckpointDue, membersBelowLevel } from './status.ts';
+import { beginAdoption } from './take.ts';
 import { isBehind } from './trust.ts';
 
 /** The delay between two consecutive members' turns to propose a checkpoint, in milliseconds. */
-const turnMs = 5_000;
+const proposerDelayMs = 5_000;
 
 /**
  * How long a round of voting on a checkpoint may take before members propose the next round. The unit is the delay
@@ -61,43 +61,47 @@ const roundTimeoutTurns = 6;
 /** Verifying a member's first signature takes about as long as this many items of a job. */
 const itemsPerSignature = 4;
 
-const never = Number.POSITIVE_INFINITY;
+const noDeadline = Number.POSITIVE_INFINITY;
 
 /**
  * Takes the next step towards a checkpoint: takes a decided one, votes, supports a proposal or proposes. Returns the
  * time of the next check. If a check starts a long computation, this node signs nothing, and repeats all checks after it.
  */
-export function votingDue(turn: Turn, proposals: Proposals): number {
+export function advanceVoting(turn: Turn, proposals: Proposals): number {
   const { state, env } = turn;
   const all = proposals.all();
-  if (all.some((proposal) => takeIfDecided(turn, proposal))) return never;
-  const slice = checkpointsOf(turn);
-  if (all.length === 0 && !isDue(turn)) return never;
+  if (all.some((proposal) => adoptIfDecided(turn, proposal))) return noDeadline;
+  const slice = checkpointState(turn);
+  if (all.length === 0 && !isCheckpointDue(turn)) return noDeadline;
   if (env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
   verifyLevels(turn);
-  if (isComputing(turn)) return never;
+  if (isComputing(turn)) return noDeadline;
   if (!mayVote(turn)) return cancelProposalTurn(turn);
   const round = proposals.roundOf(state.member);
-  const voted = proposals.latestOf(state.member);
+  const lastVote = proposals.latestOf(state.member);
   const supported = all.find((each) => isSupported(turn, each));
-  if (isComputing(turn)) return never;
-  const leading = supported && supported.round > (voted?.round ?? 0) ? supported : undefined;
-  if (leading !== undefined && leading.round >= round && isVoter(turn, leading))
-    return publish(turn, [signVote(env.signer, state.network, leading)]);
-  const locked = leading ?? (voted && canStillWin(turn, voted) ? voted : undefined);
-  if (env.nowMs < (slice.supported?.nextAtMs ?? 0)) return slice.supported?.nextAtMs ?? never;
+  if (isComputing(turn)) return noDeadline;
+  const newerProposal =
+    supported && supported.round > (lastVote?.round ?? 0) ? supported : undefined;
+  if (newerProposal !== undefined && newerProposal.round >= round && isVoter(turn, newerProposal))
+    return publish(turn, [signVote(env.signer, state.network, newerProposal)]);
+  const lockedProposal =
+    newerProposal ?? (lastVote && canStillWin(turn, lastVote) ? lastVote : undefined);
+  if (env.nowMs < (slice.supported?.nextAtMs ?? 0)) return slice.supported?.nextAtMs ?? noDeadline;
   // Ignore implausibly high rounds. A faulty member could otherwise use up all round numbers with one proposal.
-  const open = all.filter((each) => each.round <= proposals.size);
-  const choice = open.find((each) => each.round > round && isAcceptable(turn, each, locked));
-  if (isComputing(turn)) return never;
-  if (choice !== undefined) return support(turn, choice, []);
-  return proposeDue(turn, proposals, Math.max(open[0]?.round ?? 0, round), locked);
+  const plausible = all.filter((each) => each.round <= proposals.size);
+  const choice = plausible.find(
+    (each) => each.round > round && isAcceptable(turn, each, lockedProposal),
+  );
+  if (isComputing(turn)) return noDeadline;
+  if (choice !== undefined) return publishSupport(turn, choice, []);
+  return proposeIfDue(turn, proposals, Math.max(plausible[0]?.round ?? 0, round), lockedProposal);
 }
 
 /** The first checkpoint needs every member's feature level, and the first lookup of each verifies a signature. */
 function verifyLevels(turn: Turn): void {
   const { checkpoint, levels } = turn.env.replica;
-  const slice = checkpointsOf(turn);
+  const slice = checkpointState(turn);
   if (checkpoint !== undefined || slice.areLevelsVerified) return;
   function* lookUp(members: readonly MemberId[]): Work<void> {
     for (const member of members) {
@@ -105,19 +109,19 @@ function verifyLevels(turn: Turn): void {
       yield itemsPerSignature;
     }
   }
-  startJob(turn, lookUp(livingMembers(turn)), () => {
+  startJob(turn, lookUp(currentMembers(turn)), () => {
     slice.areLevelsVerified = true;
   });
 }
 
 function cancelProposalTurn(turn: Turn): number {
-  checkpointsOf(turn).turn = undefined;
-  return never;
+  checkpointState(turn).turn = undefined;
+  return noDeadline;
 }
 
 function publish(turn: Turn, entries: readonly SignedEntry[]): number {
-  intend(turn, { kind: 'publish', entries });
-  return never;
+  queueIntent(turn, { kind: 'publish', entries });
+  return noDeadline;
 }
 
 /**
@@ -135,12 +139,13 @@ function votersIfSigned(
   return members.length > 1 ? votersOf(turn, proposal) : undefined;
 }
 
-function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
+function adoptIfDecided(turn: Turn, proposal: Proposal): boolean {
   const voters = new Set(votersIfSigned(turn, proposal, proposal.votes.keys()));
   const votes = [...proposal.votes].filter(([member]) => voters.has(member));
   if (votes.length < checkpointQuorum(voters.size)) return false;
-  const base = computedFor(turn, proposal)?.base;
-  if (base !== undefined) take(turn, buildCheckpoint(base, proposal.round, new Map(votes)), true);
+  const base = computedBase(turn, proposal)?.base;
+  if (base !== undefined)
+    beginAdoption(turn, buildCheckpoint(base, proposal.round, new Map(votes)), true);
   return true;
 }
 
@@ -150,9 +155,10 @@ function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
  */
 export function mayVote(turn: Turn): boolean {
   const { state, env } = turn;
-  if (!state.booted || state.quarantined || isPublishing(state, voteEnvelopeOwner)) return false;
+  if (!state.booted || state.quarantined || isPublishingProof(state, voteEnvelopeOwner))
+    return false;
   if (isBehind(turn) || env.replica.view.disputes().length > 0) return false;
-  return knowsHistory(turn) && lackingLevel(turn).length === 0;
+  return knowsHistory(turn) && membersBelowLevel(turn).length === 0;
 }
 
 /**
@@ -193,7 +199,7 @@ function hasPreviousMajority(turn: Turn, passes: (member: MemberId) => boolean):
   const previous = turn.env.replica.checkpoint?.base.voters ?? [];
   if (previous.length === 0) return true;
   if (2 * previous.filter(passes).length > previous.length) return true;
-  const living = new Set(livingMembers(turn));
+  const living = new Set(currentMembers(turn));
   return 2 * previous.filter((member) => living.has(member)).length <= previous.length;
 }
 
@@ -208,8 +214,8 @@ function isSupported(turn: Turn, proposal: Proposal): boolean {
   const { supporters } = proposal;
   // Reject early if half of the previous checkpoint's voters are members that do not support the proposal. `isQuorum`
   // would find the same, since they are voters of every proposal, but only after the base was computed.
-  const silent = new Set(livingMembers(turn).filter((member) => !supporters.has(member)));
-  if (!areFewPreviousVoters(turn, silent)) return false;
+  const nonSupporters = new Set(currentMembers(turn).filter((member) => !supporters.has(member)));
+  if (!areFewPreviousVoters(turn, nonSupporters)) return false;
   const voters = votersIfSigned(turn, proposal, supporters);
   if (voters === undefined || !canStillWin(turn, proposal)) return false;
   return isQuorum(turn, voters, (member) => supporters.has(member));
@@ -218,7 +224,7 @@ function isSupported(turn: Turn, proposal: Proposal): boolean {
 /** False once so many of a proposal's voters have departed that the rest cannot form a quorum. */
 function canStillWin(turn: Turn, proposal: Proposal): boolean {
   const voters = votersOf(turn, proposal);
-  const living = new Set(livingMembers(turn));
+  const living = new Set(currentMembers(turn));
   return voters === undefined || isQuorum(turn, voters, (member) => living.has(member));
 }
 
@@ -227,17 +233,22 @@ function isVoter(turn: Turn, proposal: Proposal): boolean {
 }
 
 /**
- * True if this node may support the proposed checkpoint. `locked` is an earlier proposal that a quorum supported and
+ * True if this node may support the proposed checkpoint. `lockedProposal` is an earlier proposal that a quorum supported and
  * that binds this node. If it is given, only the same base qualifies. That base is not validated again, because it may
  * be decided already.
  */
-function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefined): boolean {
-  if (locked !== undefined) return proposal.id === locked.id && isVoter(turn, proposal);
-  const slice = checkpointsOf(turn);
+function isAcceptable(
+  turn: Turn,
+  proposal: Proposal,
+  lockedProposal: Proposal | undefined,
+): boolean {
+  if (lockedProposal !== undefined)
+    return proposal.id === lockedProposal.id && isVoter(turn, proposal);
+  const slice = checkpointState(turn);
   if (slice.rejected?.has(proposal.id) || predatesMember(turn, proposal)) return false;
-  const computed = computedFor(turn, proposal);
+  const computed = computedBase(turn, proposal);
   if (computed === undefined) return false;
-  if (isSound(turn, computed)) return true;
+  if (isValidBase(turn, computed)) return true;
   if (!isComputing(turn)) slice.rejected = new Set(slice.rejected).add(proposal.id);
   return false;
 }
@@ -253,17 +264,17 @@ function predatesMember(turn: Turn, { cuts }: Proposal): boolean {
   return [...cuts.values()].every((bytes) => {
     const cut = decodeVector(bytes);
     if (!cut.ok) return true;
-    const covered = publishersAt(replica, cut.value);
-    return lacksMember(turn, (member) => covered.has(member) || !publishers.has(member));
+    const coveredPublishers = publishersAt(replica, cut.value);
+    return lacksMember(turn, (member) => coveredPublishers.has(member) || !publishers.has(member));
   });
 }
 
 function lacksMember(turn: Turn, has: (member: MemberId) => boolean): boolean {
-  return !livingMembers(turn).every(has);
+  return !currentMembers(turn).every(has);
 }
 
 /** True if the base may be supported. Also false while that is still being computed. */
-function isSound(turn: Turn, computed: Computed): boolean {
+function isValidBase(turn: Turn, computed: ComputedBase): boolean {
   const { replica } = turn.env;
   // Every current member must be a voter. An earlier cut could list fewer members, and their quorum might not overlap
   // with the quorum of another proposal.
@@ -279,97 +290,102 @@ function isSound(turn: Turn, computed: Computed): boolean {
   return computed.isHarmless === true;
 }
 
-function stepMsOf({ state }: Turn): number {
-  return Math.min(turnMs, state.tuning.heartbeatMs);
+function turnDelayMs({ state }: Turn): number {
+  return Math.min(proposerDelayMs, state.tuning.heartbeatMs);
 }
 
 /**
  * Publishes this node's support for a checkpoint proposal. The wait before it supports another round doubles each time,
  * so a faulty member cannot make the others fill their logs.
  */
-function support(turn: Turn, choice: ProposalRef, cut: readonly SignedEntry[]): number {
+function publishSupport(turn: Turn, choice: ProposalRef, cut: readonly SignedEntry[]): number {
   const { state, env } = turn;
-  const slice = checkpointsOf(turn);
+  const slice = checkpointState(turn);
   const rounds = slice.supported?.rounds ?? 0;
   const { checkpointMs } = checkpointTuning(state.tuning);
-  const waitMs = Math.min(roundTimeoutTurns * stepMsOf(turn) * 2 ** rounds, checkpointMs);
+  const waitMs = Math.min(roundTimeoutTurns * turnDelayMs(turn) * 2 ** rounds, checkpointMs);
   slice.supported = { rounds: rounds + 1, nextAtMs: env.nowMs + waitMs };
   return publish(turn, [...cut, signSupport(env.signer, state.network, choice)]);
 }
 
 /** Proposes a checkpoint in round `round + 1` if it is this node's turn. Returns the time of the next check. */
-function proposeDue(
+function proposeIfDue(
   turn: Turn,
   proposals: Proposals,
   round: number,
-  locked: Proposal | undefined,
+  lockedProposal: Proposal | undefined,
 ): number {
   const { state, env } = turn;
-  const slice = checkpointsOf(turn);
-  if (locked !== undefined && !isVoter(turn, locked)) return cancelProposalTurn(turn);
-  const voters = (locked && votersOf(turn, locked)) ?? livingMembers(turn).toSorted();
+  const slice = checkpointState(turn);
+  if (lockedProposal !== undefined && !isVoter(turn, lockedProposal))
+    return cancelProposalTurn(turn);
+  const voters =
+    (lockedProposal && votersOf(turn, lockedProposal)) ?? currentMembers(turn).toSorted();
   const hasAnswered = (member: MemberId): boolean => proposals.roundOf(member) >= round;
   // Propose no new round until a quorum has supported or voted in the current round. Members that are silent now would
   // not answer a new round either.
   if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered))
     return cancelProposalTurn(turn);
-  if (!isDue(turn) || !canTake(state)) return cancelProposalTurn(turn);
+  if (!isCheckpointDue(turn) || !hasOwnQuorum(state)) return cancelProposalTurn(turn);
   if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member)))
     return cancelProposalTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;
   // Each new round restarts this node's wait before it proposes, but only up to one round past the last that it
   // supported. A faulty member could otherwise keep it waiting forever by proposing unacceptable rounds.
-  const after = Math.min(round, proposals.roundOf(state.member) + 1);
-  if (slice.turn?.round !== after) {
-    const rank = (voters.indexOf(state.member) + generation + after) % voters.length;
-    const turns = rank + (after > 0 ? roundTimeoutTurns : 0);
-    slice.turn = { round: after, atMs: env.nowMs + turns * stepMsOf(turn) };
+  const baseRound = Math.min(round, proposals.roundOf(state.member) + 1);
+  if (slice.turn?.round !== baseRound) {
+    const rank = (voters.indexOf(state.member) + generation + baseRound) % voters.length;
+    const turnsToWait = rank + (baseRound > 0 ? roundTimeoutTurns : 0);
+    slice.turn = { round: baseRound, atMs: env.nowMs + turnsToWait * turnDelayMs(turn) };
   }
   if (env.nowMs < slice.turn.atMs) return slice.turn.atMs;
-  const proposed = locked ? computedFor(turn, locked)?.base : newBase(turn);
-  if (isComputing(turn)) return never;
-  const againMs = (voters.length + roundTimeoutTurns) * stepMsOf(turn);
-  slice.turn = { round: after, atMs: env.nowMs + againMs };
+  const proposed = lockedProposal ? computedBase(turn, lockedProposal)?.base : newBase(turn);
+  if (isComputing(turn)) return noDeadline;
+  const retryDelayMs = (voters.length + roundTimeoutTurns) * turnDelayMs(turn);
+  slice.turn = { round: baseRound, atMs: env.nowMs + retryDelayMs };
   if (proposed === undefined) return slice.turn.atMs;
   const choice = { generation, round: round + 1, id: baseId(proposed) };
   const cut = signCut(env.signer, state.network, choice, encodeVector(cutOf(proposed)));
-  return support(turn, choice, cut);
+  return publishSupport(turn, choice, cut);
 }
 
 /** The base that this node proposes. It is computed once per turn to propose, although the logs grow meanwhile. */
 function newBase(turn: Turn): Base | undefined {
   const { replica } = turn.env;
-  const slice = checkpointsOf(turn);
+  const slice = checkpointState(turn);
   if (slice.draft?.turn !== slice.turn) {
     slice.draft = undefined;
-    startJob(turn, computingBase(replica, wholeCut(replica)), (later, base) => {
-      slice.draft = { turn: slice.turn, computed: base && remember(later, baseId(base), base) };
+    startJob(turn, computingBase(replica, wholeCut(replica)), (laterTurn, base) => {
+      slice.draft = {
+        turn: slice.turn,
+        computed: base && cacheBase(laterTurn, baseId(base), base),
+      };
     });
   }
   const computed = slice.draft?.computed;
-  return computed && isSound(turn, computed) ? computed.base : undefined;
+  return computed && isValidBase(turn, computed) ? computed.base : undefined;
 }
 
 // Computes the bases that members propose. A faulty proposer can delay only its own proposals.
 
 /** The most computed checkpoint bases that this node caches. */
-const maxComputed = 4;
+const maxCachedBases = 4;
 
 /** The base of a proposal, if this node has the entries before its cut and computes the same id. Undefined until it has. */
-export function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | undefined {
+export function computedBase(turn: Turn, { id, cuts }: Proposal): ComputedBase | undefined {
   const { state, env } = turn;
-  const { computed, wrongCuts, computeAtMs } = checkpointsOf(turn);
+  const { computed, wrongCuts, computeAtMs } = checkpointState(turn);
   for (const [proposer, bytes] of cuts) {
     if (computed.has(id) || isComputing(turn)) break;
     if (wrongCuts.has(bytes) || !env.replica.admissions.wasAdmitted(proposer)) continue;
     if (env.nowMs < (computeAtMs.get(proposer) ?? 0)) continue;
     const cut = decodeVector(bytes);
     if (!cut.ok || !hasCut(env.replica, cut.value)) continue;
-    startJob(turn, computingBase(env.replica, cut.value), (later, base) => {
-      const isRight = base !== undefined && baseId(base) === id;
-      if (!isRight || computed.size >= maxComputed)
-        computeAtMs.set(proposer, later.env.nowMs + state.tuning.heartbeatMs);
-      if (isRight) remember(later, id, base);
+    startJob(turn, computingBase(env.replica, cut.value), (laterTurn, base) => {
+      const matchesId = base !== undefined && baseId(base) === id;
+      if (!matchesId || computed.size >= maxCachedBases)
+        computeAtMs.set(proposer, laterTurn.env.nowMs + state.tuning.heartbeatMs);
+      if (matchesId) cacheBase(laterTurn, id, base);
       else wrongCuts.add(bytes);
     });
   }
@@ -383,15 +399,15 @@ export function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | unde
  * member's proposals, and evict the base that a quorum supports.
  */
 export function votersOf(turn: Turn, proposal: Proposal): readonly MemberId[] | undefined {
-  return checkpointsOf(turn).voters.get(proposal.id) ?? computedFor(turn, proposal)?.base.voters;
+  return checkpointState(turn).voters.get(proposal.id) ?? computedBase(turn, proposal)?.base.voters;
 }
 
 /** Keeps a base that this node has computed, and drops the oldest if there are too many. */
-export function remember(turn: Turn, id: string, base: Base): Computed {
-  const { computed, voters } = checkpointsOf(turn);
+export function cacheBase(turn: Turn, id: string, base: Base): ComputedBase {
+  const { computed, voters } = checkpointState(turn);
   voters.set(id, base.voters);
   const entry = { base };
   const [oldest] = computed.set(id, entry).keys();
-  if (computed.size > maxComputed && oldest !== undefined) computed.delete(oldest);
+  if (computed.size > maxCachedBases && oldest !== undefined) computed.delete(oldest);
   return entry;
 }

@@ -1,20 +1,25 @@
 import { expect, it } from 'vitest';
 import type { Change } from '../../estate/index.ts';
-import { granted, pool } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
-import { textsOf } from '../reducer/testTexts.ts';
-import { intend } from '../writes/index.ts';
-import { carryOut, durable } from './commit.ts';
+import { grantRecord, pool } from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
+import { describeEffects } from '../reducer/testTexts.ts';
+import { queueIntent } from '../writes/index.ts';
+import { createStoredProof, runConsequences } from './commit.ts';
 
 const at = { pool: pool.name, block: '10.0.0.64/26' } as const;
-const record = granted('10.0.1.0/26', 'b');
+const record = grantRecord('10.0.1.0/26', 'b');
 
 /** Returns the node's effects once this change is stored. */
 function after(node: TestNode, change?: Change): readonly string[] {
   const turn = node.turn();
   const intent = { kind: 'publish', entries: [] } as const;
-  carryOut(turn, durable(), change === undefined ? { intent } : { intent, change }, undefined);
-  return textsOf(turn.effects);
+  runConsequences(
+    turn,
+    createStoredProof(),
+    change === undefined ? { intent } : { intent, change },
+    undefined,
+  );
+  return describeEffects(turn.effects);
 }
 
 it.each<[string, Change | undefined, readonly string[]]>([
@@ -38,7 +43,7 @@ it.each<[string, Change | undefined, readonly string[]]>([
   ['acknowledged: nothing', { kind: 'acknowledged', to: 'b', counter: 1 }, []],
   ['a write that leaves the estate unchanged does nothing', undefined, []],
 ])('the effect of a stored change: %s', (_what, change, expected) => {
-  expect(after(running(), change)).toEqual(expected);
+  expect(after(bootedNode(), change)).toEqual(expected);
 });
 
 it('a node opens all committed blocks once its boot nonce is stored', () => {
@@ -54,7 +59,7 @@ const commit = { kind: 'commit', pool: pool.name, block: holding.prefix } as con
 
 it('the end of a hold-down does not open a block whose commit is not stored yet', () => {
   const node = new TestNode({ past: { holdings: [{ ...holding, use: 'committed' }] } });
-  intend(node.turn(), { kind: 'change', change: commit });
+  queueIntent(node.turn(), { kind: 'change', change: commit });
   expect(after(node, rested)).toEqual([]);
   expect(after(node, commit)).toEqual(['publishBlock 10.0.1.0/26']);
 });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, granted, pool } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
-import { intend } from '../writes/index.ts';
+import { announcements, grantRecord, pool } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
+import { queueIntent } from '../writes/index.ts';
 
 const request: Message = {
   type: 'request',
@@ -15,7 +15,7 @@ const request: Message = {
 
 /** A founder that is writing a grant for `b` to its disk. */
 function writing(): TestNode {
-  const node = running();
+  const node = bootedNode();
   node.isDiskSlow = true;
   expect(node.receive('b', request)).toEqual(['persist']);
   return node;
@@ -38,8 +38,8 @@ describe('a register without guardians', () => {
 
   it('ignores the result of a write with another id', () => {
     const node = writing();
-    expect(node.does({ type: 'persisted', write: 99 })).toEqual([]);
-    expect(node.does({ type: 'persistFailed', write: 99, reason: 'x' })).toEqual([]);
+    expect(node.apply({ type: 'persisted', write: 99 })).toEqual([]);
+    expect(node.apply({ type: 'persistFailed', write: 99, reason: 'x' })).toEqual([]);
     expect(node.estate.out).toEqual({});
   });
 });
@@ -48,8 +48,8 @@ describe('a write that failed', () => {
   it('is retried after a pause, and raises the storage alarm until it succeeds', () => {
     const node = writing();
     expect(node.fail()).toEqual(['alarm storage']);
-    expect(node.waits(999)).toEqual([]);
-    expect(node.waits(1)).toEqual(['persist']);
+    expect(node.advance(999)).toEqual([]);
+    expect(node.advance(1)).toEqual(['persist']);
     expect(node.alarms).toEqual(['storage']);
     expect(node.store()).toEqual(['b: grant 1 of 10.0.0.64/26']);
     expect(node.alarms).toEqual([]);
@@ -57,21 +57,21 @@ describe('a write that failed', () => {
 
   it('loses nothing that guardians had decided', () => {
     const cluster = new TestCluster(['a', 'b', 'c']);
-    const node = cluster.of('a');
+    const node = cluster.node('a');
     node.isDiskSlow = true;
-    const did = cluster.does('a', { type: 'wanted', pool: pool.name });
+    const did = cluster.apply('a', { type: 'wanted', pool: pool.name });
     expect(did).toEqual(['b: accept', 'c: accept', 'persistAcceptor', 'persist']);
     node.fail();
-    expect(node.waits(1_000)).toContain('persist');
+    expect(node.advance(1_000)).toContain('persist');
     expect(node.store()).toContain('publishBlock 10.0.0.64/26');
   });
 });
 
 it('a node publishes entries only once they are stored, and gossips them before it acknowledges the grant', () => {
-  const node = running({ member: 'b' });
-  node.meets('a');
+  const node = bootedNode({ member: 'b' });
+  node.connect('a');
   node.isDiskSlow = true;
-  const record = granted('10.0.1.0/26', 'b');
+  const record = grantRecord('10.0.1.0/26', 'b');
   node.receive('a', { type: 'grant', counter: 1, record });
   expect(node.replica.members.size + node.replica.size).toBe(0);
   expect(node.store().slice(0, 2)).toEqual(['gossip', 'a: ack 1']);
@@ -79,14 +79,14 @@ it('a node publishes entries only once they are stored, and gossips them before 
 });
 
 it('a node publishes new entries before it republishes old ones', () => {
-  const node = running();
-  node.learns(...announced('b'));
-  node.meets('b');
+  const node = bootedNode();
+  node.receiveGossip(...announcements('b'));
+  node.connect('b');
   node.isDiskSlow = true;
   const ids = node.replica.ids();
-  intend(node.turn(), { kind: 'republish', ids });
-  intend(node.turn(), { kind: 'publish', entries: announced('c') });
-  node.waits(1);
+  queueIntent(node.turn(), { kind: 'republish', ids });
+  queueIntent(node.turn(), { kind: 'publish', entries: announcements('c') });
+  node.advance(1);
   expect(node.queue).toEqual([{ kind: 'republish', ids }]);
   expect(node.store()).toEqual(['gossip', 'persist']);
   expect(node.store()).toEqual(['gossip']);

@@ -9,7 +9,7 @@
  * the persist leaves the grant in the register: the next start reads it there, and sends it.
  *
  * Guarantees: at most one persist and one proposal are in flight; no consequence of a write is emitted before its
- * `persisted`; after a failed persist or a conflict the same intents are applied afresh.
+ * `onPersisted`; after a failed persist or a conflict the same intents are applied afresh.
  */
 
 import { prefixOf } from '../../address/index.ts';
@@ -20,35 +20,35 @@ import { type Change, containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import { hasDurable, noteReleased, openBlock } from '../blocks/index.ts';
+import { hasDurableAddress, noteReleased, openBlock } from '../blocks/index.ts';
 import { type Input, maxChanges, type Piece } from '../contract/index.ts';
-import { acknowledge, postponedUntilMs, roundSucceeded, sendGrant } from '../exchange/index.ts';
+import { acknowledge, completeRound, postponedUntilMs, sendGrant } from '../exchange/index.ts';
 import {
   awaitsConfirmation,
   boot,
-  mayWriteOwn,
-  notStored,
-  openUnknown,
-  proposeOwn,
+  mayWriteRegister,
+  onRegisterStored,
+  onRegisterStoreFailed,
+  openUnknownCommits,
+  proposeChanges,
   proposeToSelf,
-  stored,
   takeDecided,
 } from '../register/index.ts';
-import { absorb, gossipUpdate, isInSet } from '../replication/index.ts';
+import { applyUpdate, gossipUpdate, isInReplica } from '../replication/index.ts';
 import {
-  type Applied,
+  type AppliedIntent,
   blockKey,
-  type Durable,
+  clearAlarm,
   estateOf,
-  type InFlight,
+  type InFlightWrite,
   type Intent,
-  lower,
-  raise,
+  raiseAlarm,
+  type StoredProof,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { intend, isChangeOnItsWay, putBack, takeOut } from '../writes/index.ts';
-import { checkChange, fold, withJoinedGrants } from './fold.ts';
+import { dequeueIntents, isChangePending, queueIntent, requeueIntents } from '../writes/index.ts';
+import { applyIntents, assertInvariants, withMergedGrants } from './fold.ts';
 
 /**
  * Starts the writes that the queued intents need: a proposal to the guardians, a disk write, or both. At most one of
@@ -57,7 +57,7 @@ import { checkChange, fold, withJoinedGrants } from './fold.ts';
 export function flush(turn: Turn): void {
   const { state, env } = turn;
   sliceOf(state, 'commit').proposeAtMs = undefined;
-  if (mayWriteOwn(state) && !awaitsConfirmation(state)) propose(turn);
+  if (mayWriteRegister(state) && !awaitsConfirmation(state)) propose(turn);
   while (state.inFlight === undefined) {
     const { queue, register } = state;
     const isIdle =
@@ -67,7 +67,7 @@ export function flush(turn: Turn): void {
     // The log positions of a write would fall before the checkpoint's cut, or collide with the carried entries.
     if (state.checkpoints?.carried !== undefined) return;
     const { self } = state.register;
-    if (self !== undefined && !awaitsConfirmation(state)) storeBoth(turn, self);
+    if (self !== undefined && !awaitsConfirmation(state)) storeWithoutGuardians(turn, self);
     else storeDecided(turn);
   }
 }
@@ -77,42 +77,42 @@ export function flush(turn: Turn): void {
  * only entries of the replicated set.
  */
 function isStorable(state: Turn['state']): (intent: Intent) => boolean {
-  const isOwn = state.register.self !== undefined && !awaitsConfirmation(state);
-  return ({ kind }) => isOwn || kind === 'publish' || kind === 'republish';
+  const storesAlone = state.register.self !== undefined && !awaitsConfirmation(state);
+  return ({ kind }) => storesAlone || kind === 'publish' || kind === 'republish';
 }
 
 /** Proposes all queued changes of the estate to the guardians, in one write. */
 function propose(turn: Turn): void {
   const { state, env } = turn;
   if (state.queue.length === 0) return;
-  const waits = (intent: Intent): boolean =>
-    intent.kind === 'publish' || intent.kind === 'republish' || !isSafe(turn, intent);
-  const intents = state.queue.filter((intent) => !waits(intent)).slice(0, maxChanges);
+  const isDeferred = (intent: Intent): boolean =>
+    intent.kind === 'publish' || intent.kind === 'republish' || !mayProposeNow(turn, intent);
+  const intents = state.queue.filter((intent) => !isDeferred(intent)).slice(0, maxChanges);
   if (intents.length === 0) return;
   const untilMs = postponedUntilMs(state, intents);
   if (env.nowMs < untilMs && intents.length < maxChanges) {
     sliceOf(state, 'commit').proposeAtMs = untilMs;
     return;
   }
-  takeOut(turn, intents);
-  const { estate, applied, changes } = fold(turn, withJoinedGrants(turn, intents));
+  dequeueIntents(turn, intents);
+  const { estate, applied, changes } = applyIntents(turn, withMergedGrants(turn, intents));
   if (changes.length === 0) return;
-  checkChange(state, estate);
-  proposeOwn(turn, applied, changes);
+  assertInvariants(state, estate);
+  proposeChanges(turn, applied, changes);
 }
 
 /**
  * True if a change may be proposed now. A record may leave the outbox only once it is in the replicated set: the
  * guardians decide before this node stores, so a crash in between would lose the record.
  */
-function isSafe(turn: Turn, intent: Intent): boolean {
+function mayProposeNow(turn: Turn, intent: Intent): boolean {
   if (intent.kind !== 'change') return true;
   const { change } = intent;
   if (change.kind !== 'acknowledged' && change.kind !== 'takeBack') return true;
-  if (change.kind === 'takeBack' && !isInSet(turn, change.record)) return false;
+  if (change.kind === 'takeBack' && !isInReplica(turn, change.record)) return false;
   return estateOf(turn.state).outbox.every(
     ({ to, counter, record }) =>
-      to !== change.to || counter > change.counter || isInSet(turn, record),
+      to !== change.to || counter > change.counter || isInReplica(turn, record),
   );
 }
 
@@ -122,46 +122,46 @@ function storeDecided(turn: Turn): void {
   const { register } = state;
   const storable = state.queue.filter(isStorable(state));
   const intents = withoutRepublish(turn, storable, register.decided.length > 0);
-  takeOut(turn, intents);
+  dequeueIntents(turn, intents);
   const decided = takeDecided(turn);
   const applied = [
     ...decided.flatMap((each) => each.applied),
     ...intents.map((intent) => ({ intent })),
   ];
   const entries = [...decided.flatMap((each) => each.entries), ...entriesOf(intents)];
-  const update = updateOf(turn, entries, intents);
+  const update = buildUpdate(turn, entries, intents);
   const value = decided.length > 0 ? register.value : undefined;
   if (value === undefined && update === undefined) return;
-  const write = launch(turn, { applied, entries, decided, isSelf: false, update });
+  const write = beginDiskWrite(turn, { applied, entries, decided, isSelf: false, update });
   turn.effects.push(persistEffect(write, value, update));
 }
 
 /** Persists the estate and new entries in one write, while this node stores its register alone. */
-function storeBoth(turn: Turn, self: SelfState): void {
+function storeWithoutGuardians(turn: Turn, self: SelfState): void {
   const { state } = turn;
   const all = state.queue;
-  takeOut(turn, all);
+  dequeueIntents(turn, all);
   const intents = withoutRepublish(turn, all, false);
-  const { estate, applied, changes } = fold(turn, intents);
+  const { estate, applied, changes } = applyIntents(turn, intents);
   const accepted = changes.flatMap((change) => (change.kind === 'accept' ? [change.record] : []));
   const entries = [...entriesOf(intents), ...accepted];
-  const update = updateOf(turn, entries, intents);
+  const update = buildUpdate(turn, entries, intents);
   const isSelf = changes.length > 0;
   if (!isSelf && update === undefined) return;
-  const write = launch(turn, { applied, entries, decided: [], isSelf, update });
+  const write = beginDiskWrite(turn, { applied, entries, decided: [], isSelf, update });
   if (!isSelf) {
     turn.effects.push(persistEffect(write, undefined, update));
     return;
   }
-  checkChange(state, estate);
+  assertInvariants(state, estate);
   turn.effects.push(persistEffect(write, proposeToSelf(turn, self, estate), update));
 }
 
 /** Records that a disk write is in flight, and returns its number. */
-function launch({ state }: Turn, flight: Omit<InFlight, 'write'>): number {
-  const own = sliceOf(state, 'commit');
-  const write = own.nextWrite++;
-  own.inFlight = { write, ...flight };
+function beginDiskWrite({ state }: Turn, diskWrite: Omit<InFlightWrite, 'write'>): number {
+  const slice = sliceOf(state, 'commit');
+  const write = slice.nextWrite++;
+  slice.inFlight = { write, ...diskWrite };
   return write;
 }
 
@@ -182,7 +182,7 @@ function entriesOf(intents: readonly Intent[]): readonly SignedEntry[] {
   return intents.flatMap((intent) => (intent.kind === 'publish' ? intent.entries : []));
 }
 
-function updateOf(
+function buildUpdate(
   { env }: Turn,
   entries: readonly SignedEntry[],
   intents: readonly Intent[],
@@ -194,84 +194,89 @@ function updateOf(
 
 /**
  * Defers the intents that republish existing entries if the write also publishes new entries, because one update cannot
- * hold both kinds. `hasNews` is true if the write has new content besides `intents`.
+ * hold both kinds. `hasNewContent` is true if the write has new content besides `intents`.
  */
 function withoutRepublish(
   turn: Turn,
   intents: readonly Intent[],
-  hasNews: boolean,
+  hasNewContent: boolean,
 ): readonly Intent[] {
   const publishes = (intent: Intent): boolean =>
     intent.kind === 'publish' || (intent.kind === 'change' && intent.change.kind === 'accept');
-  if (!hasNews && !intents.some(publishes)) return intents;
+  if (!hasNewContent && !intents.some(publishes)) return intents;
   if (turn.state.register.self !== undefined) {
-    for (const intent of intents) if (intent.kind === 'republish') intend(turn, intent);
+    for (const intent of intents) if (intent.kind === 'republish') queueIntent(turn, intent);
   }
   return intents.filter(({ kind }) => kind !== 'republish');
 }
 
 /** A write is stored: publishes its entries and carries out its consequences. */
-export function persisted(turn: Turn, input: Extract<Input, { type: 'persisted' }>): void {
+export function onPersisted(turn: Turn, input: Extract<Input, { type: 'persisted' }>): void {
   const { state } = turn;
-  const flight = state.inFlight;
-  if (flight === undefined || flight.write !== input.write) return;
+  const diskWrite = state.inFlight;
+  if (diskWrite === undefined || diskWrite.write !== input.write) return;
   sliceOf(state, 'commit').inFlight = undefined;
-  lower(turn, 'storage', '');
-  stored(turn, flight);
-  if (flight.update !== undefined) {
-    const { refused } = absorb(turn, flight.update);
-    if (refused === undefined) gossipUpdate(turn, flight.update);
-    else publishAgain(turn, flight);
+  clearAlarm(turn, 'storage', '');
+  onRegisterStored(turn, diskWrite);
+  if (diskWrite.update !== undefined) {
+    const { refused } = applyUpdate(turn, diskWrite.update);
+    if (refused === undefined) gossipUpdate(turn, diskWrite.update);
+    else republishMissing(turn, diskWrite);
   }
-  const proof = durable();
-  for (const each of flight.applied) carryOut(turn, proof, each, flight.update);
-  openUnknown(turn, proof);
+  const proof = createStoredProof();
+  for (const each of diskWrite.applied) runConsequences(turn, proof, each, diskWrite.update);
+  openUnknownCommits(turn, proof);
 }
 
 /**
  * Publishes the missing entries of a stored write again, at new log positions. The replicated set refused them because
  * this node had used those positions before: its disk was rolled back, and it has just received its own later entries.
  */
-function publishAgain(turn: Turn, { entries }: InFlight): void {
+function republishMissing(turn: Turn, { entries }: InFlightWrite): void {
   const { replica } = turn.env;
-  const lost = entries.filter((entry) => !replica.has(entryId(entry)));
-  if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
+  const missing = entries.filter((entry) => !replica.has(entryId(entry)));
+  if (missing.length > 0) queueIntent(turn, { kind: 'publish', entries: missing });
 }
 
 /**
  * Handles a failed disk write by queuing its changes for a retry after a pause. That is safe, because the node acts on
  * a write only once it is stored.
  */
-export function persistFailed(turn: Turn, input: Extract<Input, { type: 'persistFailed' }>): void {
+export function onPersistFailed(
+  turn: Turn,
+  input: Extract<Input, { type: 'persistFailed' }>,
+): void {
   const { state, env } = turn;
-  const own = sliceOf(state, 'commit');
-  const flight = state.inFlight;
-  if (flight === undefined || flight.write !== input.write) return;
-  own.inFlight = undefined;
-  notStored(turn, flight);
+  const slice = sliceOf(state, 'commit');
+  const diskWrite = state.inFlight;
+  if (diskWrite === undefined || diskWrite.write !== input.write) return;
+  slice.inFlight = undefined;
+  onRegisterStoreFailed(turn, diskWrite);
   env.replica.abandon();
-  const isDecided = new Set(flight.decided.flatMap((each) => each.applied));
-  const again = flight.applied.filter((each) => !isDecided.has(each)).map((each) => each.intent);
-  putBack(turn, again);
-  own.retryAtMs = env.nowMs + state.tuning.persistRetryMs;
-  raise(turn, '', alarm('storage', 'write-failed', { detail: input.reason }));
+  const decidedIntents = new Set(diskWrite.decided.flatMap((each) => each.applied));
+  const retryIntents = diskWrite.applied
+    .filter((each) => !decidedIntents.has(each))
+    .map((each) => each.intent);
+  requeueIntents(turn, retryIntents);
+  slice.retryAtMs = env.nowMs + state.tuning.persistRetryMs;
+  raiseAlarm(turn, '', alarm('storage', 'write-failed', { detail: input.reason }));
 }
 
 /**
- * Creates the type-level proof that a write is stored. This is its only source; call it only after `persisted` has
+ * Creates the type-level proof that a write is stored. This is its only source; call it only after `onPersisted` has
  * arrived.
  */
-export function durable(): Durable {
-  return {} as Durable;
+export function createStoredProof(): StoredProof {
+  return {} as StoredProof;
 }
 
 // This section carries out the consequences of a write. None of them happens before the write is durable.
 
 /** Carries out the consequences of one stored change, such as sending a grant or opening a block. */
-export function carryOut(
+export function runConsequences(
   turn: Turn,
-  durable: Durable,
-  { change }: Applied,
+  durable: StoredProof,
+  { change }: AppliedIntent,
   update: Update | undefined,
 ): void {
   switch (change?.kind) {
@@ -286,7 +291,7 @@ export function carryOut(
         noteReleased(turn, change.record.body.pool, change.record.body.prefix);
       return sendGrant(turn, durable, change);
     case 'takeBack':
-      if (hasDurable(turn.state, change.record.body))
+      if (hasDurableAddress(turn.state, change.record.body))
         openHandedOver(turn, durable, change.record.body);
       return;
     case 'rested':
@@ -295,7 +300,7 @@ export function carryOut(
       if (change.promisedTo !== undefined || change.durableKeys !== undefined)
         openHandedOver(turn, durable, change.record.body);
       acknowledge(turn, durable, change, update);
-      return roundSucceeded(turn, change.record.body.pool);
+      return completeRound(turn, change.record.body.pool);
   }
 }
 
@@ -303,10 +308,10 @@ export function carryOut(
  * Opens a block that this node received in a handover, or inherited with durable addresses. Such a block becomes
  * committed when it arrives or when its hold-down ends, and its addresses may already be in use.
  */
-function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Piece): void {
+function openHandedOver(turn: Turn, durable: StoredProof, { pool: name, prefix }: Piece): void {
   const { state } = turn;
   // If a commit of this block is pending, leave the block to that commit, which opens it once it is stored.
-  if (isChangeOnItsWay(state, 'commit', ({ block }) => block === prefix)) return;
+  if (isChangePending(state, 'commit', ({ block }) => block === prefix)) return;
   const pool = state.pools.get(name);
   const holding = containing(estateOf(state).holdings, name, prefixOf(prefix));
   const { phase = 'borrowed' } = state.blocks.get(blockKey(name, prefix)) ?? {};
@@ -324,7 +329,7 @@ function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Pi
  */
 function openCommitted(
   turn: Turn,
-  durable: Durable,
+  durable: StoredProof,
   { pool, block }: Extract<Change, { kind: 'commit' }>,
 ): void {
   const { state } = turn;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { pool } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
-import { textsOf } from '../reducer/testTexts.ts';
+import { bootedNode } from '../reducer/testNode.ts';
+import { describeEffects } from '../reducer/testTexts.ts';
 import type { Intent } from '../state/index.ts';
-import { type Folded, fold } from './fold.ts';
+import { type AppliedBatch, applyIntents } from './fold.ts';
 
 const grant: Intent = { kind: 'grant', to: 'b', pool: pool.name, length: 26, minLeft: 0 };
 
@@ -12,13 +12,15 @@ function commit(block: string): Intent {
 }
 
 /** Folds the intents on a founder with one open block, and also returns the messages that it sends. */
-function folded(...intents: readonly Intent[]): Folded & { readonly said: readonly string[] } {
-  const turn = running().turn();
-  const result = fold(turn, intents);
-  return { ...result, said: textsOf(turn.effects) };
+function folded(
+  ...intents: readonly Intent[]
+): AppliedBatch & { readonly said: readonly string[] } {
+  const turn = bootedNode().turn();
+  const result = applyIntents(turn, intents);
+  return { ...result, said: describeEffects(turn.effects) };
 }
 
-const kinds = ({ changes }: Folded): readonly string[] => changes.map(({ kind }) => kind);
+const kinds = ({ changes }: AppliedBatch): readonly string[] => changes.map(({ kind }) => kind);
 
 describe('intents that are combined into one write', () => {
   it('apply in order, so a second grant gets the next counter and different space', () => {

@@ -16,30 +16,30 @@ import {
 } from '../../estate/index.ts';
 import { earmarkOf, isSameTarget } from '../../estate/promises.ts';
 import type { Refusal } from '../../result.ts';
-import { estateFor } from '../blocks/index.ts';
+import { usableEstate } from '../blocks/index.ts';
 import {
-  fitted,
+  fitToCapacity,
+  generationStamp,
   isBatched,
-  joinGrants,
   mayCoalesce,
-  ownStamp,
+  mergeGrants,
   refuseGrant,
 } from '../exchange/index.ts';
 import { unprovenReclaims } from '../replication/index.ts';
 import {
-  type Applied,
+  type AppliedIntent,
   blockKey,
-  broken,
   estateOf,
+  failInvariant,
   type Intent,
   type NodeState,
   type Turn,
 } from '../state/index.ts';
 
 /** The estate after a batch of queued writes ("intents"), with those that applied and the changes that they made. */
-export interface Folded {
+export interface AppliedBatch {
   readonly estate: Estate;
-  readonly applied: readonly Applied[];
+  readonly applied: readonly AppliedIntent[];
   readonly changes: readonly Change[];
 }
 
@@ -47,21 +47,22 @@ export interface Folded {
  * Applies queued writes in order, and drops those that no longer apply. If no space is left for a queued grant, its
  * requester gets a refusal.
  */
-export function fold(turn: Turn, intents: readonly Intent[]): Folded {
+export function applyIntents(turn: Turn, intents: readonly Intent[]): AppliedBatch {
   let estate = estateOf(turn.state);
-  const applied: Applied[] = [];
+  const applied: AppliedIntent[] = [];
   const changes: Change[] = [];
-  const barredMembers = new Set(intents.map(whomItShuts));
+  const barredMembers = new Set(intents.map(memberBarredBy));
   for (const intent of intents) {
     // Drop a change that bars a member while that member's reclaim from this estate is unpublished. This node may have
     // learned of the reclaim after it queued the change. The census publishes the reclaim's record first, and then
     // queues the change again.
-    const fenced = whomItShuts(intent);
-    if (fenced !== undefined && unprovenReclaims(turn, estate, fenced).length > 0) continue;
+    const barredMember = memberBarredBy(intent);
+    if (barredMember !== undefined && unprovenReclaims(turn, estate, barredMember).length > 0)
+      continue;
     // Refuse a grant to a member that this same write bars for a force-forget: the census would have to take the grant
     // back at once.
-    const isLate = intent.kind === 'grant' && barredMembers.has(intent.to);
-    const change = isLate ? undefined : changeOf(turn, estate, intent, intents);
+    const isRecipientBarred = intent.kind === 'grant' && barredMembers.has(intent.to);
+    const change = isRecipientBarred ? undefined : intentToChange(turn, estate, intent, intents);
     if (change === undefined) {
       if (intent.kind === 'grant') refuseGrant(turn, intent);
       else applied.push({ intent });
@@ -80,23 +81,25 @@ export function fold(turn: Turn, intents: readonly Intent[]): Folded {
  * A batch of grants may move ahead of these kinds of changes in the write queue. At worst, a queued `commit` is then
  * dropped, because its block has been granted.
  */
-const overtakable: readonly Change['kind'][] = ['release', 'commit', 'accept', 'acknowledged'];
+const reorderableKinds: readonly Change['kind'][] = ['release', 'commit', 'accept', 'acknowledged'];
 
 /** Replaces a batch's grants of adjacent blocks with one grant, which follows the releases of those blocks. */
-export function withJoinedGrants(turn: Turn, intents: readonly Intent[]): readonly Intent[] {
+export function withMergedGrants(turn: Turn, intents: readonly Intent[]): readonly Intent[] {
   const { state } = turn;
   if (!intents.some((each) => isBatched(state, each))) return intents;
-  if (intents.some((each) => each.kind === 'change' && !overtakable.includes(each.change.kind)))
+  if (
+    intents.some((each) => each.kind === 'change' && !reorderableKinds.includes(each.change.kind))
+  )
     return intents;
   const releases = intents.filter(
     (each) => each.kind === 'change' && each.change.kind === 'release',
   );
-  const usable = estateFor(turn, 'transfer', fold(turn, releases).estate);
+  const usable = usableEstate(turn, 'transfer', applyIntents(turn, releases).estate);
   const others = intents.filter((each) => !releases.includes(each));
-  return [...releases, ...joinGrants(state, usable, others)];
+  return [...releases, ...mergeGrants(state, usable, others)];
 }
 
-function whomItShuts(intent: Intent): MemberId | undefined {
+function memberBarredBy(intent: Intent): MemberId | undefined {
   return intent.kind === 'change' && intent.change.kind === 'shut'
     ? intent.change.member
     : undefined;
@@ -106,8 +109,8 @@ function whomItShuts(intent: Intent): MemberId | undefined {
  * The space for a grant that names no prefix. It omits the blocks that the same write opens. A block that has just
  * arrived for a waiting container would otherwise go back to its donor, which is refilling its reserve.
  */
-function grantable(turn: Turn, estate: Estate, batch: readonly Intent[]): Estate {
-  let { holdings } = estateFor(turn, 'grant', estate);
+function grantableEstate(turn: Turn, estate: Estate, batch: readonly Intent[]): Estate {
+  let { holdings } = usableEstate(turn, 'grant', estate);
   for (const each of batch) {
     if (each.kind === 'change' && each.change.kind === 'commit')
       holdings = without(holdings, each.change.pool, prefixOf(each.change.block));
@@ -116,21 +119,21 @@ function grantable(turn: Turn, estate: Estate, batch: readonly Intent[]): Estate
 }
 
 /** Turns a queued write of `batch` into a change of the current estate. Undefined if it changes nothing there. */
-function changeOf(
+function intentToChange(
   turn: Turn,
   estate: Estate,
   intent: Intent,
   batch: readonly Intent[],
 ): Change | undefined {
   if (intent.kind === 'change' && intent.change.kind === 'accept')
-    return fitted(estate, intent.change);
+    return fitToCapacity(estate, intent.change);
   if (intent.kind === 'change')
     return intent.change.kind !== 'coalesce' || mayCoalesce(turn) ? intent.change : undefined;
   if (intent.kind !== 'grant') return undefined;
   const { state, env } = turn;
   const pool = state.pools.get(intent.pool);
   if (pool === undefined) return undefined;
-  const usable = estateFor(turn, 'transfer', estate);
+  const usable = usableEstate(turn, 'transfer', estate);
   if (intent.rest) return grantInHoldDown(turn, usable, intent);
   // A grant of a named prefix, as in a leave, may cover any transferable space. Otherwise pick only space that
   // containers can use.
@@ -138,10 +141,10 @@ function changeOf(
   const isEarmarked = (each: Holding): boolean =>
     each.prefix === intent.prefix && isSameTarget(each.promisedTo, intent.promisedTo);
   const earmarked = intent.promisedTo && usable.holdings.find(isEarmarked)?.prefix;
-  const durable = intent.keepsDurable && withdrawnDurable(state, usable, intent);
+  const durable = intent.keepsDurable && withdrawnDurableBlock(state, usable, intent);
   const prefix =
     intent.prefix === undefined
-      ? pickGrant(grantable(turn, estate, batch), pool, length, minLeft)
+      ? pickGrant(grantableEstate(turn, estate, batch), pool, length, minLeft)
       : (earmarked ?? durable?.prefix ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);
@@ -152,7 +155,7 @@ function changeOf(
     to: intent.to,
     counter,
     record,
-    ...ownStamp(turn),
+    ...generationStamp(turn),
     ...earmarkOf(intent),
     ...(durable && boundOf(durable)),
   };
@@ -173,14 +176,14 @@ function grantInHoldDown(
     counter: (estate.out[to] ?? 0) + 1,
     record: signRecord(turn.env.signer, body),
     rest: true,
-    ...ownStamp(turn),
+    ...generationStamp(turn),
     ...earmarkOf(holding),
     ...boundOf(holding),
   };
 }
 
 /** Returns the block that a grant names, if it still has durable addresses and is still out of the run directory. */
-function withdrawnDurable(
+function withdrawnDurableBlock(
   { blocks }: NodeState,
   { holdings }: Estate,
   { pool, prefix }: Extract<Intent, { kind: 'grant' }>,
@@ -197,18 +200,19 @@ function withdrawnDurable(
  * Throws if the current estate or `next` violates an invariant. The message says which: in the first case something
  * corrupted the estate since the last write, and in the second this change does.
  */
-export function checkChange(state: NodeState, next: Estate): void {
-  const before = problemOf(state, estateOf(state));
-  if (before !== undefined) broken({ ...before, message: `before a change: ${before.message}` });
-  const after = problemOf(state, next);
-  if (after !== undefined) broken({ ...after, message: `after a change: ${after.message}` });
+export function assertInvariants(state: NodeState, next: Estate): void {
+  const before = findViolation(state, estateOf(state));
+  if (before !== undefined)
+    failInvariant({ ...before, message: `before a change: ${before.message}` });
+  const after = findViolation(state, next);
+  if (after !== undefined) failInvariant({ ...after, message: `after a change: ${after.message}` });
 }
 
 /**
  * Returns the invariant that an estate violates, given the blocks in the run directory, or undefined if it violates
  * none.
  */
-function problemOf(state: NodeState, estate: Estate): Refusal | undefined {
+function findViolation(state: NodeState, estate: Estate): Refusal | undefined {
   if (estate.member !== state.member)
     return { code: 'S3', message: 'the estate of another member' };
   const committed = new Set<string>();

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Estate, firstEstate, type Holding } from '../../estate/index.ts';
 import { seedBallot } from '../../register/index.ts';
 import { type BlockPhase, blockKey, createNode, type NodeState, sliceOf } from '../state/index.ts';
-import { checkChange } from './fold.ts';
+import { assertInvariants } from './fold.ts';
 
 const pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' as const };
 
@@ -45,7 +45,7 @@ const sound = owning(holding('10.0.0.0/26', 'committed'), holding('10.0.1.0/24')
 
 describe('an estate', () => {
   it('with one open block and a reserve passes the invariant check', () => {
-    expect(() => checkChange(nodeWith(sound, 'open'), sound)).not.toThrow();
+    expect(() => assertInvariants(nodeWith(sound, 'open'), sound)).not.toThrow();
   });
 
   it.each([
@@ -55,9 +55,9 @@ describe('an estate', () => {
     ['with a committed piece of two blocks', owning(holding('10.0.1.0/25', 'committed')), 'S4'],
     ['with overlaps', owning(holding('10.0.0.0/24'), holding('10.0.0.64/26')), 'overlap'],
   ])('%s fails the invariant check', (_what, estate, why) => {
-    expect(() => checkChange(nodeWith(sound), estate)).toThrow(why);
-    expect(() => checkChange(nodeWith(sound), estate)).toThrow('after a change');
-    expect(() => checkChange(nodeWith(estate), sound)).toThrow('before a change');
+    expect(() => assertInvariants(nodeWith(sound), estate)).toThrow(why);
+    expect(() => assertInvariants(nodeWith(sound), estate)).toThrow('after a change');
+    expect(() => assertInvariants(nodeWith(estate), sound)).toThrow('before a change');
   });
 });
 
@@ -67,14 +67,14 @@ describe('a block in the run directory', () => {
   it.each<BlockPhase>(['opening', 'late', 'open', 'withdrawing'])(
     'must be committed in the phase %s',
     (phase) => {
-      expect(() => checkChange(nodeWith(sound, phase), without)).toThrow('not committed');
+      expect(() => assertInvariants(nodeWith(sound, phase), without)).toThrow('not committed');
     },
   );
 
   it.each<BlockPhase>(['found', 'closed', 'lost', 'withdrawn'])(
     'need not be committed in the phase %s',
     (phase) => {
-      expect(() => checkChange(nodeWith(sound, phase), without)).not.toThrow();
+      expect(() => assertInvariants(nodeWith(sound, phase), without)).not.toThrow();
     },
   );
 });

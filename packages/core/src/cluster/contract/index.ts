@@ -5,16 +5,16 @@
  */
 export {
   type CensusAnswer,
-  type CensusOf,
+  type CensusScope,
   type Dealings,
   type DisownedStart,
   type Errand,
   type ErrandResult,
   type HandoverStep,
   type KeptAddition,
+  maxCensusItems,
   maxChanges,
   maxCooldowns,
-  maxCounted,
   maxDisowned,
   maxHoldDowns,
   maxHoldings,

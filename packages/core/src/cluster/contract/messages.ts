@@ -117,7 +117,7 @@ export type Message =
     }
   /**
    * Requests space from a donor. The requester stores nothing, and may repeat the request. `length` is the wanted
-   * prefix length. A starved requester sends 128: see `oneAddress`.
+   * prefix length. A starved requester sends 128: see `starvedPrefixLength`.
    */
   | {
       readonly type: 'request';
@@ -319,7 +319,7 @@ export type Message =
    * Asks a remaining member to report its space, because the members in `owners` are being force-forgotten. For each of
    * those, `orders` has an authority's order that names the sender as the heir. The message is safe to repeat.
    */
-  | ({ readonly type: 'census'; readonly orders: readonly GiveUpOrder[] } & CensusOf)
+  | ({ readonly type: 'census'; readonly orders: readonly GiveUpOrder[] } & CensusScope)
   | ({ readonly type: 'censusAnswer' } & CensusAnswer)
   /**
    * Carries sticky name bindings that may be new to the receiver. `hash` is the hash of the sender's table. If the
@@ -416,7 +416,7 @@ export type ErrandResult =
   | { readonly outcome: 'failed'; readonly message: string };
 
 /** The members that a census concerns. */
-export interface CensusOf {
+export interface CensusScope {
   /**
    * The members being force-forgotten. From now on their grants are refused, and no guardian votes on their registers.
    */
@@ -461,7 +461,7 @@ export interface KeptAddition {
 export const maxChanges = 256;
 
 /** The limit on pieces, and on members, in one census answer, so that it fits into a message. */
-export const maxCounted = 2048;
+export const maxCensusItems = 2048;
 
 /** The most blocks whose cooldowns a node tracks, and that one `cooldowns` message lists. */
 export const maxCooldowns = 4096;
@@ -476,7 +476,7 @@ export const maxHoldDowns = 1024;
 export const maxHoldings = 3584;
 
 /** One member's answer to a census. Everything that it reports is already stored. */
-export interface CensusAnswer extends CensusOf {
+export interface CensusAnswer extends CensusScope {
   /** True once the sender has barred the members being force-forgotten, so that it can accept none of their space. */
   readonly isShut: boolean;
   /**

@@ -101,8 +101,8 @@ export const defaultTuning: Tuning = {
  */
 export function completeTuning({ restMs, ...overrides }: Partial<Tuning> = {}): Tuning {
   const tuning = { ...defaultTuning, ...overrides };
-  const standard = defaultTuning.forgetRestMs;
-  if (restMs === undefined || restMs === standard) return tuning;
-  const other = tuning.forgetRestMs === standard ? restMs : tuning.forgetRestMs;
-  return { ...tuning, forgetRestMs: Math.max(restMs, other) };
+  const defaultMs = defaultTuning.forgetRestMs;
+  if (restMs === undefined || restMs === defaultMs) return tuning;
+  const configuredMs = tuning.forgetRestMs === defaultMs ? restMs : tuning.forgetRestMs;
+  return { ...tuning, forgetRestMs: Math.max(restMs, configuredMs) };
 }

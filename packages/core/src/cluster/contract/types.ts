@@ -222,7 +222,7 @@ export type Input =
   | { readonly type: 'leave' }
   /** Issues or renews the drain order. This input is not a stable API: programs call `Agent.orderDrains`. */
   | ({ readonly type: 'orderDrains'; readonly cordoned?: readonly MemberId[] } & DrainLists)
-  /** A `persist` effect is durable. Each is answered by either this input or `persistFailed`. */
+  /** A `persist` effect is durable. Each is answered by either this input or `onPersistFailed`. */
   | { readonly type: 'persisted'; readonly write: number }
   /** A `persist` effect failed and left the database as it was. The reducer will try again. */
   | { readonly type: 'persistFailed'; readonly write: number; readonly reason: string }
@@ -381,7 +381,7 @@ export type ClusterEvent =
  *
  * Contract: an effect that depends on a `persist`, such as sending a message, publishing an entry or opening a block,
  * is emitted only by the step that handles the matching `persisted` input. If a `persist` fails, the shell reports
- * `persistFailed` and changes nothing.
+ * `onPersistFailed` and changes nothing.
  */
 export type Effect =
   /** Stores the register's new value, entries of the replicated set, or both, in one durable transaction. */

@@ -4,20 +4,20 @@
  */
 import { weightOf } from '../../estate/durable.ts';
 import { type Estate, heldPrefixes } from '../../estate/index.ts';
-import { maxCounted, maxHoldings } from '../contract/index.ts';
-import { canTake, mayAccept } from '../register/index.ts';
-import { alarmOf, estateOf, sliceOf, type Turn } from '../state/index.ts';
-import { isOnItsWay } from '../writes/index.ts';
+import { maxCensusItems, maxHoldings } from '../contract/index.ts';
+import { hasOwnQuorum, mayAcceptSpace } from '../register/index.ts';
+import { estateOf, findAlarm, sliceOf, type Turn } from '../state/index.ts';
+import { isIntentPending } from '../writes/index.ts';
 
 /**
  * True if the estate is too fragmented to accept another grant. Without this cap, a peer that grants single blocks
  * could grow the register beyond what guardians accept or one census reply can list.
  */
-export function isFull(estate: Estate): boolean {
+export function isEstateFull(estate: Estate): boolean {
   const { length } = estate.holdings;
   return (
     weightOf(estate) >= maxHoldings ||
-    (length >= maxCounted && heldPrefixes(estate).length >= maxCounted)
+    (length >= maxCensusItems && heldPrefixes(estate).length >= maxCensusItems)
   );
 }
 
@@ -27,10 +27,11 @@ export function whyNotAccepting(turn: Turn): string | undefined {
   if (state.quarantined) return 'this host has stopped allocating, to avoid duplicate addresses';
   if (!state.booted) return 'this host has not finished starting';
   if (estateOf(state).sealed) return 'this host is no longer part of the cluster';
-  if (!canTake(state)) return 'this host reaches too few other hosts';
+  if (!hasOwnQuorum(state)) return 'this host reaches too few other hosts';
   if (isStorageFailing(turn)) return 'this host cannot write to its database';
-  if (isFull(estateOf(state))) return "this host's addresses are too scattered for it to take more";
-  return mayAccept(turn)
+  if (isEstateFull(estateOf(state)))
+    return "this host's addresses are too scattered for it to take more";
+  return mayAcceptSpace(turn)
     ? undefined
     : 'this host is still waiting for other hosts to back up its state';
 }
@@ -38,11 +39,11 @@ export function whyNotAccepting(turn: Turn): string | undefined {
 /** True from a failed write until its retry has succeeded, or until nothing is left to write. */
 function isStorageFailing(turn: Turn): boolean {
   if (turn.state.retryAtMs !== undefined) return true;
-  return alarmOf(turn, 'storage', '') !== undefined && isOnItsWay(turn.state, () => true);
+  return findAlarm(turn, 'storage', '') !== undefined && isIntentPending(turn.state, () => true);
 }
 
 /** Returns true if this node could accept no grant now. `endDeferral` then reports when it can. */
-export function deferIfUnable(turn: Turn): boolean {
+export function deferIfNotAccepting(turn: Turn): boolean {
   if (whyNotAccepting(turn) === undefined) return false;
   sliceOf(turn.state, 'exchange').isExchangeDeferred = true;
   return true;

@@ -2,17 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { equalBytes } from '../../crypto/index.ts';
 import type { SignedAddition } from '../../entries/types.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { granted, root, wanted } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { grantRecord, poolRequest, root } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 
-const more = wanted('more', '10.9.0.0/20');
+const more = poolRequest('more', '10.9.0.0/20');
 
 function poolNames(node: TestNode): readonly string[] {
   return [...node.replica.pools.current.keys()];
 }
 
 function says(cluster: TestCluster, member: string, ...entries: SignedAddition[]): void {
-  cluster.does(member, { type: 'membership', entries });
+  cluster.apply(member, { type: 'membership', entries });
 }
 
 /** All sets are equal, and so are pools and views. */
@@ -29,39 +29,41 @@ function agreed(...nodes: readonly TestNode[]): boolean {
 
 describe('the owner of the keystone', () => {
   it('adds a pool that an authority requests, owns all of it, and opens a block at once', () => {
-    const node = running();
-    const done = node.learns(more);
+    const node = bootedNode();
+    const done = node.receiveGossip(more);
     expect(poolNames(node)).toEqual(['default', 'more']);
     expect(done).toContain('publishBlock 10.9.0.0/26');
-    expect(node.holds).toContain('10.9.0.0/26 committed');
+    expect(node.holdings).toContain('10.9.0.0/26 committed');
     expect(node.replica.view.shares('more')).toEqual(new Map([['a', 4096n]]));
     expect(node.estate.unpublished).toBeUndefined();
-    expect(node.learns(wanted('third', '10.10.0.0/20'))).toContain('publishBlock 10.10.0.0/26');
+    expect(node.receiveGossip(poolRequest('third', '10.10.0.0/20'))).toContain(
+      'publishBlock 10.10.0.0/26',
+    );
   });
 
   it('adds no pool that overlaps an existing pool or has its name', () => {
-    const node = running();
-    node.learns(more);
+    const node = bootedNode();
+    node.receiveGossip(more);
     const before = node.estate;
-    node.learns(
-      wanted('wide', '10.8.0.0/15'),
-      wanted('more', '10.11.0.0/20', 2),
-      wanted('part', '10.0.7.0/24'),
+    node.receiveGossip(
+      poolRequest('wide', '10.8.0.0/15'),
+      poolRequest('more', '10.11.0.0/20', 2),
+      poolRequest('part', '10.0.7.0/24'),
     );
     expect(poolNames(node)).toEqual(['default', 'more']);
     expect(node.estate).toBe(before);
   });
 
   it("adds no pool without an authority's signature", () => {
-    const node = running();
-    node.learns(wanted('more', '10.9.0.0/20', 1, 'b'));
+    const node = bootedNode();
+    node.receiveGossip(poolRequest('more', '10.9.0.0/20', 1, 'b'));
     expect(poolNames(node)).toEqual(['default']);
   });
 
   it('completes a pool addition after a crash between the write and its publication', () => {
-    const node = running();
+    const node = bootedNode();
     node.isDiskSlow = true;
-    node.learns(more);
+    node.receiveGossip(more);
     node.store();
     expect(node.estate.unpublished).toHaveLength(1);
     node.isDiskSlow = false;
@@ -71,11 +73,11 @@ describe('the owner of the keystone', () => {
   });
 
   it('changes with a grant, and the recipient then adds the pending pool', () => {
-    const heir = running({ member: 'b' });
-    heir.learns(more);
+    const heir = bootedNode({ member: 'b' });
+    heir.receiveGossip(more);
     expect(poolNames(heir)).toEqual(['default']);
-    heir.meets('a');
-    const grant = granted('10.0.0.0/17', 'b', root);
+    heir.connect('a');
+    const grant = grantRecord('10.0.0.0/17', 'b', root);
     heir.receive('a', { type: 'grant', record: grant, counter: 1 });
     expect(poolNames(heir)).toEqual(['default', 'more']);
   });
@@ -85,28 +87,28 @@ describe('a cluster', () => {
   it('has an added pool on every node, also on one that joins later', () => {
     const cluster = new TestCluster(['a', 'b', 'c']);
     says(cluster, 'c', more);
-    cluster.pass(30_000);
+    cluster.advance(30_000);
     const late = cluster.join('d');
-    cluster.pass(120_000);
-    for (const node of [cluster.of('a'), cluster.of('b'), cluster.of('c'), late]) {
+    cluster.advance(120_000);
+    for (const node of [cluster.node('a'), cluster.node('b'), cluster.node('c'), late]) {
       expect(node.blocks).toContainEqual(expect.stringMatching(/^10\.9\..* open$/));
     }
-    expect(agreed(cluster.of('a'), cluster.of('b'), cluster.of('c'), late)).toBe(true);
+    expect(agreed(cluster.node('a'), cluster.node('b'), cluster.node('c'), late)).toBe(true);
   });
 
   it('adds only one of two overlapping pools that were requested during a partition', () => {
     const cluster = new TestCluster(['a', 'b', 'c']);
     cluster.down('c');
     says(cluster, 'b', more);
-    cluster.pass(10_000);
+    cluster.advance(10_000);
     cluster.down('a', 'b');
     cluster.up('c');
-    says(cluster, 'c', wanted('other', '10.9.8.0/21'));
-    cluster.pass(10_000);
-    expect(poolNames(cluster.of('c'))).toEqual(['default']);
+    says(cluster, 'c', poolRequest('other', '10.9.8.0/21'));
+    cluster.advance(10_000);
+    expect(poolNames(cluster.node('c'))).toEqual(['default']);
     for (const member of ['a', 'b']) cluster.up(member);
-    cluster.pass(200_000);
-    const nodes = ['a', 'b', 'c'].map((member) => cluster.of(member));
+    cluster.advance(200_000);
+    const nodes = ['a', 'b', 'c'].map((member) => cluster.node(member));
     expect(nodes.map(poolNames)).toEqual(nodes.map(() => ['default', 'more']));
     expect(agreed(...nodes)).toBe(true);
   });
@@ -114,16 +116,16 @@ describe('a cluster', () => {
   it('can still add pools after the founder is forgotten', () => {
     const cluster = new TestCluster(['a', 'b', 'c'], { heartbeatMs: 10_000, reclaimMs: 60_000 });
     says(cluster, 'b', more);
-    cluster.pass(10_000);
+    cluster.advance(10_000);
     cluster.down('a');
-    says(cluster, 'b', wanted('next', '10.12.0.0/20'));
-    cluster.pass(40_000, 'b');
-    expect(poolNames(cluster.of('b'))).toEqual(['default', 'more']);
-    cluster.does('b', { type: 'forget', member: 'a', now: true });
-    cluster.pass(60_000, 'b');
+    says(cluster, 'b', poolRequest('next', '10.12.0.0/20'));
+    cluster.advance(40_000, 'b');
+    expect(poolNames(cluster.node('b'))).toEqual(['default', 'more']);
+    cluster.apply('b', { type: 'forget', member: 'a', now: true });
+    cluster.advance(60_000, 'b');
     for (const member of ['b', 'c']) {
-      expect(poolNames(cluster.of(member))).toEqual(['default', 'more', 'next']);
+      expect(poolNames(cluster.node(member))).toEqual(['default', 'more', 'next']);
     }
-    expect(agreed(cluster.of('b'), cluster.of('c'))).toBe(true);
+    expect(agreed(cluster.node('b'), cluster.node('c'))).toBe(true);
   });
 });

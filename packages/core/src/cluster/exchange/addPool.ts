@@ -11,21 +11,21 @@ import { entryId, signRecord } from '../../entries/names.ts';
 import type { SignedAddition, SignedRecord } from '../../entries/types.ts';
 import { containing, type Holding } from '../../estate/index.ts';
 import { keystoneOf } from '../../membership/genesis.ts';
-import { mayAccept } from '../register/index.ts';
+import { mayAcceptSpace } from '../register/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay } from '../writes/index.ts';
+import { isChangePending, queueIntent } from '../writes/index.ts';
 
 /** Adds the next requested pool, if this node owns the keystone. Called in every step. */
-export function addWanted(turn: Turn): void {
+export function addRequestedPool(turn: Turn): void {
   const { state, env } = turn;
   const [request] = env.replica.pools.wanted;
   if (request === undefined || !state.booted || state.quarantined || state.isLeaving) return;
   // Wait for guardians, as for a grant: space that only this disk records would be lost with the disk.
-  if (!mayAccept(turn)) return;
-  const holding = isChangeOnItsWay(state, 'addPool') ? undefined : holdingOfKeystone(turn);
+  if (!mayAcceptSpace(turn)) return;
+  const holding = isChangePending(state, 'addPool') ? undefined : holdingOfKeystone(turn);
   if (holding === undefined) return;
-  const record = adding(turn, holding, request);
-  intend(turn, { kind: 'change', change: { kind: 'addPool', record } });
+  const record = signPoolRecord(turn, holding, request);
+  queueIntent(turn, { kind: 'change', change: { kind: 'addPool', record } });
 }
 
 /**
@@ -38,11 +38,17 @@ function holdingOfKeystone({ state, env }: Turn): Holding | undefined {
   if (keystone === undefined) return undefined;
   const { pool, prefix } = keystone;
   const holding = containing(estateOf(state).holdings, pool, prefixOf(prefix));
-  const shown = env.replica.view.lookup(pool, prefix);
-  return shown?.record === holding?.record && shown?.disputed === false ? holding : undefined;
+  const viewEntry = env.replica.view.lookup(pool, prefix);
+  return viewEntry?.record === holding?.record && viewEntry?.disputed === false
+    ? holding
+    : undefined;
 }
 
-function adding({ state, env }: Turn, holding: Holding, request: SignedAddition): SignedRecord {
+function signPoolRecord(
+  { state, env }: Turn,
+  holding: Holding,
+  request: SignedAddition,
+): SignedRecord {
   const { pool, prefix, version, record } = holding;
   const signed = signRecord(env.signer, {
     network: state.network,

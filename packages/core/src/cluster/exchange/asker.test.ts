@@ -2,9 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { FreeHint, Message, Tuning } from '../contract/index.ts';
 import { dispatchEvent } from '../reducer/happenings.ts';
 import { phaseOf } from '../reducer/report.ts';
-import { announced, granted, network, pieceOf, pool } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
-import { textsOf } from '../reducer/testTexts.ts';
+import {
+  announcements,
+  grantedHolding,
+  grantRecord,
+  network,
+  pool,
+} from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
+import { describeEffects } from '../reducer/testTexts.ts';
 import { sliceOf } from '../state/index.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
@@ -18,8 +24,8 @@ function refusal(more: Partial<Refusal> = {}): Refusal {
 
 /** A member without space that is connected to these peers. */
 function newcomer(peers: readonly string[], tuning: Partial<Tuning> = {}): TestNode {
-  const node = running({ member: 'new', tuning: { requestTimeoutMs: 1_000, ...tuning } });
-  for (const peer of peers) node.meets(peer);
+  const node = bootedNode({ member: 'new', tuning: { requestTimeoutMs: 1_000, ...tuning } });
+  for (const peer of peers) node.connect(peer);
   return node;
 }
 
@@ -27,8 +33,8 @@ function newcomer(peers: readonly string[], tuning: Partial<Tuning> = {}): TestN
 function inStock(peers: readonly string[]): { readonly node: TestNode; readonly said: string[] } {
   const node = newcomer(['a']);
   const message = { type: 'grant', counter: 1 } as const;
-  const said = [...node.receive('a', { ...message, record: granted('10.0.0.0/26', 'new') })];
-  said.push(...peers.flatMap((peer) => node.meets(peer)));
+  const said = [...node.receive('a', { ...message, record: grantRecord('10.0.0.0/26', 'new') })];
+  said.push(...peers.flatMap((peer) => node.connect(peer)));
   return { node, said };
 }
 
@@ -47,7 +53,7 @@ it('a joining node requests no space of a pool whose new zones it has not applie
     const turn = { ...node.turn(), env: { ...env, replica } };
     sliceOf(state, 'exchange').demands.clear();
     dispatchEvent(turn, { type: 'joined' });
-    return requests(textsOf(turn.effects));
+    return requests(describeEffects(turn.effects));
   };
   expect(requested({})).toHaveLength(1);
   expect(requested({ zone: ['elsewhere'] })).toEqual([]);
@@ -56,27 +62,27 @@ it('a joining node requests no space of a pool whose new zones it has not applie
 describe('a node without space', () => {
   it('sends no request while no member is connected, and reports that donors are unreachable', () => {
     const node = newcomer([]);
-    expect(requests(node.waits(60_000))).toEqual([]);
+    expect(requests(node.advance(60_000))).toEqual([]);
     expect(node.waiting).toMatchObject([{ code: 'space', args: { donors: 'unreachable' } }]);
   });
 
   it('asks one donor at a time, and the next after a refusal', () => {
-    const node = running({ member: 'new' });
-    expect(requests(node.meets('a', 'c'))).toEqual(['a: request /17 needed']);
+    const node = bootedNode({ member: 'new' });
+    expect(requests(node.connect('a', 'c'))).toEqual(['a: request /17 needed']);
     expect(node.receive('a', refusal())).toEqual(['c: request /17 needed']);
   });
 
   it('asks the next donor when one does not answer in time', () => {
     const node = newcomer(['a', 'c']);
-    expect(node.waits(999)).toEqual([]);
-    expect(node.waits(1)).toEqual(['c: request /17 needed']);
+    expect(node.advance(999)).toEqual([]);
+    expect(node.advance(1)).toEqual(['c: request /17 needed']);
     expect(node.waiting).toMatchObject([{ args: { asking: 'c', answers: [{ member: 'a' }] } }]);
   });
 
   it('asks the next donor at once when one disconnects', () => {
     const node = newcomer(['a', 'c']);
-    node.take({ type: 'disconnected', peer: 'a' });
-    expect(node.waits(0)).toEqual(['c: request /17 needed']);
+    node.applyRaw({ type: 'disconnected', peer: 'a' });
+    expect(node.advance(0)).toEqual(['c: request /17 needed']);
   });
 
   it('asks no donor twice in one round', () => {
@@ -94,14 +100,14 @@ describe('a node without space', () => {
   it('picks donors at random, weighted by the space that they own', () => {
     const asked = (chance: number): readonly string[] => {
       const node = newcomer([]);
-      node.learns(granted('10.0.192.0/18', 'c'));
+      node.receiveGossip(grantRecord('10.0.192.0/18', 'c'));
       node.clock.nowMs += 1;
       node.random = () => 0;
-      for (const peer of ['a', 'c']) node.take({ type: 'connected', peer });
+      for (const peer of ['a', 'c']) node.applyRaw({ type: 'connected', peer });
       node.receive('a', refusal());
       node.receive('c', refusal());
       node.random = () => chance;
-      return requests(node.does({ type: 'wanted', pool: pool.name }));
+      return requests(node.apply({ type: 'wanted', pool: pool.name }));
     };
     // The founder has three quarters of the pool.
     expect(asked(0.74)).toEqual(['a: request /128 needed']);
@@ -119,7 +125,7 @@ describe('an unsuccessful round of requests', () => {
     expect(phaseOf(node.turn().state, 2)).toBe('joining');
     for (let round = 0; round < 30; round += 1) {
       node.receive('a', refusal());
-      node.waits(500);
+      node.advance(500);
     }
     expect(phaseOf(node.turn().state, 2)).toBe('ready');
   });
@@ -130,7 +136,8 @@ describe('an unsuccessful round of requests', () => {
     for (let round = 0; round < 4; round += 1) {
       node.receive('a', refusal());
       const sinceMs = node.clock.nowMs;
-      while (requests(node.waits(500)).length === 0) expect(node.clock.nowMs).toBeLessThan(60_000);
+      while (requests(node.advance(500)).length === 0)
+        expect(node.clock.nowMs).toBeLessThan(60_000);
       pauses.push(node.clock.nowMs - sinceMs);
     }
     expect(pauses).toEqual([2_000, 4_000, 4_000, 4_000]);
@@ -139,7 +146,7 @@ describe('an unsuccessful round of requests', () => {
   it('is repeated at once when a container waits for an address', () => {
     const node = newcomer(['a']);
     node.receive('a', refusal());
-    expect(node.does({ type: 'wanted', pool: pool.name })).toEqual(['a: request /128 needed']);
+    expect(node.apply({ type: 'wanted', pool: pool.name })).toEqual(['a: request /128 needed']);
   });
 
   it("makes status report the donors' answers", () => {
@@ -163,7 +170,7 @@ describe('a node that is only refilling its reserve', () => {
   it('starts a new, urgent round when it needs a block', () => {
     const { node } = inStock(['c']);
     const blocks = [{ pool: pool.name, prefix: '10.0.0.0/26', used: 62 }] as const;
-    expect(requests(node.does({ type: 'usage', blocks }))).toEqual([
+    expect(requests(node.apply({ type: 'usage', blocks }))).toEqual([
       expect.stringMatching(/^[ac]: request \/17 needed$/),
     ]);
   });
@@ -175,7 +182,7 @@ describe('a joining node with its first peer', () => {
   const met = (): TestNode => {
     const node = new TestNode({ member: 'new' });
     node.start();
-    expect(requests(node.meets('a'))).toEqual([]);
+    expect(requests(node.connect('a'))).toEqual([]);
     return node;
   };
   const asking = (): TestNode => {
@@ -186,25 +193,28 @@ describe('a joining node with its first peer', () => {
 
   it('waits for the replicated set before it requests its fair share', () => {
     const node = asking();
-    const [first, rest] = [announced('new', 'm0', 'm1', 'm2'), announced('m3', 'm4', 'm5', 'm6')];
-    expect(requests(node.gets('a', first, true))).toEqual([]);
-    expect(requests(node.gets('a', rest, false))).toEqual([]);
+    const [first, rest] = [
+      announcements('new', 'm0', 'm1', 'm2'),
+      announcements('m3', 'm4', 'm5', 'm6'),
+    ];
+    expect(requests(node.receiveSync('a', first, true))).toEqual([]);
+    expect(requests(node.receiveSync('a', rest, false))).toEqual([]);
     // The other members never connect, so the node stops waiting for guardians.
-    expect(requests(node.waits(3_000))).toEqual(['a: request /19 needed']);
+    expect(requests(node.advance(3_000))).toEqual(['a: request /19 needed']);
   });
 
   it('requests space at once if that peer reports a small cluster', () => {
     expect(requests(met().receive('a', { ...hello, isSmall: true }))).toHaveLength(1);
     const node = asking();
-    node.meets('b');
+    node.connect('b');
     expect(requests(node.receive('b', { ...hello, isSmall: true }))).toEqual([]);
   });
 
   it('waits at most a second for the replicated set', () => {
     const node = asking();
-    expect(requests(node.waits(999))).toEqual([]);
+    expect(requests(node.advance(999))).toEqual([]);
     expect(node.wakeAtMs).toBe(node.clock.nowMs + 1);
-    expect(requests(node.waits(1))).toHaveLength(1);
+    expect(requests(node.advance(1))).toHaveLength(1);
   });
 });
 
@@ -216,16 +226,18 @@ describe('the size of a request', () => {
     [600, 26],
   ])('is the fair share for a joining node among %i members: /%i', (count, length) => {
     const node = newcomer([], { meshUpTo: count });
-    node.learns(...announced('new', ...Array.from({ length: count - 1 }, (_, at) => `m${at}`)));
-    node.waits(3_000);
-    expect(requests(node.meets('a'))).toEqual([`a: request /${length} needed`]);
+    node.receiveGossip(
+      ...announcements('new', ...Array.from({ length: count - 1 }, (_, at) => `m${at}`)),
+    );
+    node.advance(3_000);
+    expect(requests(node.connect('a'))).toEqual([`a: request /${length} needed`]);
   });
 
   it('is also the fair share for a refill, however few addresses are in use', () => {
-    const piece = pieceOf(granted('10.0.1.0/26', 'new'));
+    const piece = grantedHolding(grantRecord('10.0.1.0/26', 'new'));
     const holdings = [{ ...piece, use: 'committed' as const }];
-    const node = running({ member: 'new', past: { holdings } });
-    expect(requests(node.meets('a'))).toEqual(['a: request /17']);
+    const node = bootedNode({ member: 'new', past: { holdings } });
+    expect(requests(node.connect('a'))).toEqual(['a: request /17']);
   });
 });
 
@@ -241,7 +253,7 @@ describe('a refusal that says "rolled-back"', () => {
 
   it('is disputed, with an alarm, if the requester knows of fewer grants than the donor', () => {
     const node = newcomer(['a']);
-    const effects = node.take({ type: 'message', from: 'a', message: rolledBack(2) });
+    const effects = node.applyRaw({ type: 'message', from: 'a', message: rolledBack(2) });
     const denial = { type: 'request', inCounter: 0, denies: 2 };
     expect(effects).toContainEqual(
       expect.objectContaining({ to: 'a', message: expect.objectContaining(denial) }),

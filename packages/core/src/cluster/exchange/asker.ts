@@ -11,37 +11,42 @@ import { alarm } from '../../diagnostics/index.ts';
 import { isTradedOut, mayTrade } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { countInZones, servesZone } from '../../pool/zones.ts';
-import { capacityOf, freeCommitted, usableShares } from '../blocks/index.ts';
+import { capacityOf, countFreeAddresses, usableShares } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import {
   activeMembers,
-  answerMs,
+  answerTimeoutMs,
   isDeleted,
   isDraining,
-  isInReach,
+  mayBeReachable,
   ownersOf,
 } from '../members/index.ts';
-import { mayWriteOwn, readOwn } from '../register/index.ts';
+import { mayWriteRegister, readOwnRegister } from '../register/index.ts';
 import { firstSyncDeadlineMs } from '../replication/index.ts';
 import {
-  backlogOf,
-  type Demand,
+  backlogBlocks,
   estateOf,
   isLargeCluster,
   isOutsideZone,
   type NodeState,
   newDemand,
-  type Round,
-  raise,
+  type PoolDemand,
+  type RequestRound,
+  raiseAlarm,
   send,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { acceptedFrom } from '../writes/index.ts';
-import { deferIfUnable } from './ability.ts';
+import { storedAcceptCounter } from '../writes/index.ts';
+import { deferIfNotAccepting } from './ability.ts';
 import { floorField } from './generations.ts';
-import { partnerOf } from './partners.ts';
-import { foundNothing, isLeftOut, markOutOfReserve, oneAddress } from './scarce.ts';
+import { partnerState } from './partners.ts';
+import {
+  foundNoReserve,
+  isLongWithoutBlock,
+  markOutOfReserve,
+  starvedPrefixLength,
+} from './scarce.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
 
@@ -58,7 +63,7 @@ const maxDialledDonors = 32;
  * A round of requests for space prefers unconnected donors with plenty of space only until it has asked this many
  * donors. An unconnected donor may be powered off, which would delay a waiting container.
  */
-const maxFarFirst = 2;
+const maxUnconnectedTries = 2;
 
 /**
  * How many consecutive grants may arrive for a waiting ADD whose network excludes addresses before request rounds back
@@ -67,7 +72,7 @@ const maxFarFirst = 2;
 const maxUnhelpfulGrants = 16;
 
 /** The request state of a pool. It is created on first use, because pools can be added later. */
-function demandOf(state: NodeState, pool: string): Demand {
+function poolDemand(state: NodeState, pool: string): PoolDemand {
   const { demands } = sliceOf(state, 'exchange');
   const demand = demands.get(pool) ?? newDemand();
   demands.set(pool, demand);
@@ -75,7 +80,7 @@ function demandOf(state: NodeState, pool: string): Demand {
 }
 
 /** Why this node requests space. */
-interface Need {
+interface RequestReason {
   /**
    * True if this node has no block left to open. Its urgent round of requests then overrides any round or backoff that
    * only served to refill the reserve.
@@ -89,21 +94,23 @@ interface Need {
  * Starts a round of requests for space. Does nothing while a round or the pause after it lasts, or if this node could
  * accept no grant.
  */
-export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need): void {
+export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: RequestReason): void {
   const { state, env } = turn;
   if (env.nowMs < (firstSyncDeadlineMs(state) ?? 0)) return;
-  const demand = demandOf(state, pool.name);
+  const demand = poolDemand(state, pool.name);
   if (demand.round !== undefined && (demand.round.needed || !needed)) return;
   if (env.nowMs < demand.pausedUntilMs && (demand.pausesAll || !needed)) return;
-  if (deferIfUnable(turn)) return;
+  if (deferIfNotAccepting(turn)) return;
   // Count an ADD as waiting only if no address is free, because one may have been released since its plugin asked for a
   // block.
-  const isWaiting = state.wanted.has(pool.name) && freeCommitted(state, pool) === 0;
+  const isWaiting = state.wanted.has(pool.name) && countFreeAddresses(state, pool) === 0;
   const isStarved =
-    needed && (isWaiting || isLeftOut(turn, pool, demand.pauseMs)) && foundNothing(demand);
+    needed &&
+    (isWaiting || isLongWithoutBlock(turn, pool, demand.pauseMs)) &&
+    foundNoReserve(demand);
   if (isStarved) markOutOfReserve(turn, pool.name);
-  const length = isStarved ? oneAddress : wantedLength(turn, pool);
-  const round: Round = {
+  const length = isStarved ? starvedPrefixLength : prefixLengthToRequest(turn, pool);
+  const round: RequestRound = {
     length,
     needed,
     isChoosy,
@@ -123,38 +130,43 @@ export function requestSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need)
  * costs one record per transfer. A node requests more if its waiting ADDs need more, and a draining node requests
  * only that.
  */
-function wantedLength(turn: Turn, pool: Pool): number {
+function prefixLengthToRequest(turn: Turn, pool: Pool): number {
   const { zones } = turn.env.replica;
-  const served = pool.zone ? countInZones(pool.zone, zones) : activeMembers(turn).length;
+  const memberCount = pool.zone ? countInZones(pool.zone, zones) : activeMembers(turn).length;
   const owners = ownersOf(turn, pool.name).filter((owner) => !isDeleted(turn.state, owner));
-  const members = Math.max(2, served, owners.length);
+  const members = Math.max(2, memberCount, owners.length);
   const usableLength =
     pool.blockLength - Math.ceil(Math.log2(Math.max(1, capacityOf(pool).blocks)));
-  const fair = usableLength + Math.ceil(Math.log2(members));
-  const backlog = backlogOf(turn.state, pool.name, turn.env.nowMs);
-  const enough = Math.max(usableLength, pool.blockLength - Math.ceil(Math.log2(backlog)));
-  return isDraining(turn.state) ? enough : Math.min(enough, fair);
+  const fairLength = usableLength + Math.ceil(Math.log2(members));
+  const backlog = backlogBlocks(turn.state, pool.name, turn.env.nowMs);
+  const backlogLength = Math.max(usableLength, pool.blockLength - Math.ceil(Math.log2(backlog)));
+  return isDraining(turn.state) ? backlogLength : Math.min(backlogLength, fairLength);
 }
 
-function requestFromNextDonor(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
+function requestFromNextDonor(
+  turn: Turn,
+  pool: Pool,
+  demand: PoolDemand,
+  round: RequestRound,
+): void {
   const { state, env } = turn;
-  if (deferIfUnable(turn)) {
+  if (deferIfNotAccepting(turn)) {
     demand.round = undefined;
     return;
   }
   const donor = pool.zone ? pickInZone(turn, pool, round) : pickDonor(turn, pool, round);
-  if (donor === undefined) return pause(turn, demand, round);
+  if (donor === undefined) return backOff(turn, demand, round);
   round.tried.add(donor);
   round.asked = donor;
-  round.deadlineMs = env.nowMs + answerMs(state, donor, 'grant');
-  const inCounter = acceptedFrom(state, donor);
+  round.deadlineMs = env.nowMs + answerTimeoutMs(state, donor, 'grant');
+  const inCounter = storedAcceptCounter(state, donor);
   const { length, needed } = round;
   const floor = floorField(state, donor);
   send(turn, donor, { type: 'request', pool: pool.name, length, needed, inCounter, ...floor });
 }
 
 /** Ends a round of requests for space, and backs off. Each pause is twice the previous one, up to a limit. */
-function pause({ state, env }: Turn, demand: Demand, round: Round): void {
+function backOff({ state, env }: Turn, demand: PoolDemand, round: RequestRound): void {
   const { roundPauseMs, roundPauseMaxMs } = state.tuning;
   demand.round = undefined;
   demand.pauseMs = Math.min(Math.max(roundPauseMs, demand.pauseMs * 2), roundPauseMaxMs);
@@ -166,7 +178,7 @@ function pause({ state, env }: Turn, demand: Demand, round: Round): void {
  * Picks a donor among the members of the pool's zones and its other owners. If there is none, picks any one member,
  * whose refusal tells this node that no reserve is left.
  */
-function pickInZone(turn: Turn, pool: Pool, round: Round): MemberId | undefined {
+function pickInZone(turn: Turn, pool: Pool, round: RequestRound): MemberId | undefined {
   if (isOutsideZone(turn.state, pool.name)) return undefined;
   const { view, members } = turn.env.replica;
   const mayOwn = (member: MemberId): boolean =>
@@ -178,41 +190,48 @@ function pickInZone(turn: Turn, pool: Pool, round: Round): MemberId | undefined 
 function pickDonor(
   turn: Turn,
   pool: Pool,
-  round: Round,
+  round: RequestRound,
   mayOwn: (member: MemberId) => boolean = () => true,
 ): MemberId | undefined {
   const { state, env } = turn;
   if (!round.needed && round.tried.size >= maxRefillDonors) return undefined;
   const estate = estateOf(state);
-  const isBound = isTradedOut(estate);
+  const isAtPartnerLimit = isTradedOut(estate);
   const mayAsk = (member: MemberId): boolean =>
-    isInReach(turn, member) && !round.tried.has(member) && (!isBound || mayTrade(estate, member));
-  const hinted = round.hinted.find(mayAsk);
-  if (hinted !== undefined) return hinted;
-  const near = (member: MemberId): boolean =>
+    mayBeReachable(turn, member) &&
+    !round.tried.has(member) &&
+    (!isAtPartnerLimit || mayTrade(estate, member));
+  const suggestedDonor = round.hinted.find(mayAsk);
+  if (suggestedDonor !== undefined) return suggestedDonor;
+  const isConnectedDonor = (member: MemberId): boolean =>
     state.peers.get(member)?.connected === true && mayAsk(member) && mayOwn(member);
   if (!isLargeCluster(state) || !round.needed || round.tried.size >= maxDialledDonors) {
-    return drawByShare(turn, pool, state.peers.keys(), near);
+    return drawByShare(turn, pool, state.peers.keys(), isConnectedDonor);
   }
   // Consider unconnected owners too, because in a large cluster the biggest owners may not be among the few connected
   // peers.
   const { registers } = env.replica;
   const all = ownersOf(turn, pool.name);
-  const far = (member: MemberId): boolean =>
+  const isDiallableDonor = (member: MemberId): boolean =>
     member !== state.member &&
     !registers.isGone(member) &&
     !isDeleted(state, member) &&
     mayAsk(member);
   const shares = usableShares(env.replica.view, pool);
-  const plenty = 2n * sizeOf({ ...prefixOf(pool.prefix), length: round.length });
-  const hasPlenty = (member: MemberId): boolean => (shares.get(member) ?? 0n) >= plenty;
+  const ampleShare = 2n * sizeOf({ ...prefixOf(pool.prefix), length: round.length });
+  const hasAmpleShare = (member: MemberId): boolean => (shares.get(member) ?? 0n) >= ampleShare;
   return (
-    drawByShare(turn, pool, state.peers.keys(), (member) => near(member) && hasPlenty(member)) ??
-    (round.tried.size < maxFarFirst
-      ? drawByShare(turn, pool, all, (member) => far(member) && hasPlenty(member))
+    drawByShare(
+      turn,
+      pool,
+      state.peers.keys(),
+      (member) => isConnectedDonor(member) && hasAmpleShare(member),
+    ) ??
+    (round.tried.size < maxUnconnectedTries
+      ? drawByShare(turn, pool, all, (member) => isDiallableDonor(member) && hasAmpleShare(member))
       : undefined) ??
-    drawByShare(turn, pool, state.peers.keys(), near) ??
-    drawByShare(turn, pool, all, far)
+    drawByShare(turn, pool, state.peers.keys(), isConnectedDonor) ??
+    drawByShare(turn, pool, all, isDiallableDonor)
   );
 }
 
@@ -224,39 +243,43 @@ function drawByShare(
   mayAsk: (member: MemberId) => boolean,
 ): MemberId | undefined {
   const shares = usableShares(env.replica.view, pool);
-  const open: MemberId[] = [];
+  const candidates: MemberId[] = [];
   const weights: number[] = [];
   let sum = 0;
   for (const member of members) {
     if (!mayAsk(member)) continue;
     const weight = 1 + Number(shares.get(member) ?? 0n);
-    open.push(member);
+    candidates.push(member);
     weights.push(weight);
     sum += weight;
   }
   let point = env.random() * sum;
-  for (let at = 0; at < open.length; at += 1) {
-    point -= weights[at] as number;
-    if (point < 0) return open[at];
+  for (let index = 0; index < candidates.length; index += 1) {
+    point -= weights[index] as number;
+    if (point < 0) return candidates[index];
   }
-  return open.at(-1);
+  return candidates.at(-1);
 }
 
 /** Records why a donor refused a request for space, and asks the next donor. */
 export function onRefusal(turn: Turn, from: MemberId, message: Refusal): void {
   const { state } = turn;
   const pool = state.pools.get(message.pool);
-  const demand = pool && demandOf(state, pool.name);
-  if (message.reason === 'rolled-back' && !answerDoubt(turn, from, message)) return;
+  const demand = pool && poolDemand(state, pool.name);
+  if (message.reason === 'rolled-back' && !answerRollbackClaim(turn, from, message)) return;
   // Ignore the refusal of a specific block. It is not part of the round of requests, and says nothing about the donor's
   // other space.
   if (message.block !== undefined) return;
   if (demand?.round === undefined || demand.round.asked !== from) return;
-  learn(demand, from, message);
+  recordRefusal(demand, from, message);
   requestFromNextDonor(turn, pool as Pool, demand, demand.round);
 }
 
-function learn(demand: Demand, from: MemberId, { hint, message, reason }: Refusal): void {
+function recordRefusal(
+  demand: PoolDemand,
+  from: MemberId,
+  { hint, message, reason }: Refusal,
+): void {
   demand.answers.set(from, { left: hint.left, message, isDry: reason === 'no-reserve' });
   for (const member of hint.better) {
     if (!demand.round?.hinted.includes(member)) demand.round?.hinted.push(member);
@@ -269,12 +292,13 @@ function learn(demand: Demand, from: MemberId, { hint, message, reason }: Refusa
  * If many consecutive grants have not helped an ADD that excludes addresses, the node backs off as after a failed
  * round. Other members need those blocks and request them back, and each transfer costs a record.
  */
-export function roundSucceeded(turn: Turn, pool: string): void {
-  const demand = demandOf(turn.state, pool);
+export function completeRound(turn: Turn, pool: string): void {
+  const demand = poolDemand(turn.state, pool);
   const { round } = demand;
   demand.answers = new Map();
   demand.inVain = round?.isChoosy ? demand.inVain + 1 : 0;
-  if (round !== undefined && demand.inVain > maxUnhelpfulGrants) return pause(turn, demand, round);
+  if (round !== undefined && demand.inVain > maxUnhelpfulGrants)
+    return backOff(turn, demand, round);
   demand.round = undefined;
   demand.pauseMs = 0;
   demand.pausedUntilMs = 0;
@@ -282,7 +306,7 @@ export function roundSucceeded(turn: Turn, pool: string): void {
 }
 
 /** Asks the next donor for space in each pool whose current donor has not answered in time. */
-export function roundsDue(turn: Turn): void {
+export function expireDonorRequests(turn: Turn): void {
   const { state, env } = turn;
   for (const [name, demand] of sliceOf(state, 'exchange').demands) {
     const { round } = demand;
@@ -293,8 +317,8 @@ export function roundsDue(turn: Turn): void {
 }
 
 /** Clears the donors' last refusals from `status`, once this node has enough space. */
-export function forgetAnswers({ state }: Turn, pool: string): void {
-  const demand = demandOf(state, pool);
+export function clearDonorAnswers({ state }: Turn, pool: string): void {
+  const demand = poolDemand(state, pool);
   if (demand.round === undefined) demand.answers = new Map();
 }
 
@@ -302,7 +326,7 @@ export function forgetAnswers({ state }: Turn, pool: string): void {
  * Lets the next round of requests for space start at once, after a change that may help, such as a new connection.
  * Without `pool`, applies to all pools.
  */
-export function endPause({ state, env }: Turn, pool?: string): void {
+export function endBackoff({ state, env }: Turn, pool?: string): void {
   for (const [name, demand] of sliceOf(state, 'exchange').demands) {
     if (pool !== undefined && name !== pool) continue;
     demand.pausedUntilMs = Math.min(demand.pausedUntilMs, env.nowMs);
@@ -311,15 +335,15 @@ export function endPause({ state, env }: Turn, pool?: string): void {
 }
 
 /** Resets the backoff of requests for space because a container has begun to wait. The next round starts at once. */
-export function resetPause(turn: Turn, pool: string): void {
-  const demand = demandOf(turn.state, pool);
+export function resetBackoff(turn: Turn, pool: string): void {
+  const demand = poolDemand(turn.state, pool);
   demand.pauseMs = 0;
   demand.pausedUntilMs = 0;
 }
 
 /** Requests no reserve for a while. During a burst in a small pool, each refill would cost four writes for one block. */
 export function postponeRefill({ state, env }: Turn, pool: string): void {
-  const demand = demandOf(state, pool);
+  const demand = poolDemand(state, pool);
   if (demand.pausesAll || demand.round?.needed) return;
   demand.round = undefined;
   demand.pausedUntilMs = env.nowMs + state.tuning.requestTimeoutMs;
@@ -341,18 +365,18 @@ export function onDonorDisconnected({ state, env }: Turn, member: MemberId): voi
  *
  * Returns false while the donor is not known to be right. The refusal then does not advance the round.
  */
-function answerDoubt(turn: Turn, from: MemberId, message: Refusal): boolean {
+function answerRollbackClaim(turn: Turn, from: MemberId, message: Refusal): boolean {
   const { acknowledged, pool } = message;
   const inCounter = estateOf(turn.state).in[from] ?? 0;
-  const isNoMore = acknowledged !== undefined && inCounter >= acknowledged;
-  if (!readAgain(turn, from, isNoMore) || isNoMore) return false;
+  const countersAgree = acknowledged !== undefined && inCounter >= acknowledged;
+  if (!rereadRegisterOnce(turn, from, countersAgree) || countersAgree) return false;
   if (acknowledged !== undefined) {
     const length = turn.state.pools.get(pool)?.blockLength ?? 0;
     const denial = { inCounter, denies: acknowledged, ...floorField(turn.state, from) };
     send(turn, from, { type: 'request', pool, length, needed: false, ...denial });
   }
   const args = { member: from, detail: message.message };
-  raise(turn, from, alarm('rolled-back', 'donor-refuses', args));
+  raiseAlarm(turn, from, alarm('rolled-back', 'donor-refuses', args));
   return true;
 }
 
@@ -361,12 +385,12 @@ function answerDoubt(turn: Turn, from: MemberId, message: Refusal): boolean {
  * finished. The donor may know more than this node, because other members may have completed one of this node's writes
  * while it was partitioned.
  */
-function readAgain(turn: Turn, from: MemberId, isNoMore: boolean): boolean {
+function rereadRegisterOnce(turn: Turn, from: MemberId, countersAgree: boolean): boolean {
   const { proposing, isRead } = turn.state.register;
   if (proposing === undefined) return true;
-  const partner = partnerOf(turn, from);
+  const partner = partnerState(turn, from);
   const isNew = !partner.isDoubtRead;
-  partner.isDoubtRead = !isNoMore;
-  if (isNew && !isNoMore && isRead) readOwn(turn);
-  return !isNew && mayWriteOwn(turn.state);
+  partner.isDoubtRead = !countersAgree;
+  if (isNew && !countersAgree && isRead) readOwnRegister(turn);
+  return !isNew && mayWriteRegister(turn.state);
 }

@@ -14,7 +14,7 @@ import { maxPredecessors } from '../../entries/index.ts';
 import { containing, type Estate, reservedBlock } from '../../estate/index.ts';
 import { type Message, maxOffers } from '../contract/index.ts';
 import { estateOf, type Intent, type State, type Turn } from '../state/index.ts';
-import { partnerOf } from './partners.ts';
+import { partnerState } from './partners.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
 type BlockGrant = Extract<Intent, { kind: 'grant' }> & { readonly prefix: Cidr };
@@ -28,10 +28,10 @@ const grantWaitMs = 400;
 const acceptWaitMs = 700;
 
 /** Adds a request for a block to its sender's batch of requests. Ignores a request without the `batch` field. */
-export function noteBatch(turn: Turn, from: MemberId, { batch: position, block }: Request): void {
+export function addToBatch(turn: Turn, from: MemberId, { batch: position, block }: Request): void {
   const { env } = turn;
   if (position === undefined || block === undefined) return;
-  const partner = partnerOf(turn, from);
+  const partner = partnerState(turn, from);
   if (partner.batch === undefined || env.nowMs - partner.batch.atMs >= acceptWaitMs)
     partner.batch = { atMs: env.nowMs, blocks: [], isComplete: false };
   // Limit the batch to the most that a donor offers: `maxOffers` reserve blocks, and as many open ones.
@@ -45,10 +45,13 @@ export function noteBatch(turn: Turn, from: MemberId, { batch: position, block }
  */
 export function postponedUntilMs(state: State, intents: readonly Intent[]): number {
   const limits = { grantsMs: grantsDueMs(state, intents), acceptsMs: acceptsDueMs(state, intents) };
-  return intents.reduce((atMs, each) => Math.min(atMs, dueMs(state, each, limits)), Infinity);
+  return intents.reduce(
+    (atMs, each) => Math.min(atMs, intentDeadlineMs(state, each, limits)),
+    Infinity,
+  );
 }
 
-function dueMs(
+function intentDeadlineMs(
   state: State,
   intent: Intent,
   { grantsMs, acceptsMs }: { readonly grantsMs: number; readonly acceptsMs: number },
@@ -63,9 +66,9 @@ function dueMs(
       // grants, which is not urgent otherwise.
       return state.wanted.has(change.pool) ? -Infinity : grantsMs;
     case 'accept':
-      return isAwaited(state, change.from) ? acceptsMs : -Infinity;
+      return awaitsBatchFrom(state, change.from) ? acceptsMs : -Infinity;
     case 'acknowledged':
-      return acknowledgedDueMs(state, change.to);
+      return ackDeadlineMs(state, change.to);
     default:
       return -Infinity;
   }
@@ -95,15 +98,15 @@ function acceptsDueMs(state: State, intents: readonly Intent[]): number {
   );
   const { holdings } = estateOf(state);
   const batched = [...state.sought.values()].filter(({ isBatched }) => isBatched);
-  const isAnswered = batched.every(
+  const areAllAnswered = batched.every(
     ({ pool, block }) =>
       granted.some((prefix) => covers(prefix, prefixOf(block))) ||
       containing(holdings, pool.name, prefixOf(block)) !== undefined,
   );
-  return isAnswered ? -Infinity : Math.min(...batched.map(({ atMs }) => atMs)) + acceptWaitMs;
+  return areAllAnswered ? -Infinity : Math.min(...batched.map(({ atMs }) => atMs)) + acceptWaitMs;
 }
 
-function isAwaited({ sought }: State, member: MemberId): boolean {
+function awaitsBatchFrom({ sought }: State, member: MemberId): boolean {
   return [...sought.values()].some(({ donor, isBatched }) => isBatched && donor === member);
 }
 
@@ -111,7 +114,7 @@ function isAwaited({ sought }: State, member: MemberId): boolean {
  * Returns the deadline by which a donor must remove a batch's acknowledged grants from its outbox, to avoid resending
  * them. The donor postpones that write, because no container waits for it and the guardians are busy with the burst.
  */
-export function acknowledgedDueMs({ partners, tuning }: State, to: MemberId): number {
+export function ackDeadlineMs({ partners, tuning }: State, to: MemberId): number {
   return (partners.get(to)?.batch?.atMs ?? -Infinity) + tuning.resendMs;
 }
 
@@ -128,13 +131,13 @@ export function isBatched({ partners }: State, intent: Intent): intent is BlockG
  * A grant is not merged if its block is outside the reserve of `usable`, or goes to an earlier requester. Such a grant
  * will be refused, and the refusal must name the requested block.
  */
-export function joinGrants(state: State, usable: Estate, intents: readonly Intent[]): Intent[] {
+export function mergeGrants(state: State, usable: Estate, intents: readonly Intent[]): Intent[] {
   const groups = new Map<string, [BlockGrant, ...BlockGrant[]]>();
-  const taken = new Set<Cidr>();
+  const grantedPrefixes = new Set<Cidr>();
   const others: Intent[] = [];
   const isFree = ({ pool: name, prefix }: BlockGrant): boolean => {
     const pool = state.pools.get(name);
-    if (pool === undefined || taken.has(prefix)) return false;
+    if (pool === undefined || grantedPrefixes.has(prefix)) return false;
     return reservedBlock(usable, pool, prefixOf(prefix)) !== undefined;
   };
   for (const intent of intents) {
@@ -142,22 +145,22 @@ export function joinGrants(state: State, usable: Estate, intents: readonly Inten
       const key = `${intent.to} ${intent.pool}`;
       groups.set(key, [intent, ...(groups.get(key) ?? [])]);
     } else others.push(intent);
-    if (intent.kind === 'grant' && intent.prefix !== undefined) taken.add(intent.prefix);
+    if (intent.kind === 'grant' && intent.prefix !== undefined) grantedPrefixes.add(intent.prefix);
   }
-  const joined = [...groups.values()].flatMap((grants) =>
+  const merged = [...groups.values()].flatMap((grants) =>
     mergePrefixes(grants.map(({ prefix }) => prefixOf(prefix)))
-      .flatMap((prefix) => withinOneRecord(prefix, grants[0].length))
+      .flatMap((prefix) => splitToFitRecord(prefix, grants[0].length))
       .map((prefix) => ({
         ...grants[0],
         prefix: formatPrefix(prefix),
         length: prefix.length,
       })),
   );
-  return [...joined, ...others];
+  return [...merged, ...others];
 }
 
 /** Splits a prefix that has more blocks than a record may have predecessors. */
-function withinOneRecord(prefix: Prefix, blockLength: number): readonly Prefix[] {
+function splitToFitRecord(prefix: Prefix, blockLength: number): readonly Prefix[] {
   if (2 ** (blockLength - prefix.length) <= maxPredecessors) return [prefix];
-  return (halves(prefix) ?? []).flatMap((half) => withinOneRecord(half, blockLength));
+  return (halves(prefix) ?? []).flatMap((half) => splitToFitRecord(half, blockLength));
 }

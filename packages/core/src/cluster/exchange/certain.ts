@@ -15,28 +15,28 @@ import {
 } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
-  estateFor,
   isClosableOnRequest,
   isMovable,
   noteRequestedInHoldDown,
+  usableEstate,
   withdrawIfEmpty,
   yieldStickyBlock,
 } from '../blocks/index.ts';
-import { type BlockStock, maxCounted } from '../contract/index.ts';
-import { isInReach } from '../members/index.ts';
+import { type BlockStock, maxCensusItems } from '../contract/index.ts';
+import { mayBeReachable } from '../members/index.ts';
 import {
   blockKey,
   estateOf,
-  isAwaitedHere,
   isOfflineBlock,
   isSticky,
+  isStickyAwaited,
   send,
   type Turn,
 } from '../state/index.ts';
-import { acceptedFrom } from '../writes/index.ts';
-import { deferIfUnable } from './ability.ts';
+import { storedAcceptCounter } from '../writes/index.ts';
+import { deferIfNotAccepting } from './ability.ts';
 import { floorField } from './generations.ts';
-import { graceMs } from './scarce.ts';
+import { emptyBlockGraceMs } from './scarce.ts';
 
 /**
  * Requests a specific block from its owner. `isWaiting` means that a container waits for an address. `isRequested`
@@ -51,12 +51,12 @@ export function requestSpecificBlock(
   batch?: 'more' | 'last',
 ): void {
   const { state, env } = turn;
-  const owned = env.replica.view.lookup(pool.name, block);
-  if (owned === undefined || owned.disputed || owned.owner === state.member) return;
-  if (!isInReach(turn, owned.owner) || deferIfUnable(turn)) return;
-  const inCounter = acceptedFrom(state, owned.owner);
+  const viewEntry = env.replica.view.lookup(pool.name, block);
+  if (viewEntry === undefined || viewEntry.disputed || viewEntry.owner === state.member) return;
+  if (!mayBeReachable(turn, viewEntry.owner) || deferIfNotAccepting(turn)) return;
+  const inCounter = storedAcceptCounter(state, viewEntry.owner);
   const { name, blockLength: length } = pool;
-  const counters = { inCounter, ...floorField(state, owned.owner) };
+  const counters = { inCounter, ...floorField(state, viewEntry.owner) };
   const request = {
     type: 'request',
     pool: name,
@@ -65,7 +65,7 @@ export function requestSpecificBlock(
     block,
     ...counters,
   } as const;
-  send(turn, owned.owner, {
+  send(turn, viewEntry.owner, {
     ...request,
     ...(isWaiting && { isWaiting }),
     ...(isRequested && { isRequested }),
@@ -77,13 +77,13 @@ export function requestSpecificBlock(
  * Why this node cannot grant this block now, or undefined if it can. Starts closing an unused open block, so that a
  * repeated request succeeds.
  */
-export function whyNotThis(
+export function whyNotGrantable(
   turn: Turn,
   pool: Pool,
   block: Cidr,
 ): Diagnostic<'no-reserve'> | undefined {
   const prefix = prefixOf(block);
-  const usable = estateFor(turn, 'grantNamed');
+  const usable = usableEstate(turn, 'grantNamed');
   const isBlock = prefix.length === pool.blockLength;
   if (!isBlock) return grantRefusal('no-reserve', 'not-a-block', {});
   if (isOfflineBlock(turn.state, pool.name, block))
@@ -92,19 +92,19 @@ export function whyNotThis(
     return grantRefusal('no-reserve', 'in-use', {});
   if (reservedBlock(usable, pool, prefix) === undefined) {
     const hasReserve =
-      reserveBlocks(estateFor(turn, 'count').holdings, pool.name, pool.blockLength) > 0;
-    withdrawIfEmpty(turn, { pool: pool.name, prefix: block }, graceMs, hasReserve);
-    const has = ({ holdings }: Estate): boolean =>
+      reserveBlocks(usableEstate(turn, 'count').holdings, pool.name, pool.blockLength) > 0;
+    withdrawIfEmpty(turn, { pool: pool.name, prefix: block }, emptyBlockGraceMs, hasReserve);
+    const containsBlock = ({ holdings }: Estate): boolean =>
       containing(holdings, pool.name, prefix) !== undefined;
-    const isWithheld = has(estateOf(turn.state)) && !has(usable);
+    const isWithheld = containsBlock(estateOf(turn.state)) && !containsBlock(usable);
     return grantRefusal('no-reserve', isWithheld ? 'withheld' : 'in-use', {});
   }
-  return whyNoFragment(turn, pool);
+  return checkFragmentation(turn, pool);
 }
 
 /** True for a sticky address that is about to go to a container on a node other than the requester. */
 export function isContended({ state }: Turn, from: MemberId, pool: string, block: Cidr): boolean {
-  if (isAwaitedHere(state, pool, block)) return true;
+  if (isStickyAwaited(state, pool, block)) return true;
   const { to = from } = state.promised.get(blockKey(pool, block)) ?? {};
   return to !== from && isSticky(state, pool, block);
 }
@@ -113,80 +113,86 @@ export function isContended({ state }: Turn, from: MemberId, pool: string, block
 export function isIdleSticky({ state }: Turn, pool: string, prefix: Cidr): boolean {
   const key = blockKey(pool, prefix);
   const { phase, used } = state.blocks.get(key) ?? {};
-  const stays = isOfflineBlock(state, pool, prefix) || state.held.has(key);
-  return phase === 'open' && used === 0 && isSticky(state, pool, prefix) && !stays;
+  const isImmovable = isOfflineBlock(state, pool, prefix) || state.held.has(key);
+  return phase === 'open' && used === 0 && isSticky(state, pool, prefix) && !isImmovable;
 }
 
 /**
  * What the owner does about the block of a requested address. With neither field, it grants the block from its reserve.
  */
-interface Verdict {
-  readonly why?: Diagnostic<'no-reserve'> | undefined;
+interface GrantDecision {
+  readonly refusal?: Diagnostic<'no-reserve'> | undefined;
   /** True if the block closes or is already closing. The owner grants it to the requester afterwards. */
-  readonly closes?: boolean;
+  readonly shouldClose?: boolean;
 }
 
 /**
- * Decides whether this node can grant a block in which another node's container has requested an address. `seen` is the
+ * Decides whether this node can grant a block in which another node's container has requested an address. `usage` is the
  * block's current state in the run directory.
  */
 export function checkRequestedBlock(
   turn: Turn,
   pool: Pool,
   block: Cidr,
-  seen?: BlockStock,
-): Verdict {
+  usage?: BlockStock,
+): GrantDecision {
   const { state } = turn;
   const estate = estateOf(state);
   const prefix = prefixOf(block);
-  const stays = (cause: 'not-a-block' | 'moving' | 'hold-down' | 'withheld'): Verdict => ({
-    why: grantRefusal('no-reserve', cause, {}),
+  const refuse = (cause: 'not-a-block' | 'moving' | 'hold-down' | 'withheld'): GrantDecision => ({
+    refusal: grantRefusal('no-reserve', cause, {}),
   });
-  if (prefix.length !== pool.blockLength) return stays('not-a-block');
+  if (prefix.length !== pool.blockLength) return refuse('not-a-block');
   const use = containing(estate.holdings, pool.name, prefix)?.use;
-  if (use === undefined || isAwaitedHere(state, pool.name, block)) return stays('moving');
+  if (use === undefined || isStickyAwaited(state, pool.name, block)) return refuse('moving');
   if (use === 'resting') {
     noteRequestedInHoldDown(turn, { pool: pool.name, prefix: block });
-    return stays('hold-down');
+    return refuse('hold-down');
   }
-  const usable = estateFor(turn, 'grantNamed');
-  const verdict = use === 'committed' ? checkOpenBlock(turn, pool, block, seen) : {};
-  if (verdict.why?.cause === 'in-use') return verdict;
-  if (containing(usable.holdings, pool.name, prefix) === undefined) return stays('withheld');
-  const why = whyNoFragment(turn, pool);
-  return why === undefined ? verdict : { why };
+  const usable = usableEstate(turn, 'grantNamed');
+  const verdict = use === 'committed' ? checkOpenBlock(turn, pool, block, usage) : {};
+  if (verdict.refusal?.cause === 'in-use') return verdict;
+  if (containing(usable.holdings, pool.name, prefix) === undefined) return refuse('withheld');
+  const refusal = checkFragmentation(turn, pool);
+  return refusal === undefined ? verdict : { refusal };
 }
 
-function checkOpenBlock(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock): Verdict {
+function checkOpenBlock(
+  turn: Turn,
+  { name }: Pool,
+  prefix: Cidr,
+  usage?: BlockStock,
+): GrantDecision {
   const { state } = turn;
   const block = state.blocks.get(blockKey(name, prefix));
-  const { used = 0, cooldownMs = 0 } = seen ?? { used: block?.used };
-  if (used > 0) return { why: grantRefusal('no-reserve', 'in-use', {}) };
+  const { used = 0, cooldownMs = 0 } = usage ?? { used: block?.used };
+  if (used > 0) return { refusal: grantRefusal('no-reserve', 'in-use', {}) };
   if (isOfflineBlock(state, name, prefix) && !isMovable(state, { pool: name, prefix }))
-    return { why: grantRefusal('no-reserve', 'offline', {}) };
-  const moving = grantRefusal('no-reserve', 'moving', {});
+    return { refusal: grantRefusal('no-reserve', 'offline', {}) };
+  const movingRefusal = grantRefusal('no-reserve', 'moving', {});
   if (isSticky(state, name, prefix)) {
-    if (block?.phase === 'open') return { closes: true };
+    if (block?.phase === 'open') return { shouldClose: true };
     yieldStickyBlock(turn, { pool: name, prefix });
-    return { why: moving };
+    return { refusal: movingRefusal };
   }
   const isClosing = block?.phase === 'withdrawing';
-  const closes = isClosing || isClosableOnRequest(turn, name, prefix);
-  if (cooldownMs === 0) return closes ? { closes } : { why: moving };
+  const shouldClose = isClosing || isClosableOnRequest(turn, name, prefix);
+  if (cooldownMs === 0) return shouldClose ? { shouldClose } : { refusal: movingRefusal };
   // A single-address block in cooldown stays open for its owner. A larger block closes now, because automatic
   // allocations could otherwise keep it in use forever.
-  const why = grantRefusal('no-reserve', 'cooldown', { seconds: Math.ceil(cooldownMs / 1000) });
-  return { why, closes: isClosing || (closes && (block?.usable ?? 0) > 1) };
+  const refusal = grantRefusal('no-reserve', 'cooldown', { seconds: Math.ceil(cooldownMs / 1000) });
+  return { refusal, shouldClose: isClosing || (shouldClose && (block?.usable ?? 0) > 1) };
 }
 
 /**
  * Refuses if the estate is too fragmented. Granting one block splits the prefix around it, and a census reply must list
  * every fragment.
  */
-function whyNoFragment({ state }: Turn, pool: Pool): Diagnostic<'no-reserve'> | undefined {
+function checkFragmentation({ state }: Turn, pool: Pool): Diagnostic<'no-reserve'> | undefined {
   const estate = estateOf(state);
   const depth = pool.blockLength - prefixOf(pool.prefix).length;
-  const maxPieces = (maxCounted * 3) / 4 - depth;
-  const isCrumbled = estate.holdings.length > maxPieces && heldPrefixes(estate).length > maxPieces;
-  return isCrumbled ? grantRefusal('no-reserve', 'fragmented', {}) : undefined;
+  const maxPieces = (maxCensusItems * 3) / 4 - depth;
+  const isFragmented =
+    estate.holdings.length > maxPieces && heldPrefixes(estate).length > maxPieces;
+  return isFragmented ? grantRefusal('no-reserve', 'fragmented', {}) : undefined;
 }

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
-import { ended } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
+import { sealProof } from '../reducer/testEntries.ts';
+import { bootedNode } from '../reducer/testNode.ts';
 
 /** How many grant counters remain, two minutes later, of a node that granted space to `count` members. */
 function after(count: number, isGone: boolean) {
   const members = Array.from({ length: count }, (_, at) => `m${at}`);
-  const node = running({ past: { out: Object.fromEntries(members.map((each) => [each, 2])) } });
-  if (isGone) node.learns(...members.map(ended));
-  node.waits(70_000);
-  node.waits(70_000);
+  const node = bootedNode({ past: { out: Object.fromEntries(members.map((each) => [each, 2])) } });
+  if (isGone) node.receiveGossip(...members.map(sealProof));
+  node.advance(70_000);
+  node.advance(70_000);
   return Object.keys(node.estate.out).length;
 }
 

@@ -8,7 +8,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import { isHalfFull } from '../../replica/limits.ts';
 import { storesRegisterAlone } from '../register/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay } from '../writes/index.ts';
+import { isChangePending, queueIntent } from '../writes/index.ts';
 
 // Once per heartbeat, an owner coalesces its fragmented prefixes. Otherwise every `forget` would split the space
 // further, because a reclaim takes one record per holding.
@@ -23,23 +23,23 @@ const maxCoalesceRecords = 16;
 /**
  * Caches the lists of holdings that have nothing to coalesce. They are immutable, and seldom change between heartbeats.
  */
-const compact = new WeakSet<Estate['holdings']>();
+const alreadyCoalesced = new WeakSet<Estate['holdings']>();
 
 /** Queues `coalesce` records for adjacent holdings. */
-export function coalesceDue(turn: Turn): void {
+export function coalesceHoldings(turn: Turn): void {
   const { state, env } = turn;
   const estate = estateOf(state);
-  if (compact.has(estate.holdings) || !mayCoalesce(turn)) return;
-  if (estate.unpublished !== undefined || isChangeOnItsWay(state, 'coalesce')) return;
+  if (alreadyCoalesced.has(estate.holdings) || !mayCoalesce(turn)) return;
+  if (estate.unpublished !== undefined || isChangePending(state, 'coalesce')) return;
   // Stop coalescing at half of the publishing limit. The other half is kept for essential entries.
   if (isHalfFull(env.replica.published(state.member))) return;
-  const holdings = estate.holdings.filter((holding) => isShown(turn, holding));
+  const holdings = estate.holdings.filter((holding) => matchesView(turn, holding));
   const bodies = coalesceBodies({ ...estate, holdings }, state.network);
   if (bodies.length === 0 && holdings.length === estate.holdings.length)
-    compact.add(estate.holdings);
+    alreadyCoalesced.add(estate.holdings);
   for (const body of bodies.slice(0, maxCoalesceRecords)) {
     const record = signRecord(env.signer, body);
-    intend(turn, { kind: 'change', change: { kind: 'coalesce', record } });
+    queueIntent(turn, { kind: 'change', change: { kind: 'coalesce', record } });
   }
 }
 
@@ -60,9 +60,9 @@ export function mayCoalesce({ state, env }: Turn): boolean {
  * True if the ownership view shows the holding's own record, undisputed. Only such holdings are coalesced, because an
  * invalid or disputed record would affect the whole merged prefix.
  */
-function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
-  const shown = env.replica.view.lookup(pool, prefix);
-  return shown?.record === record && !shown.disputed;
+function matchesView({ env }: Turn, { pool, prefix, record }: Holding): boolean {
+  const viewEntry = env.replica.view.lookup(pool, prefix);
+  return viewEntry?.record === record && !viewEntry.disputed;
 }
 
 // This section drops the grant counters of departed members, so that a register does not grow with its past partners.
@@ -80,7 +80,7 @@ const pruneBatchSize = 64;
 export const retiredCountersToKeep = 16;
 
 /** Drops from this node's register the grant counters of departed members that it no longer needs. */
-export function pruneDue(turn: Turn): void {
+export function pruneGrantCounters(turn: Turn): void {
   if (!turn.state.booted || turn.state.quarantined) return;
   pruneRecipients(turn);
   pruneDonors(turn);
@@ -90,7 +90,7 @@ function pruneDonors(turn: Turn): void {
   const { state, env } = turn;
   const { checkpoint } = env.replica;
   const estate = estateOf(state);
-  if (checkpoint === undefined || estate.sealed || isChangeOnItsWay(state, 'dropCounter')) return;
+  if (checkpoint === undefined || estate.sealed || isChangePending(state, 'dropCounter')) return;
   const retired = Object.keys(estate.in)
     .filter((member) => isRetired(env.replica, member))
     .map((member) => ({ member, last: lastGeneration(estate, member) }))
@@ -99,23 +99,23 @@ function pruneDonors(turn: Turn): void {
   // lock out all new donors.
   const floor = Math.min(retired.at(-retiredCountersToKeep)?.last ?? 0, checkpoint.generation);
   for (const { member } of retired.filter(({ last }) => last < floor).slice(0, pruneBatchSize)) {
-    intend(turn, { kind: 'change', change: { kind: 'dropCounter', member } });
+    queueIntent(turn, { kind: 'change', change: { kind: 'dropCounter', member } });
   }
 }
 
 function pruneRecipients(turn: Turn): void {
   const { state } = turn;
   const { out } = estateOf(state);
-  if (isChangeOnItsWay(state, 'prune')) return;
-  const departed = Object.keys(out).filter((member) => isSettled(turn, member));
+  if (isChangePending(state, 'prune')) return;
+  const departed = Object.keys(out).filter((member) => isPrunable(turn, member));
   if (departed.length < pruneBatchSize) return;
   for (const member of departed.slice(0, pruneBatchSize)) {
-    intend(turn, { kind: 'change', change: { kind: 'prune', member } });
+    queueIntent(turn, { kind: 'change', change: { kind: 'prune', member } });
   }
 }
 
 /** True for a member that has departed for certain, and to which no grant is outstanding. */
-function isSettled({ state, env }: Turn, member: MemberId): boolean {
+function isPrunable({ state, env }: Turn, member: MemberId): boolean {
   const { registers } = env.replica;
   if (!registers.isGone(member) || registers.isOverridden(member)) return false;
   return estateOf(state).outbox.every(({ to }) => to !== member);

@@ -1,8 +1,16 @@
 import { describe, expect, it, vi } from 'vitest';
 import { acknowledgedCounter } from '../../estate/index.ts';
 import type { Message } from '../contract/index.ts';
-import { announced, ended, founder, granted, pieceOf, pool, root } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
+import {
+  announcements,
+  founder,
+  grantedHolding,
+  grantRecord,
+  pool,
+  root,
+  sealProof,
+} from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
 
@@ -13,8 +21,8 @@ function request(more: Partial<Request> = {}): Request {
 
 /** A founder that granted `b` two blocks, of which the first is acknowledged. */
 function givenTwo(): TestNode {
-  const donor = running();
-  donor.meets('b');
+  const donor = bootedNode();
+  donor.connect('b');
   for (const inCounter of [0, 1]) {
     donor.receive('b', { type: 'ack', counter: inCounter });
     donor.receive('b', request({ inCounter }));
@@ -26,7 +34,7 @@ function givenTwo(): TestNode {
 
 describe('a donor refuses', () => {
   it('"unknown-pool": it has no pool of that name', () => {
-    const said = running().receive('b', request({ pool: 'other' }));
+    const said = bootedNode().receive('b', request({ pool: 'other' }));
     expect(said).toEqual(['b: refusal unknown-pool']);
   });
 
@@ -35,20 +43,20 @@ describe('a donor refuses', () => {
   });
 
   it('"not-ready": it is in quarantine', () => {
-    const donor = running();
-    donor.take({ type: 'wiped', pool: pool.name, prefix: '10.0.0.0/26', lost: 'notes' });
+    const donor = bootedNode();
+    donor.applyRaw({ type: 'wiped', pool: pool.name, prefix: '10.0.0.0/26', lost: 'notes' });
     expect(donor.isQuarantined).toBe(true);
     expect(donor.receive('b', request())).toEqual(['b: refusal not-ready']);
   });
 
   it('"not-ready": it is leaving', () => {
-    const donor = running();
-    donor.take({ type: 'leave' });
+    const donor = bootedNode();
+    donor.applyRaw({ type: 'leave' });
     expect(donor.receive('b', request())).toEqual(['b: refusal not-ready']);
   });
 
   it('"not-ready": its disk has just refused a write', () => {
-    const donor = running();
+    const donor = bootedNode();
     donor.isDiskSlow = true;
     donor.receive('b', request());
     donor.fail();
@@ -56,8 +64,8 @@ describe('a donor refuses', () => {
   });
 
   it('"not-ready": the requester has departed', () => {
-    const donor = running();
-    donor.learns(ended('b'));
+    const donor = bootedNode();
+    donor.receiveGossip(sealProof('b'));
     expect(donor.receive('b', request())).toEqual(['b: refusal not-ready']);
     expect(donor.estate.out).toEqual({});
   });
@@ -70,7 +78,7 @@ describe('a donor refuses', () => {
 
   it('"rolled-back", without an alarm: the counter is below an acknowledged one, as in a delayed request', () => {
     const answer = givenTwo()
-      .take({ type: 'message', from: 'b', message: request({ inCounter: 0 }) })
+      .applyRaw({ type: 'message', from: 'b', message: request({ inCounter: 0 }) })
       .find((effect) => effect.type === 'send');
     expect(answer?.message).toMatchObject({ reason: 'rolled-back', acknowledged: 1 });
   });
@@ -81,15 +89,15 @@ describe('a donor refuses', () => {
   });
 
   it('"quota": the requester already owns its quota of the pool', () => {
-    const holdings = [{ ...pieceOf({ body: root }), prefix: '10.0.0.0/17' }];
-    const donor = running({ past: { holdings }, tuning: { quota: 0.25 } });
-    donor.learns(granted('10.0.128.0/19', 'b'), granted('10.0.192.0/18', 'c'));
+    const holdings = [{ ...grantedHolding({ body: root }), prefix: '10.0.0.0/17' }];
+    const donor = bootedNode({ past: { holdings }, tuning: { quota: 0.25 } });
+    donor.receiveGossip(grantRecord('10.0.128.0/19', 'b'), grantRecord('10.0.192.0/18', 'c'));
     expect(donor.receive('c', request())).toEqual(['c: refusal quota']);
     expect(donor.receive('b', request()).join()).toMatch(/b: grant 1 of/);
   });
 
   it('"too-fast": the requester has exceeded its rate limit, which recovers with time', () => {
-    const donor = running({ tuning: { grantBurst: 2, grantsPerMinute: 60 } });
+    const donor = bootedNode({ tuning: { grantBurst: 2, grantsPerMinute: 60 } });
     const ask = (inCounter: number): string | undefined => {
       donor.receive('b', { type: 'ack', counter: inCounter });
       return donor.receive('b', request({ inCounter })).at(-1);
@@ -104,7 +112,7 @@ describe('a donor refuses', () => {
 
   it('"too-fast", for up to hours: the requester has already received thousands of grants', () => {
     const ask = (out: number, ms: number): string | undefined => {
-      const donor = running({ past: { out: { b: out } } });
+      const donor = bootedNode({ past: { out: { b: out } } });
       const next = (inCounter: number): string | undefined => {
         donor.receive('b', { type: 'ack', counter: inCounter });
         return donor.receive('b', request({ inCounter })).at(-1);
@@ -120,7 +128,7 @@ describe('a donor refuses', () => {
   });
 
   it('"quota": it has used half of its publishing limit', () => {
-    const donor = running();
+    const donor = bootedNode();
     const published = vi.spyOn(donor.replica, 'published');
     published.mockReturnValue({ entries: 131_071, bytes: 0 });
     expect(donor.receive('b', request()).join()).toContain('grant');
@@ -129,7 +137,7 @@ describe('a donor refuses', () => {
   });
 
   it('"no-reserve": nothing is left', () => {
-    const donor = running({ past: { holdings: [] } });
+    const donor = bootedNode({ past: { holdings: [] } });
     expect(donor.receive('b', request())).toEqual(['b: refusal no-reserve']);
   });
 });
@@ -138,69 +146,69 @@ describe('a donor with its last blocks in reserve', () => {
   const tuning = { reserveBlocks: 2_000 };
 
   it('refuses a requester that is only refilling its reserve', () => {
-    const said = running({ tuning }).receive('b', request({ needed: false }));
+    const said = bootedNode({ tuning }).receive('b', request({ needed: false }));
     expect(said).toEqual(['b: refusal no-reserve']);
   });
 
   it('grants one to a requester that urgently needs a block', () => {
-    expect(running({ tuning }).receive('b', request())).toContain('b: grant 1 of 10.0.0.64/26');
+    expect(bootedNode({ tuning }).receive('b', request())).toContain('b: grant 1 of 10.0.0.64/26');
   });
 });
 
 describe('a grant', () => {
   it('is stored, then sent', () => {
-    const donor = running();
+    const donor = bootedNode();
     donor.isDiskSlow = true;
     expect(donor.receive('b', request())).toEqual(['persist']);
     expect(donor.store()).toEqual(['b: grant 1 of 10.0.0.64/26']);
   });
 
   it('is not sent until its failed write has been retried successfully', () => {
-    const donor = running();
+    const donor = bootedNode();
     donor.isDiskSlow = true;
     donor.receive('b', request());
     expect(donor.fail()).toEqual(['alarm storage']);
     expect(donor.estate.out).toEqual({});
-    expect(donor.waits(1_000)).toEqual(['persist']);
+    expect(donor.advance(1_000)).toEqual(['persist']);
     expect(donor.store()).toEqual(['b: grant 1 of 10.0.0.64/26']);
   });
 
   it('is sent again in reply to a repeated request, instead of a second grant', () => {
-    const donor = running();
+    const donor = bootedNode();
     const [, first] = donor.receive('b', request());
     expect(donor.receive('b', request())).toEqual([first]);
     expect(donor.estate.out).toEqual({ b: 1 });
   });
 
   it('counts as acknowledged when the counter in the next request includes it', () => {
-    const donor = running();
+    const donor = bootedNode();
     donor.receive('b', request());
     donor.receive('b', request({ inCounter: 1 }));
     expect(donor.estate.outbox).toEqual([]);
   });
 
   it('is sent again while it is not acknowledged, in pauses that double', () => {
-    const donor = running({ tuning: { resendMs: 1_000, resendMaxMs: 4_000 } });
-    donor.meets('b');
+    const donor = bootedNode({ tuning: { resendMs: 1_000, resendMaxMs: 4_000 } });
+    donor.connect('b');
     const [, grant] = donor.receive('b', request());
     const sentAt: number[] = [];
     for (let second = 1; second <= 12; second += 1) {
-      if (donor.waits(1_000).includes(grant as string)) sentAt.push(second);
+      if (donor.advance(1_000).includes(grant as string)) sentAt.push(second);
     }
     expect(sentAt).toEqual([1, 2, 4, 8, 12]);
   });
 
   it('is sent again when its recipient connects, and not while it is disconnected', () => {
-    const donor = running();
+    const donor = bootedNode();
     const [, grant] = donor.receive('b', request());
-    expect(donor.waits(10_000)).not.toContain(grant);
-    expect(donor.meets('b')).toEqual(['b: hello', grant]);
+    expect(donor.advance(10_000)).not.toContain(grant);
+    expect(donor.connect('b')).toEqual(['b: hello', grant]);
   });
 });
 
 describe('an acknowledgement', () => {
   it("makes the donor publish the grant's record and remove the grant from its outbox", () => {
-    const donor = running();
+    const donor = bootedNode();
     donor.receive('b', request());
     expect(donor.replica.view.shares(pool.name).get('b')).toBe(undefined);
     donor.receive('b', { type: 'ack', counter: 1 });
@@ -209,7 +217,7 @@ describe('an acknowledgement', () => {
   });
 
   it('of a grant that was never sent changes nothing', () => {
-    const donor = running();
+    const donor = bootedNode();
     donor.receive('b', request());
     expect(donor.receive('b', { type: 'ack', counter: 2 })).toEqual([]);
     expect(donor.estate.outbox).toHaveLength(1);
@@ -217,7 +225,7 @@ describe('an acknowledgement', () => {
 });
 
 it("each grant counts as one entry against the donor's publishing limit", () => {
-  const donor = running();
+  const donor = bootedNode();
   const before = donor.replica.published(founder).entries;
   for (let inCounter = 0; inCounter < 20; inCounter += 1) {
     donor.receive('b', request({ inCounter }));
@@ -227,18 +235,26 @@ it("each grant counts as one entry against the donor's publishing limit", () => 
 });
 
 it("a refusal reports the donor's remaining reserve, and the members that own more", () => {
-  const donor = running({ tuning: { quota: 0.25 } });
-  donor.learns(...announced('c', 'd'), granted('10.0.128.0/17', 'c'), granted('10.0.64.0/18', 'd'));
-  const [other] = donor.take({ type: 'message', from: 'd', message: request({ pool: 'other' }) });
+  const donor = bootedNode({ tuning: { quota: 0.25 } });
+  donor.receiveGossip(
+    ...announcements('c', 'd'),
+    grantRecord('10.0.128.0/17', 'c'),
+    grantRecord('10.0.64.0/18', 'd'),
+  );
+  const [other] = donor.applyRaw({
+    type: 'message',
+    from: 'd',
+    message: request({ pool: 'other' }),
+  });
   expect(other).toMatchObject({ message: { hint: { left: 0, better: [] } } });
-  const [full] = donor.take({ type: 'message', from: 'd', message: request() });
+  const [full] = donor.applyRaw({ type: 'message', from: 'd', message: request() });
   // Its register has 1,023 blocks beside the one that is open; the set shows it with a quarter of the pool.
   expect(full).toMatchObject({ message: { hint: { left: 1_023, better: ['c'] } } });
 });
 
 it('a donor grants space only once its record is in the set', () => {
-  const record = granted('10.0.4.0/22', 'b');
-  const node = running({ member: 'b', past: { holdings: [pieceOf(record)] } });
+  const record = grantRecord('10.0.4.0/22', 'b');
+  const node = bootedNode({ member: 'b', past: { holdings: [grantedHolding(record)] } });
   const message: Message = {
     type: 'request',
     pool: 'default',
@@ -247,12 +263,12 @@ it('a donor grants space only once its record is in the set', () => {
     inCounter: 0,
   };
   expect(node.receive('c', message)).toEqual(['c: refusal no-reserve']);
-  node.learns(record);
+  node.receiveGossip(record);
   expect(node.receive('c', message).join()).toContain('c: grant 1');
 });
 
 it('a donor refuses a member that a census has barred, and does not suspect a rollback', () => {
-  const node = running({ past: { shut: ['b'], out: { b: 1 } } });
+  const node = bootedNode({ past: { shut: ['b'], out: { b: 1 } } });
   const message: Message = {
     type: 'request',
     pool: 'default',

@@ -31,54 +31,54 @@ import { isHalfFull } from '../../replica/limits.ts';
 import {
   capacityOf,
   closeBlock,
-  estateFor,
   isClosable,
-  sizeIn,
+  overlapSize,
+  usableEstate,
   usableShares,
 } from '../blocks/index.ts';
 import type { BlockStock, FreeHint, Message, Piece, RefusalReason } from '../contract/index.ts';
 import { isBarredByCensus } from '../guarding/index.ts';
-import { readOwn } from '../register/index.ts';
+import { readOwnRegister } from '../register/index.ts';
 import {
   blockKey,
   estateOf,
   type Intent,
   isSticky,
   type NodeState,
-  raise,
+  raiseAlarm,
   send,
   sliceOf,
   type Turn,
   watermarksOf,
 } from '../state/index.ts';
-import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
-import { acknowledgedDueMs, noteBatch } from './batches.ts';
-import { checkRequestedBlock, isContended, isIdleSticky, whyNotThis } from './certain.ts';
-import { ownStamp } from './generations.ts';
+import { hasOutstandingGrant, isIntentPending, queueIntent } from '../writes/index.ts';
+import { ackDeadlineMs, addToBatch } from './batches.ts';
+import { checkRequestedBlock, isContended, isIdleSticky, whyNotGrantable } from './certain.ts';
+import { generationStamp } from './generations.ts';
 import { onAck, resendSoon, resendTo } from './outbox.ts';
-import { partnerOf } from './partners.ts';
+import { partnerState } from './partners.ts';
 import {
   freeBlockForStarved,
   isOutOfReserve,
   isStarvedRequest,
   markOutOfReserve,
 } from './scarce.ts';
-import { isStalled } from './stalled.ts';
+import { hasStalledGrant } from './stalled.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
-type Why = Diagnostic<RefusalReason>;
+type GrantRefusal = Diagnostic<RefusalReason>;
 
 /** Sends a refusal, with a hint about where free space is. */
 export function refuseRequest(
   turn: Turn,
   to: MemberId,
   { pool, block }: Pick<Request, 'pool' | 'block'>,
-  { code: reason, cause, message }: Why,
+  { code: reason, cause, message }: GrantRefusal,
   acknowledged?: number,
 ): void {
-  const hint = hintFor(turn, pool, to);
-  const about = block === undefined ? {} : { block, cause };
-  const refusal = { type: 'refusal' as const, pool, reason, message, hint, ...about };
+  const hint = freeSpaceHint(turn, pool, to);
+  const blockFields = block === undefined ? {} : { block, cause };
+  const refusal = { type: 'refusal' as const, pool, reason, message, hint, ...blockFields };
   send(turn, to, acknowledged === undefined ? refusal : { ...refusal, acknowledged });
 }
 
@@ -87,43 +87,43 @@ export function refuseGrant(
   turn: Turn,
   { to, pool, prefix: block }: Extract<Intent, { kind: 'grant' }>,
 ): void {
-  const { left } = hintFor(turn, pool, to);
+  const { left } = freeSpaceHint(turn, pool, to);
   const cause = left > 0 ? 'kept' : 'empty';
   const why = grantRefusal('no-reserve', block === undefined ? cause : 'moving', {});
   refuseRequest(turn, to, block === undefined ? { pool } : { pool, block }, why);
 }
 
-/** Handles a member's request for space. `seen` is the current state of the requested block in the run directory. */
-export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: BlockStock): void {
+/** Handles a member's request for space. `usage` is the current state of the requested block in the run directory. */
+export function onRequest(turn: Turn, from: MemberId, message: Request, usage?: BlockStock): void {
   const { state } = turn;
-  const refuse = (why: Why, acknowledged?: number): void =>
+  const refuse = (why: GrantRefusal, acknowledged?: number): void =>
     refuseRequest(turn, from, message, why, acknowledged);
   const pool = state.pools.get(message.pool);
   if (pool === undefined)
     return refuse(grantRefusal('unknown-pool', 'name', { pool: message.pool }));
-  const unready = whyNotReady(turn, from, pool.name);
-  if (unready !== undefined) return refuse(unready);
-  if ((ownStamp(turn).generation ?? 0) < (message.floor ?? 0))
+  const notReady = whyNotReady(turn, from, pool.name);
+  if (notReady !== undefined) return refuse(notReady);
+  if ((generationStamp(turn).generation ?? 0) < (message.floor ?? 0))
     return refuse(grantRefusal('not-ready', 'donor', {}));
   if (
     state.register.proposing !== undefined &&
     message.inCounter > (estateOf(state).out[from] ?? 0)
   ) {
-    readOwn(turn);
+    readOwnRegister(turn);
     return refuse(grantRefusal('not-ready', 'rereading', {}));
   }
   const problem = checkCounters(turn, from, message);
   if (problem !== undefined) return refuse(problem.why, problem.acknowledged);
-  noteBatch(turn, from, message);
+  addToBatch(turn, from, message);
   // Do not count grants that the requester has acknowledged as outstanding. During a batch of requests they stay in the
   // outbox for a moment, and must not block this request.
-  const settled = turn.env.nowMs < acknowledgedDueMs(state, from) ? message.inCounter : 0;
+  const ackedCounter = turn.env.nowMs < ackDeadlineMs(state, from) ? message.inCounter : 0;
   // Resend an outstanding grant instead of making another, unless the request names a block. The outstanding grant may
   // not contain that block.
-  if (message.block === undefined && isOutstanding(state, from, pool.name, settled)) {
+  if (message.block === undefined && hasOutstandingGrant(state, from, pool.name, ackedCounter)) {
     return resendTo(turn, from, message.inCounter);
   }
-  if (isStalled(turn, from)) {
+  if (hasStalledGrant(turn, from)) {
     resendSoon(turn, from);
     return refuse(grantRefusal('not-ready', 'unaccepted', {}));
   }
@@ -138,7 +138,7 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
   const { block } = message;
   if (block === undefined || message.isRequested !== true)
     return grantSpace(turn, from, pool, message);
-  const why = grantRequested(turn, from, pool, block, seen);
+  const why = grantRequestedBlock(turn, from, pool, block, usage);
   if (why !== undefined) refuse(why);
 }
 
@@ -146,73 +146,83 @@ export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: B
  * Grants the block of a requested address, or returns the reason for a refusal. The requester repeats its request while
  * the container waits.
  */
-function grantRequested(
+function grantRequestedBlock(
   turn: Turn,
   to: MemberId,
   pool: Pool,
   block: Cidr,
-  seen: BlockStock | undefined,
-): Why | undefined {
+  usage: BlockStock | undefined,
+): GrantRefusal | undefined {
   const { state } = turn;
   const isQueued = (intent: Intent): boolean =>
     intent.kind === 'grant' &&
     intent.to === to &&
     intent.pool === pool.name &&
     intent.prefix === block;
-  if (isOnItsWay(state, isQueued)) return undefined;
-  if (!mayHaveRequested(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
-  const { why, closes } = checkRequestedBlock(turn, pool, block, seen);
-  if (why !== undefined && !closes) return why;
-  const isRenewal = closes && state.promised.get(blockKey(pool.name, block))?.to === to;
-  const cost = isSticky(state, pool.name, block) ? stickyGrantTokens : waitingCost;
+  if (isIntentPending(state, isQueued)) return undefined;
+  if (!quotaAllowsBlock(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
+  const { refusal, shouldClose } = checkRequestedBlock(turn, pool, block, usage);
+  if (refusal !== undefined && !shouldClose) return refusal;
+  const isRenewal = shouldClose && state.promised.get(blockKey(pool.name, block))?.to === to;
+  const cost = isSticky(state, pool.name, block) ? stickyGrantTokens : waitingGrantTokens;
   if (!isRenewal && !takeToken(turn, to, cost)) return grantRefusal('too-fast', 'rate-limit', {});
   const grant = { kind: 'grant' as const, to, pool: pool.name, length: pool.blockLength };
-  if (closes) closeForRequester(turn, to, pool, block);
-  else intend(turn, { ...grant, minLeft: 0, prefix: block });
-  return why;
+  if (shouldClose) closeForRequester(turn, to, pool, block);
+  else queueIntent(turn, { ...grant, minLeft: 0, prefix: block });
+  return refusal;
 }
 
 /** Why this node, as a guardian, may not reclaim a block for `to`, which may be itself. The limits of a grant apply. */
-export function whyNoHandOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr): Why | undefined {
+export function whyNoBlockReclaim(
+  turn: Turn,
+  to: MemberId,
+  pool: Pool,
+  block: Cidr,
+): GrantRefusal | undefined {
   const { state, env } = turn;
-  const unready = whyNotReady(turn, to, pool.name);
-  if (unready !== undefined) return unready;
+  const notReady = whyNotReady(turn, to, pool.name);
+  if (notReady !== undefined) return notReady;
   if (isHalfFull(env.replica.published(state.member)))
     return grantRefusal('quota', 'published', {});
-  if (!mayHaveRequested(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
-  const isPaced = to === state.member || takeToken(turn, to, waitingCost);
-  return isPaced ? undefined : grantRefusal('too-fast', 'rate-limit', {});
+  if (!quotaAllowsBlock(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
+  const isWithinRateLimit = to === state.member || takeToken(turn, to, waitingGrantTokens);
+  return isWithinRateLimit ? undefined : grantRefusal('too-fast', 'rate-limit', {});
 }
 
 /** Grants space that any container may use, subject to the requester's quota and rate limit. */
 function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): void {
-  const refuse = (why: Why): void => refuseRequest(turn, from, message, why);
+  const refuse = (why: GrantRefusal): void => refuseRequest(turn, from, message, why);
   const { block } = message;
   const isWaiting = block !== undefined && message.isWaiting === true;
   const wantedLength = block === undefined ? message.length : pool.blockLength;
-  const length = withinQuota(turn, from, pool, wantedLength, isWaiting);
+  const length = lengthWithinQuota(turn, from, pool, wantedLength, isWaiting);
   if (length === undefined) return refuse(grantRefusal('quota', 'pool', {}));
   if (isWaiting && isContended(turn, from, pool.name, block))
     return refuse(grantRefusal('no-reserve', 'contended', {}));
-  const closes =
+  const shouldClose =
     isWaiting && (isClosable(turn, pool.name, block) || isIdleSticky(turn, pool.name, block));
-  const refusal = block === undefined || closes ? undefined : whyNotThis(turn, pool, block);
+  const refusal =
+    block === undefined || shouldClose ? undefined : whyNotGrantable(turn, pool, block);
   if (refusal !== undefined) return refuse(refusal);
-  if (!takeToken(turn, from, isWaiting ? waitingCost : 1))
+  if (!takeToken(turn, from, isWaiting ? waitingGrantTokens : 1))
     return refuse(grantRefusal('too-fast', 'rate-limit', {}));
-  if (closes) {
+  if (shouldClose) {
     markOutOfReserve(turn, pool.name);
     return closeForRequester(turn, from, pool, block);
   }
   const grant = { kind: 'grant' as const, to: from, pool: pool.name, length };
-  if (block !== undefined) return intend(turn, { ...grant, minLeft: 0, prefix: block });
-  if (isStarvedRequest(pool, message.length) && hintFor(turn, pool.name, from).left === 0)
+  if (block !== undefined) return queueIntent(turn, { ...grant, minLeft: 0, prefix: block });
+  if (isStarvedRequest(pool, message.length) && freeSpaceHint(turn, pool.name, from).left === 0)
     freeBlockForStarved(turn, pool.name, from);
-  intend(turn, { ...grant, minLeft: reserveToKeep(turn, pool, message) });
+  queueIntent(turn, { ...grant, minLeft: reserveToKeep(turn, pool, message) });
 }
 
 /** Returns why this node can grant nothing of the pool to a member now, or undefined if it can. */
-export function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): Why | undefined {
+export function whyNotReady(
+  { state, env }: Turn,
+  to: MemberId,
+  pool: string,
+): GrantRefusal | undefined {
   const isReady = state.booted && !state.quarantined && !state.isLeaving;
   if (!isReady || state.retryAtMs !== undefined) return grantRefusal('not-ready', 'donor', {});
   if (env.replica.registers.isGone(to) || isBarredByCensus(state, to))
@@ -248,7 +258,14 @@ export function grantEarmarkedBlock(
   if (to === undefined || turn.env.nowMs - atMs >= earmarkTimeoutMs) return;
   const why = isReleased ? whyNotReady(turn, to, pool) : grantRefusal('no-reserve', 'in-use', {});
   if (why !== undefined) return refuseRequest(turn, to, { pool, block: prefix }, why);
-  intend(turn, { kind: 'grant', to, pool, length: prefixOf(prefix).length, minLeft: 0, prefix });
+  queueIntent(turn, {
+    kind: 'grant',
+    to,
+    pool,
+    length: prefixOf(prefix).length,
+    minLeft: 0,
+    prefix,
+  });
 }
 
 /**
@@ -274,21 +291,21 @@ function checkCounters(
   turn: Turn,
   from: MemberId,
   { inCounter, denies }: Request,
-): { readonly why: Why; readonly acknowledged?: number } | undefined {
+): { readonly why: GrantRefusal; readonly acknowledged?: number } | undefined {
   const estate = estateOf(turn.state);
   const acknowledged = acknowledgedCounter(estate, from);
   const grantCount = estate.out[from] ?? 0;
   if (inCounter > grantCount) {
     const counts = { accepted: inCounter, granted: grantCount };
-    raise(turn, from, alarm('rolled-back', 'peer-ahead', { member: from, ...counts }));
+    raiseAlarm(turn, from, alarm('rolled-back', 'peer-ahead', { member: from, ...counts }));
     return { why: grantRefusal('rolled-back', 'ahead', counts) };
   }
   if (inCounter < acknowledged) {
     const counts = { accepted: inCounter, acknowledged };
     const why = grantRefusal('rolled-back', 'behind', counts);
-    const isProven = denies !== undefined && denies <= acknowledged && inCounter < denies;
-    if (!isProven) return { why, acknowledged };
-    raise(turn, from, alarm('rolled-back', 'peer-behind', { member: from, ...counts }));
+    const isDenialProven = denies !== undefined && denies <= acknowledged && inCounter < denies;
+    if (!isDenialProven) return { why, acknowledged };
+    raiseAlarm(turn, from, alarm('rolled-back', 'peer-behind', { member: from, ...counts }));
     return { why };
   }
   if (inCounter > acknowledged) onAck(turn, from, { type: 'ack', counter: inCounter });
@@ -302,7 +319,7 @@ const maxGrantsAtFullRate = 1_000;
  * The rate-limit cost of a block for a waiting container, in tokens. It is low because with single-address blocks each
  * container may need a grant.
  */
-const waitingCost = 1 / 4;
+const waitingGrantTokens = 1 / 4;
 /**
  * The tokens that the grant of one sticky address takes from the requester's rate limit. At this cost, a full default
  * bucket lets 120 dual-stack pods move from a drained node.
@@ -328,7 +345,7 @@ function grantsInLog({ state, env }: Turn, to: MemberId): number {
 function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   const { env } = turn;
   const { grantBurst, grantsPerMinute } = turn.state.tuning;
-  const partner = partnerOf(turn, from);
+  const partner = partnerState(turn, from);
   const grantCount = grantsInLog(turn, from);
   const perMinute = grantsPerMinute / Math.max(1, grantCount / maxGrantsAtFullRate) ** 2;
   const refill = ((env.nowMs - partner.tokensAtMs) / 60_000) * perMinute;
@@ -342,40 +359,42 @@ function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
 // The hint in every refusal: how much reserve is left here, and which members may have more.
 
 /** The most members that a refusal recommends as better donors. */
-const maxHinted = 3;
+const maxHintedDonors = 3;
 
 /** Builds the hint for a refusal: this node's remaining reserve, and up to three members that own more in the view. */
-function hintFor(turn: Turn, pool: string, requester: MemberId): FreeHint {
+function freeSpaceHint(turn: Turn, pool: string, requester: MemberId): FreeHint {
   const { state, env } = turn;
-  const shape = state.pools.get(pool);
-  if (shape === undefined) return { left: 0, better: [] };
-  const left = reserveBlocks(estateFor(turn, 'grant').holdings, pool, shape.blockLength);
-  const shares = usableShares(env.replica.view, shape);
-  const ours = shares.get(state.member) ?? 0n;
-  const better: MemberId[] = [];
-  for (const [member, share] of byShare(shares)) {
-    if (share <= ours || better.length === maxHinted) break;
-    if (member !== requester && member !== state.member) better.push(member);
+  const poolConfig = state.pools.get(pool);
+  if (poolConfig === undefined) return { left: 0, better: [] };
+  const left = reserveBlocks(usableEstate(turn, 'grant').holdings, pool, poolConfig.blockLength);
+  const shares = usableShares(env.replica.view, poolConfig);
+  const ownShare = shares.get(state.member) ?? 0n;
+  const suggestedDonors: MemberId[] = [];
+  for (const [member, share] of sortByShare(shares)) {
+    if (share <= ownShare || suggestedDonors.length === maxHintedDonors) break;
+    if (member !== requester && member !== state.member) suggestedDonors.push(member);
   }
-  return { left, better };
+  return { left, better: suggestedDonors };
 }
 
 /**
  * Caches the members sorted by share, the largest first. The view creates a new map of shares whenever ownership
  * changes.
  */
-const orders = new WeakMap<
+const sortedSharesCache = new WeakMap<
   ReadonlyMap<MemberId, bigint>,
   readonly (readonly [MemberId, bigint])[]
 >();
 
-function byShare(shares: ReadonlyMap<MemberId, bigint>): readonly (readonly [MemberId, bigint])[] {
-  let order = orders.get(shares);
-  if (order === undefined) {
-    order = [...shares].sort((a, b) => (isLarger(a, b) ? -1 : 1));
-    orders.set(shares, order);
+function sortByShare(
+  shares: ReadonlyMap<MemberId, bigint>,
+): readonly (readonly [MemberId, bigint])[] {
+  let sorted = sortedSharesCache.get(shares);
+  if (sorted === undefined) {
+    sorted = [...shares].sort((a, b) => (isLarger(a, b) ? -1 : 1));
+    sortedSharesCache.set(shares, sorted);
   }
-  return order;
+  return sorted;
 }
 
 function isLarger(one: readonly [MemberId, bigint], other: readonly [MemberId, bigint]): boolean {
@@ -385,14 +404,14 @@ function isLarger(one: readonly [MemberId, bigint], other: readonly [MemberId, b
 // The quota limits how much of a pool one member may own, so that a compromised member cannot request all of it.
 
 /** The size of the largest pool that the containers of a single node could fill, in addresses. */
-const oneNodePool = 1024;
+const maxSingleNodePoolSize = 1024;
 
 /**
  * True if a grant for a waiting container may exceed the quota, the share of a pool that one member may own. That
  * requires the default quota, and a pool that one node could fill.
  */
 export function isQuotaWaived(state: NodeState, pool: Pool): boolean {
-  return hasDefaultQuota(state, pool) && capacityOf(pool).addresses <= oneNodePool;
+  return hasDefaultQuota(state, pool) && capacityOf(pool).addresses <= maxSingleNodePoolSize;
 }
 
 function hasDefaultQuota(state: NodeState, pool: Pool): boolean {
@@ -403,10 +422,10 @@ function hasDefaultQuota(state: NodeState, pool: Pool): boolean {
  * True if a member's quota, its largest allowed share of the pool, lets it have the block of a requested address. The
  * default quota never prevents that. A configured quota applies only to blocks that count towards it.
  */
-function mayHaveRequested(turn: Turn, member: MemberId, pool: Pool, block: Cidr): boolean {
+function quotaAllowsBlock(turn: Turn, member: MemberId, pool: Pool, block: Cidr): boolean {
   if (hasDefaultQuota(turn.state, pool)) return true;
-  if (sizeIn(prefixOf(block), capacityOf(pool).usable) === 0n) return true;
-  return withinQuota(turn, member, pool, pool.blockLength) !== undefined;
+  if (overlapSize(prefixOf(block), capacityOf(pool).usable) === 0n) return true;
+  return lengthWithinQuota(turn, member, pool, pool.blockLength) !== undefined;
 }
 
 /**
@@ -415,7 +434,7 @@ function mayHaveRequested(turn: Turn, member: MemberId, pool: Pool, block: Cidr)
  * undefined if the member has reached its quota. For a waiting container (`isWaiting`), the default quota is waived in
  * a pool that one node could fill.
  */
-export function withinQuota(
+export function lengthWithinQuota(
   { state, env }: Turn,
   member: MemberId,
   pool: Pool,
@@ -428,8 +447,8 @@ export function withinQuota(
   if (blocks === 0 || (isWaiting && isQuotaWaived(state, pool))) return length;
   const bits = bitsOf(prefixOf(pool.prefix).family);
   const owned = Number(usableShares(env.replica.view, pool).get(member) ?? 0n);
-  const left = blocks * 2 ** (bits - pool.blockLength) * quota - owned;
-  if (left <= 0) return undefined;
-  const minLength = bits - Math.floor(Math.log2(left));
+  const quotaLeft = blocks * 2 ** (bits - pool.blockLength) * quota - owned;
+  if (quotaLeft <= 0) return undefined;
+  const minLength = bits - Math.floor(Math.log2(quotaLeft));
   return Math.min(pool.blockLength, Math.max(length, minLength));
 }

@@ -4,7 +4,7 @@ import { TestCluster } from '../reducer/testCluster.ts';
 
 it('a requester reads its register again before it reports a rollback', () => {
   const cluster = new TestCluster([...'abc']);
-  const node = cluster.of('b');
+  const node = cluster.node('b');
   const message: Message = {
     type: 'refusal',
     pool: 'default',
@@ -13,7 +13,7 @@ it('a requester reads its register again before it reports a rollback', () => {
     hint: { left: 0, better: [] },
     acknowledged: (node.estate.in.a ?? 0) + 1,
   };
-  cluster.does('b', { type: 'message', from: 'a', message });
+  cluster.apply('b', { type: 'message', from: 'a', message });
   expect(node.alarms).toEqual([]);
   expect(node.receive('a', message)).toContain('alarm rolled-back');
 });

@@ -4,7 +4,7 @@ import { applyDurable, durableKey, maxWeightWithNames } from '../../estate/durab
 import type { Estate, Holding } from '../../estate/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { maxHoldings } from '../contract/index.ts';
-import { fitted, validBindings } from './durable.ts';
+import { fitToCapacity, validBindings } from './durable.ts';
 
 const key = durableKey('laptop');
 const bound = { durableKeys: `${key}:5`, durableNames: 'laptop' };
@@ -31,9 +31,12 @@ function estateWith(others: number, other: Partial<Holding> = {}): Estate {
 }
 
 it('a filling register first stores durable bindings with their names, then without, and then refuses them', () => {
-  expect(fitted(estateWith(1), bound)).toEqual(bound);
-  expect(fitted(estateWith(maxWeightWithNames), bound)).toEqual({ ...bound, durableNames: '' });
-  expect(fitted(estateWith(maxHoldings), bound)).toBe(undefined);
+  expect(fitToCapacity(estateWith(1), bound)).toEqual(bound);
+  expect(fitToCapacity(estateWith(maxWeightWithNames), bound)).toEqual({
+    ...bound,
+    durableNames: '',
+  });
+  expect(fitToCapacity(estateWith(maxHoldings), bound)).toBe(undefined);
 });
 
 it('a large register stores a durable binding by its key, without the name', () => {

@@ -16,15 +16,15 @@ import type { NodeState } from '../state/index.ts';
 /** True if the estate has capacity for these blocks and their durable addresses, not counting the names. */
 export function hasCapacityFor(estate: Estate, blocks: readonly Bound[]): boolean {
   if (countIn(blocks) === 0) return true;
-  const unnamed = blocks.map((block) => ({ ...block, durableNames: '' }));
-  return weightOf(estate) + weightIn(unnamed) <= maxHoldings;
+  const blocksWithoutNames = blocks.map((block) => ({ ...block, durableNames: '' }));
+  return weightOf(estate) + weightIn(blocksWithoutNames) <= maxHoldings;
 }
 
 /**
  * Returns the change that accepts a grant, if the estate has capacity for it. Omits the durable names if only their
  * addresses fit. Returns undefined if the addresses do not fit either, so that the grant must wait.
  */
-export function fitted<T extends Bound>(estate: Estate, accept: T): T | undefined {
+export function fitToCapacity<T extends Bound>(estate: Estate, accept: T): T | undefined {
   if (accept.durableKeys === undefined) return accept;
   if (!hasCapacityFor(estate, [accept])) return undefined;
   return weightOf(estate) + weightIn([accept]) <= maxWeightWithNames
@@ -43,10 +43,10 @@ export function validBindings(
   const { body } = transfer.record;
   const block = prefixOf(body.prefix);
   if (block.length !== pools.get(body.pool)?.blockLength) return {};
-  const bound = boundOf(transfer);
-  const offsets = bindingsOf({ ...body, ...bound }).map(({ offset }) => offset);
+  const bindings = boundOf(transfer);
+  const offsets = bindingsOf({ ...body, ...bindings }).map(({ offset }) => offset);
   if (offsets.length > maxDurable || new Set(offsets).size < offsets.length) return {};
   const isValid = (offset: string): boolean =>
     !/^0./.test(offset) && BigInt(`0x${offset}`) < sizeOf(block);
-  return offsets.every(isValid) ? bound : {};
+  return offsets.every(isValid) ? bindings : {};
 }

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { type Estate, stamp } from '../../estate/index.ts';
 import type { Message } from '../contract/index.ts';
-import { announced, forceForgetProof, granted } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
-import { atGeneration } from '../reducer/testSets.ts';
+import { announcements, forceForgetProof, grantRecord } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
+import { moveToGeneration } from '../reducer/testSets.ts';
 import { retiredCountersToKeep } from './compaction.ts';
 
 const request = {
@@ -15,44 +15,49 @@ const request = {
 } as const;
 
 function grant(generation: number): Message {
-  return { type: 'grant', counter: 1, record: granted('10.0.0.0/26', 'b'), ...stamp(generation) };
+  return {
+    type: 'grant',
+    counter: 1,
+    record: grantRecord('10.0.0.0/26', 'b'),
+    ...stamp(generation),
+  };
 }
 
-function sent(effects: ReturnType<TestNode['take']>): readonly Message[] {
+function sent(effects: ReturnType<TestNode['applyRaw']>): readonly Message[] {
   return effects.flatMap((effect) => (effect.type === 'send' ? [effect.message] : []));
 }
 
 function answers(node: TestNode, message: Message): readonly Message[] {
-  return sent(node.take({ type: 'message', from: 'b', message }));
+  return sent(node.applyRaw({ type: 'message', from: 'b', message }));
 }
 
 describe('a donor', () => {
   it('writes no generation before the first checkpoint', () => {
-    const node = running();
+    const node = bootedNode();
     expect(answers(node, request).map(Object.keys)).toEqual([['type', 'record', 'counter']]);
     expect(node.estate.outbox.map(Object.keys)).toEqual([['to', 'counter', 'record']]);
   });
 
   it('sends a grant again with the generation in which it wrote it', () => {
-    const node = running();
-    atGeneration(node.replica, 3);
+    const node = bootedNode();
+    moveToGeneration(node.replica, 3);
     expect(answers(node, request)).toMatchObject([{ type: 'grant', generation: 3 }]);
-    atGeneration(node.replica, 4);
+    moveToGeneration(node.replica, 4);
     const again = answers(node, { type: 'resend', after: 0 });
     expect(again).toMatchObject([{ type: 'grant', generation: 3 }]);
   });
 
   it("grants nothing while it is behind the requester's floor", () => {
-    const node = running();
-    atGeneration(node.replica, 3);
+    const node = bootedNode();
+    moveToGeneration(node.replica, 3);
     expect(node.receive('b', { ...request, floor: 4 })).toEqual(['b: refusal not-ready']);
     expect(answers(node, { ...request, floor: 3 })).toMatchObject([{ type: 'grant' }]);
   });
 
   it('resets the rate limit of its grants after a checkpoint', () => {
     const grantsIn = (generation: number): number => {
-      const node = running({ past: { out: { b: 100_000 } }, tuning: { grantBurst: 1 } });
-      if (generation > 0) atGeneration(node.replica, generation);
+      const node = bootedNode({ past: { out: { b: 100_000 } }, tuning: { grantBurst: 1 } });
+      if (generation > 0) moveToGeneration(node.replica, generation);
       for (let count = 0; count < 3; count += 1) {
         node.receive('b', { ...request, inCounter: node.estate.out.b ?? 0 });
         node.receive('b', { type: 'ack', counter: node.estate.out.b ?? 0 });
@@ -69,16 +74,16 @@ it.each([
   ['keeps a grant that is only published, as after an unfinished take-back', 1, 1],
   ['keeps a grant that the view does not show, and takes nothing back', 0, 1],
 ])('a donor whose recipient is retired %s', (_, shown, left) => {
-  const node = running();
+  const node = bootedNode();
   answers(node, request);
   const { holdings, outbox } = node.estate;
   const lineage = outbox.flatMap(({ record }) => [
     record,
-    granted(record.body.prefix, 'c', record.body),
+    grantRecord(record.body.prefix, 'c', record.body),
   ]);
-  if (shown > 0) node.learns(...lineage.slice(0, shown));
-  atGeneration(node.replica, 5, ['b']);
-  for (let beat = 0; beat < 3; beat += 1) node.waits(70_000);
+  if (shown > 0) node.receiveGossip(...lineage.slice(0, shown));
+  moveToGeneration(node.replica, 5, ['b']);
+  for (let beat = 0; beat < 3; beat += 1) node.advance(70_000);
   expect(node.estate.outbox.length).toBe(left);
   expect(node.estate.holdings).toEqual(holdings);
   expect(node.turn().state.errands.size).toBe(0);
@@ -86,15 +91,15 @@ it.each([
 
 describe('a recipient', () => {
   it('accepts a grant of a later generation than its own', () => {
-    const node = running({ member: 'b' });
-    atGeneration(node.replica, 1);
+    const node = bootedNode({ member: 'b' });
+    moveToGeneration(node.replica, 1);
     node.receive('a', grant(9));
     expect(node.estate.generations).toEqual({ a: { floor: 0, last: 9 } });
   });
 
   it('stores no generation while a member may be unable to read it', () => {
-    const node = running({ member: 'b' });
-    node.learns(...announced('a'));
+    const node = bootedNode({ member: 'b' });
+    node.receiveGossip(...announcements('a'));
     expect(node.receive('a', grant(1))).toEqual([]);
     vi.spyOn(node.replica.levels as { of(member: string): number }, 'of').mockReturnValue(2);
     node.receive('a', grant(1));
@@ -102,21 +107,21 @@ describe('a recipient', () => {
   });
 
   it('neither accepts nor acknowledges a grant below its floor, and raises an alarm', () => {
-    const node = running({ member: 'b', past: { floor: 3 } });
-    atGeneration(node.replica, 8);
-    expect(sent(node.take({ type: 'message', from: 'a', message: grant(2) }))).toEqual([]);
+    const node = bootedNode({ member: 'b', past: { floor: 3 } });
+    moveToGeneration(node.replica, 8);
+    expect(sent(node.applyRaw({ type: 'message', from: 'a', message: grant(2) }))).toEqual([]);
     expect(node.estate.in).toEqual({});
     expect(node.alarms).toEqual(['checkpoint']);
-    node.learns(forceForgetProof('a', 'c'));
-    node.waits(70_000);
+    node.receiveGossip(forceForgetProof('a', 'c'));
+    node.advance(70_000);
     expect(node.alarms).toEqual([]);
   });
 
   it('names its floor in a request', () => {
-    const node = running({ member: 'b', past: { floor: 3 } });
-    node.learns(...announced('a'));
-    const effects = [...node.take({ type: 'connected', peer: 'a' })];
-    effects.push(...node.take({ type: 'wanted', pool: 'default' }));
+    const node = bootedNode({ member: 'b', past: { floor: 3 } });
+    node.receiveGossip(...announcements('a'));
+    const effects = [...node.applyRaw({ type: 'connected', peer: 'a' })];
+    effects.push(...node.applyRaw({ type: 'wanted', pool: 'default' }));
     expect(sent(effects).find(({ type }) => type === 'request')).toMatchObject({ floor: 3 });
   });
 });
@@ -131,9 +136,9 @@ describe("a recipient's grant counters", () => {
         generations.map((last, at) => [`m${at}`, { floor: 0, last }]),
       ),
     };
-    const node = running({ past });
-    atGeneration(node.replica, own, members.slice(0, retired));
-    for (let beat = 0; beat < 3; beat += 1) node.waits(70_000);
+    const node = bootedNode({ past });
+    moveToGeneration(node.replica, own, members.slice(0, retired));
+    for (let beat = 0; beat < 3; beat += 1) node.advance(70_000);
     return node.estate;
   }
 

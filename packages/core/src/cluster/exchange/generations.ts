@@ -13,15 +13,15 @@ import {
 } from '../../estate/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { livingMembers } from '../members/index.ts';
-import { estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import { currentMembers } from '../members/index.ts';
+import { clearAlarm, estateOf, type NodeState, raiseAlarm, type Turn } from '../state/index.ts';
 
 /**
  * Returns the generation for a grant or reclaim that this node writes now. That is the generation of this node's
  * checkpoint, or the register's floor if a rollback left the checkpoint below it. An heir must be able to accept what
  * it reclaims.
  */
-export function ownStamp({ state, env }: Turn): Stamped {
+export function generationStamp({ state, env }: Turn): Stamped {
   return stamp(Math.max(env.replica.checkpoint?.generation ?? 0, estateOf(state).floor ?? 0));
 }
 
@@ -35,21 +35,25 @@ export function floorField(state: NodeState, donor: MemberId): { readonly floor?
 }
 
 /** Refuses a grant below the floor of this node's register, with an alarm. False for any other grant. */
-export function refuseTooOld(turn: Turn, donor: MemberId, grant: Omit<OutboxEntry, 'to'>): boolean {
+export function refuseIfTooOld(
+  turn: Turn,
+  donor: MemberId,
+  grant: Omit<OutboxEntry, 'to'>,
+): boolean {
   if (!isBelowFloor(estateOf(turn.state), donor, grant)) return false;
   const { pool, prefix } = grant.record.body;
-  raise(turn, donor, alarm('checkpoint', 'grant-too-old', { member: donor, pool, prefix }));
+  raiseAlarm(turn, donor, alarm('checkpoint', 'grant-too-old', { member: donor, pool, prefix }));
   return true;
 }
 
 /** Clears each `grant-too-old` alarm once its donor is force-forgotten or retired. */
-export function lowerTooOld(turn: Turn): void {
+export function clearTooOldAlarms(turn: Turn): void {
   const { replica } = turn.env;
   for (const { cause, args } of turn.state.alarms.values()) {
     if (cause !== 'grant-too-old') continue;
     const donor = String(args?.member);
     if (replica.registers.isOverridden(donor) || isRetired(replica, donor))
-      lower(turn, 'checkpoint', donor);
+      clearAlarm(turn, 'checkpoint', donor);
   }
 }
 
@@ -61,5 +65,5 @@ export function lowerTooOld(turn: Turn): void {
 export function isPremature(turn: Turn, { generation }: Stamped): boolean {
   const { checkpoint, levels } = turn.env.replica;
   if (generation === undefined || checkpoint !== undefined) return false;
-  return livingMembers(turn).some((member) => (levels?.of(member) ?? 0) < checkpointLevel);
+  return currentMembers(turn).some((member) => (levels?.of(member) ?? 0) < checkpointLevel);
 }

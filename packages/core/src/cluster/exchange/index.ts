@@ -3,36 +3,42 @@
  * May call: blocks, guarding, members, register, replication, writes.
  * Never: open a block.
  */
-export { deferIfUnable, endDeferral, whyNotAccepting } from './ability.ts';
-export { addWanted } from './addPool.ts';
+export { deferIfNotAccepting, endDeferral, whyNotAccepting } from './ability.ts';
+export { addRequestedPool } from './addPool.ts';
 export {
-  endPause,
-  forgetAnswers,
+  clearDonorAnswers,
+  completeRound,
+  endBackoff,
+  expireDonorRequests,
   onDonorDisconnected,
   onRefusal,
   postponeRefill,
   requestSpace,
-  resetPause,
-  roundSucceeded,
-  roundsDue,
+  resetBackoff,
 } from './asker.ts';
-export { isBatched, joinGrants, minBatchSize, postponedUntilMs } from './batches.ts';
+export { isBatched, mergeGrants, minBatchSize, postponedUntilMs } from './batches.ts';
 export { requestSpecificBlock } from './certain.ts';
-export { coalesceDue, mayCoalesce, pruneDue } from './compaction.ts';
+export { coalesceHoldings, mayCoalesce, pruneGrantCounters } from './compaction.ts';
 export {
   grantEarmarkedBlock,
   isQuotaWaived,
   onRequest,
   refuseGrant,
   refuseRequest,
-  whyNoHandOut,
+  whyNoBlockReclaim,
   whyNotReady,
 } from './donor.ts';
-export { fitted, hasCapacityFor, validBindings } from './durable.ts';
-export { isPremature, lowerTooOld, ownStamp, refuseTooOld } from './generations.ts';
-export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
-export { dropPastPartners } from './partners.ts';
-export { graceMs, isOutOfReserve } from './scarce.ts';
-export { isStalled } from './stalled.ts';
-export { blocksFor, bounded, buildSurveyAnswer, onSurvey } from './stock.ts';
-export { acknowledge, dropPassedOn, isTakeable, onGrant, retryWaiting } from './taker.ts';
+export { fitToCapacity, hasCapacityFor, validBindings } from './durable.ts';
+export { clearTooOldAlarms, generationStamp, isPremature, refuseIfTooOld } from './generations.ts';
+export { mayResend, onAck, resendNow, resendOverdueGrants, resendTo, sendGrant } from './outbox.ts';
+export { pruneDepartedPartners } from './partners.ts';
+export { emptyBlockGraceMs, isOutOfReserve } from './scarce.ts';
+export { hasStalledGrant } from './stalled.ts';
+export { buildSurveyAnswer, onSurvey, pickReserveBlocks, toSafeNumber } from './stock.ts';
+export {
+  acknowledge,
+  ackReturnedGrants,
+  isAcceptableRecord,
+  onGrant,
+  retryDeferredGrants,
+} from './taker.ts';

@@ -7,29 +7,33 @@ import type { MemberId } from '../../crypto/types.ts';
 import { boundOf } from '../../estate/durableTransfer.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
 import { earmarkOf } from '../../estate/promises.ts';
-import { passOnCooldowns } from '../blocks/index.ts';
+import { sendGrantCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
-import { leaves } from '../members/index.ts';
-import { isPublished, isSigned, isWhole, receiveUpdate } from '../replication/index.ts';
+import { markLeaving } from '../members/index.ts';
+import { isCompleteRecord, isPublished, isSigned, receiveUpdate } from '../replication/index.ts';
 import {
-  type Durable,
   estateOf,
   isLargeCluster,
   type NodeState,
+  type StoredProof,
   send,
   type Turn,
 } from '../state/index.ts';
-import { intend, isAcknowledging } from '../writes/index.ts';
-import { partnerOf } from './partners.ts';
-import { watchOldestGrant } from './stalled.ts';
+import { isAcknowledging, queueIntent } from '../writes/index.ts';
+import { partnerState } from './partners.ts';
+import { trackOldestGrant } from './stalled.ts';
 
 type Ack = Extract<Message, { type: 'ack' }>;
 
 /** Sends a grant. The recipient must not learn of it before it is stored in this node's register. */
-export function sendGrant(turn: Turn, _: Durable, grant: Extract<Change, { kind: 'grant' }>): void {
-  beginPauses(turn, grant.to);
-  watchOldestGrant(turn, grant.to);
-  passOnCooldowns(turn, grant.to, grant.record.body);
+export function sendGrant(
+  turn: Turn,
+  _: StoredProof,
+  grant: Extract<Change, { kind: 'grant' }>,
+): void {
+  resetResendBackoff(turn, grant.to);
+  trackOldestGrant(turn, grant.to);
+  sendGrantCooldowns(turn, grant.to, grant.record.body);
   send(turn, grant.to, grantMessage(turn, grant));
 }
 
@@ -48,17 +52,17 @@ function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
 }
 
 /**
- * Resends a member's unacknowledged grants above the counter `after`. For a reclaim it sends `collect` instead: the
+ * Resends a member's unacknowledged grants above the counter `afterCounter`. For a reclaim it sends `collect` instead: the
  * member must fetch that from the guardians, who alone have the votes that prove it.
  */
-export function resendTo(turn: Turn, to: MemberId, after: number): void {
-  watchOldestGrant(turn, to);
+export function resendTo(turn: Turn, to: MemberId, afterCounter: number): void {
+  trackOldestGrant(turn, to);
   let isSent = false;
   for (const entry of estateOf(turn.state).outbox) {
-    const { counter, record, to: whom } = entry;
-    if (whom !== to || counter <= after) continue;
+    const { counter, record, to: recipient } = entry;
+    if (recipient !== to || counter <= afterCounter) continue;
     if (record.body.kind === 'grant') {
-      passOnCooldowns(turn, to, record.body);
+      sendGrantCooldowns(turn, to, record.body);
       send(turn, to, grantMessage(turn, entry));
     } else if (!isSent) {
       send(turn, to, { type: 'collect', owner: turn.state.member });
@@ -74,43 +78,46 @@ export function resendTo(turn: Turn, to: MemberId, after: number): void {
 export function onAck(turn: Turn, from: MemberId, message: Ack): void {
   const { state } = turn;
   const estate = estateOf(state);
-  if (message.isLeaving === true) leaves(turn, from);
+  if (message.isLeaving === true) markLeaving(turn, from);
   if (message.counter > (estate.out[from] ?? 0)) return;
   if (message.update !== undefined) receiveUpdate(turn, from, message.update);
   const entries = estate.outbox.filter(
     (entry) => entry.to === from && entry.counter <= message.counter,
   );
   if (entries.length === 0) return;
-  beginPauses(turn, from);
-  const unknown = entries
+  resetResendBackoff(turn, from);
+  const unpublished = entries
     .map((entry) => entry.record)
     .filter((record) => !isPublished(turn, record));
-  const whole = unknown.filter((record) => isWhole(record) && isSigned(turn, record));
-  if (whole.length > 0) intend(turn, { kind: 'publish', entries: whole });
+  const publishable = unpublished.filter(
+    (record) => isCompleteRecord(record) && isSigned(turn, record),
+  );
+  if (publishable.length > 0) queueIntent(turn, { kind: 'publish', entries: publishable });
   // Only the recipient of a reclaim has the votes that prove it. It publishes the record itself, and has the guardians
   // remove the outbox entry.
-  if (!unknown.every(isWhole)) send(turn, from, { type: 'collect', owner: state.member });
+  if (!unpublished.every(isCompleteRecord))
+    send(turn, from, { type: 'collect', owner: state.member });
   const { counter } = message;
   if (isAcknowledging(state, from, counter)) return;
   const change = { kind: 'acknowledged' as const, to: from, counter };
-  intend(turn, { kind: 'change', change });
+  queueIntent(turn, { kind: 'change', change });
 }
 
 /** Resends all unacknowledged grants to a member that has reconnected, and resets the backoff. */
 export function resendNow(turn: Turn, to: MemberId): void {
   resendTo(turn, to, 0);
-  beginPauses(turn, to);
+  resetResendBackoff(turn, to);
 }
 
 /** Cuts a long pause before the next resend short, because the member is waiting for space. */
 export function resendSoon(turn: Turn, to: MemberId): void {
-  const partner = partnerOf(turn, to);
+  const partner = partnerState(turn, to);
   partner.resendAtMs = Math.min(partner.resendAtMs, turn.env.nowMs + turn.state.tuning.resendMs);
 }
 
 /** Resets the resend backoff for a member that appears responsive. */
-function beginPauses(turn: Turn, to: MemberId): void {
-  const partner = partnerOf(turn, to);
+function resetResendBackoff(turn: Turn, to: MemberId): void {
+  const partner = partnerState(turn, to);
   partner.resendPauseMs = turn.state.tuning.resendMs;
   partner.resendAtMs = turn.env.nowMs + partner.resendPauseMs;
 }
@@ -121,11 +128,11 @@ export function mayResend(state: NodeState, to: MemberId): boolean {
 }
 
 /** Resends unacknowledged grants to each recipient whose backoff has elapsed, and doubles that backoff. */
-export function resendDue(turn: Turn): void {
+export function resendOverdueGrants(turn: Turn): void {
   const { state, env } = turn;
-  const waiting = new Set(estateOf(state).outbox.map((entry) => entry.to));
-  for (const to of waiting) {
-    const partner = partnerOf(turn, to);
+  const recipients = new Set(estateOf(state).outbox.map((entry) => entry.to));
+  for (const to of recipients) {
+    const partner = partnerState(turn, to);
     if (!mayResend(state, to) || env.nowMs < partner.resendAtMs) continue;
     resendTo(turn, to, 0);
     partner.resendAtMs = env.nowMs + partner.resendPauseMs;

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import type { Pool } from '../../pool/types.ts';
 import { pool } from '../reducer/testEntries.ts';
 import type { Turn } from '../state/index.ts';
-import { withinQuota } from './donor.ts';
+import { lengthWithinQuota } from './donor.ts';
 
 /** The prefix length that `b` may get if it owns `owned` of the 65,536 addresses and requests half of the pool. */
 function pieceFor(owned: number, own: Partial<Pool> = {}, quota = 0.9): number | undefined {
   const view = { shares: () => new Map([['b', BigInt(owned)]]) };
   const turn = { state: { tuning: { quota } }, env: { replica: { view } } };
-  return withinQuota(turn as unknown as Turn, 'b', { ...pool, ...own }, 17);
+  return lengthWithinQuota(turn as unknown as Turn, 'b', { ...pool, ...own }, 17);
 }
 
 test.each([

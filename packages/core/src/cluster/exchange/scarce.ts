@@ -11,23 +11,29 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { hasOpen, withdrawLongestEmpty } from '../blocks/index.ts';
-import { type Demand, type NodeState, type ReadOnly, sliceOf, type Turn } from '../state/index.ts';
+import { hasOpenOrOpening, withdrawLongestEmpty } from '../blocks/index.ts';
+import {
+  type NodeState,
+  type PoolDemand,
+  type ReadOnly,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 
 /**
  * The prefix length that a starved node requests, to signal that a container waits and the previous round found
  * nothing. A donor that does not know this signal makes an ordinary grant. In a pool of single-address IPv6 blocks it
  * has no special meaning.
  */
-export const oneAddress = 128;
+export const starvedPrefixLength = 128;
 
 /**
  * How long an empty block is protected from being closed early: the runtime of the container that it was opened for may
  * take this long to retry.
  */
-export const graceMs = 30_000;
+export const emptyBlockGraceMs = 30_000;
 
-/** True if the requested length signals that the requester has found no free space elsewhere. See `oneAddress`. */
+/** True if the requested length signals that the requester has found no free space elsewhere. See `starvedPrefixLength`. */
 export function isStarvedRequest(pool: Pool, length: number): boolean {
   return length > pool.blockLength;
 }
@@ -36,7 +42,7 @@ export function isStarvedRequest(pool: Pool, length: number): boolean {
  * True if the last round of requests for space urgently needed a block, and at least one donor answered that it has no
  * reserve.
  */
-export function foundNothing({ pausesAll, answers }: ReadOnly<Demand>): boolean {
+export function foundNoReserve({ pausesAll, answers }: ReadOnly<PoolDemand>): boolean {
   return pausesAll && [...answers.values()].some(({ isDry }) => isDry);
 }
 
@@ -44,8 +50,8 @@ export function foundNothing({ pausesAll, answers }: ReadOnly<Demand>): boolean 
  * True if this node still has no open block after several rounds. Example: the first node of a cluster opened all of a
  * small pool. The others need a block too, or they could start no container while their agents are down.
  */
-export function isLeftOut({ state }: Turn, pool: Pool, pauseMs: number): boolean {
-  return pauseMs >= state.tuning.roundPauseMaxMs / 8 && !hasOpen(state, pool);
+export function isLongWithoutBlock({ state }: Turn, pool: Pool, pauseMs: number): boolean {
+  return pauseMs >= state.tuning.roundPauseMaxMs / 8 && !hasOpenOrOpening(state, pool);
 }
 
 /**
@@ -71,5 +77,5 @@ export function freeBlockForStarved(turn: Turn, pool: string, member: MemberId):
   const { surveyedAtMs = Number.NEGATIVE_INFINITY } = state.partners.get(member) ?? {};
   markOutOfReserve(turn, pool);
   if (env.nowMs - surveyedAtMs >= 2 * state.tuning.roundPauseMaxMs)
-    withdrawLongestEmpty(turn, pool, graceMs);
+    withdrawLongestEmpty(turn, pool, emptyBlockGraceMs);
 }

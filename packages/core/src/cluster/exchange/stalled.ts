@@ -4,15 +4,15 @@
  * 0.2.1, which keep requesting.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { answerMs } from '../members/index.ts';
+import { answerTimeoutMs } from '../members/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { isAcknowledging } from '../writes/index.ts';
-import { partnerOf } from './partners.ts';
+import { partnerState } from './partners.ts';
 
 /** Records which grant a member must accept next, and since when this node has waited for that. */
-export function watchOldestGrant(turn: Turn, member: MemberId): void {
+export function trackOldestGrant(turn: Turn, member: MemberId): void {
   const { state, env } = turn;
-  const partner = partnerOf(turn, member);
+  const partner = partnerState(turn, member);
   const oldest = estateOf(state).outbox.find(
     ({ to, counter }) => to === member && !isAcknowledging(state, to, counter),
   );
@@ -21,9 +21,9 @@ export function watchOldestGrant(turn: Turn, member: MemberId): void {
 }
 
 /** True if a member has left its oldest grant unaccepted for longer than an acceptance takes. */
-export function isStalled(turn: Turn, member: MemberId): boolean {
+export function hasStalledGrant(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
-  watchOldestGrant(turn, member);
-  const { sinceMs = env.nowMs } = partnerOf(turn, member).oldestGrant ?? {};
-  return env.nowMs - sinceMs >= answerMs(state, member, 'grant');
+  trackOldestGrant(turn, member);
+  const { sinceMs = env.nowMs } = partnerState(turn, member).oldestGrant ?? {};
+  return env.nowMs - sinceMs >= answerTimeoutMs(state, member, 'grant');
 }

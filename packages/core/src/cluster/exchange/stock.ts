@@ -10,9 +10,9 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { cooldownsWakeMs, estateFor, isClosable, isHeld, sizeIn } from '../blocks/index.ts';
+import { cooldownsWakeMs, isClosable, isHeld, overlapSize, usableEstate } from '../blocks/index.ts';
 import { type BlockStock, type Message, maxOffers, type SurveyAnswer } from '../contract/index.ts';
-import { canTake } from '../register/index.ts';
+import { hasOwnQuorum } from '../register/index.ts';
 import {
   blockKey,
   estateOf,
@@ -23,77 +23,79 @@ import {
   send,
   type Turn,
 } from '../state/index.ts';
-import { partnerOf } from './partners.ts';
+import { partnerState } from './partners.ts';
 
 type Survey = Extract<Message, { type: 'survey' }>;
 type Block = NonNullable<ReturnType<NodeState['blocks']['get']>>;
-type Place = 'idle' | 'moving' | 'cooling' | 'stranded' | 'held';
+type Availability = 'idle' | 'moving' | 'cooling' | 'stranded' | 'held';
 
 /**
- * Tells a requester which blocks this node can spare. `seen` is the current state of the pool's blocks in the run
+ * Tells a requester which blocks this node can spare. `usages` is the current state of the pool's blocks in the run
  * directory.
  */
 export function onSurvey(
   turn: Turn,
   from: MemberId,
   { pool: name, id, excluded }: Survey,
-  seen?: readonly BlockStock[],
+  usages?: readonly BlockStock[],
 ): void {
   const pool = turn.state.pools.get(name);
   if (pool === undefined || !turn.state.booted) return;
-  partnerOf(turn, from).surveyedAtMs = turn.env.nowMs;
-  const answer = buildSurveyAnswer(turn, pool, excluded.map(prefixOf), seen);
+  partnerState(turn, from).surveyedAtMs = turn.env.nowMs;
+  const answer = buildSurveyAnswer(turn, pool, excluded.map(prefixOf), usages);
   send(turn, from, { type: 'stock', pool: name, id, ...answer });
 }
 
 /**
- * Counts this node's free addresses outside `excluded`. Without the run directory's current state (`seen`), it uses the
+ * Counts this node's free addresses outside `excluded`. Without the run directory's current state (`usages`), it uses the
  * last usage report, which may be a second old.
  */
 export function buildSurveyAnswer(
   turn: Turn,
   pool: Pool,
   excluded: readonly Prefix[],
-  seen: readonly BlockStock[] = [],
+  usages: readonly BlockStock[] = [],
 ): SurveyAnswer {
   const { state, env } = turn;
   const estate = estateOf(state);
-  const mayGrant = !state.quarantined && !state.isLeaving && canTake(state);
-  const { idle, ...counts } = countFreeInBlocks(turn, pool, excluded, seen, mayGrant);
-  const usable = estateFor(turn, 'count');
-  const spare = estateFor(turn, 'grant');
+  const mayGrant = !state.quarantined && !state.isLeaving && hasOwnQuorum(state);
+  const { idle, ...counts } = countFreeInBlocks(turn, pool, excluded, usages, mayGrant);
+  const usable = usableEstate(turn, 'count');
+  const grantableEstate = usableEstate(turn, 'grant');
   const area = usableBlocks(bookPool(pool), excluded);
   const count = ({ holdings }: Estate, use: 'resting' | 'reserve' | 'committed'): bigint =>
     ofUse(holdings, pool.name, use).reduce(
-      (sum, { prefix }) => sum + sizeIn(prefixOf(prefix), area),
+      (sum, { prefix }) => sum + overlapSize(prefixOf(prefix), area),
       0n,
     );
-  const offered = mayGrant ? count(spare, 'reserve') : 0n;
-  const cooling = mayGrant ? count(estateFor(turn, 'grantSoon'), 'reserve') - offered : 0n;
-  const waiting = count(estate, 'resting') + count(usable, 'reserve') - offered - cooling;
+  const offered = mayGrant ? count(grantableEstate, 'reserve') : 0n;
+  const cooling = mayGrant ? count(usableEstate(turn, 'grantSoon'), 'reserve') - offered : 0n;
+  const unavailable = count(estate, 'resting') + count(usable, 'reserve') - offered - cooling;
   // These holdings cannot be offered yet: the guardians have decided their acceptance, but this node has not stored
   // their records.
-  const unstored = estate.holdings.filter(
+  const unstoredHoldings = estate.holdings.filter(
     ({ record }) => env.replica.view.status(record) === undefined,
   );
-  const arriving = count({ ...estate, holdings: unstored }, 'reserve');
+  const incomingReserve = count({ ...estate, holdings: unstoredHoldings }, 'reserve');
   // These holdings have no block in the run directory. A committed block opens only once this node has stored the
   // commit.
-  const unopened = usable.holdings.filter(
+  const unopenedHoldings = usable.holdings.filter(
     (each) => !state.blocks.has(blockKey(each.pool, each.prefix)),
   );
-  const opening = mayGrant ? count({ ...estate, holdings: unopened }, 'committed') : 0n;
+  const unopenedCount = mayGrant
+    ? count({ ...estate, holdings: unopenedHoldings }, 'committed')
+    : 0n;
   const owned = estate.holdings
     .filter((holding) => holding.pool === pool.name)
     .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
   return {
     ...counts,
     ...(cooling > 0n && withCoolingReserve(turn, pool, counts, cooling)),
-    moving: bounded(arriving + opening + BigInt(counts.moving)),
-    reserve: mayGrant ? blocksFor(spare, pool, excluded, maxOffers) : [],
+    moving: toSafeNumber(incomingReserve + unopenedCount + BigInt(counts.moving)),
+    reserve: mayGrant ? pickReserveBlocks(grantableEstate, pool, excluded, maxOffers) : [],
     idle: idle.slice(0, maxOffers),
-    held: bounded(waiting + BigInt(counts.held)),
-    owned: bounded(owned),
+    held: toSafeNumber(unavailable + BigInt(counts.held)),
+    owned: toSafeNumber(owned),
   };
 }
 
@@ -106,31 +108,36 @@ function withCoolingReserve(
 ): Pick<SurveyAnswer, 'cooling' | 'cooldownMs'> {
   const leftMs = Math.max(1, Math.ceil(cooldownsWakeMs(state, name) - env.nowMs));
   return {
-    cooling: bounded(inReserve + BigInt(inBlocks.cooling)),
+    cooling: toSafeNumber(inReserve + BigInt(inBlocks.cooling)),
     cooldownMs: inBlocks.cooling > 0 ? Math.min(inBlocks.cooldownMs, leftMs) : leftMs,
   };
 }
 
 /** Converts a count to a number for messages, capped at 2^53 - 1. */
-export function bounded(count: bigint): number {
+export function toSafeNumber(count: bigint): number {
   return Math.min(Number(count), Number.MAX_SAFE_INTEGER);
 }
 
 /** Up to `limit` blocks of the reserve that have an address outside `excluded`, from the smallest prefixes first. */
-export function blocksFor(
+export function pickReserveBlocks(
   estate: Estate,
   pool: Pool,
   excluded: readonly Prefix[],
   limit: number,
 ): readonly Cidr[] {
-  const book = bookPool(pool);
+  const poolLayout = bookPool(pool);
   const blocks: Cidr[] = [];
-  let left = { ...estate, holdings: ofUse(estate.holdings, pool.name, 'reserve') };
+  let remaining = { ...estate, holdings: ofUse(estate.holdings, pool.name, 'reserve') };
   while (blocks.length < limit) {
-    const block = pickOutside(left, pool, excluded, (at) => usableCount(book, at, excluded) > 0);
+    const block = pickOutside(
+      remaining,
+      pool,
+      excluded,
+      (candidate) => usableCount(poolLayout, candidate, excluded) > 0,
+    );
     if (block === undefined) break;
     blocks.push(block);
-    left = { ...left, holdings: without(left.holdings, pool.name, prefixOf(block)) };
+    remaining = { ...remaining, holdings: without(remaining.holdings, pool.name, prefixOf(block)) };
   }
   return blocks;
 }
@@ -139,11 +146,11 @@ function countFreeInBlocks(
   turn: Turn,
   pool: Pool,
   excluded: readonly Prefix[],
-  seen: readonly BlockStock[],
+  usages: readonly BlockStock[],
   mayGrant: boolean,
 ): Omit<SurveyAnswer, 'reserve' | 'owned'> {
-  const book = bookPool(pool);
-  const byPrefix = new Map(seen.map((each) => [each.prefix, each]));
+  const poolLayout = bookPool(pool);
+  const byPrefix = new Map(usages.map((each) => [each.prefix, each]));
   const counts = { moving: 0, cooling: 0, stranded: 0, held: 0 };
   const idle: Block[] = [];
   const cooldowns: number[] = [];
@@ -154,17 +161,18 @@ function countFreeInBlocks(
     const used = block.phase === 'withdrawn' ? 0 : block.used;
     const withFree = (count: Omit<BlockStock, 'free'>): BlockStock => ({
       ...count,
-      free: Math.min(block.usable, usableCount(book, prefixOf(prefix), excluded)) - count.used,
+      free:
+        Math.min(block.usable, usableCount(poolLayout, prefixOf(prefix), excluded)) - count.used,
     });
-    const counted = byPrefix.get(prefix) ?? withFree({ prefix, used, cooldownMs: 0 });
+    const reported = byPrefix.get(prefix) ?? withFree({ prefix, used, cooldownMs: 0 });
     // Compute the free addresses here if this node is outside the pool's zones. Its run directory then counts none as
     // free, although the pool is not full.
-    const now = isOutsideZone(turn.state, pool.name) ? withFree(counted) : counted;
-    if (now.free <= 0) continue;
-    const place = mayGrant ? placeOf(turn, block, now) : 'held';
-    if (place === 'idle') idle.push(block);
-    else counts[place] += now.free;
-    if (place === 'cooling') cooldowns.push(Math.ceil(now.cooldownMs));
+    const usage = isOutsideZone(turn.state, pool.name) ? withFree(reported) : reported;
+    if (usage.free <= 0) continue;
+    const availability = mayGrant ? classifyBlock(turn, block, usage) : 'held';
+    if (availability === 'idle') idle.push(block);
+    else counts[availability] += usage.free;
+    if (availability === 'cooling') cooldowns.push(Math.ceil(usage.cooldownMs));
   }
   idle.sort((a, b) => (a.emptySinceMs ?? turn.env.nowMs) - (b.emptySinceMs ?? turn.env.nowMs));
   const cooldownMs = cooldowns.length === 0 ? 0 : Math.min(...cooldowns);
@@ -172,7 +180,7 @@ function countFreeInBlocks(
 }
 
 /** Classifies a block's free addresses for the answer to a survey, for example as stranded or in cooldown. */
-function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Place {
+function classifyBlock(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Availability {
   const { pool, prefix, phase } = block;
   if (phase === 'closed' || phase === 'lent' || isOfflineBlock(turn.state, pool, prefix))
     return 'held';

@@ -5,25 +5,25 @@ import { recordId, signRecord } from '../../entries/names.ts';
 import type { RecordBody, SignedRecord } from '../../entries/types.ts';
 import type { Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, ended, granted } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { announcements, grantRecord, sealProof } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 
 const blocks = ['10.0.0.0/26', '10.0.0.64/26', '10.0.0.128/26'] as const;
 
-function grant(counter: number, record = granted(blocks[counter - 1] as Cidr, 'b')): Message {
+function grant(counter: number, record = grantRecord(blocks[counter - 1] as Cidr, 'b')): Message {
   return { type: 'grant', counter, record };
 }
 
 /** A member that has accepted the founder's first block. */
 function recipient(): TestNode {
-  const node = running({ member: 'b' });
+  const node = bootedNode({ member: 'b' });
   node.receive('a', grant(1));
   expect(node.estate.in).toEqual({ a: 1 });
   return node;
 }
 
 describe('case 1: a recipient ignores a grant if', () => {
-  const { body } = granted(blocks[1], 'b');
+  const { body } = grantRecord(blocks[1], 'b');
   const signed = (more: Partial<RecordBody>, writer = 'a'): SignedRecord =>
     signRecord(fakeSigner(writer), { ...body, ...more });
 
@@ -49,15 +49,15 @@ describe('case 2: a grant whose counter was already accepted (k <= in)', () => {
   });
 
   it('is published if the replicated set lacks its record', () => {
-    const node = running({ member: 'b', past: { in: { a: 1 } } });
-    node.meets('a');
+    const node = bootedNode({ member: 'b', past: { in: { a: 1 } } });
+    node.connect('a');
     expect(node.receive('a', grant(1))).toEqual(['a: ack 1', 'persist', 'gossip']);
   });
 
   it('proves a rollback of the donor if its record is new and contradicts the set', () => {
     const node = recipient();
-    node.learns(granted(blocks[1], 'c'));
-    expect(node.receive('a', grant(1, granted(blocks[1], 'b')))).toEqual(['alarm rolled-back']);
+    node.receiveGossip(grantRecord(blocks[1], 'c'));
+    expect(node.receive('a', grant(1, grantRecord(blocks[1], 'b')))).toEqual(['alarm rolled-back']);
   });
 });
 
@@ -80,7 +80,7 @@ describe('case 3: a grant that skips a counter (k > in + 1)', () => {
 describe('case 4: the next grant (k = in + 1)', () => {
   it('is stored, then acknowledged and published', () => {
     const node = recipient();
-    node.meets('a');
+    node.connect('a');
     node.isDiskSlow = true;
     expect(node.receive('a', grant(2))).toEqual(['persist']);
     expect(node.estate.in).toEqual({ a: 1 });
@@ -96,7 +96,7 @@ describe('case 4: the next grant (k = in + 1)', () => {
   });
 
   it('shares one write and one acknowledgement with others that arrive during an earlier write', () => {
-    const node = running({ member: 'b' });
+    const node = bootedNode({ member: 'b' });
     node.isDiskSlow = true;
     expect(node.receive('a', grant(1))).toEqual(['persist']);
     for (const counter of [2, 3, 2]) expect(node.receive('a', grant(counter))).toEqual([]);
@@ -116,12 +116,12 @@ describe('case 4: the next grant (k = in + 1)', () => {
 
   it('is accepted even if its donor has departed since sending it', () => {
     const node = recipient();
-    node.learns(ended('a'));
+    node.receiveGossip(sealProof('a'));
     expect(node.receive('a', grant(2))).toContain('a: ack 2');
   });
 
   it('is not accepted from a force-forgotten donor', () => {
-    const node = running({ member: 'b', past: { shut: ['a'] } });
+    const node = bootedNode({ member: 'b', past: { shut: ['a'] } });
     expect(node.receive('a', grant(1))).toEqual([]);
     expect(node.estate.in).toEqual({});
   });
@@ -129,39 +129,41 @@ describe('case 4: the next grant (k = in + 1)', () => {
 
 describe('case 5: a recipient defers a grant', () => {
   it('while a predecessor record is unknown, and accepts it when that arrives', () => {
-    const node = running({ member: 'b' });
-    const before = granted('10.0.1.0/24', 'c');
-    const message = grant(1, granted('10.0.1.0/26', 'b', before.body));
-    node.meets('c');
+    const node = bootedNode({ member: 'b' });
+    const before = grantRecord('10.0.1.0/24', 'c');
+    const message = grant(1, grantRecord('10.0.1.0/26', 'b', before.body));
+    node.connect('c');
     expect(node.receive('c', message)).toEqual(['c: syncVector']);
     expect(node.estate.in).toEqual({});
-    expect(node.learns(before)).toContain('c: ack 1');
+    expect(node.receiveGossip(before)).toContain('c: ack 1');
   });
 
   it('while it knows three members but has no guardians yet', () => {
     const node = recipient();
-    node.learns(...announced('a', 'b', 'c'));
+    node.receiveGossip(...announcements('a', 'b', 'c'));
     expect(node.receive('a', grant(2))).toEqual([]);
-    expect(node.learns(ended('c'))).toContain('a: ack 2');
+    expect(node.receiveGossip(sealProof('c'))).toContain('a: ack 2');
   });
 });
 
 describe('case 6: a recipient refuses a grant permanently, with an alarm, if', () => {
   it('the donor did not own the space', () => {
     const node = recipient();
-    node.learns(granted('10.0.1.0/24', 'c'));
-    const stolen = signRecord(fakeSigner('a'), granted('10.0.1.0/26', 'b').body);
+    node.receiveGossip(grantRecord('10.0.1.0/24', 'c'));
+    const stolen = signRecord(fakeSigner('a'), grantRecord('10.0.1.0/26', 'b').body);
     expect(node.receive('a', grant(2, stolen))).toEqual(['alarm dispute']);
     expect(node.estate.in).toEqual({ a: 1 });
   });
 
   it('the record was accepted before', () => {
-    expect(recipient().receive('a', grant(2, granted(blocks[0], 'b')))).toEqual(['alarm dispute']);
+    expect(recipient().receive('a', grant(2, grantRecord(blocks[0], 'b')))).toEqual([
+      'alarm dispute',
+    ]);
   });
 });
 
 it('a donor treats its grant as acknowledged when the recipient grants the same space back', () => {
-  const donor = running();
+  const donor = bootedNode();
   donor.receive('b', {
     type: 'request',
     pool: 'default',
@@ -171,44 +173,44 @@ it('a donor treats its grant as acknowledged when the recipient grants the same 
   });
   const [given] = donor.estate.outbox;
   const { record } = given as NonNullable<typeof given>;
-  donor.learns(record);
-  const back = granted(record.body.prefix, 'a', record.body);
+  donor.receiveGossip(record);
+  const back = grantRecord(record.body.prefix, 'a', record.body);
   expect(donor.receive('b', grant(1, back))).toContain('b: ack 1');
   expect(donor.estate.outbox).toEqual([]);
 });
 
 it('a recipient accepts a grant although another member has published a forgery with the same body', () => {
   const node = recipient();
-  const { body } = granted(blocks[1], 'b');
-  node.learns(signRecord(fakeSigner('c'), body));
+  const { body } = grantRecord(blocks[1], 'b');
+  node.receiveGossip(signRecord(fakeSigner('c'), body));
   expect(node.replica.view.status(recordId(body))).toBe('pending');
   expect(node.receive('a', grant(2))).toContain('a: ack 2');
 });
 
 it('a recipient refuses a replayed grant whose space was reclaimed, before the view shows the reclaim', () => {
-  const node = running({ member: 'b', past: { in: { a: 1 } } });
-  const record = granted(blocks[0], 'b');
-  node.learns(record);
+  const node = bootedNode({ member: 'b', past: { in: { a: 1 } } });
+  const record = grantRecord(blocks[0], 'b');
+  node.receiveGossip(record);
   node.receive('a', grant(2, record));
-  expect([node.holds, node.alarms]).toEqual([[], ['dispute']]);
+  expect([node.holdings, node.alarms]).toEqual([[], ['dispute']]);
 });
 
 it('a recipient drops an invalid grant of a departed donor without an alarm', () => {
   const node = recipient();
-  node.learns(ended('a'), granted(blocks[1], 'c'));
+  node.receiveGossip(sealProof('a'), grantRecord(blocks[1], 'c'));
   expect(node.receive('a', grant(2))).toEqual([]);
   expect(node.estate.in).toEqual({ a: 1 });
 });
 
 it('a recipient accepts a grant while it is leaving', () => {
   const node = recipient();
-  node.take({ type: 'leave' });
+  node.applyRaw({ type: 'leave' });
   expect(node.receive('a', grant(2))).toContain('a: ack 2');
 });
 
 it('a recipient with a wiped run directory accepts a grant, unless it ends a handover', () => {
   const node = recipient();
-  node.take({ type: 'wiped', pool: 'default', prefix: '10.0.0.0/26', lost: 'notes' });
+  node.applyRaw({ type: 'wiped', pool: 'default', prefix: '10.0.0.0/26', lost: 'notes' });
   const handover = { ...grant(2), promisedTo: { member: node.estate.member, id: 'vm' } };
   expect(node.receive('a', handover)).not.toContain('a: ack 2');
   expect(node.receive('a', grant(2))).toContain('a: ack 2');
@@ -216,7 +218,7 @@ it('a recipient with a wiped run directory accepts a grant, unless it ends a han
 
 it('a recipient does not acknowledge a repeated grant that only its guardians have stored', () => {
   const cluster = new TestCluster([...'abcde']);
-  const node = cluster.of('b');
+  const node = cluster.node('b');
   const inCounter = node.estate.in.a ?? 0;
   node.isDiskSlow = true;
   const message: Message = {
@@ -226,10 +228,10 @@ it('a recipient does not acknowledge a repeated grant that only its guardians ha
     needed: true,
     inCounter,
   };
-  cluster.does('a', { type: 'message', from: 'b', message });
+  cluster.apply('a', { type: 'message', from: 'b', message });
   expect(node.estate.in.a).toBe(inCounter + 1);
   const ack = `a: ack ${inCounter + 1}`;
-  const { outbox } = cluster.of('a').estate;
+  const { outbox } = cluster.node('a').estate;
   expect(outbox).toHaveLength(1);
   for (const { counter, record } of outbox)
     expect(node.receive('a', grant(counter, record))).not.toContain(ack);

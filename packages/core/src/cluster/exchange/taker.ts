@@ -22,48 +22,48 @@ import { type Change, containing, stamp } from '../../estate/index.ts';
 import { earmarkOf, isSameTarget } from '../../estate/promises.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Message } from '../contract/index.ts';
-import { leaves } from '../members/index.ts';
-import { mayAccept } from '../register/index.ts';
+import { markLeaving } from '../members/index.ts';
+import { mayAcceptSpace } from '../register/index.ts';
 import { isPublished, isSigned, requestDiff } from '../replication/index.ts';
 import {
   blockKey,
-  type Durable,
   estateOf,
-  mayOpen,
-  raise,
+  mayOpenBlocks,
+  raiseAlarm,
+  type StoredProof,
   send,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
 import {
-  acceptedFrom,
-  intend,
   isAccepting,
   isAcknowledging,
-  lastAccepting,
+  lastPendingAccept,
+  queueIntent,
+  storedAcceptCounter,
 } from '../writes/index.ts';
-import { deferIfUnable, isFull } from './ability.ts';
+import { deferIfNotAccepting, isEstateFull } from './ability.ts';
 import { hasCapacityFor, validBindings } from './durable.ts';
-import { isPremature, refuseTooOld } from './generations.ts';
-import { partnerOf } from './partners.ts';
+import { isPremature, refuseIfTooOld } from './generations.ts';
+import { partnerState } from './partners.ts';
 
 type Grant = Extract<Message, { type: 'grant' }>;
 
 /** How many grants of one sender may wait here. Further ones are requested again later. */
-const maxWaiting = 16;
+const maxDeferredGrants = 16;
 
 /** Handles a grant from a donor, depending on whether its grant counter is old, the next one, or beyond a gap. */
 export function onGrant(turn: Turn, from: MemberId, message: Grant): void {
-  if (!isForUs(turn, from, message)) return;
-  if (message.isLeaving === true) leaves(turn, from);
+  if (!isGrantToSelf(turn, from, message)) return;
+  if (message.isLeaving === true) markLeaving(turn, from);
   const accepted = estateOf(turn.state).in[from] ?? 0;
-  const last = Math.max(accepted, lastAccepting(turn.state, from));
-  const stored = acceptedFrom(turn.state, from);
-  if (message.counter <= last && endsHandover(turn, from, message))
-    renumber(turn, from, message, last + 1);
-  else if (message.counter <= stored) acknowledgeAgain(turn, from, message, stored);
-  else if (message.counter > last + 1) requestMissingGrants(turn, from, last);
-  else if (message.counter === last + 1) processNextGrant(turn, from, message);
+  const lastCounter = Math.max(accepted, lastPendingAccept(turn.state, from));
+  const storedCounter = storedAcceptCounter(turn.state, from);
+  if (message.counter <= lastCounter && endsHandover(turn, from, message))
+    acceptRenumbered(turn, from, message, lastCounter + 1);
+  else if (message.counter <= storedCounter) acknowledgeAgain(turn, from, message, storedCounter);
+  else if (message.counter > lastCounter + 1) requestMissingGrants(turn, from, lastCounter);
+  else if (message.counter === lastCounter + 1) processNextGrant(turn, from, message);
   // The remaining grant counters need no action, because this node is already writing those grants' acceptance.
 }
 
@@ -75,7 +75,7 @@ function endsHandover(turn: Turn, from: MemberId, { record, promisedTo }: Grant)
   const { state } = turn;
   const { pool, prefix } = record.body;
   const key = blockKey(pool, prefix);
-  const earmark = state.handovers?.loans.get(key)?.earmark;
+  const earmark = state.handovers?.incomingBlocks.get(key)?.earmark;
   if (earmark?.holder !== from || state.blocks.get(key)?.phase !== 'borrowed') return false;
   if (!isSameTarget(promisedTo, { member: state.member, id: earmark.id })) return false;
   const isHeld = containing(estateOf(state).holdings, pool, prefixOf(prefix)) !== undefined;
@@ -87,35 +87,35 @@ function endsHandover(turn: Turn, from: MemberId, { record, promisedTo }: Grant)
  * twice. A mere acknowledgement would leave the address of a running VM in no register. The donor gains nothing, because
  * it could have sent that counter itself.
  */
-function renumber(turn: Turn, from: MemberId, message: Grant, counter: number): void {
+function acceptRenumbered(turn: Turn, from: MemberId, message: Grant, counter: number): void {
   if (isAccepting(turn.state, message.record, from)) return;
-  partnerOf(turn, from).hasReusedCounter = true;
+  partnerState(turn, from).hasReusedCounter = true;
   processNextGrant(turn, from, { ...message, counter });
 }
 
 /**
- * Asks a donor to resend its grants above the counter `after`, because a grant arrived out of order. The donor resends
+ * Asks a donor to resend its grants above the counter `afterCounter`, because a grant arrived out of order. The donor resends
  * that grant too, so this node asks at most once per `resendMs`. Otherwise the two would exchange messages endlessly
  * while a missing grant cannot be accepted.
  */
-function requestMissingGrants(turn: Turn, from: MemberId, after: number): void {
+function requestMissingGrants(turn: Turn, from: MemberId, afterCounter: number): void {
   const { state, env } = turn;
-  const partner = partnerOf(turn, from);
+  const partner = partnerState(turn, from);
   if (env.nowMs - partner.askedAgainAtMs < state.tuning.resendMs) return;
   partner.askedAgainAtMs = env.nowMs;
-  send(turn, from, { type: 'resend', after });
+  send(turn, from, { type: 'resend', after: afterCounter });
 }
 
-function isForUs(turn: Turn, from: MemberId, { record }: Grant): boolean {
+function isGrantToSelf(turn: Turn, from: MemberId, { record }: Grant): boolean {
   if (record.body.kind !== 'grant' || record.writer !== from) return false;
-  return from !== turn.state.member && isTakeable(turn, record);
+  return from !== turn.state.member && isAcceptableRecord(turn, record);
 }
 
 /**
  * True for a validly signed record that assigns whole blocks to this node. Nothing else may become a holding, whatever
  * its source: this node could not publish it, or would violate its estate's invariants and have to stop.
  */
-export function isTakeable({ state, env }: Turn, record: SignedRecord): boolean {
+export function isAcceptableRecord({ state, env }: Turn, record: SignedRecord): boolean {
   const { body } = record;
   const pool = state.pools.get(body.pool);
   if (pool === undefined || body.owner !== state.member) return false;
@@ -134,16 +134,16 @@ function acknowledgeAgain(
   accepted: number,
 ): void {
   const { view } = turn.env.replica;
-  const known = isPublished(turn, record);
-  const verdict = known ? 'active' : view.assess(record);
+  const isKnown = isPublished(turn, record);
+  const verdict = isKnown ? 'active' : view.assess(record);
   // A pending record proves no rollback of the sender, because this node's replica may be behind. Sync first.
   if (verdict === 'pending') return void requestDiff(turn, from);
   if (verdict !== 'active') {
     const args = { member: from, prefix: record.body.prefix };
-    raise(turn, from, alarm('rolled-back', 'counter-reused', args));
+    raiseAlarm(turn, from, alarm('rolled-back', 'counter-reused', args));
     return;
   }
-  if (!known) intend(turn, { kind: 'publish', entries: [record] });
+  if (!isKnown) queueIntent(turn, { kind: 'publish', entries: [record] });
   send(turn, from, { type: 'ack', counter: hasReusedCounter(turn, from) ? counter : accepted });
 }
 
@@ -160,16 +160,17 @@ function processNextGrant(turn: Turn, from: MemberId, message: Grant): void {
   const { state, env } = turn;
   const { record, counter } = message;
   // A node with a wiped run directory accepts grants too, or a leaving donor would wait for its operator.
-  if (!mayOpen(state)) return;
+  if (!mayOpenBlocks(state)) return;
   // It may have lost the claim in a block that it borrowed, so it does not complete a handover.
   if (state.quarantined && message.promisedTo !== undefined) return;
   // A leaving node accepts grants until its register is sealed, and passes them on. Donors take back any later ones.
   if (estateOf(state).sealed) return;
-  if (isFull(estateOf(state)) || !mayAccept(turn)) return letWait(turn, from, message);
-  if (!hasCapacityFor(estateOf(state), [message])) return letWait(turn, from, message);
-  if (isPremature(turn, message)) return letWait(turn, from, message);
-  const partner = partnerOf(turn, from);
-  if (refuseTooOld(turn, from, message)) {
+  if (isEstateFull(estateOf(state)) || !mayAcceptSpace(turn))
+    return deferGrant(turn, from, message);
+  if (!hasCapacityFor(estateOf(state), [message])) return deferGrant(turn, from, message);
+  if (isPremature(turn, message)) return deferGrant(turn, from, message);
+  const partner = partnerState(turn, from);
+  if (refuseIfTooOld(turn, from, message)) {
     partner.waitingGrants.delete(counter);
     return;
   }
@@ -178,8 +179,8 @@ function processNextGrant(turn: Turn, from: MemberId, message: Grant): void {
   switch (isPublished(turn, record) ? 'void' : env.replica.view.assess(record)) {
     case 'active':
       partner.waitingGrants.delete(counter);
-      dropPassedOn(turn, record);
-      intend(turn, {
+      ackReturnedGrants(turn, record);
+      queueIntent(turn, {
         kind: 'change',
         change: {
           kind: 'accept',
@@ -195,13 +196,13 @@ function processNextGrant(turn: Turn, from: MemberId, message: Grant): void {
       return;
     case 'pending':
       requestDiff(turn, from, !partner.waitingGrants.has(counter));
-      return letWait(turn, from, message);
+      return deferGrant(turn, from, message);
     default:
       partner.waitingGrants.delete(counter);
       // No alarm if the sender was force-forgotten while its grant waited here: its space went to others, and it broke
       // no rule.
       if (env.replica.registers.isGone(from)) return;
-      raise(
+      raiseAlarm(
         turn,
         `${from} ${counter}`,
         alarm('dispute', 'invalid-grant', {
@@ -219,14 +220,14 @@ function processNextGrant(turn: Turn, from: MemberId, message: Grant): void {
  * and died before its acknowledgement arrived. Now C grants X to this node. The grant to B would otherwise stay in the
  * outbox for a dead member.
  */
-export function dropPassedOn(turn: Turn, { body }: SignedRecord): void {
+export function ackReturnedGrants(turn: Turn, { body }: SignedRecord): void {
   const { state } = turn;
   const prefix = prefixOf(body.prefix);
   for (const { to, counter, record } of estateOf(state).outbox) {
-    const isPassed = record.body.pool === body.pool && record.body.version < body.version;
-    if (!isPassed || !overlaps(prefixOf(record.body.prefix), prefix)) continue;
+    const isSuperseded = record.body.pool === body.pool && record.body.version < body.version;
+    if (!isSuperseded || !overlaps(prefixOf(record.body.prefix), prefix)) continue;
     if (isAcknowledging(state, to, counter)) continue;
-    intend(turn, { kind: 'change', change: { kind: 'acknowledged', to, counter } });
+    queueIntent(turn, { kind: 'change', change: { kind: 'acknowledged', to, counter } });
   }
 }
 
@@ -237,7 +238,7 @@ export function dropPassedOn(turn: Turn, { body }: SignedRecord): void {
  */
 export function acknowledge(
   turn: Turn,
-  _: Durable,
+  _: StoredProof,
   { from, counter }: Extract<Change, { kind: 'accept' }>,
   update: Update | undefined,
 ): void {
@@ -248,19 +249,19 @@ export function acknowledge(
   send(turn, from, { ...ack, ...published, ...(turn.state.isLeaving && { isLeaving: true }) });
 }
 
-/** Keeps a grant that this node cannot accept yet, so that `retryWaiting` can try it again. */
-function letWait(turn: Turn, from: MemberId, message: Grant): void {
-  const { waitingGrants } = partnerOf(turn, from);
-  if (waitingGrants.size < maxWaiting) waitingGrants.set(message.counter, message);
+/** Keeps a grant that this node cannot accept yet, so that `retryDeferredGrants` can try it again. */
+function deferGrant(turn: Turn, from: MemberId, message: Grant): void {
+  const { waitingGrants } = partnerState(turn, from);
+  if (waitingGrants.size < maxDeferredGrants) waitingGrants.set(message.counter, message);
   sliceOf(turn.state, 'exchange').waitingFrom.add(from);
-  deferIfUnable(turn);
+  deferIfNotAccepting(turn);
 }
 
 /** Retries the deferred grants, after new records, members or guardians. */
-export function retryWaiting(turn: Turn): void {
+export function retryDeferredGrants(turn: Turn): void {
   const { state } = turn;
   for (const from of [...state.waitingFrom]) {
-    const { waitingGrants } = partnerOf(turn, from);
+    const { waitingGrants } = partnerState(turn, from);
     const inOrder = [...waitingGrants.values()].sort((a, b) => a.counter - b.counter);
     for (const message of inOrder) onGrant(turn, from, message);
     if (waitingGrants.size === 0) sliceOf(state, 'exchange').waitingFrom.delete(from);

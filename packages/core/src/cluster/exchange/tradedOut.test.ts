@@ -5,7 +5,7 @@ import { type Estate, firstEstate, mostTraded } from '../../estate/index.ts';
 import { genesisHoldings, genesisRecords, networkIdOf } from '../../membership/genesis.ts';
 import type { Genesis } from '../../membership/types.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
-import { type Env, type Input, type Message, maxCounted } from '../contract/index.ts';
+import { type Env, type Input, type Message, maxCensusItems } from '../contract/index.ts';
 import { step, waitingOf } from '../reducer/index.ts';
 import { createNode } from '../state/index.ts';
 
@@ -114,7 +114,7 @@ it('a node accepts no grant while it has as many holdings as a census reply can 
     prefix: '10.3.0.64/26',
     kind: 'grant',
   });
-  const holdings = Array.from({ length: maxCounted }, (_, at) => ({
+  const holdings = Array.from({ length: maxCensusItems }, (_, at) => ({
     pool: pool.name,
     prefix: `10.${at >> 9}.${(at >> 1) & 255}.${(at & 1) * 128}/26`,
     version: 2,

@@ -17,13 +17,13 @@ import {
 import type { Statement } from '../../fence/statement.ts';
 import type { Env, Input } from '../contract/index.ts';
 import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isEntryOnItsWay, isOnItsWay } from '../writes/index.ts';
+import { isEntryPending, isIntentPending, queueIntent } from '../writes/index.ts';
 
 /**
  * Applies the fences from the replicated set, and confirms those that this node has not confirmed yet. Called in every
  * step.
  */
-export function fencesDue(turn: Turn): void {
+export function applyFences(turn: Turn): void {
   const { state, env } = turn;
   const slice = sliceOf(state, 'fences');
   const fences = env.replica.fences?.of(state.member) ?? noFences;
@@ -31,18 +31,18 @@ export function fencesDue(turn: Turn): void {
     slice.fences = fences;
     slice.confirmedFor = undefined;
     turn.effects.push({ type: 'event', event: { type: 'fences' } });
-    turn.happens(turn, { type: 'fences' });
+    turn.emit(turn, { type: 'fences' });
   }
-  if (fences.size === 0 || state.confirmedFor === state.pools || !mayState(state)) return;
+  if (fences.size === 0 || state.confirmedFor === state.pools || !mayPublishFence(state)) return;
   slice.confirmedFor = state.pools;
-  for (const pool of fences.keys()) publish(turn, confirmation(positionOf(state, env, pool)));
+  for (const pool of fences.keys()) publish(turn, confirmation(migrationState(state, env, pool)));
 }
 
-/** Takes a step of a migration. A step that `afterStep` refuses, or that comes while `isStating`, changes nothing. */
+/** Takes a step of a migration. A step that `afterStep` refuses, or that comes while `isFencePending`, changes nothing. */
 export function onMigration(turn: Turn, input: Extract<Input, { type: 'migration' }>): void {
   const { state, env } = turn;
-  if (!mayState(state)) return;
-  const next = afterStep(positionOf(state, env, input.pool), input.step);
+  if (!mayPublishFence(state)) return;
+  const next = afterStep(migrationState(state, env, input.pool), input.step);
   if (next.ok) publish(turn, next.value);
 }
 
@@ -50,12 +50,12 @@ export function onMigration(turn: Turn, input: Extract<Input, { type: 'migration
  * True while one of this node's migration statements is not stored yet. The next must wait, because it builds on that
  * one.
  */
-export function isStating(state: NodeState): boolean {
-  return isEntryOnItsWay(state, isStatement);
+export function isFencePending(state: NodeState): boolean {
+  return isEntryPending(state, isStatement);
 }
 
 /** How many addresses are fenced because old containers on this node have them. */
-export function heldHere({ fences = noFences, member }: NodeState): number {
+export function countHeldAddresses({ fences = noFences, member }: NodeState): number {
   return [...fences.values()].reduce((sum, { held }) => sum + (held.get(member)?.length ?? 0), 0);
 }
 
@@ -63,12 +63,12 @@ export function heldHere({ fences = noFences, member }: NodeState): number {
  * True if this node may publish a migration statement. Until it has booted, it may be a clone or have a rolled-back
  * disk.
  */
-function mayState(state: NodeState): boolean {
-  return state.booted && !state.isInDoubt && !isStating(state);
+function mayPublishFence(state: NodeState): boolean {
+  return state.booted && !state.isInDoubt && !isFencePending(state);
 }
 
 /** Returns the state of a pool's migration, as far as this node knows it. */
-export function positionOf(
+export function migrationState(
   state: NodeState,
   { replica }: Pick<Env, 'replica'>,
   name: string,
@@ -98,7 +98,7 @@ export function positionOf(
 /** The members that this node has granted space to, including those whose grants are still being written. */
 function recipientsOf(state: NodeState): readonly string[] {
   const recipients = new Set(Object.keys(estateOf(state).out));
-  isOnItsWay(state, (intent) => {
+  isIntentPending(state, (intent) => {
     if (intent.kind === 'grant') recipients.add(intent.to);
     return false;
   });
@@ -108,5 +108,5 @@ function recipientsOf(state: NodeState): readonly string[] {
 function publish(turn: Turn, statement: Statement | undefined): void {
   if (statement === undefined) return;
   const entry = signStatement(turn.env.signer, turn.state.network, statement);
-  intend(turn, { kind: 'publish', entries: [entry] });
+  queueIntent(turn, { kind: 'publish', entries: [entry] });
 }

@@ -4,4 +4,10 @@
  * Notifies: the agent with the event `fences`, and other modules with the internal event of that name.
  * Never: open, request or grant a block.
  */
-export { fencesDue, heldHere, isStating, onMigration, positionOf } from './fencesDue.ts';
+export {
+  applyFences,
+  countHeldAddresses,
+  isFencePending,
+  migrationState,
+  onMigration,
+} from './fencesDue.ts';

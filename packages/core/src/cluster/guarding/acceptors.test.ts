@@ -3,8 +3,8 @@ import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import type { Ask } from '../../register/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, guarded } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { announcements, guardiansProof } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import { maxEpochBurst } from './acceptors.ts';
 
 type AskOf<T> = Extract<Ask<Estate, Change>, { type: T }>;
@@ -25,8 +25,8 @@ describe('a guardian', () => {
   let node: TestNode;
 
   beforeEach(() => {
-    node = running({ member: 'g' });
-    node.learns(...announced('x'));
+    node = bootedNode({ member: 'g' });
+    node.receiveGossip(...announcements('x'));
   });
 
   it('answers "unseeded" for a register that it does not store, instead of reporting it as empty', () => {
@@ -83,17 +83,17 @@ describe('a guardian', () => {
   });
 
   it('accepts an enlistment if the replicated set proves the previous guardians', () => {
-    node.learns(guarded('x', setOf(2, 'i', 'j', 'k')));
+    node.receiveGossip(guardiansProof('x', setOf(2, 'i', 'j', 'k')));
     const ask = enlist(setOf(3, 'g', 'h', 'x'), setOf(2, 'i', 'j', 'k'));
     expect(asked(node, ask)).toContain('x: ready');
   });
 
   it('defers an early enlistment until the proof of the previous guardians arrives', () => {
-    node.learns(...announced('x', 'a', 'b', 'c', 'd', 'e'));
-    node.meets('x');
+    node.receiveGossip(...announcements('x', 'a', 'b', 'c', 'd', 'e'));
+    node.connect('x');
     const ask = enlist(setOf(3, 'g', 'h', 'x'), setOf(2, 'i', 'j', 'k'));
     expect(asked(node, ask)).toEqual(['x: syncVector']);
-    expect(node.learns(guarded('x', setOf(2, 'i', 'j', 'k')))).toContain('x: ready');
+    expect(node.receiveGossip(guardiansProof('x', setOf(2, 'i', 'j', 'k')))).toContain('x: ready');
   });
 
   it('limits the epochs that one owner can start, and allows another after the reclaim delay', () => {
@@ -102,7 +102,7 @@ describe('a guardian', () => {
     }
     const { acceptors, tuning } = node.turn().state;
     expect(acceptors.size).toBe(maxEpochBurst);
-    node.waits(tuning.reclaimMs);
+    node.advance(tuning.reclaimMs);
     const [last, next] = [maxEpochBurst + 1, maxEpochBurst + 2].map((epoch) =>
       setOf(epoch, 'g', 'x'),
     );
@@ -111,7 +111,7 @@ describe('a guardian', () => {
   });
 
   it('ignores an enlistment for a force-forgotten owner', () => {
-    const shut = running({ member: 'g', past: { shut: ['x'] } });
+    const shut = bootedNode({ member: 'g', past: { shut: ['x'] } });
     expect(asked(shut, enlist(setOf(2, 'g', 'h', 'x')))).toEqual([]);
   });
 });
@@ -121,7 +121,7 @@ describe('a guardian that is asked to vote for a reclaim', () => {
 
   it('ignores the proposal until it has had no contact with the owner for the reclaim delay', () => {
     const cluster = new TestCluster(['a', 'b', 'c', 'd', 'e'], { reclaimMs: 300_000 });
-    const { epoch } = cluster.of('a').estate.guardians;
+    const { epoch } = cluster.node('a').estate.guardians;
     const step = { changes: [reclaim], mark: '' };
     const ask: AskOf<'accept'> = {
       type: 'accept',
@@ -132,9 +132,9 @@ describe('a guardian that is asked to vote for a reclaim', () => {
       signature: new Uint8Array(64),
       body: { kind: 'step', parent: '', step },
     };
-    expect(asked(cluster.of('c'), ask, 'b')).toEqual([]);
+    expect(asked(cluster.node('c'), ask, 'b')).toEqual([]);
     cluster.down('a');
     cluster.clock.nowMs += 300_000;
-    expect(asked(cluster.of('c'), ask, 'b')).toEqual(['b: refused invalid']);
+    expect(asked(cluster.node('c'), ask, 'b')).toEqual(['b: refused invalid']);
   });
 });

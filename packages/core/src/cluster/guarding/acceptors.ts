@@ -26,8 +26,8 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import { requestDiff } from '../replication/index.ts';
 import { deliver, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { sealsReachableOwner, withOwnerContact } from './endsHeard.ts';
-import { isOutOfPlace } from './othersChanges.ts';
-import { rulesOf, watchSeed } from './proofs.ts';
+import { isUnjustified } from './othersChanges.ts';
+import { registerRules, scheduleSeedProof } from './proofs.ts';
 
 type Acceptor = AcceptorState<Estate, Change>;
 
@@ -37,13 +37,13 @@ export function acceptorKey(owner: MemberId, epoch: number): string {
 }
 
 /** Opens an acceptor from a stored or new record, and adds it to this node's state. */
-export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Acceptor {
+export function addAcceptor(state: NodeState, record: AcceptorRecord<Estate>): Acceptor {
   const { owner, set } = record;
   const acceptor = openAcceptor<Estate, Change>(record);
-  const own = sliceOf(state, 'guarding');
-  own.acceptors.set(acceptorKey(owner, set.epoch), acceptor);
+  const slice = sliceOf(state, 'guarding');
+  slice.acceptors.set(acceptorKey(owner, set.epoch), acceptor);
   const epochs = new Set([...(state.keptEpochs.get(owner) ?? []), set.epoch]);
-  own.keptEpochs.set(
+  slice.keptEpochs.set(
     owner,
     [...epochs].sort((one, other) => other - one),
   );
@@ -54,7 +54,7 @@ export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Accept
  * Drops the acceptor that this node opened for its first reconfiguration, if it has seen no proposal yet. True if it
  * did; the node then stores its register alone again.
  */
-export function dropUntouched(state: NodeState): boolean {
+export function dropUnusedAcceptor(state: NodeState): boolean {
   const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
   const key = acceptorKey(state.member, 1);
   const initial = acceptors.get(key);
@@ -79,8 +79,8 @@ export function latestAcceptor(state: NodeState, owner: MemberId): Acceptor | un
 /** Like `latestAcceptor`, but undefined if a later epoch is proven, which has other guardians. */
 export function currentAcceptor({ state, env }: Turn, owner: MemberId): Acceptor | undefined {
   const acceptor = latestAcceptor(state, owner);
-  const proven = env.replica.registers.latest(owner)?.epoch ?? 0;
-  return acceptor === undefined || proven > acceptor.record.set.epoch ? undefined : acceptor;
+  const provenEpoch = env.replica.registers.latest(owner)?.epoch ?? 0;
+  return acceptor === undefined || provenEpoch > acceptor.record.set.epoch ? undefined : acceptor;
 }
 
 /** Handles a proposer's request to this node as a guardian of a register. */
@@ -95,14 +95,14 @@ export function onProposerRequest(turn: Turn, from: MemberId, request: Ask<Estat
     return refuse(turn, from, request, 'unseeded');
   if (acceptor && !isProposer(turn, from, request, acceptor))
     return refuse(turn, from, request, 'invalid');
-  if (acceptor && isOutOfPlace(turn, from, request, acceptor)) return;
+  if (acceptor && isUnjustified(turn, from, request, acceptor)) return;
   if (acceptor && sealsReachableOwner(turn, from, request, acceptor))
     return refuse(turn, from, request, 'heard');
-  feed(turn, key, { type: 'ask', from, ask: request });
+  stepAcceptor(turn, key, { type: 'ask', from, ask: request });
   if (from === request.owner && from !== turn.state.member && 'ballot' in request) {
-    feed(turn, key, { type: 'heard', bootNonce: request.ballot.bootNonce });
+    stepAcceptor(turn, key, { type: 'heard', bootNonce: request.ballot.bootNonce });
   }
-  if (request.type === 'seed' && acceptor) watchSeed(turn, acceptor.record, request.seed);
+  if (request.type === 'seed' && acceptor) scheduleSeedProof(turn, acceptor.record, request.seed);
 }
 
 /**
@@ -122,11 +122,11 @@ function isProposer(
 }
 
 /** Gives an input to one acceptor, stores what it wants stored, and sends its answers. */
-export function feed(turn: Turn, key: string, input: AcceptorInput<Estate, Change>): void {
+export function stepAcceptor(turn: Turn, key: string, input: AcceptorInput<Estate, Change>): void {
   const { state } = turn;
   const acceptor = state.acceptors.get(key);
   if (acceptor === undefined) return;
-  const step = acceptorStep(rulesOf(turn), acceptor, input);
+  const step = acceptorStep(registerRules(turn), acceptor, input);
   sliceOf(state, 'guarding').acceptors.set(key, step.state);
   for (const effect of step.effects) {
     if (effect.type === 'persist') {
@@ -139,9 +139,13 @@ export function feed(turn: Turn, key: string, input: AcceptorInput<Estate, Chang
 }
 
 /** Gives an input to every acceptor of one owner, or of all. */
-export function feedAll(turn: Turn, input: AcceptorInput<Estate, Change>, owner?: MemberId): void {
+export function stepAcceptors(
+  turn: Turn,
+  input: AcceptorInput<Estate, Change>,
+  owner?: MemberId,
+): void {
   for (const [key, { record }] of turn.state.acceptors) {
-    if (owner === undefined || record.owner === owner) feed(turn, key, input);
+    if (owner === undefined || record.owner === owner) stepAcceptor(turn, key, input);
   }
 }
 
@@ -159,35 +163,37 @@ function enlist(turn: Turn, from: MemberId, request: Ask<Estate, Change>): boole
   const guardian = { member: state.member, store: state.store };
   if (!isGuardian(set, guardian) || set.epoch !== request.epoch) return false;
   if (set.epoch !== previous.epoch + 1) return false;
-  if (mayBeDropped(turn, owner, set.epoch)) return false;
-  const known = env.replica.registers.setOf(owner, previous.epoch);
+  if (mayHaveDeletedEpoch(turn, owner, set.epoch)) return false;
+  const provenSet = env.replica.registers.setOf(owner, previous.epoch);
   const storedSet = state.acceptors.get(acceptorKey(owner, previous.epoch))?.record.set;
-  const isKnown = [known, storedSet].some((each) => each !== undefined && sameSet(each, previous));
+  const isKnown = [provenSet, storedSet].some(
+    (each) => each !== undefined && sameSet(each, previous),
+  );
   if (!isKnown && !(isInitialEpoch(owner, previous) && from === owner)) {
-    if (from === owner) letWait(turn, request);
+    if (from === owner) deferEnlist(turn, request);
     return false;
   }
-  if (!takeAllowance({ state, env }, owner)) return false;
-  takeUp(state, enlistedRecord(owner, guardian, set, previous));
+  if (!chargeEpochAllowance({ state, env }, owner)) return false;
+  addAcceptor(state, enlistedRecord(owner, guardian, set, previous));
   return true;
 }
 
 /**
  * True if this node may have guarded the epoch and deleted it, with its votes. It must not join such an epoch again.
  */
-function mayBeDropped({ env }: Turn, owner: MemberId, epoch: number): boolean {
+function mayHaveDeletedEpoch({ env }: Turn, owner: MemberId, epoch: number): boolean {
   const { registers } = env.replica;
   if (isRetired(env.replica, owner)) return true;
-  const proven = registers.latest(owner)?.epoch ?? 0;
-  return registers.isGone(owner) ? proven >= epoch : proven > epoch;
+  const provenEpoch = registers.latest(owner)?.epoch ?? 0;
+  return registers.isGone(owner) ? provenEpoch >= epoch : provenEpoch > epoch;
 }
 
 /**
  * Retries an `enlist` request that arrived before this node could verify the owner's current guardians. It runs when a
  * proof of that owner's guardians arrives.
  */
-export function answerEarly(turn: Turn, owner: MemberId): void {
-  const request = takeEarly(turn, owner);
+export function retryDeferredEnlist(turn: Turn, owner: MemberId): void {
+  const request = takeDeferredEnlist(turn, owner);
   if (request !== undefined) onProposerRequest(turn, owner, request);
 }
 
@@ -246,7 +252,7 @@ const enlistTimeoutMs = 5_000;
 type EnlistRequest = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
 
 /** Keeps an owner's latest `enlist` request until the proof of its current guardians arrives. */
-function letWait(turn: Turn, ask: EnlistRequest): void {
+function deferEnlist(turn: Turn, ask: EnlistRequest): void {
   const { state, env } = turn;
   const { early } = sliceOf(state, 'guarding');
   const before = early.get(ask.owner);
@@ -261,7 +267,7 @@ function letWait(turn: Turn, ask: EnlistRequest): void {
 }
 
 /** Removes and returns the owner's waiting `enlist` request, unless it has expired. */
-function takeEarly({ state, env }: Turn, owner: MemberId): EnlistRequest | undefined {
+function takeDeferredEnlist({ state, env }: Turn, owner: MemberId): EnlistRequest | undefined {
   const waiting = state.early.get(owner);
   if (waiting === undefined) return undefined;
   sliceOf(state, 'guarding').early.delete(owner);
@@ -275,12 +281,15 @@ function takeEarly({ state, env }: Turn, owner: MemberId): EnlistRequest | undef
 export const maxEpochBurst = 32;
 
 /** Charges one new epoch to the owner's allowance. False if that is used up; the owner then retries later. */
-function takeAllowance({ state, env }: Pick<Turn, 'state' | 'env'>, owner: MemberId): boolean {
+function chargeEpochAllowance(
+  { state, env }: Pick<Turn, 'state' | 'env'>,
+  owner: MemberId,
+): boolean {
   const { begun } = sliceOf(state, 'guarding');
   const { left = maxEpochBurst, atMs = env.nowMs } = begun.get(owner) ?? {};
-  const now = Math.min(maxEpochBurst, left + (env.nowMs - atMs) / state.tuning.reclaimMs);
-  if (now < 1) return false;
-  begun.set(owner, { left: now - 1, atMs: env.nowMs });
+  const allowance = Math.min(maxEpochBurst, left + (env.nowMs - atMs) / state.tuning.reclaimMs);
+  if (allowance < 1) return false;
+  begun.set(owner, { left: allowance - 1, atMs: env.nowMs });
   return true;
 }
 
@@ -288,7 +297,7 @@ function takeAllowance({ state, env }: Pick<Turn, 'state' | 'env'>, owner: Membe
  * An owner may start only a limited number of epochs on this guardian. It regains this fraction of an epoch when the
  * guardian deletes an old one. The refund is partial, to limit how many proofs of new epochs an owner can cause.
  */
-const refund = 7 / 8;
+const epochRefund = 7 / 8;
 
 /**
  * Refunds part of an owner's allowance of new epochs, after this node has deleted one of its acceptors. Without the
@@ -297,13 +306,13 @@ const refund = 7 / 8;
 export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
   const { begun } = sliceOf(state, 'guarding');
   const count = begun.get(owner);
-  if (count !== undefined) begun.set(owner, { ...count, left: count.left + refund });
+  if (count !== undefined) begun.set(owner, { ...count, left: count.left + epochRefund });
 }
 
 /** Stops tracking the owners whose allowance of new epochs on this node has refilled completely. */
-export function dropRefilled({ state, env }: Pick<Turn, 'state' | 'env'>): void {
+export function pruneFullAllowances({ state, env }: Pick<Turn, 'state' | 'env'>): void {
   for (const [owner, { left, atMs }] of state.begun) {
-    const isWhole = env.nowMs - atMs >= (maxEpochBurst - left) * state.tuning.reclaimMs;
-    if (isWhole) sliceOf(state, 'guarding').begun.delete(owner);
+    const isRefilled = env.nowMs - atMs >= (maxEpochBurst - left) * state.tuning.reclaimMs;
+    if (isRefilled) sliceOf(state, 'guarding').begun.delete(owner);
   }
 }

@@ -3,15 +3,15 @@ import type { MemberId } from '../../crypto/types.ts';
 import { durableCount } from '../../estate/durable.ts';
 import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { smallSet } from '../../register/guardians.ts';
-import { isAway, isDeleted, isOutgoing } from '../members/index.ts';
+import { isAbsentDuringDrain, isDeleted, isDrainingOrDeleted } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 
 /** True if the owner cannot replace its outgoing guardians itself, or enlarge a set that a drain has made small. */
 export function mayMoveForDrain(turn: Turn, owner: MemberId, { members }: GuardianSet): boolean {
   const { state } = turn;
-  if (!isAway(turn, owner)) return false;
-  if (members.some(({ member }) => isOutgoing(state, member))) return true;
-  return members.length < smallSet && isOutgoing(state, owner);
+  if (!isAbsentDuringDrain(turn, owner)) return false;
+  if (members.some(({ member }) => isDrainingOrDeleted(state, member))) return true;
+  return members.length < smallSet && isDrainingOrDeleted(state, owner);
 }
 
 /**

@@ -10,7 +10,7 @@ import { latestAcceptor } from './acceptors.ts';
  * Returns the member's number of durable addresses from its announcement, or from this node's copy of its register if
  * that is newer.
  */
-export function knownDurable(
+export function knownDurableCount(
   state: NodeState,
   { replica }: Pick<Env, 'replica'>,
   member: MemberId,
@@ -27,18 +27,21 @@ export function knownDurable(
  * How many durable addresses a force-forget of these members would release: their own, and those in the unfinished
  * transfers from or to them that this node knows of.
  */
-export function endangeredDurable(
+export function countDurableAtRisk(
   state: NodeState,
   env: Pick<Env, 'replica'>,
   members: readonly MemberId[],
 ): number {
-  const guarded = [...state.keptEpochs.keys()]
+  const guardedEstates = [...state.keptEpochs.keys()]
     .filter((owner) => owner !== state.member && !env.replica.registers.isOverridden(owner))
     .flatMap((owner) => latestAcceptor(state, owner)?.record.accepted?.cell.value ?? []);
-  const transfers = [estateOf(state), ...guarded]
+  const transfers = [estateOf(state), ...guardedEstates]
     .flatMap(({ member, outbox }) =>
       outbox.filter(({ to }) => members.includes(member) || members.includes(to)),
     )
     .filter(({ record }) => env.replica.view.status(recordId(record.body)) === undefined);
-  return members.reduce((sum, each) => sum + knownDurable(state, env, each), countIn(transfers));
+  return members.reduce(
+    (sum, each) => sum + knownDurableCount(state, env, each),
+    countIn(transfers),
+  );
 }

@@ -4,17 +4,17 @@ import { TestCluster } from '../reducer/testCluster.ts';
 // Otherwise an owner could make its guardians synchronize as often as it likes.
 it("a guardian limits how often an owner's early enlistments make it synchronize", () => {
   const cluster = new TestCluster([...'abcdef']);
-  const { epoch, members } = cluster.of('a').estate.guardians;
+  const { epoch, members } = cluster.node('a').estate.guardians;
   const [guardian] = members as readonly [(typeof members)[number]];
   const previous = { epoch: epoch + 1, members };
   const set = { epoch: epoch + 2, members };
   const ask = { owner: 'a', epoch: set.epoch, type: 'enlist', set, previous } as const;
   const asks = (): number =>
     cluster
-      .does(guardian.member, { type: 'message', from: 'a', message: { type: 'register', ask } })
+      .apply(guardian.member, { type: 'message', from: 'a', message: { type: 'register', ask } })
       .filter((each) => each.includes('syncVector')).length;
-  cluster.pass(10_000);
+  cluster.advance(10_000);
   expect([asks(), asks(), asks()]).toEqual([1, 0, 0]);
-  cluster.pass(6_000);
+  cluster.advance(6_000);
   expect(asks()).toBe(1);
 });

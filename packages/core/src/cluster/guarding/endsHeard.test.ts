@@ -9,9 +9,9 @@ import {
   silentHeartbeats,
 } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
-import { connected, disconnected } from '../members/index.ts';
+import { markConnected, markDisconnected } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, stateOf } from '../state/index.ts';
+import { createNode, internalState } from '../state/index.ts';
 import { reportedContact, sealsReachableOwner, withOwnerContact } from './endsHeard.ts';
 
 const [owner, guardian, heir] = ['x', 'g', 'h'];
@@ -74,9 +74,11 @@ beforeEach(() => {
     replica,
   };
   const tuning = { heartbeatMs };
-  const state = stateOf(createNode({ member: guardian, genesis, register, store: 's', tuning }));
-  turn = { state, env, effects: [], local: [], happens: () => {} };
-  connected(turn, owner);
+  const state = internalState(
+    createNode({ member: guardian, genesis, register, store: 's', tuning }),
+  );
+  turn = { state, env, effects: [], localMessages: [], emit: () => {} };
+  markConnected(turn, owner);
 });
 
 describe('a guardian in contact with the owner', () => {
@@ -122,12 +124,12 @@ describe('a guardian considers itself in contact with an owner', () => {
   });
 
   it('only until the owner closes its last connection, however recent its last message', () => {
-    disconnected(turn, owner);
+    markDisconnected(turn, owner);
     expect(isRefused(step(seal))).toBe(false);
   });
 
   it('for three heartbeats after the last message if the connection broke without being closed', () => {
-    disconnected(turn, owner, true);
+    markDisconnected(turn, owner, true);
     nowMs += silentHeartbeats * heartbeatMs - 1;
     expect(isRefused(step(seal))).toBe(true);
     nowMs += 1;
@@ -153,8 +155,8 @@ describe('a proposer', () => {
     const told = withOwnerContact(turn, heir, promise, keptWith(alive));
     expect(told).toEqual({ ...promise, heard: 'yes' });
     expect(reportedContact(guardian, told)).toBe('yes');
-    disconnected(turn, owner);
-    connected(turn, heir);
+    markDisconnected(turn, owner);
+    markConnected(turn, heir);
     const cutOff = withOwnerContact(turn, heir, promise, keptWith(alive));
     expect(reportedContact(guardian, cutOff)).toBe('unsure');
     nowMs += heartbeatMs;

@@ -17,7 +17,7 @@ import {
   type Heard,
   silentHeartbeats,
 } from '../../register/index.ts';
-import { isTalking, mayLive, wasCutOff } from '../members/index.ts';
+import { hasJustReconnected, hasRecentlyTimedOut, hasRecentMessage } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 
 type Acceptor = AcceptorState<Estate, Change>;
@@ -34,7 +34,8 @@ export function sealsReachableOwner(
   request: Ask<Estate, Change>,
   acceptor: Acceptor,
 ): boolean {
-  if (request.type !== 'accept' || from === request.owner || !isEnd(request.body)) return false;
+  if (request.type !== 'accept' || from === request.owner || !isSealProposal(request.body))
+    return false;
   if (turn.env.replica.registers.isGone(request.owner)) return false;
   return (
     acceptor.record.accepted?.cell.value.sealed !== true &&
@@ -42,7 +43,7 @@ export function sealsReachableOwner(
   );
 }
 
-function isEnd(body: Body<Estate, Change>): boolean {
+function isSealProposal(body: Body<Estate, Change>): boolean {
   const isSealed = body.kind === 'whole' && body.cell.value.sealed === true;
   return isSealed || changesOf(body).some(({ kind }) => kind === 'seal');
 }
@@ -58,7 +59,7 @@ export function changesOf(body: Body<Estate, Change>): readonly Change[] {
  */
 function isInContact(turn: Turn, owner: MemberId, acceptor: Acceptor | undefined): boolean {
   const contact = acceptor?.heard;
-  if (isTalking(turn, owner) || mayLive(turn, owner)) return true;
+  if (hasRecentMessage(turn, owner) || hasRecentlyTimedOut(turn, owner)) return true;
   return contact !== undefined && contact.silent < silentHeartbeats;
 }
 
@@ -74,7 +75,7 @@ export function withOwnerContact(
   if (answer.type !== 'promise' && answer.type !== 'refused') return answer;
   if (to === answer.owner) return answer;
   if (isInContact(turn, answer.owner, acceptor)) return { ...answer, heard: 'yes' };
-  return wasCutOff(turn) ? { ...answer, heard: 'unsure' } : answer;
+  return hasJustReconnected(turn) ? { ...answer, heard: 'unsure' } : answer;
 }
 
 /** Whether the guardian that sent this answer is in contact with the owner; undefined if the answer does not say. */

@@ -24,21 +24,21 @@ const keyOf = (record: RecordId): string => record.slice(0, 16);
  * Builds the report of this node's remaining hold-down times for its guardians. Returns undefined without a block in
  * hold-down.
  */
-export function ownHoldDown({ state, env }: Turn): Report | undefined {
+export function ownHoldDownReport({ state, env }: Turn): Report | undefined {
   if (state.rests.size === 0) return undefined;
-  const left = new Map<string, number>();
-  const ending = new Set<string>();
+  const leftMsByRecord = new Map<string, number>();
+  const endingSoon = new Set<string>();
   for (const { pool, prefix, use, record } of estateOf(state).holdings) {
     if (use !== 'resting' || state.pinnedHoldDowns.has(blockKey(pool, prefix))) continue;
     const key = keyOf(record);
     const leftMs = Math.ceil((state.rests.get(blockKey(pool, prefix)) ?? 0) - env.nowMs);
     // Leave out a hold-down that is about to end: it may have been extended because its former owner still runs, so the
     // next heir must wait in full.
-    if (leftMs <= minHoldDownMs(state) + 1) ending.add(key);
-    else left.set(key, Math.max(leftMs, left.get(key) ?? 0));
+    if (leftMs <= minHoldDownMs(state) + 1) endingSoon.add(key);
+    else leftMsByRecord.set(key, Math.max(leftMs, leftMsByRecord.get(key) ?? 0));
   }
-  const blocks = [...left]
-    .filter(([record]) => !ending.has(record))
+  const blocks = [...leftMsByRecord]
+    .filter(([record]) => !endingSoon.has(record))
     .map(([record, leftMs]) => ({ record, leftMs }))
     .sort((one, other) => one.leftMs - other.leftMs);
   return { type: 'holdDown', owner: state.member, blocks: blocks.slice(0, maxHoldDowns) };
@@ -62,13 +62,13 @@ export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report
  * Passes the hold-down report of a silent owner on after its guardians have changed: a new guardian may become the
  * heir.
  */
-export function passOnHoldDown(turn: Turn, owner: MemberId): void {
+export function forwardHoldDown(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
-  const known = state.holdDowns.get(owner);
+  const report = state.holdDowns.get(owner);
   const set = currentAcceptor(turn, owner)?.record.set;
-  if (known === undefined || set === undefined || set.epoch === known.epoch) return;
-  sliceOf(state, 'guarding').holdDowns.set(owner, { ...known, epoch: set.epoch });
-  const blocks = [...known.untilMs].map(([record, untilMs]) => ({
+  if (report === undefined || set === undefined || set.epoch === report.epoch) return;
+  sliceOf(state, 'guarding').holdDowns.set(owner, { ...report, epoch: set.epoch });
+  const blocks = [...report.untilMs].map(([record, untilMs]) => ({
     record,
     leftMs: Math.max(0, Math.ceil(untilMs - env.nowMs)),
   }));
@@ -86,14 +86,14 @@ export function inheritHoldDown(
   { member, holdings }: Estate,
   bodies: readonly RecordBody[],
 ): void {
-  const known = state.holdDowns.get(member);
-  if (known === undefined) return;
+  const report = state.holdDowns.get(member);
+  if (report === undefined) return;
   const inherited = new Map<RecordId, number>();
-  for (const [at, { use, record }] of holdings.entries()) {
-    const untilMs = use === 'resting' ? known.untilMs.get(keyOf(record)) : undefined;
-    if (untilMs !== undefined) inherited.set(recordId(bodies[at] as RecordBody), untilMs);
+  for (const [index, { use, record }] of holdings.entries()) {
+    const untilMs = use === 'resting' ? report.untilMs.get(keyOf(record)) : undefined;
+    if (untilMs !== undefined) inherited.set(recordId(bodies[index] as RecordBody), untilMs);
   }
-  sliceOf(state, 'guarding').holdDowns.set(member, { ...known, inherited });
+  sliceOf(state, 'guarding').holdDowns.set(member, { ...report, inherited });
 }
 
 /** Drops the hold-down reports about registers that this node no longer stores. */

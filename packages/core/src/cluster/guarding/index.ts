@@ -5,33 +5,39 @@
  */
 export {
   acceptorKey,
-  answerEarly,
+  addAcceptor,
   currentAcceptor,
-  dropUntouched,
-  feed,
-  feedAll,
+  dropUnusedAcceptor,
   isBarredByCensus,
   latestAcceptor,
   onProposerRequest,
-  takeUp,
+  retryDeferredEnlist,
+  stepAcceptor,
+  stepAcceptors,
 } from './acceptors.ts';
 export { isVacated, mayMoveForDrain } from './drained.ts';
-export { endangeredDurable, knownDurable } from './durable.ts';
+export { countDurableAtRisk, knownDurableCount } from './durable.ts';
 export { reportedContact } from './endsHeard.ts';
 export {
   dropHoldDowns,
+  forwardHoldDown,
   inheritHoldDown,
   onHoldDown,
-  ownHoldDown,
-  passOnHoldDown,
+  ownHoldDownReport,
 } from './holdDowns.ts';
-export { maxPartialReclaim, readsPartialReclaims } from './othersChanges.ts';
-export { dropOver } from './over.ts';
-export { isPublishing, publishProof, publishSeed, rulesOf, seedsDue } from './proofs.ts';
-export { onHeartbeat, onOwnerLost, onSign } from './signs.ts';
+export { maxPartialReclaim, supportsPartialReclaims } from './othersChanges.ts';
+export { pruneAcceptors } from './over.ts';
 export {
+  isPublishingProof,
+  publishOverdueSeeds,
+  publishProof,
+  publishSeed,
+  registerRules,
+} from './proofs.ts';
+export { onHeartbeat, onOwnerDisconnected, recordOwnerContact } from './signs.ts';
+export {
+  onBlockStillUsed,
   onDepartedContact,
-  onStillUsed,
   reportBlocksInUse,
   reportDepartedContact,
 } from './stillHeard.ts';

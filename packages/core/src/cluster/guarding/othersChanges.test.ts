@@ -5,9 +5,9 @@ import type { Change } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import type { Ask, Step } from '../../register/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { ended, granted, network } from '../reducer/testEntries.ts';
+import { grantRecord, network, sealProof } from '../reducer/testEntries.ts';
 import { latestAcceptor } from './acceptors.ts';
-import { isOutOfPlace } from './othersChanges.ts';
+import { isUnjustified } from './othersChanges.ts';
 
 const minute = 60_000;
 const tuning = { heartbeatMs: 10_000, reclaimMs: 5 * minute };
@@ -22,10 +22,10 @@ function isRefused(
   }: Partial<{ silentMs: number; gone: string; down: string }> = {},
 ): boolean {
   const cluster = new TestCluster(['a', 'b', 'c', 'd', 'e'], tuning);
-  const node = cluster.of('b');
-  if (gone !== '') node.learns(ended(gone));
+  const node = cluster.node('b');
+  if (gone !== '') node.receiveGossip(sealProof(gone));
   for (const member of `a${down}`) cluster.down(member);
-  cluster.pass(silentMs);
+  cluster.advance(silentMs);
   const turn = node.turn();
   const kept = latestAcceptor(turn.state, 'a');
   if (kept === undefined) throw new Error('b does not keep the register of a');
@@ -42,7 +42,7 @@ function isRefused(
     signature,
     body,
   };
-  return isOutOfPlace(turn, 'c', ask as never, kept as never);
+  return isUnjustified(turn, 'c', ask as never, kept as never);
 }
 
 describe("a guardian refuses another guardian's proposal", () => {
@@ -69,13 +69,13 @@ describe("a guardian refuses another guardian's proposal", () => {
   });
 
   it('to take back a grant whose recipient has not departed', () => {
-    const record = granted('10.0.1.0/26', 'd');
+    const record = grantRecord('10.0.1.0/26', 'd');
     const changes = [{ kind: 'takeBack' as const, to: 'd', counter: 1, record }];
     expect([isRefused({ changes }), isRefused({ changes }, { gone: 'd' })]).toEqual([true, false]);
   });
 
   it('that contains a record with an invalid signature', () => {
-    const record = granted('10.0.1.0/26', 'd');
+    const record = grantRecord('10.0.1.0/26', 'd');
     const forged = { ...record, signature: new Uint8Array(64) };
     const refused = [record, forged].map((each) =>
       isRefused(

@@ -20,7 +20,13 @@ import {
   quorumOf,
   silentHeartbeats,
 } from '../../register/index.ts';
-import { contactWith, isDeleted, isMissedFor, missedMs, silentMs } from '../members/index.ts';
+import {
+  isDeleted,
+  isUnreachableFor,
+  probeContact,
+  silentMs,
+  unreachableMs,
+} from '../members/index.ts';
 import { isSigned } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
 import { isVacated, mayMoveForDrain } from './drained.ts';
@@ -30,7 +36,7 @@ import { changesOf } from './endsHeard.ts';
 export const maxPartialReclaim = 32;
 
 /** True if a member other than the owner proposes a change that this node sees no justification for. */
-export function isOutOfPlace(
+export function isUnjustified(
   turn: Turn,
   from: MemberId,
   request: Ask<Estate, Change>,
@@ -38,18 +44,23 @@ export function isOutOfPlace(
 ): boolean {
   if (request.type !== 'accept' || from === request.owner) return false;
   const next = request.body.kind === 'keep' ? undefined : request.body.step?.next;
-  if (next && !mayMove(turn, acceptor, next)) return true;
+  if (next && !mayReconfigure(turn, acceptor, next)) return true;
   // A record with an invalid signature can never be published, so the space that it transfers would be lost.
-  const isLost = (record: SignedRecord): boolean => !isSigned(turn, record);
+  const isBadlySigned = (record: SignedRecord): boolean => !isSigned(turn, record);
   return changesOf(request.body).some(
-    (change) => !isInPlace(turn, acceptor.record, change) || recordsOf(change).some(isLost),
+    (change) =>
+      !isJustified(turn, acceptor.record, change) || recordsOf(change).some(isBadlySigned),
   );
 }
 
-function mayMove(turn: Turn, acceptor: AcceptorState<Estate, Change>, next: GuardianSet): boolean {
+function mayReconfigure(
+  turn: Turn,
+  acceptor: AcceptorState<Estate, Change>,
+  next: GuardianSet,
+): boolean {
   const { owner, set } = acceptor.record;
   return (
-    isAnyLost(turn, acceptor) ||
+    isAnyGuardianLost(turn, acceptor) ||
     isSubstitution(turn, set, next) ||
     mayMoveForDrain(turn, owner, set)
   );
@@ -63,7 +74,7 @@ function recordsOf(change: Change): readonly SignedRecord[] {
 }
 
 /** True if the owner and all its guardians can read a partial reclaim. Any of them may have to complete that write. */
-export function readsPartialReclaims({ env }: Turn, owner: MemberId, set: GuardianSet): boolean {
+export function supportsPartialReclaims({ env }: Turn, owner: MemberId, set: GuardianSet): boolean {
   return [owner, ...set.members.map(({ member }) => member)].every(
     (member) => (env.replica.levels?.of(member) ?? 0) >= partialReclaimLevel,
   );
@@ -73,25 +84,25 @@ export function readsPartialReclaims({ env }: Turn, owner: MemberId, set: Guardi
  * True if this guardian may vote for these records, which reclaim single blocks before the reclaim delay has passed. It
  * does so only if it cannot reach the owner itself.
  */
-function mayTakeBlocks(
+function mayReclaimBlocks(
   turn: Turn,
-  { owner, set }: Guarded,
+  { owner, set }: GuardedRegister,
   records: readonly SignedRecord[],
 ): boolean {
   const isBlock = ({ body }: SignedRecord): boolean =>
     prefixOf(body.prefix).length === turn.state.pools.get(body.pool)?.blockLength;
   if (records.length > maxPartialReclaim || !records.every(isBlock)) return false;
-  return readsPartialReclaims(turn, owner, set) && contactWith(turn, owner) === 'absent';
+  return supportsPartialReclaims(turn, owner, set) && probeContact(turn, owner) === 'absent';
 }
 
-type Guarded = Pick<AcceptorState<Estate, Change>['record'], 'owner' | 'set' | 'accepted'>;
+type GuardedRegister = Pick<AcceptorState<Estate, Change>['record'], 'owner' | 'set' | 'accepted'>;
 
-function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
+function isJustified(turn: Turn, guarded: GuardedRegister, change: Change): boolean {
   const { owner, accepted } = guarded;
   const { state, env } = turn;
   switch (change.kind) {
     case 'reclaim':
-      if (change.isPartial) return mayTakeBlocks(turn, guarded, change.records);
+      if (change.isPartial) return mayReclaimBlocks(turn, guarded, change.records);
       if (isDeleted(state, owner)) return true;
       // Vote only if this node too has had no contact with the owner for the reclaim delay. Unlike the proposer, a
       // voter need not reach most of its peers. Voters have other peers, so that condition could block the reclaim
@@ -121,11 +132,12 @@ function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
 function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolean {
   const { length } = set.members;
   const dropped = set.members.filter((each) => !isGuardian(next, each));
-  const seats = new Set(next.members.map(({ member }) => member)).size;
-  if (seats !== next.members.length || (seats !== length && seats !== smallSet)) return false;
-  if (seats > length || dropped.length === 0 || length - dropped.length < quorumOf(set))
+  const nextSize = new Set(next.members.map(({ member }) => member)).size;
+  if (nextSize !== next.members.length || (nextSize !== length && nextSize !== smallSet))
     return false;
-  return dropped.every(({ member }) => isMissedFor(turn, member, silentHeartbeats - 1));
+  if (nextSize > length || dropped.length === 0 || length - dropped.length < quorumOf(set))
+    return false;
+  return dropped.every(({ member }) => isUnreachableFor(turn, member, silentHeartbeats - 1));
 }
 
 /**
@@ -133,13 +145,13 @@ function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolea
  * Only then may a guardian freely choose the next guardians. Otherwise a Byzantine guardian could move a healthy
  * register to dead members.
  */
-function isAnyLost(turn: Turn, { record }: AcceptorState<Estate, Change>): boolean {
+function isAnyGuardianLost(turn: Turn, { record }: AcceptorState<Estate, Change>): boolean {
   const { state, env } = turn;
   const { registers, admissions } = env.replica;
   return record.set.members.some(
     ({ member }) =>
       registers.isGone(member) ||
       !admissions.isAdmitted(member) ||
-      (member !== state.member && missedMs(turn, member) >= state.tuning.reclaimMs),
+      (member !== state.member && unreachableMs(turn, member) >= state.tuning.reclaimMs),
   );
 }

@@ -3,11 +3,11 @@ import type { SignedRegister } from '../../entries/index.ts';
 import type { GuardianSet } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, founder, network, restoreProof } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
-import { atGeneration } from '../reducer/testSets.ts';
+import { announcements, founder, network, restoreProof } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
+import { moveToGeneration } from '../reducer/testSets.ts';
 import { maxEpochBurst } from './acceptors.ts';
-import { departedRegistersToKeep, endedDelays } from './over.ts';
+import { departedRegistersToKeep, retentionReclaimDelays } from './over.ts';
 
 const [own, second, third, fourth] = [
   setOf(1, 'x'),
@@ -26,8 +26,8 @@ describe("a guardian's copy of a register epoch", () => {
   let node: TestNode;
 
   beforeEach(() => {
-    node = running({ member: 'g' });
-    node.learns(...announced('x'), stop(own, second));
+    node = bootedNode({ member: 'g' });
+    node.receiveGossip(...announcements('x'), stop(own, second));
     enlist(second, own);
   });
 
@@ -41,49 +41,54 @@ describe("a guardian's copy of a register epoch", () => {
   }
 
   it('is kept after the epoch ends, and deleted once the next epoch has ended too', () => {
-    node.learns(stop(second, third));
-    node.waits(60_000);
+    node.receiveGossip(stop(second, third));
+    node.advance(60_000);
     expect(kept()).toEqual(['x 2']);
-    node.learns(stop(third, fourth));
-    expect(node.waits(60_000)).toContain('dropAcceptor');
+    node.receiveGossip(stop(third, fourth));
+    expect(node.advance(60_000)).toContain('dropAcceptor');
     expect(kept()).toEqual([]);
     expect(node.turn().state.keptEpochs.size).toBe(0);
   });
 
   it('is kept if the register was sealed in the next epoch', () => {
-    node.learns(stop(second, third), stop(third));
-    node.waits(60_000);
+    node.receiveGossip(stop(second, third), stop(third));
+    node.advance(60_000);
     expect(kept()).toEqual(['x 2']);
   });
 
   it('is not needed for the guardian to report contact with the departed owner', () => {
-    node.learns(...announced('y'), stop(second, third), stop(third, fourth), stop(fourth));
-    node.waits(60_000);
+    node.receiveGossip(
+      ...announcements('y'),
+      stop(second, third),
+      stop(third, fourth),
+      stop(fourth),
+    );
+    node.advance(60_000);
     expect(kept()).toEqual([]);
-    node.meets('x', 'y');
-    expect(node.waits(60_000)).toContain('y: stillHeard');
+    node.connect('x', 'y');
+    expect(node.advance(60_000)).toContain('y: stillHeard');
   });
 
   it('can have a huge epoch number, which a Byzantine owner may choose', () => {
     const epoch = 2 ** 47;
-    node.learns(restoreProof('x', epoch, 'lost'));
+    node.receiveGossip(restoreProof('x', epoch, 'lost'));
     const back = node.turn().env.replica.registers.latest('x') ?? own;
     expect(back.epoch).toBe(epoch + 1);
     expect(enlist(setOf(epoch + 2, 'g', 'h', 'x'), back)).toContain('x: ready');
-    node.waits(60_000);
+    node.advance(60_000);
     expect(node.guardedEstate('x')).toBe(undefined);
   });
 
   it('is deleted when its owner is retired, and cannot be recreated', () => {
-    atGeneration(node.replica, 5, ['x']);
-    expect(node.waits(60_000)).toContain('dropAcceptor');
+    moveToGeneration(node.replica, 5, ['x']);
+    expect(node.advance(60_000)).toContain('dropAcceptor');
     expect(enlist(second, own)).toEqual([]);
     expect(kept()).toEqual([]);
   });
 
   it('cannot be recreated by its owner after it was deleted', () => {
-    node.learns(stop(second, third), stop(third, fourth));
-    node.waits(60_000);
+    node.receiveGossip(stop(second, third), stop(third, fourth));
+    node.advance(60_000);
     expect(enlist(second, own)).toEqual([]);
     expect(enlist(third, second)).toEqual([]);
     expect(kept()).toEqual([]);
@@ -93,16 +98,16 @@ describe("a guardian's copy of a register epoch", () => {
 it("a node drops its own register's past epochs, so it can change its guardians any number of times", () => {
   const cluster = new TestCluster([founder, 'm0', 'm1']);
   const epochs = (): readonly number[] =>
-    cluster.of(founder).turn().state.keptEpochs.get(founder) ?? [];
+    cluster.node(founder).turn().state.keptEpochs.get(founder) ?? [];
   const rounds = maxEpochBurst / 2 + 4;
   for (let at = 0; at < rounds; at += 1) {
     cluster.join(`m${at + 2}`);
-    cluster.pass(60_000);
+    cluster.advance(60_000);
     const leaver = `m${at}`;
-    cluster.does(leaver, { type: 'leave' });
-    for (const { pool, prefix, use } of cluster.of(leaver).estate.holdings)
-      if (use === 'committed') cluster.does(leaver, { type: 'withdrawn', pool, prefix });
-    cluster.pass(60_000);
+    cluster.apply(leaver, { type: 'leave' });
+    for (const { pool, prefix, use } of cluster.node(leaver).estate.holdings)
+      if (use === 'committed') cluster.apply(leaver, { type: 'withdrawn', pool, prefix });
+    cluster.advance(60_000);
     cluster.down(leaver);
   }
   expect(epochs()[0]).toBeGreaterThan(maxEpochBurst);
@@ -121,19 +126,19 @@ describe('the registers of departed members', () => {
     });
 
   it('are deleted after a day, except for the most recent ones, and cannot be recreated', () => {
-    const node = running({ member: 'g' });
+    const node = bootedNode({ member: 'g' });
     for (const owner of owners) {
       const { previous, set } = setsOf(owner);
       expect(enlist(node, owner)).toContain(`${owner}: ready`);
-      node.learns(
+      node.receiveGossip(
         proofOf(network, certificateOf({ network, owner, set: previous, next: set })),
         proofOf(network, certificateOf({ network, owner, set, sealed: true })),
       );
     }
     const kept = (): readonly string[] => [...node.turn().state.keptEpochs.keys()];
-    for (let hour = 0; hour < endedDelays; hour += 1) node.waits(hourMs);
+    for (let hour = 0; hour < retentionReclaimDelays; hour += 1) node.advance(hourMs);
     expect(kept()).toEqual(owners);
-    for (let hour = 0; hour < 3 * endedDelays; hour += 1) node.waits(hourMs);
+    for (let hour = 0; hour < 3 * retentionReclaimDelays; hour += 1) node.advance(hourMs);
     expect(kept()).toEqual(owners.slice(2));
     expect(node.turn().state.begun.size).toBe(0);
     expect(enlist(node, 'm0')).toEqual([]);

@@ -11,41 +11,41 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { RegisterBook } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
-import { currentAcceptor, dropRefilled, refundAllowance } from './acceptors.ts';
+import { currentAcceptor, pruneFullAllowances, refundAllowance } from './acceptors.ts';
 
-/** The most acceptors that one call of `dropOver` deletes, because each deletion is a separate write. */
-const atOnce = 16;
+/** The most acceptors that one call of `pruneAcceptors` deletes, because each deletion is a separate write. */
+const maxDeletionsPerCall = 16;
 /** The registers of this many most recently departed members are kept regardless of age, until they are retired. */
 export const departedRegistersToKeep = 16;
 /**
  * A guardian keeps a departed member's register for this many reclaim delays (a day by default), or longer if the
  * member is among the `departedRegistersToKeep` latest to depart.
  */
-export const endedDelays = 24;
+export const retentionReclaimDelays = 24;
 
-/** Deletes up to `atOnce` acceptors that are no longer needed. */
-export function dropOver(turn: Turn): void {
+/** Deletes up to `maxDeletionsPerCall` acceptors that are no longer needed. */
+export function pruneAcceptors(turn: Turn): void {
   const { state, env, effects } = turn;
-  const past = pastOwners(turn);
-  dropRefilled(turn);
+  const expired = expiredOwners(turn);
+  pruneFullAllowances(turn);
   const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
-  let left = atOnce;
+  let deletionsLeft = maxDeletionsPerCall;
   for (const [key, { record, flight }] of acceptors) {
     const { owner, set } = record;
     // Keep the acceptors of epochs in which this node was its own only guardian. The acceptor of epoch 1 names the
     // first guardians, in case they lose their state. A later acceptor records that a census returned the register.
     const isOwn = owner === state.member;
     if ((isOwn && set.members.length === 1) || flight !== undefined) continue;
-    const isPast = !isOwn && past.has(owner);
-    if (!isPast && !isOver(env.replica.registers, owner, set.epoch)) continue;
+    const isExpired = !isOwn && expired.has(owner);
+    if (!isExpired && !isEpochObsolete(env.replica.registers, owner, set.epoch)) continue;
     acceptors.delete(key);
     refundAllowance(turn, owner);
     const epochs = (keptEpochs.get(owner) ?? []).filter((epoch) => epoch !== set.epoch);
     if (epochs.length > 0) keptEpochs.set(owner, epochs);
     else keptEpochs.delete(owner);
     effects.push({ type: 'dropAcceptor', owner, epoch: set.epoch });
-    left -= 1;
-    if (left === 0) return;
+    deletionsLeft -= 1;
+    if (deletionsLeft === 0) return;
   }
 }
 
@@ -53,7 +53,7 @@ export function dropOver(turn: Turn): void {
  * True once the epoch after `epoch` has ended too. Until then, a guardian of that later epoch may still need its seed
  * from this node, even if the register was sealed in it.
  */
-function isOver(registers: RegisterBook, owner: MemberId, epoch: number): boolean {
+function isEpochObsolete(registers: RegisterBook, owner: MemberId, epoch: number): boolean {
   return (registers.latest(owner)?.epoch ?? 0) > epoch + 1;
 }
 
@@ -62,15 +62,15 @@ function isOver(registers: RegisterBook, owner: MemberId, epoch: number): boolea
  * departed long ago and are not among the latest. Such a register only shows which grants its owner accepted. A donor
  * looks that up within a heartbeat, and a silent donor's guardians within a reclaim delay.
  */
-function pastOwners(turn: Turn): ReadonlySet<MemberId> {
+function expiredOwners(turn: Turn): ReadonlySet<MemberId> {
   const { state, env } = turn;
   const { endedAtMs } = sliceOf(state, 'guarding');
   for (const owner of endedAtMs.keys()) if (!state.keptEpochs.has(owner)) endedAtMs.delete(owner);
   for (const owner of state.keptEpochs.keys()) {
-    if (!hasEnded(turn, owner)) endedAtMs.delete(owner);
+    if (!isDepartedAndSettled(turn, owner)) endedAtMs.delete(owner);
     else if (!endedAtMs.has(owner)) endedAtMs.set(owner, env.nowMs);
   }
-  const sinceMs = env.nowMs - endedDelays * state.tuning.reclaimMs;
+  const sinceMs = env.nowMs - retentionReclaimDelays * state.tuning.reclaimMs;
   const old = [...endedAtMs]
     .slice(0, -departedRegistersToKeep)
     .filter(([, atMs]) => atMs <= sinceMs);
@@ -79,7 +79,7 @@ function pastOwners(turn: Turn): ReadonlySet<MemberId> {
 }
 
 /** True for a departed member whose register needs no more work from this node. */
-function hasEnded(turn: Turn, owner: MemberId): boolean {
+function isDepartedAndSettled(turn: Turn, owner: MemberId): boolean {
   const { registers, view } = turn.env.replica;
   if (!registers.isGone(owner) || turn.state.recoveries.has(owner)) return false;
   const { accepted, set } = currentAcceptor(turn, owner)?.record ?? {};

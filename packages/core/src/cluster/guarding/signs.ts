@@ -6,13 +6,13 @@ import type { MemberId } from '../../crypto/types.ts';
 import { seedBallot } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { deliver, send, type Turn } from '../state/index.ts';
-import { acceptorKey, feed, latestAcceptor } from './acceptors.ts';
+import { acceptorKey, latestAcceptor, stepAcceptor } from './acceptors.ts';
 
 type Heartbeat = Extract<Message, { type: 'heartbeat' }>;
 
 /** Handles an owner's heartbeat, or its last one before a clean stop. */
 export function onHeartbeat(turn: Turn, from: MemberId, { bootNonce, isLast }: Heartbeat): void {
-  onSign(turn, from, { type: isLast ? 'left' : 'heard', bootNonce });
+  recordOwnerContact(turn, from, { type: isLast ? 'left' : 'heard', bootNonce });
   if (!isLast) reportStoppedVoting(turn, from);
 }
 
@@ -24,8 +24,8 @@ function reportStoppedVoting(turn: Turn, owner: MemberId): void {
   const record = latestAcceptor(turn.state, owner)?.record;
   if (record?.abstains === undefined) return;
   const { guardian, promised, set } = record;
-  const about = { owner, epoch: set.epoch, guardian, ballot: seedBallot, promised } as const;
-  const answer = { ...about, type: 'refused', of: 'prepare', because: 'abstains' } as const;
+  const header = { owner, epoch: set.epoch, guardian, ballot: seedBallot, promised } as const;
+  const answer = { ...header, type: 'refused', of: 'prepare', because: 'abstains' } as const;
   deliver(turn, owner, { type: 'registerAnswer', answer });
 }
 
@@ -34,17 +34,20 @@ function reportStoppedVoting(turn: Turn, owner: MemberId): void {
  * ago, one of them may be a clone. This guardian then replies with both boot nonces, because it cannot tell which start
  * its connection leads to.
  */
-export function onSign(
+export function recordOwnerContact(
   turn: Turn,
   from: MemberId,
-  sign: { readonly type: 'heard' | 'left'; readonly bootNonce: string },
+  contact: { readonly type: 'heard' | 'left'; readonly bootNonce: string },
 ): void {
   const acceptor = latestAcceptor(turn.state, from);
   if (acceptor === undefined) return;
-  const { bootNonce } = sign;
-  feed(turn, acceptorKey(from, acceptor.record.set.epoch), { type: sign.type, bootNonce });
+  const { bootNonce } = contact;
+  stepAcceptor(turn, acceptorKey(from, acceptor.record.set.epoch), {
+    type: contact.type,
+    bootNonce,
+  });
   const lastContact = latestAcceptor(turn.state, from)?.heard;
-  if (sign.type === 'left' || lastContact === undefined || lastContact.bootNonce === bootNonce)
+  if (contact.type === 'left' || lastContact === undefined || lastContact.bootNonce === bootNonce)
     return;
   for (const each of [lastContact.bootNonce, bootNonce]) {
     send(turn, from, { type: 'heartbeatReply', bootNonce: each });
@@ -55,9 +58,9 @@ export function onSign(
  * Handles the end of the last connection to a register's owner, whose agent has stopped or is unreachable. This
  * guardian then lets a new start of that owner write at once, which it refuses while the old start is connected.
  */
-export function onOwnerLost(turn: Turn, owner: MemberId): void {
+export function onOwnerDisconnected(turn: Turn, owner: MemberId): void {
   const acceptor = latestAcceptor(turn.state, owner);
   if (acceptor?.heard === undefined) return;
   const { bootNonce } = acceptor.heard;
-  feed(turn, acceptorKey(owner, acceptor.record.set.epoch), { type: 'left', bootNonce });
+  stepAcceptor(turn, acceptorKey(owner, acceptor.record.set.epoch), { type: 'left', bootNonce });
 }

@@ -4,12 +4,12 @@ import { firstEstate } from '../../estate/index.ts';
 import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { minHoldDownMs } from '../blocks/index.ts';
-import { connected, disconnected, estranged } from '../members/index.ts';
+import { markConnected, markDisconnected, recordNonMember } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, sliceOf, stateOf } from '../state/index.ts';
+import { createNode, internalState, sliceOf } from '../state/index.ts';
 import {
+  onBlockStillUsed,
   onDepartedContact,
-  onStillUsed,
   reportBlocksInUse,
   reportDepartedContact,
 } from './stillHeard.ts';
@@ -34,13 +34,13 @@ beforeEach(() => {
   kept = new Set([early, late, other]);
   vi.spyOn(registers, 'hasKept').mockImplementation((by, of) => of === owner && kept.has(by));
   const env = { nowMs, random: () => 0.5, signer: fakeSigner(here), verify, replica };
-  const state = stateOf(createNode({ member: here, genesis, register, store: 's' }));
+  const state = internalState(createNode({ member: here, genesis, register, store: 's' }));
   sliceOf(state, 'blocks').rests.set(key, nowMs + 1);
-  turn = { state, env, effects: [], local: [], happens: () => {} };
+  turn = { state, env, effects: [], localMessages: [], emit: () => {} };
 });
 
 function connect(...members: readonly string[]): void {
-  for (const member of members) connected(turn, member);
+  for (const member of members) markConnected(turn, member);
 }
 
 describe("the hold-down of a departed member's block", () => {
@@ -110,15 +110,15 @@ describe('a revoked and forgotten member', () => {
   });
 
   it('extends the hold-down of its blocks by trying to connect', () => {
-    estranged(turn, owner);
-    disconnected(turn, owner);
+    recordNonMember(turn, owner);
+    markDisconnected(turn, owner);
     reportDepartedContact(turn);
     expect(turn.state.rests.get(key)).toBe(nowMs + minHoldDownMs(turn.state));
   });
 
   it('no longer extends the hold-down some minutes after its last connection attempt', () => {
-    estranged(turn, owner);
-    disconnected(turn, owner);
+    recordNonMember(turn, owner);
+    markDisconnected(turn, owner);
     reportDepartedContact({ ...turn, env: { ...turn.env, nowMs: nowMs + 300_000 } });
     expect(turn.state.rests.get(key)).toBe(nowMs + 1);
   });
@@ -156,7 +156,7 @@ describe('a machine that rejoins as a new member while its old containers run', 
     Object.assign(sliceOf(turn.state, 'register').register.value, {
       estate: { ...estate, holdings },
     });
-    onStillUsed(turn, piece);
+    onBlockStillUsed(turn, piece);
     expect([...rests.values()]).toEqual([nowMs + minHoldDownMs(turn.state), nowMs + 1]);
   });
 });

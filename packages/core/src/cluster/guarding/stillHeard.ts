@@ -7,9 +7,9 @@
  * Their reports extend the hold-down in memory only.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { postpone } from '../blocks/index.ts';
+import { extendHoldDowns } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
-import { connectedPeers, isInReach, turnedAway } from '../members/index.ts';
+import { connectedPeers, mayBeReachable, turnedAway } from '../members/index.ts';
 import { send, type Turn } from '../state/index.ts';
 
 /**
@@ -21,7 +21,7 @@ export function reportDepartedContact(turn: Turn): void {
   const { registers } = env.replica;
   const connected = connectedPeers(turn);
   const departed = [...connected, ...turnedAway(turn)].filter((member) => registers.isGone(member));
-  if (departed.length > 0) postpone(turn);
+  if (departed.length > 0) extendHoldDowns(turn);
   for (const owner of departed) {
     // Use the published proofs to tell whether this node guarded the owner, because this node may have deleted its copy
     // of that register long ago.
@@ -44,7 +44,7 @@ export function reportBlocksInUse(turn: Turn): void {
     const owner = env.replica.view.lookup(pool, prefix)?.owner;
     if (owner === undefined || owner === state.member || env.replica.registers.isGone(owner))
       continue;
-    if (isInReach(turn, owner)) send(turn, owner, { type: 'stillUsed', pool, prefix });
+    if (mayBeReachable(turn, owner)) send(turn, owner, { type: 'stillUsed', pool, prefix });
   }
 }
 
@@ -52,8 +52,8 @@ export function reportBlocksInUse(turn: Turn): void {
  * Extends the hold-down of a block in which another member has containers. A false report can only delay the block's
  * reuse.
  */
-export function onStillUsed(turn: Turn, { pool, prefix }: Piece): void {
-  postpone(turn, { pool, prefix });
+export function onBlockStillUsed(turn: Turn, { pool, prefix }: Piece): void {
+  extendHoldDowns(turn, { pool, prefix });
 }
 
 /**
@@ -65,5 +65,5 @@ export function onDepartedContact(turn: Turn, from: MemberId, owner: MemberId): 
   // Ignore an owner that was never admitted. Any member could invent an id, and forge proofs that its register is
   // sealed and that this member guarded it.
   if (!admissions.wasAdmitted(owner)) return;
-  if (registers.isGone(owner) && registers.hasKept(from, owner)) postpone(turn);
+  if (registers.isGone(owner) && registers.hasKept(from, owner)) extendHoldDowns(turn);
 }

@@ -3,11 +3,11 @@ import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { handoverLevel } from '../../membership/levels.ts';
 import type { HandoverStep, Message, Piece } from '../contract/index.ts';
-import { isInReach, livingMembers } from '../members/index.ts';
+import { currentMembers, mayBeReachable } from '../members/index.ts';
 import {
   blockKey,
   type Handovers,
-  mayOpen,
+  mayOpenBlocks,
   type NodeState,
   send,
   sliceOf,
@@ -24,31 +24,31 @@ export function keyOf({ pool, prefix }: Piece): string {
 }
 
 /** Returns this node's handover state, and creates it on first use. */
-export function handoversOf(state: NodeState): Handovers {
+export function handoverState(state: NodeState): Handovers {
   const slice = sliceOf(state, 'handover');
   slice.handovers ??= {
-    lendings: new Map(),
+    receivedRequests: new Map(),
     earmarks: new Map(),
     requests: new Map(),
-    loans: new Map(),
+    incomingBlocks: new Map(),
   };
   return slice.handovers;
 }
 
 /** True while this node knows what it owns, and what its containers use. */
-export function isSound(state: NodeState): boolean {
-  return mayOpen(state) && !state.quarantined;
+export function isStateTrusted(state: NodeState): boolean {
+  return mayOpenBlocks(state) && !state.quarantined;
 }
 
 /**
  * Why this node cannot begin a handover. Any member may become a guardian or an heir, so all must be able to read
  * `promisedTo` in an estate.
  */
-export function whyNotBegin(turn: Turn): HandoverRefusal | undefined {
-  if (!isSound(turn.state)) return 'not-ready';
+export function whyNoHandover(turn: Turn): HandoverRefusal | undefined {
+  if (!isStateTrusted(turn.state)) return 'not-ready';
   const { levels } = turn.env.replica;
-  const isOld = (member: MemberId): boolean => (levels?.of(member) ?? 0) < handoverLevel;
-  return livingMembers(turn).some(isOld) ? 'old-agent' : undefined;
+  const isOldAgent = (member: MemberId): boolean => (levels?.of(member) ?? 0) < handoverLevel;
+  return currentMembers(turn).some(isOldAgent) ? 'old-agent' : undefined;
 }
 
 /** Sends one step of a handover to the other node. Callers repeat each step until it has taken effect. */
@@ -59,5 +59,5 @@ export function sendStep(
   id: string,
   step: HandoverStep,
 ): void {
-  if (isInReach(turn, to)) send(turn, to, { type: 'handover', pool, prefix, id, step });
+  if (mayBeReachable(turn, to)) send(turn, to, { type: 'handover', pool, prefix, id, step });
 }

@@ -3,15 +3,28 @@ import type { MemberId } from '../../crypto/types.ts';
 import { waiting } from '../../diagnostics/index.ts';
 import type { Input, Waiting } from '../contract/index.ts';
 import { estateOf, type NodeState, type State, type Turn } from '../state/index.ts';
-import { type HandoverMessage, handoversOf, handoverTimeoutMs, isSound, keyOf } from './common.ts';
-import { earmarkedHoldings, holderDue, onLent, onReleased, onRequest, settle } from './holder.ts';
 import {
+  type HandoverMessage,
+  handoverState,
+  handoverTimeoutMs,
+  isStateTrusted,
+  keyOf,
+} from './common.ts';
+import {
+  advanceAsHolder,
+  earmarkedHoldings,
+  onReleased,
+  onRequest,
+  onVmChecked,
+  restoreBlock,
+} from './holder.ts';
+import {
+  advanceAsTarget,
+  onBlockWithdrawn,
   onEarmarked,
   onRefused,
-  onReturned,
-  onStillBorrowed,
   onVmWaiting,
-  targetDue,
+  onWithdrawalFailed,
 } from './target.ts';
 
 /** Passes another node's handover message to the handler for its kind. */
@@ -20,37 +33,37 @@ export function onHandover(turn: Turn, from: MemberId, message: HandoverMessage)
   if (step.kind === 'request') onRequest(turn, from, message, step.vm);
   else if (step.kind === 'refused') onRefused(turn, message, step.reason);
   else if (step.kind !== 'released') onEarmarked(turn, from, message);
-  else if (isSound(turn.state)) onReleased(turn, from, message);
+  else if (isStateTrusted(turn.state)) onReleased(turn, from, message);
 }
 
 /** Advances this node's handovers. It runs in every reducer step, after the other modules have handled the input. */
-export function handoversDue(turn: Turn, input: Input): void {
+export function advanceHandovers(turn: Turn, input: Input): void {
   const { state, env } = turn;
   if (input.type === 'wanted' && input.vm !== undefined && input.requested !== undefined)
     onVmWaiting(turn, { pool: input.pool, prefix: input.requested }, input.vm);
   for (const { pool, prefix, isBorrowed } of (input.type === 'start' && input.found) || []) {
-    const loan = { pool, prefix, checkAtMs: env.nowMs + handoverTimeoutMs };
-    if (isBorrowed) handoversOf(state).loans.set(keyOf(loan), loan);
+    const block = { pool, prefix, checkAtMs: env.nowMs + handoverTimeoutMs };
+    if (isBorrowed) handoverState(state).incomingBlocks.set(keyOf(block), block);
   }
   if (state.handovers === undefined && earmarkedHoldings(estateOf(state)).length === 0) return;
-  if (input.type === 'lent') onLent(turn, input);
-  if (input.type === 'published') onStillBorrowed(turn, input);
+  if (input.type === 'lent') onVmChecked(turn, input);
+  if (input.type === 'published') onWithdrawalFailed(turn, input);
   if (input.type === 'withdrawn') {
-    onReturned(turn, input);
-    if (state.handovers?.lendings.has(keyOf(input))) settle(turn, input);
+    onBlockWithdrawn(turn, input);
+    if (state.handovers?.receivedRequests.has(keyOf(input))) restoreBlock(turn, input);
   }
-  targetDue(turn);
-  if (isSound(state)) holderDue(turn);
+  advanceAsTarget(turn);
+  if (isStateTrusted(state)) advanceAsHolder(turn);
 }
 
-/** The earliest time at which `handoversDue` has work. */
+/** The earliest time at which `advanceHandovers` has work. */
 export function handoversWakeMs(state: State): number {
   if (state.handovers === undefined) return Number.POSITIVE_INFINITY;
-  const { requests, loans, lendings, earmarks } = state.handovers;
+  const { requests, incomingBlocks, receivedRequests, earmarks } = state.handovers;
   const times = [...requests.values()].map(({ untilMs }) => untilMs);
-  for (const { checkAtMs } of loans.values()) times.push(checkAtMs);
-  if (!isSound(state)) return Math.min(...times);
-  for (const { untilMs } of lendings.values()) times.push(untilMs);
+  for (const { checkAtMs } of incomingBlocks.values()) times.push(checkAtMs);
+  if (!isStateTrusted(state)) return Math.min(...times);
+  for (const { untilMs } of receivedRequests.values()) times.push(untilMs);
   for (const { remindAtMs } of earmarks.values()) times.push(remindAtMs);
   return Math.min(...times);
 }
@@ -62,8 +75,8 @@ export function waitingForHandovers(state: NodeState): readonly Waiting[] {
       ? []
       : [waiting('handover', 'promised', { member: promisedTo.member, pool, prefix })],
   );
-  const borrowed = [...state.blocks.values()]
+  const incoming = [...state.blocks.values()]
     .filter(({ phase, used }) => phase === 'borrowed' && used > 0)
     .map(({ pool, prefix }) => waiting('handover', 'borrowed', { pool, prefix }));
-  return [...outgoing, ...borrowed];
+  return [...outgoing, ...incoming];
 }

@@ -14,39 +14,45 @@ import { isSameTarget } from '../../estate/promises.ts';
 import type { Estate, HandoverTarget, Holding } from '../../estate/types.ts';
 import { mayReceive } from '../../fence/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { closeBlock, estateFor, lend, noteReleased, reopenShared } from '../blocks/index.ts';
+import {
+  closeBlock,
+  closeForHandover,
+  noteReleased,
+  reopenAfterHandover,
+  usableEstate,
+} from '../blocks/index.ts';
 import type { Input, Piece } from '../contract/index.ts';
 import { isBarredByCensus } from '../guarding/index.ts';
 import {
+  type Earmark,
   estateOf,
   type Intent,
   isOfflineBlock,
   type NodeState,
-  type Standing,
   type Turn,
 } from '../state/index.ts';
-import { intend, isOnItsWay } from '../writes/index.ts';
+import { isIntentPending, queueIntent } from '../writes/index.ts';
 import {
   type HandoverMessage,
-  handoversOf,
+  handoverState,
   handoverTimeoutMs,
   keyOf,
   sendStep,
-  whyNotBegin,
+  whyNoHandover,
 } from './common.ts';
 
 /**
  * The interval at which the holder reminds the target of a handover, in case the target has restarted. Milliseconds.
  */
-const remindMs = 5_000;
+const reminderIntervalMs = 5_000;
 
 /** Caches `earmarkedHoldings`, which every step calls. Holdings are immutable. */
-const known = new WeakMap<Estate['holdings'], readonly Holding[]>();
+const earmarkedCache = new WeakMap<Estate['holdings'], readonly Holding[]>();
 
 /** The holdings that are earmarked for the target of a handover. */
 export function earmarkedHoldings({ holdings }: Estate): readonly Holding[] {
-  const earmarked = known.get(holdings) ?? holdings.filter(({ promisedTo }) => promisedTo);
-  known.set(holdings, earmarked);
+  const earmarked = earmarkedCache.get(holdings) ?? holdings.filter(({ promisedTo }) => promisedTo);
+  earmarkedCache.set(holdings, earmarked);
   return earmarked;
 }
 
@@ -64,41 +70,51 @@ function hasDeparted({ state, env }: Turn, member: MemberId): boolean {
 }
 
 /** True while a write that makes, cancels or fulfils the earmark of this block is pending. */
-function isWriting(state: NodeState, at: Piece): boolean {
+function isWritePending(state: NodeState, piece: Piece): boolean {
   const isGrant = (intent: Intent): boolean =>
-    intent.kind === 'grant' && intent.prefix === at.prefix && intent.promisedTo !== undefined;
-  return isOnItsWay(state, isGrant) || isChanging(state, at, ['promise', 'cancelPromise']);
+    intent.kind === 'grant' && intent.prefix === piece.prefix && intent.promisedTo !== undefined;
+  return (
+    isIntentPending(state, isGrant) || hasPendingChange(state, piece, ['promise', 'cancelPromise'])
+  );
 }
 
-function isChanging(state: NodeState, { pool, prefix }: Piece, kinds: readonly string[]): boolean {
-  return isOnItsWay(state, (intent) => {
+function hasPendingChange(
+  state: NodeState,
+  { pool, prefix }: Piece,
+  kinds: readonly string[],
+): boolean {
+  return isIntentPending(state, (intent) => {
     if (intent.kind !== 'change' || !('block' in intent.change)) return false;
     const { change } = intent;
     return kinds.includes(change.kind) && change.block === prefix && change.pool === pool;
   });
 }
 
-function write(
+function queueChange(
   turn: Turn,
   { pool, prefix: block }: Piece,
-  how: Omit<Promising, 'pool' | 'block'>,
+  fields: Omit<Promising, 'pool' | 'block'>,
 ): void {
-  intend(turn, { kind: 'change', change: { ...how, pool, block } });
+  queueIntent(turn, { kind: 'change', change: { ...fields, pool, block } });
 }
 
-function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal | undefined {
+function handoverRefusal(
+  turn: Turn,
+  piece: Piece,
+  target: HandoverTarget,
+): HandoverRefusal | undefined {
   const { state } = turn;
-  const unready = whyNotBegin(turn);
-  if (unready !== undefined) return unready;
-  const { family, length } = prefixOf(at.prefix);
-  const holding = holdingAt(estateFor(turn, 'transfer'), at);
-  const { used = 0, phase = 'lost' } = state.blocks.get(keyOf(at)) ?? {};
+  const notReady = whyNoHandover(turn);
+  if (notReady !== undefined) return notReady;
+  const { family, length } = prefixOf(piece.prefix);
+  const holding = holdingAt(usableEstate(turn, 'transfer'), piece);
+  const { used = 0, phase = 'lost' } = state.blocks.get(keyOf(piece)) ?? {};
   const isUsed = used > 0 && ['open', 'late', 'lent', 'withdrawing'].includes(phase);
   if (holding?.use !== 'committed' || length !== bitsOf(family) || !isUsed) return 'not-ready';
   if (holding.durableKeys !== undefined) return 'other-workload';
   if (hasDeparted(turn, target.member)) return 'not-ready';
-  if (!mayReceive(state.fences.get(at.pool), target.member)) return 'not-ready';
-  if (isOfflineBlock(state, at.pool, at.prefix)) return 'offline';
+  if (!mayReceive(state.fences.get(piece.pool), target.member)) return 'not-ready';
+  if (isOfflineBlock(state, piece.pool, piece.prefix)) return 'offline';
   const { promisedTo: other = target } = holding;
   // Ignore an earlier earmark whose target has departed, so that the VM can migrate again.
   return isSameTarget(other, target) || hasDeparted(turn, other.member) ? undefined : 'busy';
@@ -108,90 +124,98 @@ function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal 
 export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, vm: string): void {
   const { pool, prefix, id } = message;
   const promisedTo = { member: from, id };
-  const { lendings } = handoversOf(turn.state);
-  const lending = lendings.get(keyOf(message));
-  const isRepeated = isSameTarget(lending?.promisedTo, promisedTo);
-  const reason = whyNot(turn, message, promisedTo) ?? (lending && !isRepeated ? 'busy' : undefined);
+  const { receivedRequests } = handoverState(turn.state);
+  const request = receivedRequests.get(keyOf(message));
+  const isRepeated = isSameTarget(request?.promisedTo, promisedTo);
+  const reason =
+    handoverRefusal(turn, message, promisedTo) ?? (request && !isRepeated ? 'busy' : undefined);
   if (reason !== undefined) return sendStep(turn, from, message, id, { kind: 'refused', reason });
   const untilMs = turn.env.nowMs + handoverTimeoutMs;
-  if (lending === undefined) {
-    lendings.set(keyOf(message), { pool, prefix, promisedTo, isChecked: false, untilMs });
-    return lend(turn, message, vm);
+  if (request === undefined) {
+    receivedRequests.set(keyOf(message), { pool, prefix, promisedTo, isChecked: false, untilMs });
+    return closeForHandover(turn, message, vm);
   }
-  lending.untilMs = untilMs;
-  if (!lending.isChecked || isWriting(turn.state, message)) return;
-  const before = holdingAt(estateOf(turn.state), message)?.promisedTo;
-  if (isSameTarget(before, promisedTo))
+  request.untilMs = untilMs;
+  if (!request.isChecked || isWritePending(turn.state, message)) return;
+  const previousTarget = holdingAt(estateOf(turn.state), message)?.promisedTo;
+  if (isSameTarget(previousTarget, promisedTo))
     return sendStep(turn, from, message, id, { kind: 'promised' });
-  if (before !== undefined) write(turn, message, { kind: 'cancelPromise', promisedTo: before });
-  write(turn, message, { kind: 'promise', promisedTo });
+  if (previousTarget !== undefined)
+    queueChange(turn, message, { kind: 'cancelPromise', promisedTo: previousTarget });
+  queueChange(turn, message, { kind: 'promise', promisedTo });
 }
 
 /**
  * Handles the result of the check that a migrating VM's pod has the requested address. If it has, the holder earmarks
  * the address at the target's next request. Otherwise the holder refuses the handover.
  */
-export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): void {
-  const lending = handoversOf(turn.state).lendings.get(keyOf(input));
-  if (lending === undefined) return;
+export function onVmChecked(turn: Turn, input: Extract<Input, { type: 'lent' }>): void {
+  const request = handoverState(turn.state).receivedRequests.get(keyOf(input));
+  if (request === undefined) return;
   // Close the block again if a late answer to an earlier withdrawal has marked it as open.
-  if (turn.state.blocks.get(keyOf(input))?.phase === 'open') lend(turn, input);
-  lending.isChecked = true;
+  if (turn.state.blocks.get(keyOf(input))?.phase === 'open') closeForHandover(turn, input);
+  request.isChecked = true;
   if (input.isUsedByVm) return;
-  const { member, id } = lending.promisedTo;
+  const { member, id } = request.promisedTo;
   sendStep(turn, member, input, id, { kind: 'refused', reason: 'other-workload' });
-  settle(turn, input);
+  restoreBlock(turn, input);
 }
 
 /** Cancels an earmark, because the target reports that none of its pods has the address. */
 export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage): void {
   const promisedTo = { member: from, id: message.id };
-  const standing = holdingAt(estateOf(turn.state), message)?.promisedTo;
-  if (isSameTarget(standing, promisedTo) && !isWriting(turn.state, message))
-    write(turn, message, { kind: 'cancelPromise', promisedTo });
+  const earmark = holdingAt(estateOf(turn.state), message)?.promisedTo;
+  if (isSameTarget(earmark, promisedTo) && !isWritePending(turn.state, message))
+    queueChange(turn, message, { kind: 'cancelPromise', promisedTo });
 }
 
 /** Returns a block to ordinary use after a handover request or earmark has ended, unless it is earmarked again. */
-export function settle(turn: Turn, at: Piece): void {
+export function restoreBlock(turn: Turn, piece: Piece): void {
   const { state } = turn;
-  const { lendings } = handoversOf(state);
+  const { receivedRequests } = handoverState(state);
   // Keep the request until the run directory has answered its check. That answer could otherwise be mistaken for the
   // answer to a later request.
-  if (lendings.get(keyOf(at))?.isChecked === false) return;
-  lendings.delete(keyOf(at));
-  const holding = holdingAt(estateOf(state), at);
+  if (receivedRequests.get(keyOf(piece))?.isChecked === false) return;
+  receivedRequests.delete(keyOf(piece));
+  const holding = holdingAt(estateOf(state), piece);
   if (holding?.promisedTo !== undefined || state.isInDoubt) return;
-  const isWithdrawn = state.blocks.get(keyOf(at))?.phase === 'withdrawn';
+  const isWithdrawn = state.blocks.get(keyOf(piece))?.phase === 'withdrawn';
   if (holding?.use !== 'committed')
-    return isWithdrawn ? noteReleased(turn, at.pool, at.prefix) : undefined;
-  if (!isWithdrawn) return reopenShared(turn, at);
-  if (!isChanging(state, at, ['release']) && !isOfflineBlock(state, at.pool, at.prefix))
-    intend(turn, { kind: 'change', change: { kind: 'release', pool: at.pool, block: at.prefix } });
+    return isWithdrawn ? noteReleased(turn, piece.pool, piece.prefix) : undefined;
+  if (!isWithdrawn) return reopenAfterHandover(turn, piece);
+  if (
+    !hasPendingChange(state, piece, ['release']) &&
+    !isOfflineBlock(state, piece.pool, piece.prefix)
+  )
+    queueIntent(turn, {
+      kind: 'change',
+      change: { kind: 'release', pool: piece.pool, block: piece.prefix },
+    });
 }
 
 /** Advances each handover in which this node holds the address. */
-export function holderDue(turn: Turn): void {
+export function advanceAsHolder(turn: Turn): void {
   const { state, env } = turn;
-  const { lendings, earmarks } = handoversOf(state);
-  for (const lending of lendings.values()) {
-    if (env.nowMs < lending.untilMs) continue;
-    lending.untilMs = env.nowMs + handoverTimeoutMs;
-    if (!isWriting(state, lending)) settle(turn, lending);
+  const { receivedRequests, earmarks } = handoverState(state);
+  for (const request of receivedRequests.values()) {
+    if (env.nowMs < request.untilMs) continue;
+    request.untilMs = env.nowMs + handoverTimeoutMs;
+    if (!isWritePending(state, request)) restoreBlock(turn, request);
   }
   const earmarked = new Map(earmarkedHoldings(estateOf(state)).map((each) => [keyOf(each), each]));
-  for (const [key, standing] of earmarks) {
-    if (isSameTarget(earmarked.get(key)?.promisedTo, standing.promisedTo)) continue;
+  for (const [key, earmark] of earmarks) {
+    if (isSameTarget(earmarked.get(key)?.promisedTo, earmark.promisedTo)) continue;
     earmarks.delete(key);
-    if (!earmarked.has(key)) settle(turn, standing);
+    if (!earmarked.has(key)) restoreBlock(turn, earmark);
   }
   for (const [key, { pool, prefix, use, promisedTo }] of earmarked) {
     // If this node inherited a block that was earmarked for itself, it only waits for the hold-down to end.
     if (promisedTo === undefined || promisedTo.member === state.member) continue;
-    const standing = earmarks.get(key) ?? { pool, prefix, promisedTo, remindAtMs: env.nowMs };
-    earmarks.set(key, standing);
-    if (hasDeparted(turn, promisedTo.member)) standing.departedSinceMs ??= env.nowMs;
-    if (use === 'committed') advance(turn, standing);
-    if (env.nowMs >= standing.remindAtMs) remind(turn, standing);
+    const earmark = earmarks.get(key) ?? { pool, prefix, promisedTo, remindAtMs: env.nowMs };
+    earmarks.set(key, earmark);
+    if (hasDeparted(turn, promisedTo.member)) earmark.departedSinceMs ??= env.nowMs;
+    if (use === 'committed') advanceHandover(turn, earmark);
+    if (env.nowMs >= earmark.remindAtMs) remindTarget(turn, earmark);
   }
 }
 
@@ -199,18 +223,18 @@ export function holderDue(turn: Turn): void {
  * Advances a handover on the holder: keeps the block closed, withdraws it when the VM's old pod has ended, and then
  * grants it to the target.
  */
-function advance(turn: Turn, standing: Standing): void {
+function advanceHandover(turn: Turn, earmark: Earmark): void {
   const { state } = turn;
-  const { pool, prefix, promisedTo } = standing;
-  lend(turn, standing);
-  const { used, phase } = state.blocks.get(keyOf(standing)) ?? {};
+  const { pool, prefix, promisedTo } = earmark;
+  closeForHandover(turn, earmark);
+  const { used, phase } = state.blocks.get(keyOf(earmark)) ?? {};
   if (used === 0) closeBlock(turn, 'moved', pool, prefix);
-  if (phase !== 'withdrawn' || isWriting(state, standing)) return;
-  if (standing.departedSinceMs !== undefined)
-    return write(turn, standing, { kind: 'cancelPromise', promisedTo, rest: true });
-  if (holdingAt(estateFor(turn, 'transfer'), standing) === undefined) return;
+  if (phase !== 'withdrawn' || isWritePending(state, earmark)) return;
+  if (earmark.departedSinceMs !== undefined)
+    return queueChange(turn, earmark, { kind: 'cancelPromise', promisedTo, rest: true });
+  if (holdingAt(usableEstate(turn, 'transfer'), earmark) === undefined) return;
   const { length } = prefixOf(prefix);
-  intend(turn, {
+  queueIntent(turn, {
     kind: 'grant',
     to: promisedTo.member,
     pool,
@@ -225,15 +249,16 @@ function advance(turn: Turn, standing: Standing): void {
  * Reminds the target of an earmark. If the target was forgotten, cancels the earmark after the same hold-down
  * as for that node's own blocks.
  */
-function remind(turn: Turn, standing: Standing): void {
+function remindTarget(turn: Turn, earmark: Earmark): void {
   const { state, env } = turn;
-  const { promisedTo, departedSinceMs } = standing;
+  const { promisedTo, departedSinceMs } = earmark;
   const { heartbeatMs, forgetRestMs } = state.tuning;
   const isConnected = state.peers.get(promisedTo.member)?.connected === true;
-  standing.remindAtMs = env.nowMs + (departedSinceMs === undefined ? remindMs : heartbeatMs);
+  earmark.remindAtMs =
+    env.nowMs + (departedSinceMs === undefined ? reminderIntervalMs : heartbeatMs);
   if (departedSinceMs === undefined)
-    sendStep(turn, promisedTo.member, standing, promisedTo.id, { kind: 'reminder' });
-  else if (isConnected) standing.departedSinceMs = env.nowMs;
-  else if (env.nowMs - departedSinceMs >= forgetRestMs && !isWriting(state, standing))
-    write(turn, standing, { kind: 'cancelPromise', promisedTo });
+    sendStep(turn, promisedTo.member, earmark, promisedTo.id, { kind: 'reminder' });
+  else if (isConnected) earmark.departedSinceMs = env.nowMs;
+  else if (env.nowMs - departedSinceMs >= forgetRestMs && !isWritePending(state, earmark))
+    queueChange(turn, earmark, { kind: 'cancelPromise', promisedTo });
 }

@@ -9,62 +9,63 @@ import { prefixOf } from '../../address/index.ts';
 import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { containing } from '../../estate/index.ts';
-import { borrow, keepBorrowed, withdrawHandoverBlock } from '../blocks/index.ts';
+import { addHandoverBlock, keepHandoverBlock, withdrawHandoverBlock } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
 import { estateOf, isOutsideZone, type Turn } from '../state/index.ts';
-import { seek } from '../supply/index.ts';
+import { acquireBlock } from '../supply/index.ts';
 import {
   type HandoverMessage,
-  handoversOf,
+  handoverState,
   handoverTimeoutMs,
-  isSound,
+  isStateTrusted,
   keyOf,
   sendStep,
-  whyNotBegin,
+  whyNoHandover,
 } from './common.ts';
 
-const requestAgainMs = 200;
+const retryIntervalMs = 200;
 
 function isOwn({ state }: Turn, { pool, prefix }: Piece): boolean {
   return containing(estateOf(state).holdings, pool, prefixOf(prefix)) !== undefined;
 }
 
 function newId({ env }: Turn): string {
-  const half = (): string =>
+  const randomHex = (): string =>
     Math.floor(env.random() * 2 ** 32)
       .toString(16)
       .padStart(8, '0');
-  return half() + half();
+  return randomHex() + randomHex();
 }
 
 /** Requests the handover of an address from its owner, because the ADD of a migrating VM's new pod waits for it. */
-export function onVmWaiting(turn: Turn, at: Piece, vm: string): void {
+export function onVmWaiting(turn: Turn, piece: Piece, vm: string): void {
   const { state, env } = turn;
-  const { requests, loans } = handoversOf(state);
-  const key = keyOf(at);
+  const { requests, incomingBlocks } = handoverState(state);
+  const key = keyOf(piece);
   const untilMs = env.nowMs + handoverTimeoutMs;
-  if (loans.has(key) || state.blocks.has(key) || state.isLeaving || isOwn(turn, at)) return;
-  if (isOutsideZone(state, at.pool)) return;
-  const request = requests.get(key) ?? { ...at, id: newId(turn), vm, againAtMs: 0, untilMs };
+  if (incomingBlocks.has(key) || state.blocks.has(key) || state.isLeaving || isOwn(turn, piece))
+    return;
+  if (isOutsideZone(state, piece.pool)) return;
+  const request = requests.get(key) ?? { ...piece, id: newId(turn), vm, retryAtMs: 0, untilMs };
   requests.set(key, request);
   if (request.vm !== vm) return;
   request.untilMs = untilMs;
-  const holder = env.replica.view.lookup(at.pool, at.prefix)?.owner;
-  if (holder === undefined || holder === state.member || env.nowMs < request.againAtMs) return;
-  request.againAtMs = env.nowMs + requestAgainMs;
-  const reason = whyNotBegin(turn);
-  if (reason === undefined) sendStep(turn, holder, at, request.id, { kind: 'request', vm });
-  else onRefused(turn, { ...at, id: request.id }, reason);
+  const holder = env.replica.view.lookup(piece.pool, piece.prefix)?.owner;
+  if (holder === undefined || holder === state.member || env.nowMs < request.retryAtMs) return;
+  request.retryAtMs = env.nowMs + retryIntervalMs;
+  const reason = whyNoHandover(turn);
+  if (reason === undefined) sendStep(turn, holder, piece, request.id, { kind: 'request', vm });
+  else onRefused(turn, { ...piece, id: request.id }, reason);
 }
 
 /** Records why a handover was refused, and emits the event that passes the reason to plugins. */
 export function onRefused(
   turn: Turn,
-  at: Piece & { readonly id: string },
+  piece: Piece & { readonly id: string },
   reason: HandoverRefusal,
 ): void {
-  const request = handoversOf(turn.state).requests.get(keyOf(at));
-  if (request?.id !== at.id || request.refusal === reason) return;
+  const request = handoverState(turn.state).requests.get(keyOf(piece));
+  if (request?.id !== piece.id || request.refusal === reason) return;
   request.refusal = reason;
   turn.effects.push({ type: 'event', event: { type: 'names' } });
 }
@@ -76,17 +77,18 @@ export function onRefused(
 export function onEarmarked(turn: Turn, holder: MemberId, message: HandoverMessage): void {
   const { state, env } = turn;
   const { pool, prefix, id, step } = message;
-  const { requests, loans } = handoversOf(state);
+  const { requests, incomingBlocks } = handoverState(state);
   const key = keyOf(message);
   const { blockLength } = state.pools.get(pool) ?? {};
-  if (!isSound(state) || blockLength !== prefixOf(prefix).length || isOwn(turn, message)) return;
+  if (!isStateTrusted(state) || blockLength !== prefixOf(prefix).length || isOwn(turn, message))
+    return;
   const request = requests.get(key);
   const isRequested = request?.id === id;
-  const loan = loans.get(key);
-  if (loan !== undefined && !isRequested) loan.earmark = { holder, id };
+  const incoming = incomingBlocks.get(key);
+  if (incoming !== undefined && !isRequested) incoming.earmark = { holder, id };
   if (state.blocks.has(key) || (isRequested && step.kind !== 'promised')) return;
   if (!isRequested && env.replica.view.lookup(pool, prefix)?.owner !== holder) return;
-  loans.set(key, {
+  incomingBlocks.set(key, {
     pool,
     prefix,
     earmark: { holder, id },
@@ -94,51 +96,51 @@ export function onEarmarked(turn: Turn, holder: MemberId, message: HandoverMessa
   });
   if (!isRequested) return withdrawHandoverBlock(turn, message);
   requests.delete(key);
-  borrow(turn, message, request.vm);
+  addHandoverBlock(turn, message, request.vm);
 }
 
 /** A borrowed block has left the run directory: tells the holder that its earmark is released. */
-export function onReturned(turn: Turn, at: Piece): void {
-  const { loans } = handoversOf(turn.state);
-  const { earmark } = loans.get(keyOf(at)) ?? {};
-  loans.delete(keyOf(at));
-  if (earmark !== undefined && isSound(turn.state) && !turn.state.blocks.has(keyOf(at)))
-    sendStep(turn, earmark.holder, at, earmark.id, { kind: 'released' });
+export function onBlockWithdrawn(turn: Turn, piece: Piece): void {
+  const { incomingBlocks } = handoverState(turn.state);
+  const { earmark } = incomingBlocks.get(keyOf(piece)) ?? {};
+  incomingBlocks.delete(keyOf(piece));
+  if (earmark !== undefined && isStateTrusted(turn.state) && !turn.state.blocks.has(keyOf(piece)))
+    sendStep(turn, earmark.holder, piece, earmark.id, { kind: 'released' });
 }
 
 /** Handles a borrowed block that could not be withdrawn, because it came into use after its usage was last counted. */
-export function onStillBorrowed(turn: Turn, at: Piece): void {
-  const loan = handoversOf(turn.state).loans.get(keyOf(at));
-  if (loan?.isReturning !== true) return;
-  loan.isReturning = false;
-  keepBorrowed(turn, at);
+export function onWithdrawalFailed(turn: Turn, piece: Piece): void {
+  const incoming = handoverState(turn.state).incomingBlocks.get(keyOf(piece));
+  if (incoming?.isWithdrawing !== true) return;
+  incoming.isWithdrawing = false;
+  keepHandoverBlock(turn, piece);
 }
 
 /** Drops handover requests that no ADD waits for, and withdraws borrowed blocks that no pod uses. */
-export function targetDue(turn: Turn): void {
+export function advanceAsTarget(turn: Turn): void {
   const { state, env } = turn;
-  const { requests, loans } = handoversOf(state);
+  const { requests, incomingBlocks } = handoverState(state);
   for (const [key, request] of requests)
     if (env.nowMs >= request.untilMs || isOwn(turn, request)) requests.delete(key);
-  for (const [key, loan] of loans) {
+  for (const [key, incoming] of incomingBlocks) {
     const block = state.blocks.get(key);
     if (
       block === undefined ||
-      (block.phase !== 'borrowed' && block.phase !== 'lost' && !loan.isReturning)
+      (block.phase !== 'borrowed' && block.phase !== 'lost' && !incoming.isWithdrawing)
     )
-      loans.delete(key);
-    if (block === undefined || env.nowMs < loan.checkAtMs) continue;
-    loan.checkAtMs = env.nowMs + handoverTimeoutMs;
-    const pool = state.pools.get(loan.pool);
+      incomingBlocks.delete(key);
+    if (block === undefined || env.nowMs < incoming.checkAtMs) continue;
+    incoming.checkAtMs = env.nowMs + handoverTimeoutMs;
+    const pool = state.pools.get(incoming.pool);
     if (block.phase !== 'borrowed') continue;
-    loan.isReturning = block.used === 0;
-    if (loan.isReturning) withdrawHandoverBlock(turn, loan);
+    incoming.isWithdrawing = block.used === 0;
+    if (incoming.isWithdrawing) withdrawHandoverBlock(turn, incoming);
     // If the block has a new owner, request it like the block of any requested address. This happens after a
     // force-forget of the holder, whose heir does not know of the handover.
     else if (
       pool &&
-      env.replica.view.lookup(pool.name, loan.prefix)?.owner !== loan.earmark?.holder
+      env.replica.view.lookup(pool.name, incoming.prefix)?.owner !== incoming.earmark?.holder
     )
-      seek(turn, pool, loan.prefix);
+      acquireBlock(turn, pool, incoming.prefix);
   }
 }

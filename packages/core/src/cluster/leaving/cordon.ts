@@ -1,14 +1,14 @@
 /** What a merely cordoned node keeps while few members stay, so that the loss of one machine stops no other. */
 import type { Pool } from '../../pool/types.ts';
 import {
+  currentMembers,
   isCordoned,
   isDraining,
-  isOneStaying,
-  type Knowledge,
-  livingMembers,
+  isOnlyOneStaying,
+  type NodeContext,
 } from '../members/index.ts';
-import { guardedFrom } from '../register/index.ts';
-import { type NodeState, stateOf } from '../state/index.ts';
+import { minGuardedMembers } from '../register/index.ts';
+import { internalState, type NodeState } from '../state/index.ts';
 
 /**
  * True if this node keeps its reserve of the pool, which would otherwise all be on the one member that stays. That
@@ -16,27 +16,28 @@ import { type NodeState, stateOf } from '../state/index.ts';
  * moves anyway, because the evicted containers need those very addresses.
  */
 export function keepsReserve(node: NodeState, pool: Pool): boolean {
-  const state = stateOf(node);
+  const state = internalState(node);
   if (state.small.has(pool.name) || pool.stickyMs) return false;
-  return isCordoned(state) && isOneStaying(state) && hasGuardians(state);
+  return isCordoned(state) && isOnlyOneStaying(state) && hasGuardians(state);
 }
 
 /**
  * True if this node's drain ends its vote in the name log. A cordoned node votes while it fills up the guardians of a
  * staying member, so that the name log depends on the same three machines.
  */
-export function drainEndsVote(known: Knowledge): boolean {
-  const state = stateOf(known.state);
-  if (!isCordoned(state) || (state.drains?.staying ?? 0) >= guardedFrom) return isDraining(state);
-  const [staying] = livingMembers(known)
+export function drainEndsVote(node: NodeContext): boolean {
+  const state = internalState(node.state);
+  if (!isCordoned(state) || (state.drains?.staying ?? 0) >= minGuardedMembers)
+    return isDraining(state);
+  const [staying] = currentMembers(node)
     .filter((member) => !isDraining(state, member))
     .sort();
-  const guardians = staying && known.env.replica.registers.latest(staying)?.members;
+  const guardians = staying && node.env.replica.registers.latest(staying)?.members;
   // A member that has just joined has no guardians yet.
   if (!guardians) return !hasGuardians(state);
   return !guardians.some(({ member }) => member === state.member);
 }
 
 function hasGuardians(state: NodeState): boolean {
-  return (state.register.proposing?.proposer.set.members.length ?? 1) >= guardedFrom;
+  return (state.register.proposing?.proposer.set.members.length ?? 1) >= minGuardedMembers;
 }

@@ -5,15 +5,15 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { cordonedIn } from '../../entries/drainOrder.ts';
 import {
-  contactWith,
+  currentMembers,
   hasDrains,
   isDraining,
   isReachable,
-  livingMembers,
+  probeContact,
 } from '../members/index.ts';
-import { peersChanged } from '../peering/index.ts';
-import { watchAway } from '../recovery/index.ts';
-import { confirmIfOthersDeleted, membersChanged } from '../register/index.ts';
+import { markPeersStale } from '../peering/index.ts';
+import { recoverDuringDrain } from '../recovery/index.ts';
+import { confirmIfOthersDeleted, markGuardiansStale } from '../register/index.ts';
 import { type Drains, type State, sliceOf, type Turn } from '../state/index.ts';
 
 /** The first pause between two checks. It doubles up to one heartbeat. Milliseconds. */
@@ -27,17 +27,19 @@ export function applyDrains(turn: Turn): void {
   const { order } = drains;
   const isInForce = env.nowMs < drains.lapsesAtMs && env.replica.admissions.mayOrder(order.by);
   if (!isInForce && !hasDrains(state)) return;
-  const living = new Set(livingMembers(turn));
-  const counts = (member: MemberId): boolean => isInForce && living.has(member);
-  const deleted = new Set(order.deleted.filter(counts));
-  const listed = new Set([...order.draining.filter(counts), ...deleted]);
-  const cordoned = new Set(cordonedIn(order).filter((each) => counts(each) && !deleted.has(each)));
+  const living = new Set(currentMembers(turn));
+  const isEffective = (member: MemberId): boolean => isInForce && living.has(member);
+  const deleted = new Set(order.deleted.filter(isEffective));
+  const listed = new Set([...order.draining.filter(isEffective), ...deleted]);
+  const cordoned = new Set(
+    cordonedIn(order).filter((each) => isEffective(each) && !deleted.has(each)),
+  );
   const staying = living.size - listed.size;
   if (
     staying === drains.staying &&
-    isSame(listed, drains.listed) &&
-    isSame(deleted, drains.deleted) &&
-    isSame(cordoned, drains.cordoned)
+    isSameSet(listed, drains.listed) &&
+    isSameSet(deleted, drains.deleted) &&
+    isSameSet(cordoned, drains.cordoned)
   )
     return;
   const wasDraining = isDraining(state);
@@ -47,14 +49,14 @@ export function applyDrains(turn: Turn): void {
     turn.effects.push({ type: 'event', event: { type: 'draining', isDraining: !wasDraining } });
 }
 
-function isSame(one: ReadonlySet<MemberId>, other: ReadonlySet<MemberId>): boolean {
+function isSameSet(one: ReadonlySet<MemberId>, other: ReadonlySet<MemberId>): boolean {
   return one.size === other.size && [...one].every((member) => other.has(member));
 }
 
 /** Handles the end of a connection. The member may have been switched off, or may return with an earlier release. */
-export function drainPeerLost(turn: Turn, member: MemberId): void {
+export function onDrainPeerLost(turn: Turn, member: MemberId): void {
   const { drains } = sliceOf(turn.state, 'leaving');
-  drains?.aware.delete(member);
+  drains?.cooldownAwarePeers.delete(member);
   if (drains?.listed.has(member)) scheduleCheckNow(turn, drains);
 }
 
@@ -64,7 +66,7 @@ function scheduleCheckNow({ env }: Turn, drains: Drains): void {
 }
 
 /** Reviews the guardians of this node and of unreachable members, if that is due. Called at every tick. */
-export function drainsDue(turn: Turn): void {
+export function reviewDrainGuardians(turn: Turn): void {
   const { state, env } = turn;
   const { drains } = sliceOf(state, 'leaving');
   if (drains === undefined || env.nowMs < drains.checkAtMs) return;
@@ -73,11 +75,11 @@ export function drainsDue(turn: Turn): void {
   const connected = [...drains.deleted].filter(
     (each) => each !== state.member && isReachable(state, each),
   );
-  drains.unresponsive = new Set(connected.filter((each) => contactWith(turn, each) === 'absent'));
+  drains.unresponsive = new Set(connected.filter((each) => probeContact(turn, each) === 'absent'));
   confirmIfOthersDeleted(turn);
-  membersChanged(turn);
-  peersChanged(turn);
-  watchAway(turn);
+  markGuardiansStale(turn);
+  markPeersStale(turn);
+  recoverDuringDrain(turn);
   drains.checkAtMs = hasDrains(state) ? env.nowMs + drains.pauseMs : Number.POSITIVE_INFINITY;
   drains.pauseMs = Math.min(2 * drains.pauseMs, state.tuning.heartbeatMs);
 }

@@ -16,16 +16,16 @@ import { connectedPeers } from '../members/index.ts';
 import { send, sliceOf, type Turn } from '../state/index.ts';
 import { applyDrains } from './drain.ts';
 
-type Lists = Extract<Input, { type: 'orderDrains' }>;
-type Notice = Extract<Message, { type: 'drains' }>;
+type DrainInput = Extract<Input, { type: 'orderDrains' }>;
+type DrainsMessage = Extract<Message, { type: 'drains' }>;
 
 /** An order lapses after this time. That outlasts a move of its issuer to another node. Milliseconds. */
-const lifeMs = 900_000;
+const orderLifetimeMs = 900_000;
 /** An unchanged order is issued again after this time. Milliseconds. */
-const renewMs = 60_000;
+const renewIntervalMs = 60_000;
 
 /** Issues an order with these lists, unless the current one has them and is recent. */
-export function orderDrains(turn: Turn, lists: Lists): void {
+export function orderDrains(turn: Turn, lists: DrainInput): void {
   const { state, env } = turn;
   if (!env.replica.admissions.mayOrder(state.member)) return;
   const draining = withCordons(lists.draining, lists.cordoned ?? []);
@@ -35,27 +35,32 @@ export function orderDrains(turn: Turn, lists: Lists): void {
     draining.join() === (order?.draining.join() ?? '') &&
     deleted.join() === (order?.deleted.join() ?? '');
   const needsRenewal =
-    draining.length + deleted.length > 0 && lapsesAtMs - env.nowMs <= lifeMs - renewMs;
+    draining.length + deleted.length > 0 &&
+    lapsesAtMs - env.nowMs <= orderLifetimeMs - renewIntervalMs;
   if (isSame && !needsRenewal) return;
   // The clock usually outbids orders that this node has not seen. If not, a peer replies with the newer one.
   const sequence = Math.max((validOrder(turn)?.sequence ?? 0) + 1, Math.floor(env.wallMs ?? 0));
   if (!Number.isSafeInteger(sequence)) return;
-  adopt(turn, signDrainOrder(state.network, env.signer, { sequence, draining, deleted }), lifeMs);
+  adoptOrder(
+    turn,
+    signDrainOrder(state.network, env.signer, { sequence, draining, deleted }),
+    orderLifetimeMs,
+  );
 }
 
 /** Adopts a peer's order if it is newer than this node's, and replies with this node's if it is older. */
-export function onDrains(turn: Turn, from: MemberId, message: Notice): void {
+export function onDrains(turn: Turn, from: MemberId, message: DrainsMessage): void {
   const { state, env } = turn;
-  const own = sliceOf(state, 'leaving');
+  const slice = sliceOf(state, 'leaving');
   const { order, leftMs } = message;
-  const known = validOrder(turn);
-  if (known === undefined || isNewer(order, known)) {
+  const current = validOrder(turn);
+  if (current === undefined || isNewer(order, current)) {
     const { admissions } = env.replica;
-    if (!admissions.mayOrder(order.by)) own.unverifiedDrains = { from, message };
+    if (!admissions.mayOrder(order.by)) slice.unverifiedDrains = { from, message };
     if (isDrainOrdered(state.network, { admissions, verify: env.verify }, order))
-      adopt(turn, order, Math.min(leftMs, lifeMs));
-  } else if (isNewer(known, order)) sendOrder(turn, from);
-  own.drains?.aware.add(from);
+      adoptOrder(turn, order, Math.min(leftMs, orderLifetimeMs));
+  } else if (isNewer(current, order)) sendOrder(turn, from);
+  slice.drains?.cooldownAwarePeers.add(from);
 }
 
 /** Tells a peer that has sent `hello` of the order in force. */
@@ -65,11 +70,11 @@ export function sendDrainOrder(turn: Turn, to: MemberId): void {
 }
 
 /** Evaluates the order again, because members have joined or departed, or their roles have changed. */
-export function reviewDrains(turn: Turn): void {
-  const own = sliceOf(turn.state, 'leaving');
-  const waiting = own.unverifiedDrains;
-  own.unverifiedDrains = undefined;
-  if (waiting !== undefined) onDrains(turn, waiting.from, waiting.message);
+export function reevaluateDrainOrder(turn: Turn): void {
+  const slice = sliceOf(turn.state, 'leaving');
+  const unverified = slice.unverifiedDrains;
+  slice.unverifiedDrains = undefined;
+  if (unverified !== undefined) onDrains(turn, unverified.from, unverified.message);
   applyDrains(turn);
 }
 
@@ -83,10 +88,10 @@ function isNewer(one: DrainOrder, other: DrainOrder): boolean {
   return one.sequence === other.sequence ? one.by > other.by : one.sequence > other.sequence;
 }
 
-function adopt(turn: Turn, order: DrainOrder, leftMs: number): void {
-  const own = sliceOf(turn.state, 'leaving');
+function adoptOrder(turn: Turn, order: DrainOrder, leftMs: number): void {
+  const slice = sliceOf(turn.state, 'leaving');
   const lapsesAtMs = turn.env.nowMs + leftMs;
-  own.drains ??= {
+  slice.drains ??= {
     order,
     lapsesAtMs,
     listed: new Set(),
@@ -94,13 +99,13 @@ function adopt(turn: Turn, order: DrainOrder, leftMs: number): void {
     cordoned: new Set(),
     unresponsive: new Set(),
     staying: 0,
-    aware: new Set(),
+    cooldownAwarePeers: new Set(),
     checkAtMs: Number.POSITIVE_INFINITY,
     pauseMs: 0,
     handOverAtMs: 0,
   };
-  own.drains.order = order;
-  own.drains.lapsesAtMs = lapsesAtMs;
+  slice.drains.order = order;
+  slice.drains.lapsesAtMs = lapsesAtMs;
   // The peer that sent the order gets it too, which tells it that this node understands drains.
   for (const peer of connectedPeers(turn)) sendOrder(turn, peer);
   applyDrains(turn);

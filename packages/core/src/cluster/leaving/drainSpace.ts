@@ -9,38 +9,38 @@ import { mayTrade, wholeReserve } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { isHalfFull } from '../../replica/limits.ts';
-import { closeBlock, estateFor, hasDurable } from '../blocks/index.ts';
-import { graceMs, isStalled, whyNotReady } from '../exchange/index.ts';
-import { connectedPeers, contactWith, isDraining } from '../members/index.ts';
-import { canTake } from '../register/index.ts';
+import { closeBlock, hasDurableAddress, usableEstate } from '../blocks/index.ts';
+import { emptyBlockGraceMs, hasStalledGrant, whyNotReady } from '../exchange/index.ts';
+import { connectedPeers, isDraining, probeContact } from '../members/index.ts';
+import { hasOwnQuorum } from '../register/index.ts';
 import {
   estateOf,
-  isAwaitedHere,
   isOfflineBlock,
-  mayOpen,
+  isStickyAwaited,
+  mayOpenBlocks,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isOnItsWay } from '../writes/index.ts';
+import { isIntentPending } from '../writes/index.ts';
 import { keepsReserve } from './cordon.ts';
-import { grantToOneOf } from './recipient.ts';
+import { grantToBestHeir } from './recipient.ts';
 
 /** A block that has not been used yet stays open for this long, because a container may have requested it. Milliseconds. */
 const minOpenMs = 1_000;
 /** How long to wait for the answers of possible recipients to a test message. Milliseconds. */
-const answerMs = 50;
+const probeWaitMs = 50;
 /** The most grants in one register write. */
 const maxBatch = 64;
 
 /** Takes the next step of handing over this node's unused space, if it drains. */
-export function drainSpaceDue(turn: Turn): void {
+export function drainUnusedSpace(turn: Turn): void {
   const { state, env } = turn;
-  if (!isDraining(state) || state.isLeaving || !mayOpen(state) || state.quarantined) return;
+  if (!isDraining(state) || state.isLeaving || !mayOpenBlocks(state) || state.quarantined) return;
   // Without a quorum, this node could not open a block again for a container.
-  if (!canTake(state)) return;
+  if (!hasOwnQuorum(state)) return;
   withdrawEmpty(turn);
   if (isHalfFull(env.replica.published(state.member))) return;
-  if (isOnItsWay(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
+  if (isIntentPending(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
   // The space of a `durable=only` pool has no blocks, and moves only when its owner departs.
   for (const pool of state.pools.values()) if (!pool.durable) grantReserve(turn, pool);
 }
@@ -49,10 +49,12 @@ function withdrawEmpty(turn: Turn): void {
   const { state, env } = turn;
   for (const block of state.blocks.values()) {
     const { pool, prefix, phase, emptySinceMs, openedAtMs } = block;
-    if (phase !== 'open' || emptySinceMs === undefined || hasDurable(state, block)) continue;
-    if (isOfflineBlock(state, pool, prefix) || isAwaitedHere(state, pool, prefix)) continue;
+    if (phase !== 'open' || emptySinceMs === undefined || hasDurableAddress(state, block)) continue;
+    if (isOfflineBlock(state, pool, prefix) || isStickyAwaited(state, pool, prefix)) continue;
     const wasUsed = emptySinceMs > openedAtMs;
-    const dueMs = wasUsed ? emptySinceMs : openedAtMs + (block.isAwaited ? graceMs : minOpenMs);
+    const dueMs = wasUsed
+      ? emptySinceMs
+      : openedAtMs + (block.isAwaited ? emptyBlockGraceMs : minOpenMs);
     if (env.nowMs < dueMs) retryAt(turn, dueMs);
     else closeBlock(turn, 'moved', pool, prefix);
   }
@@ -61,29 +63,35 @@ function withdrawEmpty(turn: Turn): void {
 function grantReserve(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
   if (keepsReserve(state, pool)) return;
-  if (wholeReserve(estateFor(turn, 'transfer'), pool.name).length === 0) return;
+  if (wholeReserve(usableEstate(turn, 'transfer'), pool.name).length === 0) return;
   // A grant cannot be cancelled, so it goes only to a member that answers now.
-  const possible = connectedPeers(turn).filter((member) => mayGet(turn, pool, member));
-  const present = possible.filter((member) => contactWith(turn, member) === 'present');
-  if (possible.some((member) => contactWith(turn, member) === 'probing'))
-    retryAt(turn, env.nowMs + answerMs);
-  if (present.length === 0) return;
+  const candidates = connectedPeers(turn).filter((member) =>
+    isEligibleRecipient(turn, pool, member),
+  );
+  const responsive = candidates.filter((member) => probeContact(turn, member) === 'present');
+  if (candidates.some((member) => probeContact(turn, member) === 'probing'))
+    retryAt(turn, env.nowMs + probeWaitMs);
+  if (responsive.length === 0) return;
   // An agent of release 0.4.0 or earlier gets a block only after its cooldown.
-  const aware = present.filter((member) => state.drains?.aware.has(member));
-  const estate = estateFor(turn, aware.length > 0 ? 'transfer' : 'transferCooled');
+  const cooldownAware = responsive.filter((member) => state.drains?.cooldownAwarePeers.has(member));
+  const estate = usableEstate(turn, cooldownAware.length > 0 ? 'transfer' : 'transferCooled');
   for (const prefix of wholeReserve(estate, pool.name)) {
     if (state.queue.length >= maxBatch) return;
-    grantToOneOf(turn, { pool: pool.name, prefix }, aware.length > 0 ? aware : present);
+    grantToBestHeir(
+      turn,
+      { pool: pool.name, prefix },
+      cooldownAware.length > 0 ? cooldownAware : responsive,
+    );
   }
 }
 
 /** True for a member that stays, serves the pool's zones, and accepts this node's grants. */
-function mayGet(turn: Turn, pool: Pool, member: MemberId): boolean {
+function isEligibleRecipient(turn: Turn, pool: Pool, member: MemberId): boolean {
   const { state, env } = turn;
-  const known = env.replica.present.get(member);
-  if (known === undefined || !servesZone(pool, known.zone)) return false;
+  const announcement = env.replica.present.get(member);
+  if (announcement === undefined || !servesZone(pool, announcement.zone)) return false;
   if (isDraining(state, member) || state.peers.get(member)?.isLeaving) return false;
-  if (!mayTrade(estateOf(state), member) || isStalled(turn, member)) return false;
+  if (!mayTrade(estateOf(state), member) || hasStalledGrant(turn, member)) return false;
   return whyNotReady(turn, member, pool.name) === undefined;
 }
 

@@ -3,11 +3,11 @@ import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { countIn, maxWeightWithNames, weightIn } from '../../estate/durable.ts';
 import type { Holding } from '../../estate/index.ts';
-import { estateFor, knowsDurable } from '../blocks/index.ts';
-import { knownDurable } from '../guarding/index.ts';
+import { mayChangeDurable, usableEstate } from '../blocks/index.ts';
+import { knownDurableCount } from '../guarding/index.ts';
 import { isDurableInheritable } from '../members/index.ts';
 import { blockKey, estateOf, isOfflineBlock, type NodeState, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { queueIntent } from '../writes/index.ts';
 
 /**
  * At most this many grants of blocks with durable addresses may be unacknowledged, because a grant takes more space in
@@ -19,25 +19,27 @@ const maxGrantsInFlight = 64;
  * Queues the grants by which a leaving node passes on its withdrawn blocks with durable addresses. Call it only while
  * no change of the estate is pending.
  */
-export function passOnDurable(
+export function grantDurableBlocks(
   turn: Turn,
   recipientsOf: (pool: string) => readonly MemberId[],
 ): void {
   const { state, env } = turn;
   const { durableSerial, outbox } = estateOf(state);
-  if (durableSerial === undefined || !knowsDurable(state)) return;
+  if (durableSerial === undefined || !mayChangeDurable(state)) return;
   const freeSlots = maxGrantsInFlight - outbox.filter((entry) => entry.durableKeys).length;
-  const due = estateFor(turn, 'transfer').holdings.filter((each) => isWithdrawn(state, each));
-  for (const { pool, prefix, durableKeys } of due.slice(0, Math.max(0, freeSlots))) {
+  const withdrawn = usableEstate(turn, 'transfer').holdings.filter((each) =>
+    isWithdrawn(state, each),
+  );
+  for (const { pool, prefix, durableKeys } of withdrawn.slice(0, Math.max(0, freeSlots))) {
     if (durableKeys === undefined) {
       // Return the block to the reserve, because its last durable name was released after the block was withdrawn.
-      intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
+      queueIntent(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
       continue;
     }
     const to = isDurableInheritable(env) ? chooseHeir(turn, recipientsOf(pool)) : undefined;
     if (to === undefined) continue;
     const { length } = prefixOf(prefix);
-    intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, keepsDurable: true });
+    queueIntent(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, keepsDurable: true });
   }
 }
 
@@ -58,10 +60,10 @@ function chooseHeir({ state, env }: Turn, heirs: readonly MemberId[]): MemberId 
   const blocks = [...holdings, ...outbox].filter((each) => each.durableKeys);
   const count = countIn(blocks);
   const capacity = (count * maxWeightWithNames) / weightIn(blocks);
-  const load = (heir: MemberId): number => knownDurable(state, env, heir);
+  const durableCountOf = (heir: MemberId): number => knownDurableCount(state, env, heir);
   const sorted = heirs.toSorted();
   return (
-    sorted.find((heir) => load(heir) + count <= capacity) ??
-    sorted.sort((a, b) => load(a) - load(b))[0]
+    sorted.find((heir) => durableCountOf(heir) + count <= capacity) ??
+    sorted.sort((a, b) => durableCountOf(a) - durableCountOf(b))[0]
   );
 }

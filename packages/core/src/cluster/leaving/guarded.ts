@@ -11,14 +11,16 @@ import { seemsAlive } from '../members/index.ts';
 import { isPublished } from '../replication/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
 
-type Guarded = AcceptorRecord<Estate>;
+type GuardedRegister = AcceptorRecord<Estate>;
 
 /** Records the members that this node waits for, and returns true while it must stay as a guardian. */
 export function staysAsGuardian(turn: Turn): boolean {
   const { state, env } = turn;
   const slice = sliceOf(state, 'leaving');
-  const guarded = guardedHere(turn);
-  const members = [...new Set(guarded.flatMap((register) => awaitedFor(turn, register)))].sort();
+  const guarded = guardedRegisters(turn);
+  const members = [
+    ...new Set(guarded.flatMap((register) => awaitedMembers(turn, register))),
+  ].sort();
   if (slice.awaitedByLeave === undefined || slice.awaitedByLeave.members.join() !== members.join())
     slice.awaitedByLeave = { members, sinceMs: env.nowMs };
   if (members.length > 0) return true;
@@ -33,7 +35,7 @@ export function staysAsGuardian(turn: Turn): boolean {
  * The registers that this node guards in their latest epoch. That of a departed member counts while its outbox is not
  * empty, because completing or taking back those grants needs its guardians' votes.
  */
-function guardedHere(turn: Turn): readonly Guarded[] {
+function guardedRegisters(turn: Turn): readonly GuardedRegister[] {
   const { state } = turn;
   const { registers } = turn.env.replica;
   return [...state.keptEpochs.keys()]
@@ -50,7 +52,7 @@ function guardedHere(turn: Turn): readonly Guarded[] {
  * The members on which a register's need for this node depends. A living owner must replace this guardian. The
  * recipients of a departed owner must accept its space; without a quorum, that owner must be force-forgotten instead.
  */
-function awaitedFor(turn: Turn, register: Guarded): readonly MemberId[] {
+function awaitedMembers(turn: Turn, register: GuardedRegister): readonly MemberId[] {
   const { registers } = turn.env.replica;
   const { owner } = register;
   if (!registers.isGone(owner)) return [owner];
@@ -68,10 +70,10 @@ function isDelivered(turn: Turn, donor: MemberId, { to, record }: OutboxEntry): 
   return isPublished(turn, record) && owner !== donor && !mayReturn;
 }
 
-function reachesQuorum(turn: Turn, { set }: Guarded): boolean {
+function reachesQuorum(turn: Turn, { set }: GuardedRegister): boolean {
   return set.members.filter(({ member }) => seemsAlive(turn, member)).length >= quorumOf(set);
 }
 
-function outboxOf({ accepted }: Guarded): readonly OutboxEntry[] {
+function outboxOf({ accepted }: GuardedRegister): readonly OutboxEntry[] {
   return accepted?.cell.value.outbox ?? [];
 }

@@ -6,8 +6,8 @@
  */
 
 export { drainEndsVote } from './cordon.ts';
-export { drainPeerLost, drainsDue, drainsWakeMs } from './drain.ts';
-export { onDrains, orderDrains, reviewDrains, sendDrainOrder } from './drainOrder.ts';
-export { drainSpaceDue } from './drainSpace.ts';
-export { beginLeaving, leaveDue } from './leave.ts';
+export { drainsWakeMs, onDrainPeerLost, reviewDrainGuardians } from './drain.ts';
+export { onDrains, orderDrains, reevaluateDrainOrder, sendDrainOrder } from './drainOrder.ts';
+export { drainUnusedSpace } from './drainSpace.ts';
+export { advanceLeave, beginLeaving } from './leave.ts';
 export { waitingToLeave } from './status.ts';

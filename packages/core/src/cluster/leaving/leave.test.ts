@@ -12,10 +12,10 @@ import { firstEstate } from '../../estate/index.ts';
 import { bornRecord } from '../../register/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { grown } from '../../testing/run/lossFixtures.ts';
-import { rulesOf } from '../guarding/index.ts';
+import { registerRules } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, ended, founder, granted, pool } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
+import { announcements, founder, grantRecord, pool, sealProof } from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
 
 /** Starts a leave, kills the agent as soon as the condition holds, and restarts it. */
 function interrupted(seed: number, isSo: (leaver: SimNode) => boolean): SimNode {
@@ -75,14 +75,14 @@ it('the only two members, leaving at once, do not grant the same space back and 
 it('a leaving node grants nothing to a member whose acknowledgement says that it is leaving too', () => {
   const node = new TestNode();
   node.start();
-  node.learns(...announced('b'));
-  node.meets('b');
+  node.receiveGossip(...announcements('b'));
+  node.connect('b');
   const heirs = (): readonly string[] => node.estate.outbox.map(({ to }) => to);
   node.receive('b', { type: 'request', pool: pool.name, length: 24, needed: true, inCounter: 0 });
   expect(heirs()).toEqual(['b']);
   node.receive('b', { type: 'ack', counter: 1, isLeaving: true });
-  node.take({ type: 'leave' });
-  node.waits(60_000);
+  node.applyRaw({ type: 'leave' });
+  node.advance(60_000);
   expect(heirs()).toEqual([]);
 });
 
@@ -90,34 +90,34 @@ it('a leaving node grants reserve with orphaned allocations only after their con
   const strays = ['10.0.9.0/26', '10.0.40.0/26'].map((prefix) => ({ pool: pool.name, prefix }));
   const node = new TestNode();
   node.start({ found: strays.map((each) => ({ ...each, used: 1 })) });
-  node.learns(...announced('b'));
-  node.meets('b');
-  node.take({ type: 'leave' });
+  node.receiveGossip(...announcements('b'));
+  node.connect('b');
+  node.applyRaw({ type: 'leave' });
   const given = (): readonly string[] => node.estate.outbox.map(({ record }) => record.body.prefix);
   // The node first waits for blocks to become empty, so that it can grant them with the reserve.
   expect(given()).toEqual([]);
   node.clock.nowMs += 60_000;
-  node.take({ type: 'tick' });
+  node.applyRaw({ type: 'tick' });
   const strayed = (): readonly string[] =>
     given().filter((one) => strays.some(({ prefix }) => overlaps(prefixOf(one), prefixOf(prefix))));
   expect([given().length > 0, strayed()]).toEqual([true, []]);
-  node.take({ type: 'usage', blocks: [] });
-  for (const each of strays) node.take({ type: 'withdrawn', ...each });
+  node.applyRaw({ type: 'usage', blocks: [] });
+  for (const each of strays) node.applyRaw({ type: 'withdrawn', ...each });
   expect(strayed().length).toBeGreaterThan(0);
 });
 
 // Each piece costs one record at every later transfer.
 it('a leaving node waits for its open block to be withdrawn, so that it can grant its space in few prefixes', () => {
   const cluster = new TestCluster([founder, 'b', 'c']);
-  const pieces = cluster.of(founder).estate.holdings;
+  const pieces = cluster.node(founder).estate.holdings;
   const open = pieces.filter(({ use }) => use === 'committed');
-  const done = [...cluster.does(founder, { type: 'leave' })];
+  const done = [...cluster.apply(founder, { type: 'leave' })];
   expect(done.join()).not.toContain('grant');
   for (const { prefix } of open) {
-    done.push(...cluster.does(founder, { type: 'withdrawn', pool: pool.name, prefix }));
+    done.push(...cluster.apply(founder, { type: 'withdrawn', pool: pool.name, prefix }));
   }
   const grants = new Set(
-    [...done, ...cluster.pass(5_000)].filter((each) => each.includes('grant')),
+    [...done, ...cluster.advance(5_000)].filter((each) => each.includes('grant')),
   );
   expect([open.length, pieces.length > 5, grants.size < 3]).toEqual([1, true, true]);
 });
@@ -126,19 +126,20 @@ it.each([...'bcde'])(
   'the leaving member %s grants its prefix to the owner of the adjacent half',
   (leaver) => {
     const cluster = new TestCluster([founder, ...'bcde']);
-    const { holdings } = cluster.of(leaver).estate;
+    const { holdings } = cluster.node(leaver).estate;
     const [whole] = mergePrefixes(holdings.map(({ prefix }) => prefixOf(prefix)));
-    const { view } = cluster.of(founder).replica;
+    const { view } = cluster.node(founder).replica;
     const isFirst = whole?.value === supernet(whole as Prefix)?.value;
     const beside = (whole?.value ?? 0n) + (isFirst ? sizeOf(whole as Prefix) : -1n);
     const owner = (value: bigint): string | undefined =>
       view.lookup(pool.name, formatPrefix({ family: 4, value, length: 32 }))?.owner;
     const other = owner(beside);
-    cluster.does(leaver, { type: 'leave' });
+    cluster.apply(leaver, { type: 'leave' });
     for (const { prefix, use } of holdings) {
-      if (use === 'committed') cluster.does(leaver, { type: 'withdrawn', pool: pool.name, prefix });
+      if (use === 'committed')
+        cluster.apply(leaver, { type: 'withdrawn', pool: pool.name, prefix });
     }
-    cluster.pass(5_000);
+    cluster.advance(5_000);
     expect(owner(whole?.value ?? 0n)).toBe(other);
   },
 );
@@ -149,52 +150,56 @@ it.each([
 ])(
   'in a large cluster, a leaving node dials the owner of the adjacent space, and %s',
   (_, comes) => {
-    const node = running({ tuning: { meshUpTo: 4, neighbours: 2 } });
-    node.learns(...announced('a', 'b', 'c', 'd', 'e', 'f'));
-    node.meets('b', 'f');
+    const node = bootedNode({ tuning: { meshUpTo: 4, neighbours: 2 } });
+    node.receiveGossip(...announcements('a', 'b', 'c', 'd', 'e', 'f'));
+    node.connect('b', 'f');
     node.receive('f', { type: 'request', pool: pool.name, length: 17, needed: true, inCounter: 0 });
     node.receive('f', { type: 'ack', counter: 1 });
-    node.take({ type: 'disconnected', peer: 'f' });
+    node.applyRaw({ type: 'disconnected', peer: 'f' });
     const receivers = (): readonly string[] => node.estate.outbox.map(({ to }) => to);
-    node.take({ type: 'leave' });
+    node.applyRaw({ type: 'leave' });
     for (const { prefix, use } of node.estate.holdings) {
-      if (use === 'committed') node.take({ type: 'withdrawn', pool: pool.name, prefix });
+      if (use === 'committed') node.applyRaw({ type: 'withdrawn', pool: pool.name, prefix });
     }
-    node.waits(1_000);
+    node.advance(1_000);
     expect([receivers(), node.turn().state.called.has('f')]).toEqual([[], true]);
-    if (comes) node.meets('f');
-    else node.waits(15_000);
-    node.waits(1_000);
+    if (comes) node.connect('f');
+    else node.advance(15_000);
+    node.advance(1_000);
     expect(new Set(receivers())).toEqual(new Set([comes ? 'f' : 'b']));
   },
 );
 
 it('a new member does not seal its register before it has guardians', () => {
-  const node = running({ member: 'b' });
-  node.learns(...announced('a', 'b', 'c'));
-  node.meets('a', 'c');
-  node.take({ type: 'leave' });
+  const node = bootedNode({ member: 'b' });
+  node.receiveGossip(...announcements('a', 'b', 'c'));
+  node.connect('a', 'c');
+  node.applyRaw({ type: 'leave' });
   // The other two never answer, so every attempt to move the register fails.
-  for (let second = 0; second < 120; second += 1) node.waits(1_000);
+  for (let second = 0; second < 120; second += 1) node.advance(1_000);
   expect(node.estate.sealed).toBe(undefined);
 });
 
 it('a leaving guardian stays while a sealed register that it stores has a grant to deliver', () => {
   const leavesWith = (...recipients: readonly string[]): boolean => {
     const node = new TestNode({ member: 'b' });
-    const outbox = recipients.map((to) => ({ to, counter: 1, record: granted('10.0.1.0/26', to) }));
+    const outbox = recipients.map((to) => ({
+      to,
+      counter: 1,
+      record: grantRecord('10.0.1.0/26', to),
+    }));
     const value = { ...firstEstate('x', []), sealed: true as const, outbox };
     const record = bornRecord(
-      rulesOf(node.turn()),
+      registerRules(node.turn()),
       'x',
       { member: 'b', store: 'sb' },
       { version: 1, mark: '', value },
       2,
     );
-    node.knows(...announced('a', 'b'), ended('x'));
+    node.preload(...announcements('a', 'b'), sealProof('x'));
     node.start({ isAlone: true, acceptors: [record] });
-    node.take({ type: 'leave' });
-    for (let second = 0; second < 10; second += 1) node.waits(1_000);
+    node.applyRaw({ type: 'leave' });
+    for (let second = 0; second < 10; second += 1) node.advance(1_000);
     return node.turn().state.hasLeft;
   };
   expect([leavesWith(), leavesWith('a')]).toEqual([true, false]);
@@ -202,8 +207,8 @@ it('a leaving guardian stays while a sealed register that it stores has a grant 
 
 it('a leave completes after a restart even if only the replicated set proves its seal', () => {
   const node = new TestNode({ member: 'b', past: { bootNonce: 'start0' } });
-  node.knows(...announced('a', 'b'), ended('b'));
+  node.preload(...announcements('a', 'b'), sealProof('b'));
   node.start({ isLeaving: true });
-  for (let second = 0; second < 10; second += 1) node.waits(1_000);
+  for (let second = 0; second < 10; second += 1) node.advance(1_000);
   expect(node.turn().state).toMatchObject({ booted: false, hasLeft: true });
 });

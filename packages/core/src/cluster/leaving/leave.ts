@@ -4,35 +4,35 @@ import { mayReceive } from '../../fence/index.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { certify, encodeCertificate } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { closeAllBlocks, estateFor, hasBlocks } from '../blocks/index.ts';
-import { heldHere } from '../fences/index.ts';
+import { closeAllBlocks, hasBlocks, usableEstate } from '../blocks/index.ts';
+import { countHeldAddresses } from '../fences/index.ts';
 import { publishProof } from '../guarding/index.ts';
-import { isOneStaying, isReachable, livingMembers, seemsAlive } from '../members/index.ts';
+import { currentMembers, isOnlyOneStaying, isReachable, seemsAlive } from '../members/index.ts';
 import { isBusy } from '../proposing/index.ts';
-import { guardedFrom, openInitialAcceptor, readOwn } from '../register/index.ts';
+import { minGuardedMembers, openInitialAcceptor, readOwnRegister } from '../register/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isOnItsWay } from '../writes/index.ts';
-import { passOnDurable } from './durable.ts';
+import { isIntentPending, queueIntent } from '../writes/index.ts';
+import { grantDurableBlocks } from './durable.ts';
 import { staysAsGuardian } from './guarded.ts';
-import { passOnPinned } from './pinned.ts';
-import { adjacentOwner, grantToOneOf } from './recipient.ts';
+import { grantPinnedBlocks } from './pinned.ts';
+import { adjacentOwner, grantToBestHeir } from './recipient.ts';
 
 /**
  * How long a leaving node waits for its open blocks to return to the reserve before it grants the reserve. Example: it
  * owns 10.0.0.0/16, and the containers in its one open /26 have just ended. After a short wait it grants the whole /16
  * in one record, instead of ten fragments around that block. Milliseconds.
  */
-const gatherMs = 60_000;
+const emptyBlocksWaitMs = 60_000;
 
 /** Starts leaving the cluster, or resumes a leave that an operator ordered before this start. */
 export function beginLeaving({ state, env }: Turn): void {
   const slice = sliceOf(state, 'leaving');
-  if (!slice.isLeaving) slice.gathersUntilMs = env.nowMs + gatherMs;
+  if (!slice.isLeaving) slice.gathersUntilMs = env.nowMs + emptyBlocksWaitMs;
   slice.isLeaving = true;
 }
 
 /** Takes the next step of leaving the cluster. The reducer calls it repeatedly until this node has left. */
-export function leaveDue(turn: Turn): void {
+export function advanceLeave(turn: Turn): void {
   const { state } = turn;
   if (!state.isLeaving || state.hasLeft || state.quarantined) return;
   // A retired node has nothing left to do: its guardians have deleted its register, and all members ignore it.
@@ -40,23 +40,24 @@ export function leaveDue(turn: Turn): void {
   // Check the replicated set too. It may prove a seal that this node never stored, and cannot read from its guardians
   // because they have left.
   const isSealed = turn.env.replica.registers.isGone(state.member);
-  if (isSealed && !state.booted && !hasBlocks(state)) return farewell(turn);
+  if (isSealed && !state.booted && !hasBlocks(state)) return finishAfterSeal(turn);
   // Continue without a boot if an earlier start sealed the register. This start then never boots, but it must still
-  // finish the leave in `farewell`.
+  // finish the leave in `finishAfterSeal`.
   if (!state.booted && !(state.register.isRead && estateOf(state).sealed)) return;
   closeAllBlocks(turn, 'leaving');
-  if (isOnItsWay(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
-  if (estateOf(state).sealed) return farewell(turn);
-  const recipients = (pool: string): readonly MemberId[] => recipientsOf(turn, pool, heirsOf(turn));
-  passOnDurable(turn, recipients);
-  passOnPinned(turn, recipients);
-  if (handOver(turn) || estateOf(state).holdings.length > 0) return;
+  if (isIntentPending(state, ({ kind }) => kind === 'change' || kind === 'grant')) return;
+  if (estateOf(state).sealed) return finishAfterSeal(turn);
+  const recipients = (pool: string): readonly MemberId[] =>
+    recipientsOf(turn, pool, possibleHeirs(turn));
+  grantDurableBlocks(turn, recipients);
+  grantPinnedBlocks(turn, recipients);
+  if (grantReserve(turn) || estateOf(state).holdings.length > 0) return;
   if (estateOf(state).outbox.length > 0 || state.inFlight !== undefined) return;
   // Finish a running census before the seal, because members do not answer the census of a sealed node.
   if (state.censuses.taken !== undefined) return;
   // Seal only after the last block is gone: a node that finds its register sealed while it has blocks concludes that it
   // was forgotten.
-  if (!hasBlocks(state) && !isAboutToBeGuarded(turn) && heldHere(state) === 0) seal(turn);
+  if (!hasBlocks(state) && !isAboutToBeGuarded(turn) && countHeldAddresses(state) === 0) seal(turn);
 }
 
 /**
@@ -66,31 +67,35 @@ export function leaveDue(turn: Turn): void {
 function isAboutToBeGuarded(turn: Turn): boolean {
   const { state } = turn;
   const guardianCount = state.register.proposing?.proposer.set.members.length ?? 1;
-  const inReach = livingMembers(turn).filter(
+  const connected = currentMembers(turn).filter(
     (member) => member === state.member || state.peers.get(member)?.connected,
   );
-  return guardianCount < guardedFrom && inReach.length >= guardedFrom && !isOneStaying(state);
+  return (
+    guardianCount < minGuardedMembers &&
+    connected.length >= minGuardedMembers &&
+    !isOnlyOneStaying(state)
+  );
 }
 
 /**
  * Grants the reserve in as few prefixes as possible, except space that containers of an earlier member on this machine
  * use.
  */
-function handOver(turn: Turn): boolean {
+function grantReserve(turn: Turn): boolean {
   const { state, env } = turn;
-  const heirs = heirsOf(turn);
+  const heirs = possibleHeirs(turn);
   if (hasBlocks(state) && env.nowMs < state.gathersUntilMs) return false;
   if (heirs.length === 0) return false;
-  const estate = estateFor(turn, 'transfer');
+  const estate = usableEstate(turn, 'transfer');
   const pools = [...new Set(estate.holdings.map(({ pool }) => pool))];
   const pieces = pools.flatMap((pool) =>
     wholeReserve(estate, pool).map((prefix) => ({ pool, prefix })),
   );
   for (const { pool, prefix } of pieces) {
-    const beside = adjacentOwner(turn, { pool, prefix });
-    if (beside !== undefined && isComing(turn, beside)) continue;
-    const able = recipientsOf(turn, pool, heirs);
-    if (able.length > 0) grantToOneOf(turn, { pool, prefix }, able);
+    const neighbour = adjacentOwner(turn, { pool, prefix });
+    if (neighbour !== undefined && dialIfAlive(turn, neighbour)) continue;
+    const recipients = recipientsOf(turn, pool, heirs);
+    if (recipients.length > 0) grantToBestHeir(turn, { pool, prefix }, recipients);
   }
   return pieces.length > 0;
 }
@@ -112,15 +117,15 @@ function preferZone(
   heirs: readonly MemberId[],
 ): readonly MemberId[] {
   const pool = state.pools.get(name) ?? {};
-  const served = heirs.filter((heir) => servesZone(pool, env.replica.members.get(heir)?.zone));
-  return served.length > 0 ? served : heirs;
+  const inZone = heirs.filter((heir) => servesZone(pool, env.replica.members.get(heir)?.zone));
+  return inZone.length > 0 ? inZone : heirs;
 }
 
 /**
  * True for a preferred recipient in a large cluster that is not connected but may be alive; a message dials it. Most
  * members are not connected there, so without waiting for them adjacent prefixes would never coalesce.
  */
-function isComing(turn: Turn, member: MemberId): boolean {
+function dialIfAlive(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
   if (isReachable(state, member) || env.replica.registers.isGone(member)) return false;
   if (!isLargeCluster(state) || !seemsAlive(turn, member)) return false;
@@ -134,14 +139,15 @@ function isComing(turn: Turn, member: MemberId): boolean {
  * The possible recipients: connected members that are not leaving. If all are leaving, space goes only to lower member
  * ids, or two of them would pass the same prefixes back and forth. The last one keeps everything until its agent stops.
  */
-function heirsOf(turn: Turn): readonly MemberId[] {
+function possibleHeirs(turn: Turn): readonly MemberId[] {
   const { state, env } = turn;
   const { members, registers } = env.replica;
-  const inReach = [...state.peers].filter(([member, peer]) => {
+  const connected = [...state.peers].filter(([member, peer]) => {
     return peer.connected && members.has(member) && !registers.isGone(member);
   });
-  const staying = inReach.filter(([, peer]) => !peer.isLeaving);
-  const heirs = staying.length > 0 ? staying : inReach.filter(([member]) => member < state.member);
+  const staying = connected.filter(([, peer]) => !peer.isLeaving);
+  const heirs =
+    staying.length > 0 ? staying : connected.filter(([member]) => member < state.member);
   return heirs.map(([member]) => member);
 }
 
@@ -151,7 +157,7 @@ function seal(turn: Turn): void {
   const { register } = state;
   if (register.proposing === undefined) {
     openInitialAcceptor(turn);
-    readOwn(turn);
+    readOwnRegister(turn);
     return;
   }
   if (isBusy(register.proposing) || register.writing !== undefined) return;
@@ -159,18 +165,18 @@ function seal(turn: Turn): void {
   if (to === undefined) return endLeaving(turn);
   const counter = (estateOf(state).out[to] ?? 0) + 1;
   const change = { kind: 'seal' as const, to, counter, records: [] };
-  intend(turn, { kind: 'change', change });
+  queueIntent(turn, { kind: 'change', change });
 }
 
 /** The register is sealed: publishes the proof, and waits until no other member needs this one as a guardian. */
-function farewell(turn: Turn): void {
+function finishAfterSeal(turn: Turn): void {
   const { state, env } = turn;
   const { proposing } = state.register;
   if (!env.replica.registers.isGone(state.member)) {
     const { proven } = state.register;
     if (proposing === undefined) return;
     if (proven?.decided.cell.value.sealed !== true) {
-      readOwn(turn);
+      readOwnRegister(turn);
       return;
     }
     const { epoch, decided } = proven;

@@ -2,25 +2,25 @@
 import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { pinLevel } from '../../membership/levels.ts';
-import { estateFor } from '../blocks/index.ts';
+import { usableEstate } from '../blocks/index.ts';
 import { blockKey, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { queueIntent } from '../writes/index.ts';
 
 /** Queues the grants of pinned blocks, which stay in hold-down. Call it only while no change of the estate is pending. */
-export function passOnPinned(
+export function grantPinnedBlocks(
   turn: Turn,
   recipientsOf: (pool: string) => readonly MemberId[],
 ): void {
   const { state, env } = turn;
   if (state.pinnedHoldDowns.size === 0) return;
-  for (const { pool, prefix } of estateFor(turn, 'transfer').holdings) {
+  for (const { pool, prefix } of usableEstate(turn, 'transfer').holdings) {
     if (!state.pinnedHoldDowns.has(blockKey(pool, prefix))) continue;
-    const able = recipientsOf(pool).filter(
+    const recipients = recipientsOf(pool).filter(
       (each) => (env.replica.levels?.of(each) ?? 0) >= pinLevel,
     );
-    const [to] = able.sort();
+    const [to] = recipients.sort();
     if (to === undefined) continue;
     const { length } = prefixOf(prefix);
-    intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, rest: true });
+    queueIntent(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix, rest: true });
   }
 }

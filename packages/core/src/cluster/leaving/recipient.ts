@@ -8,23 +8,23 @@ import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Piece } from '../contract/index.ts';
 import type { Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { queueIntent } from '../writes/index.ts';
 
 /** Queues the grant of a reserve prefix to the best of `heirs`, which must not be empty. */
-export function grantToOneOf(
+export function grantToBestHeir(
   turn: Turn,
   { pool, prefix }: Piece,
   heirs: readonly MemberId[],
 ): void {
-  const beside = adjacentOwner(turn, { pool, prefix });
-  const to = heirs.find((heir) => heir === beside) ?? poorer(turn, pool, heirs);
+  const neighbour = adjacentOwner(turn, { pool, prefix });
+  const to = heirs.find((heir) => heir === neighbour) ?? pickSmallerOwner(turn, pool, heirs);
   const { length } = prefixOf(prefix);
-  intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix });
+  queueIntent(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix });
 }
 
 /** The owner of the space with which a prefix could coalesce. */
 export function adjacentOwner({ env }: Turn, { pool, prefix }: Piece): MemberId | undefined {
-  return env.replica.view.lookup(pool, besideOf(prefixOf(prefix)))?.owner;
+  return env.replica.view.lookup(pool, adjacentAddress(prefixOf(prefix)))?.owner;
 }
 
 /**
@@ -32,10 +32,10 @@ export function adjacentOwner({ env }: Turn, { pool, prefix }: Piece): MemberId 
  * choosing the smallest owner would fail if it is leaving too and has not said so: three such members would pass the
  * same prefixes around forever.
  */
-function poorer({ env }: Turn, pool: string, heirs: readonly MemberId[]): MemberId {
+function pickSmallerOwner({ env }: Turn, pool: string, heirs: readonly MemberId[]): MemberId {
   const shares = env.replica.view.shares(pool);
-  const drawn = (): MemberId => heirs[Math.floor(env.random() * heirs.length)] as MemberId;
-  const [one, other] = [drawn(), drawn()];
+  const drawHeir = (): MemberId => heirs[Math.floor(env.random() * heirs.length)] as MemberId;
+  const [one, other] = [drawHeir(), drawHeir()];
   return (shares.get(one) ?? 0n) < (shares.get(other) ?? 0n) ? one : other;
 }
 
@@ -43,9 +43,9 @@ function poorer({ env }: Turn, pool: string, heirs: readonly MemberId[]): Member
  * The adjacent address in a prefix's sibling, the other half of its supernet: 10.0.2.255 for 10.0.3.0/24, and not
  * 10.0.4.0.
  */
-function besideOf(prefix: Prefix): Cidr {
-  const whole = supernet(prefix) ?? prefix;
-  const isFirst = whole.value === prefix.value;
+function adjacentAddress(prefix: Prefix): Cidr {
+  const parent = supernet(prefix) ?? prefix;
+  const isFirst = parent.value === prefix.value;
   const value = isFirst ? prefix.value + sizeOf(prefix) : prefix.value - 1n;
   return formatPrefix({ ...prefix, value, length: bitsOf(prefix.family) });
 }

@@ -1,18 +1,18 @@
 /** Says what a leave waits for. Reads the state, and changes nothing. */
 import { waiting } from '../../diagnostics/index.ts';
 import type { Env, Waiting } from '../contract/index.ts';
-import { heldHere } from '../fences/index.ts';
+import { countHeldAddresses } from '../fences/index.ts';
 import { seemsAlive } from '../members/index.ts';
-import { estateOf, type NodeState, stateOf } from '../state/index.ts';
+import { estateOf, internalState, type NodeState } from '../state/index.ts';
 
-type Now = Pick<Env, 'replica' | 'nowMs'>;
+type StatusEnv = Pick<Env, 'replica' | 'nowMs'>;
 
 /** Members normally replace a guardian within seconds, so one is named only after this time. Milliseconds. */
-const overdueMs = 30_000;
+const overdueAfterMs = 30_000;
 
 /** The waiting code of a node that is leaving. Without `env`, it names no member. */
-export function waitingToLeave(state: NodeState, env?: Now): Waiting {
-  const addresses = heldHere(state);
+export function waitingToLeave(state: NodeState, env?: StatusEnv): Waiting {
+  const addresses = countHeldAddresses(state);
   if (addresses > 0) return waiting('leaving', 'migration', { addresses });
   const { holdings } = estateOf(state);
   const inUse = holdings.filter(({ use }) => use === 'committed').length;
@@ -25,10 +25,10 @@ export function waitingToLeave(state: NodeState, env?: Now): Waiting {
 }
 
 /** Names a member that keeps this node as a guardian. An unreachable one comes first, because others may wait for it too. */
-function waitingAsGuardian(state: NodeState, env: Now): Waiting | undefined {
-  const { members = [], sinceMs = env.nowMs } = stateOf(state).awaitedByLeave ?? {};
+function waitingAsGuardian(state: NodeState, env: StatusEnv): Waiting | undefined {
+  const { members = [], sinceMs = env.nowMs } = internalState(state).awaitedByLeave ?? {};
   const [member] = members;
-  if (member === undefined || env.nowMs - sinceMs < overdueMs) return undefined;
+  if (member === undefined || env.nowMs - sinceMs < overdueAfterMs) return undefined;
   const { registers } = env.replica;
   const absent = members.find(
     (each) => !registers.isGone(each) && !seemsAlive({ state, env }, each),

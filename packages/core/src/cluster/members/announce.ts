@@ -5,8 +5,8 @@ import type { MemberBody, SignedEntry } from '../../entries/types.ts';
 import { signLevel } from '../../membership/levels.ts';
 import type { Input } from '../contract/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
-import { durableNews } from './durable.ts';
+import { queueIntent } from '../writes/index.ts';
+import { durableToAnnounce } from './durable.ts';
 
 /** Sets this node's announcement and feature level, and publishes them if they changed. */
 export function onAnnounce(turn: Turn, input: Extract<Input, { type: 'announce' }>): void {
@@ -30,10 +30,10 @@ function mayAnnounceEarly({ state, env }: Turn, isCutOff: boolean): boolean {
   if (!isCutOff || state.isInDoubt || state.quarantined) return false;
   const { startedAtMs, toldEarlyMs } = state;
   const isFirst = toldEarlyMs < startedAtMs;
-  const fromMs = isFirst
+  const earliestMs = isFirst
     ? startedAtMs + earlyAnnounceDelayMs
     : toldEarlyMs + 4 * (toldEarlyMs - startedAtMs);
-  return env.nowMs >= fromMs;
+  return env.nowMs >= earliestMs;
 }
 
 /**
@@ -45,10 +45,11 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
   const { announcement, level = 0 } = state;
   if (announcement === undefined || (!state.booted && !mayAnnounceEarly(turn, isCutOff))) return;
   if (!env.replica.admissions.isAdmitted(state.member)) return;
-  const known = env.replica.members.get(state.member);
-  const news = durableNews(turn);
-  const durable = news ?? known?.durable;
-  const isAnnounced = known !== undefined && isSame(known, announcement) && !news;
+  const published = env.replica.members.get(state.member);
+  const newDurable = durableToAnnounce(turn);
+  const durable = newDurable ?? published?.durable;
+  const isAnnounced =
+    published !== undefined && isSameAnnouncement(published, announcement) && !newDurable;
   const isLevelKnown = level === 0 || (env.replica.levels?.of(state.member) ?? level) >= level;
   if (isAnnounced && isLevelKnown) return;
   if (state.queue.some((intent) => intent.kind === 'publish')) return;
@@ -57,29 +58,32 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
     ...(durable && { durable }),
     network: state.network,
     member: state.member,
-    sequence: (known?.sequence ?? 0) + 1,
+    sequence: (published?.sequence ?? 0) + 1,
   };
   if (!state.booted) sliceOf(state, 'members').toldEarlyMs = env.nowMs;
-  if (news) sliceOf(state, 'members').toldDurableMs = env.nowMs;
+  if (newDurable) sliceOf(state, 'members').toldDurableMs = env.nowMs;
   const entries: SignedEntry[] = isLevelKnown ? [] : [signLevel(env.signer, state.network, level)];
   if (!isAnnounced) entries.push(signMember(env.signer, body));
-  intend(turn, { kind: 'publish', entries });
+  queueIntent(turn, { kind: 'publish', entries });
 }
 
-function isSame(known: MemberBody, wanted: Omit<MemberBody, 'network' | 'member' | 'sequence'>) {
+function isSameAnnouncement(
+  published: MemberBody,
+  wanted: Omit<MemberBody, 'network' | 'member' | 'sequence'>,
+) {
   return (
-    known.name === wanted.name &&
-    known.zone === wanted.zone &&
-    known.store === wanted.store &&
-    known.tunnelKey === wanted.tunnelKey &&
-    isSameList(known.nodeAddresses, wanted.nodeAddresses) &&
-    isSameList(known.dial, wanted.dial) &&
-    isSameList(known.inPools ?? [], wanted.inPools ?? [])
+    published.name === wanted.name &&
+    published.zone === wanted.zone &&
+    published.store === wanted.store &&
+    published.tunnelKey === wanted.tunnelKey &&
+    isSameList(published.nodeAddresses, wanted.nodeAddresses) &&
+    isSameList(published.dial, wanted.dial) &&
+    isSameList(published.inPools ?? [], wanted.inPools ?? [])
   );
 }
 
 function isSameList(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((each, at) => each === other[at]);
+  return one.length === other.length && one.every((each, index) => each === other[index]);
 }
 
 /**
@@ -88,5 +92,5 @@ function isSameList(one: readonly string[], other: readonly string[]): boolean {
  */
 export function onMembership(turn: Turn, input: Extract<Input, { type: 'membership' }>): void {
   const entries = input.entries.filter((entry) => !turn.env.replica.has(entryId(entry)));
-  if (entries.length > 0) intend(turn, { kind: 'publish', entries });
+  if (entries.length > 0) queueIntent(turn, { kind: 'publish', entries });
 }

@@ -2,54 +2,56 @@
  * What the drain order says about each member. It decides where guardian roles and space go, never who owns an address.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { type NodeState, stateOf } from '../state/index.ts';
-import { isReachable, type Knowledge, livingMembers, type Moment, seemsAlive } from './heard.ts';
+import { internalState, type NodeState } from '../state/index.ts';
+import { currentMembers, isReachable, type Moment, type NodeContext, seemsAlive } from './heard.ts';
 
 /** True while a drain order names any current member. */
 export function hasDrains(state: NodeState): boolean {
-  return (stateOf(state).drains?.listed.size ?? 0) > 0;
+  return (internalState(state).drains?.listed.size ?? 0) > 0;
 }
 
 /** True if the member should hand over its guardian roles and space. No member drains unless another one stays. */
 export function isDraining(state: NodeState, member: MemberId = state.member): boolean {
-  const { drains } = stateOf(state);
+  const { drains } = internalState(state);
   return drains !== undefined && drains.staying > 0 && drains.listed.has(member);
 }
 
 /** True if the member drains only because it is cordoned. Unlike other draining members, it may stay for long. */
 export function isCordoned(state: NodeState, member: MemberId = state.member): boolean {
-  return isDraining(state, member) && stateOf(state).drains?.cordoned.has(member) === true;
+  return isDraining(state, member) && internalState(state).drains?.cordoned.has(member) === true;
 }
 
 /** True if this node is cordoned, or is connected to a cordoned member. */
 export function reachesCordoned(state: NodeState): boolean {
-  return [...(stateOf(state).drains?.cordoned ?? [])].some((each) => isReachable(state, each));
+  return [...(internalState(state).drains?.cordoned ?? [])].some((each) =>
+    isReachable(state, each),
+  );
 }
 
 /** True if the member is reported as deleted, and does not answer this node. */
 export function isDeleted(state: NodeState, member: MemberId): boolean {
-  const { drains } = stateOf(state);
+  const { drains } = internalState(state);
   if (!drains?.deleted.has(member)) return false;
   return !isReachable(state, member) || drains.unresponsive.has(member);
 }
 
 /** True if the member should guard no register, because it drains or is deleted. */
-export function isOutgoing(state: NodeState, member: MemberId): boolean {
+export function isDrainingOrDeleted(state: NodeState, member: MemberId): boolean {
   return isDraining(state, member) || isDeleted(state, member);
 }
 
 /** True during a drain if this node cannot reach the member. Its guardians then move its register without delay. */
-export function isAway(turn: Moment, member: MemberId): boolean {
+export function isAbsentDuringDrain(turn: Moment, member: MemberId): boolean {
   return hasDrains(turn.state) && (isDeleted(turn.state, member) || !seemsAlive(turn, member));
 }
 
-/** The current members, without the deleted ones. A census or a vote must count `livingMembers` instead. */
-export function activeMembers(known: Knowledge): readonly MemberId[] {
-  const living = livingMembers(known);
-  return hasDrains(known.state) ? living.filter((each) => !isDeleted(known.state, each)) : living;
+/** The current members, without the deleted ones. A census or a vote must count `currentMembers` instead. */
+export function activeMembers(node: NodeContext): readonly MemberId[] {
+  const living = currentMembers(node);
+  return hasDrains(node.state) ? living.filter((each) => !isDeleted(node.state, each)) : living;
 }
 
 /** True if all members but one drain or are deleted. */
-export function isOneStaying(state: NodeState): boolean {
-  return hasDrains(state) && stateOf(state).drains?.staying === 1;
+export function isOnlyOneStaying(state: NodeState): boolean {
+  return hasDrains(state) && internalState(state).drains?.staying === 1;
 }

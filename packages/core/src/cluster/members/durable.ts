@@ -7,7 +7,7 @@ import type { MemberBody } from '../../entries/types.ts';
 import { countIn, durableCount } from '../../estate/durable.ts';
 import { inheritanceLevel } from '../../membership/levels.ts';
 import type { Env } from '../contract/index.ts';
-import { estateOf, mayOpen, type State, type Turn } from '../state/index.ts';
+import { estateOf, mayOpenBlocks, type State, type Turn } from '../state/index.ts';
 
 /**
  * True if durable addresses can pass to an heir. Any member may become a guardian or an heir, so all members need
@@ -27,9 +27,9 @@ export function isDurableInheritable({ replica }: Pick<Env, 'replica'>): boolean
  * address is announced at once. Later pauses grow with the square of the number of entries that this node has published
  * (1 s at 300 entries), so that constant changes never reach the publishing limit.
  */
-export function durableDueMs(state: State, { replica }: Env): number {
+export function durableAnnounceAtMs(state: State, { replica }: Env): number {
   const { durableSerial } = estateOf(state);
-  if (durableSerial === undefined || !mayOpen(state)) return Number.POSITIVE_INFINITY;
+  if (durableSerial === undefined || !mayOpenBlocks(state)) return Number.POSITIVE_INFINITY;
   const { count = 0, serial = 0 } = replica.members.get(state.member)?.durable ?? {};
   if (serial >= durableSerial) return Number.POSITIVE_INFINITY;
   // Keep announcing the former number of durable addresses until the heir has accepted them, because a force-forget of
@@ -41,8 +41,8 @@ export function durableDueMs(state: State, { replica }: Env): number {
 }
 
 /** Returns the new `durable` field of this node's announcement, if an update is due. */
-export function durableNews({ state, env }: Turn): MemberBody['durable'] {
-  if (state.inFlight !== undefined || env.nowMs < durableDueMs(state, env)) return undefined;
+export function durableToAnnounce({ state, env }: Turn): MemberBody['durable'] {
+  if (state.inFlight !== undefined || env.nowMs < durableAnnounceAtMs(state, env)) return undefined;
   const estate = estateOf(state);
   return {
     count: durableCount(estate),

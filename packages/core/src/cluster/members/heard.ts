@@ -7,8 +7,8 @@ import { silentHeartbeats } from '../../register/index.ts';
 import type { Env } from '../contract/index.ts';
 import {
   estateOf,
-  isCallDue,
   isLargeCluster,
+  isRedialDue,
   type NodeState,
   send,
   sliceOf,
@@ -16,7 +16,7 @@ import {
 } from '../state/index.ts';
 
 /** A node's state together with its replica, from which it knows the other members. */
-export interface Knowledge {
+export interface NodeContext {
   readonly state: NodeState;
   readonly env: Pick<Env, 'replica'>;
 }
@@ -35,7 +35,7 @@ export function silentMs({ state, env }: Moment, member: MemberId): number {
  * contact. In a large one it counts from when this node began to dial the member, and is 0 if it does not dial it. The
  * end of a connection counts as contact, because a connected member may send nothing for hours.
  */
-export function missedMs(turn: Moment, member: MemberId): number {
+export function unreachableMs(turn: Moment, member: MemberId): number {
   const { stayConnectedTo, called, peers } = turn.state;
   const { connected = false, lastHeardMs, lostAtMs } = peers.get(member) ?? {};
   const lastMs = Math.max(
@@ -44,38 +44,38 @@ export function missedMs(turn: Moment, member: MemberId): number {
   );
   if (stayConnectedTo === undefined)
     return Math.min(silentMs(turn, member), turn.env.nowMs - lastMs);
-  const calledMs = called.get(member)?.sinceMs ?? Number.POSITIVE_INFINITY;
-  const sinceMs = Math.min(calledMs, stayConnectedTo.get(member) ?? Number.POSITIVE_INFINITY);
+  const dialledAtMs = called.get(member)?.sinceMs ?? Number.POSITIVE_INFINITY;
+  const sinceMs = Math.min(dialledAtMs, stayConnectedTo.get(member) ?? Number.POSITIVE_INFINITY);
   if (connected || sinceMs === Number.POSITIVE_INFINITY) return 0;
   return turn.env.nowMs - Math.max(sinceMs, lastMs);
 }
 
 /** True if a member is not connected, and this node has tried to reach it for at least `heartbeats` intervals. */
-export function isMissedFor(turn: Moment, member: MemberId, heartbeats: number): boolean {
+export function isUnreachableFor(turn: Moment, member: MemberId, heartbeats: number): boolean {
   const { state } = turn;
   if (isReachable(state, member)) return false;
-  return missedMs(turn, member) >= heartbeats * state.tuning.heartbeatMs;
+  return unreachableMs(turn, member) >= heartbeats * state.tuning.heartbeatMs;
 }
 
 /** A running, reachable member connects within this time of being dialled. Milliseconds. */
-const dialMs = 15_000;
+const dialTimeoutMs = 15_000;
 
 /**
  * True if a member is connected. In a large cluster, an unconnected member also counts as alive until this node has
- * tried to reach it for `dialMs`.
+ * tried to reach it for `dialTimeoutMs`.
  */
 export function seemsAlive(turn: Moment, member: MemberId): boolean {
   if (isReachable(turn.state, member)) return true;
-  return isLargeCluster(turn.state) && missedMs(turn, member) < dialMs;
+  return isLargeCluster(turn.state) && unreachableMs(turn, member) < dialTimeoutMs;
 }
 
 /** A running member usually connects within this time of being dialled. Milliseconds. */
-const comingMs = 3_000;
+const typicalConnectMs = 3_000;
 
 /** True for a member that this node began to dial a moment ago, so it may connect soon. */
-export function mayCome({ state, env }: Moment, member: MemberId): boolean {
+export function mayConnectSoon({ state, env }: Moment, member: MemberId): boolean {
   const sinceMs = state.called.get(member)?.sinceMs ?? Number.NEGATIVE_INFINITY;
-  return env.nowMs - sinceMs < comingMs;
+  return env.nowMs - sinceMs < typicalConnectMs;
 }
 
 /**
@@ -83,17 +83,17 @@ export function mayCome({ state, env }: Moment, member: MemberId): boolean {
  * Example: a member restarts just as this node asks it for space. Nothing else connects the two, so without a retry
  * this node would never ask it again.
  */
-export function isInReach(turn: Turn, member: MemberId): boolean {
+export function mayBeReachable(turn: Turn, member: MemberId): boolean {
   if (seemsAlive(turn, member)) return true;
   const { stayConnectedTo, called } = turn.state;
   // Permanent peers are redialled anyway, so they need no message to trigger a dial.
   if (stayConnectedTo === undefined || stayConnectedTo.has(member)) return false;
   const triedMs = called.get(member)?.triedMs ?? Number.NEGATIVE_INFINITY;
-  return isCallDue(turn, member) || turn.env.nowMs - triedMs < dialMs;
+  return isRedialDue(turn, member) || turn.env.nowMs - triedMs < dialTimeoutMs;
 }
 
 /** True when a member is connected and said something within three heartbeats: a connection may be half open. */
-export function isTalking(turn: Turn, member: MemberId): boolean {
+export function hasRecentMessage(turn: Turn, member: MemberId): boolean {
   const { peers, tuning } = turn.state;
   if (peers.get(member)?.connected !== true) return false;
   return silentMs(turn, member) < silentHeartbeats * tuning.heartbeatMs;
@@ -103,7 +103,7 @@ export function isTalking(turn: Turn, member: MemberId): boolean {
  * True if a member's connection timed out instead of closing, and the last contact was within three heartbeats. Its
  * agent may be stalled or its cable pulled, while its containers still run.
  */
-export function mayLive(turn: Turn, member: MemberId): boolean {
+export function hasRecentlyTimedOut(turn: Turn, member: MemberId): boolean {
   const { peers, tuning } = turn.state;
   const { connected, isSilent } = peers.get(member) ?? {};
   if (connected !== false || isSilent !== true) return false;
@@ -130,33 +130,33 @@ export const redialMs = 30_000;
  * Example: after a switch restarts, B reconnects at once and C some seconds later. In a large cluster only permanent
  * peers count, because on-demand connections are always recent.
  */
-export function wasCutOff({ state, env }: Moment): boolean {
+export function hasJustReconnected({ state, env }: Moment): boolean {
   const { stayConnectedTo, peers, tuning } = state;
   const sinceMs = env.nowMs - Math.min(redialMs, tuning.heartbeatMs);
-  let all = 0;
-  let met = 0;
+  let connectedCount = 0;
+  let recentCount = 0;
   for (const member of (stayConnectedTo ?? peers).keys()) {
     const { connected = false, connectedAtMs = 0 } = peers.get(member) ?? {};
     if (!connected) continue;
-    all += 1;
-    if (connectedAtMs > sinceMs) met += 1;
+    connectedCount += 1;
+    if (connectedAtMs > sinceMs) recentCount += 1;
   }
-  return met * 2 > all;
+  return recentCount * 2 > connectedCount;
 }
 
 /**
  * True if a member has been silent for the reclaim delay, while at least half of this node's other expected peers are
  * connected. A node with fewer is more likely to be cut off itself.
  */
-export function isSilent(turn: Turn, member: MemberId): boolean {
+export function isLongSilent(turn: Turn, member: MemberId): boolean {
   return silentMs(turn, member) >= turn.state.tuning.reclaimMs && reachesHalfOfPeers(turn, member);
 }
 
-function reachesHalfOfPeers({ state, env }: Turn, but: MemberId): boolean {
+function reachesHalfOfPeers({ state, env }: Turn, except: MemberId): boolean {
   let others = 0;
   let connectedCount = 0;
-  for (const member of state.stayConnectedTo?.keys() ?? livingMembers({ state, env })) {
-    if (member === but || member === state.member || state.drains?.deleted.has(member)) continue;
+  for (const member of state.stayConnectedTo?.keys() ?? currentMembers({ state, env })) {
+    if (member === except || member === state.member || state.drains?.deleted.has(member)) continue;
     others += 1;
     if (state.peers.get(member)?.connected === true) connectedCount += 1;
   }
@@ -164,22 +164,22 @@ function reachesHalfOfPeers({ state, env }: Turn, but: MemberId): boolean {
 }
 
 /** True if this node's register is sealed: it accepts no more space, and only acts as a guardian. */
-export function isOwnSealed({ state }: Pick<Knowledge, 'state'>): boolean {
+export function isOwnSealed({ state }: Pick<NodeContext, 'state'>): boolean {
   return estateOf(state).sealed === true;
 }
 
 /** The current members: admitted, announced, and neither left nor forgotten. Always includes this node. */
-export function livingMembers({ state, env }: Knowledge): readonly MemberId[] {
+export function currentMembers({ state, env }: NodeContext): readonly MemberId[] {
   const { present, admissions } = env.replica;
-  const known = [...present.keys()].filter((member) => admissions.isAdmitted(member));
-  return known.includes(state.member) ? known : [...known, state.member];
+  const admitted = [...present.keys()].filter((member) => admissions.isAdmitted(member));
+  return admitted.includes(state.member) ? admitted : [...admitted, state.member];
 }
 
 /** The current members, plus owners in the view whose announcement may not have arrived yet. */
-export function knownMembers(turn: Knowledge): readonly MemberId[] {
+export function knownMembers(turn: NodeContext): readonly MemberId[] {
   const { view, registers } = turn.env.replica;
   const owners = view.pools.flatMap((pool) => ownersOf(turn, pool));
-  const all = new Set([...livingMembers(turn), ...owners]);
+  const all = new Set([...currentMembers(turn), ...owners]);
   return [...all].filter((member) => !registers.isGone(member)).sort();
 }
 
@@ -187,7 +187,7 @@ export function knownMembers(turn: Knowledge): readonly MemberId[] {
  * The current or former members that own space in a pool. Leaves out ids that were never admitted, to which a Byzantine
  * member may grant its space.
  */
-export function ownersOf({ env }: Knowledge, pool: string): readonly MemberId[] {
+export function ownersOf({ env }: NodeContext, pool: string): readonly MemberId[] {
   const { view, admissions } = env.replica;
   return [...view.shares(pool).keys()].filter((member) => admissions.wasAdmitted(member));
 }
@@ -195,7 +195,11 @@ export function ownersOf({ env }: Knowledge, pool: string): readonly MemberId[] 
 /**
  * How long to wait for a member's answer. A donor takes up to two more round trips to write its register. Milliseconds.
  */
-export function answerMs(state: NodeState, member: MemberId, kind: 'stock' | 'grant'): number {
+export function answerTimeoutMs(
+  state: NodeState,
+  member: MemberId,
+  kind: 'stock' | 'grant',
+): number {
   const roundTripMs = state.peers.get(member)?.roundTripMs ?? 0;
   return state.tuning.requestTimeoutMs + (kind === 'grant' ? 3 : 1) * roundTripMs;
 }
@@ -215,22 +219,22 @@ export function awaitsOperator(state: NodeState, member: MemberId): boolean {
 // nothing for a minute.
 
 /** A member that has sent a message this recently counts as responding, without a test message. Milliseconds. */
-const recentMs = 1_000;
+const recentContactMs = 1_000;
 /** A member that does not answer a test message within this time is absent. Milliseconds. */
-const probeMs = 2_000;
+const probeTimeoutMs = 2_000;
 
 /**
  * Tells whether a member responds right now, and sends it a test message if necessary. The caller asks again while the
  * result is `probing`.
  */
-export function contactWith(turn: Turn, member: MemberId): 'present' | 'probing' | 'absent' {
+export function probeContact(turn: Turn, member: MemberId): 'present' | 'probing' | 'absent' {
   const { nowMs } = turn.env;
   const peer = sliceOf(turn.state, 'members').peers.get(member);
   if (peer?.connected !== true) return 'absent';
   const { lastHeardMs = Number.NEGATIVE_INFINITY, probedAtMs } = peer;
-  if (nowMs - lastHeardMs < recentMs) return 'present';
+  if (nowMs - lastHeardMs < recentContactMs) return 'present';
   if (probedAtMs !== undefined && probedAtMs > lastHeardMs)
-    return nowMs - probedAtMs < probeMs ? 'probing' : 'absent';
+    return nowMs - probedAtMs < probeTimeoutMs ? 'probing' : 'absent';
   peer.probedAtMs = nowMs;
   // Use a read as the test message: agents of every release answer it at once from memory, and it changes nothing.
   send(turn, member, { type: 'errand', owner: member, errand: { want: 'read', accepted: 0 } });

@@ -3,8 +3,8 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import {
+  clearDial,
   dialExpiryHeartbeats,
-  endCall,
   type NodeState,
   sliceOf,
   type Turn,
@@ -12,7 +12,7 @@ import {
 import { type Moment, redialMs } from './heard.ts';
 
 /** Adds a member to the table of peers, if it is not there yet. */
-export function meet(turn: Turn, member: MemberId): void {
+export function ensurePeer(turn: Turn, member: MemberId): void {
   peerOf(turn, member);
 }
 
@@ -22,12 +22,12 @@ export function recordContact(turn: Turn, member: MemberId): void {
 }
 
 /** Records a connected peer that this node does not know as a member. */
-export function estranged({ state, env }: Turn, member: MemberId): void {
+export function recordNonMember({ state, env }: Turn, member: MemberId): void {
   const { strangers, knocks } = sliceOf(state, 'members');
   strangers.add(member);
   // Remember contact with a revoked or retired member, because its containers may still use blocks in hold-down.
-  const isOut = env.replica.admissions.isRevoked(member) || isRetired(env.replica, member);
-  if (isOut) knocks.set(member, env.nowMs);
+  const isRemoved = env.replica.admissions.isRevoked(member) || isRetired(env.replica, member);
+  if (isRemoved) knocks.set(member, env.nowMs);
 }
 
 /** Members that are connected. */
@@ -36,7 +36,7 @@ export function connectedPeers({ state }: Pick<Turn, 'state'>): readonly MemberI
 }
 
 /** When the oldest current connection to a member opened. Undefined if none is connected. */
-export function inCompanySinceMs({ peers }: Pick<NodeState, 'peers'>): number | undefined {
+export function connectedSinceMs({ peers }: Pick<NodeState, 'peers'>): number | undefined {
   let sinceMs: number | undefined;
   for (const { connected, connectedAtMs } of peers.values())
     if (connected) sinceMs = Math.min(sinceMs ?? Number.POSITIVE_INFINITY, connectedAtMs ?? 0);
@@ -45,25 +45,25 @@ export function inCompanySinceMs({ peers }: Pick<NodeState, 'peers'>): number | 
 
 /** Revoked or retired members that are connected or recently tried to connect, which shows that they are running. */
 export function turnedAway({ state, env }: Moment): readonly MemberId[] {
-  const runs = ([member, atMs]: readonly [MemberId, number]): boolean =>
+  const isRunning = ([member, atMs]: readonly [MemberId, number]): boolean =>
     state.strangers.has(member) || env.nowMs - atMs <= 4 * redialMs;
-  return [...state.knocks].filter(runs).map(([member]) => member);
+  return [...state.knocks].filter(isRunning).map(([member]) => member);
 }
 
 /** Records in the table of peers that a member has connected. */
-export function connected(turn: Turn, member: MemberId, roundTripMs?: number): void {
+export function markConnected(turn: Turn, member: MemberId, roundTripMs?: number): void {
   sliceOf(turn.state, 'members').strangers.delete(member);
   const peer = peerOf(turn, member);
   peer.connected = true;
   peer.connectedAtMs = turn.env.nowMs;
   peer.metAtMs ??= turn.env.nowMs;
   if (roundTripMs !== undefined) peer.roundTripMs = roundTripMs;
-  endCall(turn, member);
+  clearDial(turn, member);
   recordContact(turn, member);
 }
 
 /** Records that the last connection to a member has ended. `isSilent` means that it timed out instead of closing. */
-export function disconnected(turn: Turn, member: MemberId, isSilent = false): void {
+export function markDisconnected(turn: Turn, member: MemberId, isSilent = false): void {
   const { strangers, peers } = sliceOf(turn.state, 'members');
   strangers.delete(member);
   // A non-member has no entry in the table of peers.
@@ -76,13 +76,18 @@ export function disconnected(turn: Turn, member: MemberId, isSilent = false): vo
 }
 
 /** Records whether a member withholds its votes until an operator confirms its state directory. */
-export function noteAwaitsOperator({ state }: Turn, member: MemberId, awaits: boolean): void {
+export function noteAwaitsOperator(
+  { state }: Turn,
+  member: MemberId,
+  isAwaitingOperator: boolean,
+): void {
   const peer = sliceOf(state, 'members').peers.get(member);
-  if (peer !== undefined && (awaits || peer.awaitsOperator)) peer.awaitsOperator = awaits;
+  if (peer !== undefined && (isAwaitingOperator || peer.awaitsOperator))
+    peer.awaitsOperator = isAwaitingOperator;
 }
 
 /** Records that a member is leaving, which is irreversible. */
-export function leaves(turn: Turn, member: MemberId): void {
+export function markLeaving(turn: Turn, member: MemberId): void {
   peerOf(turn, member).isLeaving = true;
 }
 
@@ -110,12 +115,12 @@ function peerOf({ state }: Turn, member: MemberId) {
  * A node of a large cluster meets a dozen new neighbours an hour. Without this, after some weeks it would iterate over
  * all members for each incoming entry.
  */
-export function dropPastPeers(turn: Turn): void {
+export function pruneStalePeers(turn: Turn): void {
   const { state, env } = turn;
   const { reclaimMs, heartbeatMs } = state.tuning;
   const sinceMs = env.nowMs - Math.max(reclaimMs, dialExpiryHeartbeats * heartbeatMs);
   for (const [member, { lastMs }] of state.called) {
-    if (lastMs < sinceMs) endCall(turn, member);
+    if (lastMs < sinceMs) clearDial(turn, member);
   }
   const running = new Set(turnedAway(turn));
   for (const member of state.knocks.keys())

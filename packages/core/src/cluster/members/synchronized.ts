@@ -1,12 +1,12 @@
 /** Tells a joining node that knows only the genesis from a node that has received the cluster's replicated set. */
-import type { Knowledge } from './heard.ts';
+import type { NodeContext } from './heard.ts';
 
 /**
  * True if this node is a founder, or has received the cluster's replicated set. The evidence is a checkpoint, or a
  * founder's announcement or departure. A join delivers no such evidence, and two joining nodes cannot get it from each
  * other. The answer follows from the stored set alone, so it also holds after a restart, an upgrade or a rollback.
  */
-export function hasSynchronized({ state, env }: Knowledge): boolean {
+export function hasSynchronized({ state, env }: NodeContext): boolean {
   const { admissions, checkpoint, members, registers } = env.replica;
   if (checkpoint !== undefined) return true;
   return admissions.roots.founders.some(

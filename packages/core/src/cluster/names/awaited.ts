@@ -12,35 +12,41 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Input, Message, NameBinding, Piece } from '../contract/index.ts';
 import { seemsAlive } from '../members/index.ts';
-import { backlogOf, type Names, sliceOf, type Turn, unusableIn } from '../state/index.ts';
-import { hasOnlyStickyLeft, isOfferPending, seek } from '../supply/index.ts';
-import { isFollowing, keyOf, refresh } from './table.ts';
+import {
+  backlogBlocks,
+  type NameState,
+  sliceOf,
+  type Turn,
+  unusablePrefixes,
+} from '../state/index.ts';
+import { acquireBlock, hasOnlyStickyLeft, isOfferPending } from '../supply/index.ts';
+import { isClusterSticky, keyOf, refreshBindings } from './table.ts';
 
 /**
  * How long this node keeps fetching a sticky address after an ADD last requested it. A waiting ADD repeats its request
  * at least once a second.
  */
-const awaitedMs = 1_500;
+const requestLifetimeMs = 1_500;
 const retryIntervalMs = 200;
-const lastResortMs = 2_000;
+const lastResortDelayMs = 2_000;
 /**
- * How long this node waits for a last-resort sticky address before it tries another. It must be below `awaitedMs`, or
+ * How long this node waits for a last-resort sticky address before it tries another. It must be below `requestLifetimeMs`, or
  * the node would choose the same address again.
  */
-const fetchMs = 1_200;
+const fetchTimeoutMs = 1_200;
 /**
  * How long this node waits for an answer before it requests a name's sticky address again. A shorter wait would add to
  * the work of a busy donor.
  */
-const lostMs = 500;
+const answerTimeoutMs = 500;
 /**
  * If containers wait for more sticky addresses than this, this node repeats its requests half as often, and a refusal
  * does not bring the next request forward.
  */
-const fewAwaited = 4;
+const maxFastRetryAddresses = 4;
 /** For this many milliseconds after a refusal with a persistent cause, all other sticky addresses are tried first. */
-const rememberMs = 60_000;
-const lastingCauses: ReadonlySet<unknown> = new Set([
+const refusalMemoryMs = 60_000;
+const persistentCauses: ReadonlySet<unknown> = new Set([
   'offline',
   'withheld',
   'fragmented',
@@ -52,36 +58,43 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   const { state, env } = turn;
   const { names } = sliceOf(state, 'names');
   const pool = state.pools.get(input.pool);
-  if (names === undefined || pool === undefined || !isFollowing(pool)) return;
+  if (names === undefined || pool === undefined || !isClusterSticky(pool)) return;
   if (input.requested !== undefined) {
-    const at = { pool: pool.name, prefix: input.requested };
-    if (names.kept.has(keyOf(at))) waitFor(turn, names, at);
+    const piece = { pool: pool.name, prefix: input.requested };
+    if (names.kept.has(keyOf(piece))) awaitAddress(turn, names, piece);
     return;
   }
   if (input.isFreeOnly) return;
   const before = names.shortages.get(pool.name);
-  const current = before && env.nowMs - before.lastMs < awaitedMs ? before : undefined;
+  const current = before && env.nowMs - before.lastMs < requestLifetimeMs ? before : undefined;
   const { sinceMs = env.nowMs, firstMs = env.nowMs } = current ?? {};
   names.shortages.set(pool.name, { sinceMs, firstMs, lastMs: env.nowMs });
   const { excluded = [] } = input;
   const isDue =
-    env.nowMs - firstMs >= lastResortMs || hasOnlyStickyLeft(state, pool.name, excluded, sinceMs);
+    env.nowMs - firstMs >= lastResortDelayMs ||
+    hasOnlyStickyLeft(state, pool.name, excluded, sinceMs);
   if (!isDue || isCoolingDown(turn, pool)) return;
   if (isOfferPending(state, pool.name)) return;
   // Wait if a last-resort address was requested a moment ago, because it may still arrive.
   for (const each of names.awaited.values())
     if (each.isLastResort && env.nowMs - each.sinceMs < retryIntervalMs) return;
-  if (fetching(turn, names, pool) >= backlogOf(state, pool.name, env.nowMs)) return;
+  if (countLastResortFetches(turn, names, pool) >= backlogBlocks(state, pool.name, env.nowMs))
+    return;
   fetchLastResort(turn, names, pool, excluded);
 }
 
-function fetchLastResort(turn: Turn, names: Names, pool: Pool, excluded: readonly Cidr[]): void {
+function fetchLastResort(
+  turn: Turn,
+  names: NameState,
+  pool: Pool,
+  excluded: readonly Cidr[],
+): void {
   for (const [key, atMs] of names.refusedAtMs ?? [])
-    if (turn.env.nowMs - atMs >= rememberMs) names.refusedAtMs?.delete(key);
-  const oldest = releasedFirst(turn, names, pool, excluded);
+    if (turn.env.nowMs - atMs >= refusalMemoryMs) names.refusedAtMs?.delete(key);
+  const oldest = oldestReleased(turn, names, pool, excluded);
   if (oldest === undefined) return;
-  waitFor(turn, names, oldest, excluded);
-  refresh(turn, names, false);
+  awaitAddress(turn, names, oldest, excluded);
+  refreshBindings(turn, names, false);
 }
 
 /**
@@ -98,15 +111,15 @@ export function onStickyRefused(
   const key = keyOf({ pool: name, prefix });
   const [awaited, pool] = [names?.awaited.get(key), state.pools.get(name)];
   if (!names || !awaited || !pool || env.replica.view.lookup(name, prefix)?.owner !== from) return;
-  if (cause !== 'in-use' && names.awaited.size <= fewAwaited)
+  if (cause !== 'in-use' && names.awaited.size <= maxFastRetryAddresses)
     awaited.askAtMs = Math.min(awaited.askAtMs, env.nowMs + retryIntervalMs);
-  if (awaited.excluded === undefined || !lastingCauses.has(cause)) return;
+  if (awaited.excluded === undefined || !persistentCauses.has(cause)) return;
   const isRepeated = names.refusedAtMs?.has(key);
   names.refusedAtMs?.set(key, env.nowMs);
   // A second refusal of the same address means that all candidates were refused, so do not try another at once.
   if (isRepeated) return;
   names.awaited.delete(key);
-  refresh(turn, names, false);
+  refreshBindings(turn, names, false);
   fetchLastResort(turn, names, pool, awaited.excluded);
 }
 
@@ -115,12 +128,12 @@ export function onStickyRefused(
  * caller requests at most one per waiting container: a surplus one would go to the next container, even if a free
  * address exists by then.
  */
-function fetching({ state, env }: Turn, names: Names, { name }: Pool): number {
+function countLastResortFetches({ state, env }: Turn, names: NameState, { name }: Pool): number {
   return [...names.awaited].filter(
     ([key, { pool, isLastResort, sinceMs }]) =>
       pool === name &&
       isLastResort &&
-      env.nowMs - sinceMs < fetchMs &&
+      env.nowMs - sinceMs < fetchTimeoutMs &&
       state.blocks.get(key)?.phase !== 'open',
   ).length;
 }
@@ -135,18 +148,18 @@ function isCoolingDown({ state }: Turn, { name }: Pool): boolean {
  * Records that a container waits for this sticky address. `excluded` is given only if the address is another name's,
  * taken as a last resort.
  */
-function waitFor(
+function awaitAddress(
   { env }: Turn,
-  names: Names,
+  names: NameState,
   { pool, prefix }: Piece,
   excluded?: readonly Cidr[],
 ): void {
   const key = keyOf({ pool, prefix });
   const isLastResort = excluded !== undefined;
   // Delay the first request for a name's own address, because the supply module has just sent one.
-  const firstMs = env.nowMs + (isLastResort ? 0 : lostMs);
+  const firstMs = env.nowMs + (isLastResort ? 0 : answerTimeoutMs);
   const { sinceMs = env.nowMs, askAtMs = firstMs } = names.awaited.get(key) ?? {};
-  const untilMs = env.nowMs + awaitedMs;
+  const untilMs = env.nowMs + requestLifetimeMs;
   names.awaited.set(key, { pool, prefix, sinceMs, untilMs, askAtMs, isLastResort, excluded });
 }
 
@@ -154,17 +167,17 @@ function waitFor(
  * Returns the sticky address that was released first, among those that the container could use. Addresses whose owners
  * have refused them come last.
  */
-function releasedFirst(
+function oldestReleased(
   turn: Turn,
-  names: Names,
+  names: NameState,
   pool: Pool,
   excluded: readonly Cidr[],
 ): NameBinding | undefined {
-  const barred = [...excluded.map(prefixOf), ...unusableIn(turn.state, pool.name)];
+  const unusable = [...excluded.map(prefixOf), ...unusablePrefixes(turn.state, pool.name)];
   const isUsable = ({ prefix }: NameBinding): boolean => {
     const owner = turn.env.replica.view.lookup(pool.name, prefix)?.owner;
     const block = prefixOf(prefix);
-    if (owner === undefined || barred.some((each) => overlaps(each, block))) return false;
+    if (owner === undefined || unusable.some((each) => overlaps(each, block))) return false;
     return seemsAlive(turn, owner) && usableCount(bookPool(pool), block, []) > 0;
   };
   const refusedMs = (each: Piece): number =>
@@ -186,23 +199,24 @@ export function onSpaceArrived({ state, env }: Turn, block: Piece): void {
   const { names } = sliceOf(state, 'names');
   const shortage = names?.shortages.get(block.pool);
   const awaited = names?.awaited.get(keyOf(block));
-  const isServed = awaited?.isLastResort && backlogOf(state, block.pool, env.nowMs) <= 1;
+  const isServed = awaited?.isLastResort && backlogBlocks(state, block.pool, env.nowMs) <= 1;
   if (shortage !== undefined && (awaited === undefined || isServed))
     names?.shortages.set(block.pool, { sinceMs: env.nowMs, lastMs: shortage.lastMs });
 }
 
 /** Requests the blocks of sticky addresses again, and forgets those that no container waits for any more. */
-export function awaitedDue(turn: Turn, names: Names): void {
+export function retryAwaitedAddresses(turn: Turn, names: NameState): void {
   const { state, env } = turn;
   for (const [key, awaited] of names.awaited) {
     const pool = state.pools.get(awaited.pool);
     if (pool === undefined || env.nowMs >= awaited.untilMs) {
       names.awaited.delete(key);
-      if (awaited.isLastResort) refresh(turn, names, false);
+      if (awaited.isLastResort) refreshBindings(turn, names, false);
     } else if (env.nowMs >= awaited.askAtMs) {
-      const pauseMs = names.awaited.size > fewAwaited ? 2 * lostMs : lostMs;
+      const pauseMs =
+        names.awaited.size > maxFastRetryAddresses ? 2 * answerTimeoutMs : answerTimeoutMs;
       awaited.askAtMs = env.nowMs + (awaited.isLastResort ? retryIntervalMs : pauseMs);
-      seek(turn, pool, awaited.prefix, !awaited.isLastResort, true);
+      acquireBlock(turn, pool, awaited.prefix, !awaited.isLastResort, true);
     }
   }
 }

@@ -9,40 +9,40 @@ import { containing, type Holding } from '../../estate/index.ts';
 import type { Input, NameBinding, Piece } from '../contract/index.ts';
 import {
   estateOf,
-  mayOpen,
-  type Names,
+  mayOpenBlocks,
+  type NameState,
   type NodeState,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { awaitedDue, onNameWanted, onSpaceArrived } from './awaited.ts';
+import { onNameWanted, onSpaceArrived, retryAwaitedAddresses } from './awaited.ts';
 import { compareNames, publish } from './spread.ts';
-import { isFollowing, keyOf, merge, refresh, wallOf } from './table.ts';
-import { onVmQuestions, vmLookupsDue } from './vmLookup.ts';
+import { isClusterSticky, keyOf, mergeBindings, refreshBindings, wallClockMs } from './table.ts';
+import { advanceVmLookups, onVmQuestions } from './vmLookup.ts';
 
 /** Creates, prunes or removes the table of sticky names after the pools have changed. */
-function followPools(turn: Turn): void {
+function syncWithPools(turn: Turn): void {
   const { state, env } = turn;
   const slice = sliceOf(state, 'names');
   if (slice.names?.pools === state.pools) return;
-  if (![...state.pools.values()].some(isFollowing)) {
+  if (![...state.pools.values()].some(isClusterSticky)) {
     if (slice.names === undefined) return;
     delete slice.names;
     turn.effects.push({ type: 'event', event: { type: 'names' } });
     return;
   }
-  slice.names ??= noNames();
+  slice.names ??= emptyNameTable();
   const { names } = slice;
   for (const [key, { pool }] of names.bindings)
-    if (!isFollowing(state.pools.get(pool))) names.bindings.delete(key);
+    if (!isClusterSticky(state.pools.get(pool))) names.bindings.delete(key);
   names.pools = state.pools;
   names.dueAtMs = env.nowMs;
   names.compareAtMs = env.nowMs + state.tuning.syncMs;
-  refresh(turn, names, true);
+  refreshBindings(turn, names, true);
   compareNames(turn);
 }
 
-function noNames(): Names {
+function emptyNameTable(): NameState {
   return {
     bindings: new Map(),
     kept: new Map(),
@@ -61,8 +61,8 @@ function noNames(): Names {
 /** Loads the table of sticky names that an earlier start stored. */
 function startNames(turn: Turn, stored: readonly NameBinding[] = []): void {
   if (stored.length === 0) return;
-  const names = noNames();
-  merge(names, stored);
+  const names = emptyNameTable();
+  mergeBindings(names, stored);
   sliceOf(turn.state, 'names').names = names;
 }
 
@@ -70,7 +70,9 @@ function startNames(turn: Turn, stored: readonly NameBinding[] = []): void {
 function onNamesSeen(turn: Turn, input: Extract<Input, { type: 'namesSeen' }>): void {
   const { names } = sliceOf(turn.state, 'names');
   if (names === undefined) return;
-  const addresses = input.addresses.filter(({ pool }) => isFollowing(turn.state.pools.get(pool)));
+  const addresses = input.addresses.filter(({ pool }) =>
+    isClusterSticky(turn.state.pools.get(pool)),
+  );
   names.seen = { addresses, atMs: input.atMs };
   onVmQuestions(turn, names, input.questions ?? []);
   names.dueAtMs = turn.env.nowMs;
@@ -84,14 +86,14 @@ function onDropName(turn: Turn, input: Extract<Input, { type: 'dropName' }>): vo
   const { names } = sliceOf(turn.state, 'names');
   if (!names?.bindings.has(keyOf(input))) return;
   names.dueAtMs = turn.env.nowMs;
-  publish(turn, names, [rebound(names, input, unnamed(turn))]);
+  publish(turn, names, [nextBinding(names, input, unnamedUse(turn))]);
 }
 
 /** Does the due work on sticky names. It runs in every reducer step, after the other modules have handled the input. */
-export function namesDue(turn: Turn, input: Input): void {
+export function advanceNames(turn: Turn, input: Input): void {
   const { state, env } = turn;
   if (input.type === 'start') startNames(turn, input.names);
-  followPools(turn);
+  syncWithPools(turn);
   const { names } = sliceOf(state, 'names');
   if (names === undefined) return;
   if (input.type === 'namesSeen') onNamesSeen(turn, input);
@@ -99,12 +101,13 @@ export function namesDue(turn: Turn, input: Input): void {
   if (input.type === 'wanted') onNameWanted(turn, input);
   if (input.type === 'published') onSpaceArrived(turn, input);
   // Check the bindings after each write, because this node may have gained addresses, or learned what it owns.
-  const isOwnedChanged = input.type === 'persisted';
-  const isCompared = env.nowMs >= names.compareAtMs;
-  if (isOwnedChanged || isCompared || env.nowMs >= names.dueAtMs) correct(turn, names);
-  awaitedDue(turn, names);
-  vmLookupsDue(turn, names);
-  if (!isCompared) return;
+  const mayOwnershipDiffer = input.type === 'persisted';
+  const isCompareDue = env.nowMs >= names.compareAtMs;
+  if (mayOwnershipDiffer || isCompareDue || env.nowMs >= names.dueAtMs)
+    reconcileBindings(turn, names);
+  retryAwaitedAddresses(turn, names);
+  advanceVmLookups(turn, names);
+  if (!isCompareDue) return;
   names.compareAtMs = env.nowMs + state.tuning.syncMs;
   names.sentAtMs.clear();
   const peers = [...state.peers].filter(([, { connected }]) => connected);
@@ -112,9 +115,9 @@ export function namesDue(turn: Turn, input: Input): void {
   if (peer !== undefined) compareNames(turn, peer);
 }
 
-function correct(turn: Turn, names: Names): void {
+function reconcileBindings(turn: Turn, names: NameState): void {
   names.dueAtMs = Number.POSITIVE_INFINITY;
-  const bindings = corrections(turn, names);
+  const bindings = correctedBindings(turn, names);
   if (bindings !== undefined) names.seenAtMs = names.seen?.atMs ?? 0;
   for (const binding of bindings ?? []) {
     // Once a container here has claimed the address, stop awaiting it, so that it can move as soon as it is released.
@@ -124,7 +127,7 @@ function correct(turn: Turn, names: Names): void {
   publish(turn, names, bindings ?? []);
 }
 
-/** The earliest time at which `namesDue` has work. */
+/** The earliest time at which `advanceNames` has work. */
 export function namesWakeMs({ names }: NodeState): number {
   if (names === undefined) return Number.POSITIVE_INFINITY;
   let atMs = Math.min(names.dueAtMs, names.compareAtMs);
@@ -137,44 +140,45 @@ export function namesWakeMs({ names }: NodeState): number {
 // A node writes the sticky name bindings of the addresses that it owns, wherever its table of names disagrees with its
 // run directory.
 
-type Use = Pick<NameBinding, 'key' | 'sinceMs' | 'releasedAtMs'>;
+type AddressUse = Pick<NameBinding, 'key' | 'sinceMs' | 'releasedAtMs'>;
 
 /** Builds the next version of an address's binding to a sticky name. */
-function rebound({ bindings }: Names, at: Piece, use: Use): NameBinding {
+function nextBinding({ bindings }: NameState, piece: Piece, use: AddressUse): NameBinding {
   const { key, sinceMs, releasedAtMs } = use;
-  const version = (bindings.get(keyOf(at))?.version ?? 0) + 1;
+  const version = (bindings.get(keyOf(piece))?.version ?? 0) + 1;
   const released = releasedAtMs === undefined ? {} : { releasedAtMs };
-  return { pool: at.pool, prefix: at.prefix, version, key, sinceMs, ...released };
+  return { pool: piece.pool, prefix: piece.prefix, version, key, sinceMs, ...released };
 }
 
 /** Returns the fields that detach an address from its sticky name from now on. */
-function unnamed(turn: Turn): Use {
-  return { key: '', sinceMs: wallOf(turn), releasedAtMs: wallOf(turn) };
+function unnamedUse(turn: Turn): AddressUse {
+  return { key: '', sinceMs: wallClockMs(turn), releasedAtMs: wallClockMs(turn) };
 }
 
 /**
  * Returns new sticky name bindings for this node's addresses where the table disagrees with the run directory.
  * Undefined while the node does not know what it owns, or its run directory is lost.
  */
-function corrections(turn: Turn, names: Names): readonly NameBinding[] | undefined {
-  if (names.seen === undefined || !mayOpen(turn.state) || turn.state.quarantined) return undefined;
-  const seen = new Map(names.seen.addresses.map((each) => [keyOf(each), each]));
-  const all = new Map<string, Piece>(seen);
+function correctedBindings(turn: Turn, names: NameState): readonly NameBinding[] | undefined {
+  if (names.seen === undefined || !mayOpenBlocks(turn.state) || turn.state.quarantined)
+    return undefined;
+  const observed = new Map(names.seen.addresses.map((each) => [keyOf(each), each]));
+  const all = new Map<string, Piece>(observed);
   for (const [key, binding] of names.bindings)
     if (binding.releasedAtMs === undefined || names.kept.has(key)) all.set(key, binding);
-  return [...all].flatMap(([key, at]) => {
-    const holding = ownHolding(turn, at);
-    const known = names.bindings.get(key);
-    if (holding?.use === 'resting') return heldDown(names, known);
-    if (holding === undefined && !isHandedOver(turn, at)) return [];
-    const use = correction(turn, known, seen.get(key));
-    return use === undefined ? [] : [rebound(names, at, use)];
+  return [...all].flatMap(([key, piece]) => {
+    const holding = ownHolding(turn, piece);
+    const current = names.bindings.get(key);
+    if (holding?.use === 'resting') return holdDownBinding(names, current);
+    if (holding === undefined && !isHandedOver(turn, piece)) return [];
+    const use = correctedUse(turn, current, observed.get(key));
+    return use === undefined ? [] : [nextBinding(names, piece, use)];
   });
 }
 
 function ownHolding({ state, env }: Turn, { pool, prefix }: Piece): Holding | undefined {
-  const owned = env.replica.view.lookup(pool, prefix);
-  if (owned?.owner !== state.member || owned.disputed) return undefined;
+  const viewEntry = env.replica.view.lookup(pool, prefix);
+  if (viewEntry?.owner !== state.member || viewEntry.disputed) return undefined;
   return containing(estateOf(state).holdings, pool, prefixOf(prefix));
 }
 
@@ -194,27 +198,32 @@ function isHandedOver({ state, env }: Turn, { pool, prefix }: Piece): boolean {
  * Marks a sticky name's binding as in hold-down. The address may still be in use on the forgotten node, so its sticky
  * time does not run.
  */
-function heldDown(names: Names, known: NameBinding | undefined): readonly NameBinding[] {
-  if (known === undefined || known.key === '' || known.isHeldDown) return [];
-  const { key, sinceMs } = known;
-  return [{ ...rebound(names, known, { key, sinceMs }), isHeldDown: true }];
+function holdDownBinding(
+  names: NameState,
+  current: NameBinding | undefined,
+): readonly NameBinding[] {
+  if (current === undefined || current.key === '' || current.isHeldDown) return [];
+  const { key, sinceMs } = current;
+  return [{ ...nextBinding(names, current, { key, sinceMs }), isHeldDown: true }];
 }
 
-function correction(
+function correctedUse(
   turn: Turn,
-  known: NameBinding | undefined,
-  seen: SeenName | undefined,
-): Use | undefined {
-  const isInUse = known !== undefined && known.releasedAtMs === undefined;
-  if (seen !== undefined && seen.releasedAtMs === undefined) {
-    if (seen.key === '') return (known?.key ?? '') === '' ? undefined : unnamed(turn);
-    return isInUse && known.key === seen.key && known.sinceMs === seen.sinceMs ? undefined : seen;
+  current: NameBinding | undefined,
+  observed: SeenName | undefined,
+): AddressUse | undefined {
+  const isInUse = current !== undefined && current.releasedAtMs === undefined;
+  if (observed !== undefined && observed.releasedAtMs === undefined) {
+    if (observed.key === '') return (current?.key ?? '') === '' ? undefined : unnamedUse(turn);
+    return isInUse && current.key === observed.key && current.sinceMs === observed.sinceMs
+      ? undefined
+      : observed;
   }
   // The run directory may still show an earlier container, from before the address moved to another node and back. Use
   // its entry only if it is at least as new as the binding.
-  const isLatest = seen !== undefined && seen.sinceMs >= (known?.sinceMs ?? 0);
-  if (isLatest && (seen.releasedAtMs ?? 0) > (known?.releasedAtMs ?? -1)) return seen;
+  const isLatest = observed !== undefined && observed.sinceMs >= (current?.sinceMs ?? 0);
+  if (isLatest && (observed.releasedAtMs ?? 0) > (current?.releasedAtMs ?? -1)) return observed;
   // If the binding shows the address as in use, mark it as released now. The run directory has no trace of the
   // container, because the machine rebooted or this node inherited the address.
-  return isInUse ? { ...known, releasedAtMs: wallOf(turn) } : undefined;
+  return isInUse ? { ...current, releasedAtMs: wallClockMs(turn) } : undefined;
 }

@@ -5,8 +5,8 @@
  * Never: decide who owns an address. A wrong or missing binding can lose a name's address, but cannot duplicate it.
  */
 export { onStickyRefused } from './awaited.ts';
-export { namesDue, namesWakeMs } from './due.ts';
+export { advanceNames, namesWakeMs } from './due.ts';
 export { nameListsOf } from './lists.ts';
 export { compareNames, onNames } from './spread.ts';
-export { bindingsOf, isFollowing, stickyBindingAt } from './table.ts';
+export { bindingsOf, isClusterSticky, stickyBindingAt } from './table.ts';
 export { onFindVm, onVmFound, vmReportsOf } from './vmLookup.ts';

@@ -6,25 +6,32 @@
 import { bitsOf, covers, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Message, NameBinding } from '../contract/index.ts';
-import { isLargeCluster, type Names, send, sliceOf, type Turn } from '../state/index.ts';
-import { hashOf, isFollowing, keyOf, merge, refresh, wallOf } from './table.ts';
+import { isLargeCluster, type NameState, send, sliceOf, type Turn } from '../state/index.ts';
+import {
+  hashOf,
+  isClusterSticky,
+  keyOf,
+  mergeBindings,
+  refreshBindings,
+  wallClockMs,
+} from './table.ts';
 
 /**
  * The shortest time between two transfers of the whole table of sticky names to one peer, in milliseconds. A node also
  * checks received bindings against its own addresses within this time.
  */
-const pauseMs = 1_000;
+const tableSendIntervalMs = 1_000;
 
-function sendAll(turn: Turn, message: Message, except?: MemberId): void {
+function broadcast(turn: Turn, message: Message, except?: MemberId): void {
   for (const [member, { connected }] of turn.state.peers)
     if (connected && member !== except) send(turn, member, message);
 }
 
 /** Adds the sticky name bindings that this node wrote to its table, and sends them to its peers. */
-export function publish(turn: Turn, names: Names, bindings: readonly NameBinding[]): void {
-  const added = merge(names, bindings);
-  if (added.length > 0) sendAll(turn, { type: 'names', bindings: added });
-  refresh(turn, names, added.length > 0);
+export function publish(turn: Turn, names: NameState, bindings: readonly NameBinding[]): void {
+  const added = mergeBindings(names, bindings);
+  if (added.length > 0) broadcast(turn, { type: 'names', bindings: added });
+  refreshBindings(turn, names, added.length > 0);
 }
 
 /** Asks one peer, or all, for their table of sticky names if it differs. */
@@ -32,7 +39,7 @@ export function compareNames(turn: Turn, member?: MemberId): void {
   const { names } = sliceOf(turn.state, 'names');
   if (names === undefined) return;
   const message: Message = { type: 'names', bindings: [], hash: hashOf(names) };
-  if (member === undefined) sendAll(turn, message);
+  if (member === undefined) broadcast(turn, message);
   else send(turn, member, message);
 }
 
@@ -43,8 +50,8 @@ export function compareNames(turn: Turn, member?: MemberId): void {
  */
 function isAcceptable(turn: Turn, binding: NameBinding): boolean {
   const pool = turn.state.pools.get(binding.pool);
-  if (pool === undefined || !isFollowing(pool)) return false;
-  if (binding.version > Math.max(wallOf(turn), 2 ** 32)) return false;
+  if (pool === undefined || !isClusterSticky(pool)) return false;
+  if (binding.version > Math.max(wallClockMs(turn), 2 ** 32)) return false;
   const address = prefixOf(binding.prefix);
   return address.length === bitsOf(address.family) && covers(prefixOf(pool.prefix), address);
 }
@@ -59,11 +66,11 @@ export function onNames(
   const { names } = sliceOf(state, 'names');
   if (names === undefined) return;
   const acceptable = bindings.filter((binding) => isAcceptable(turn, binding));
-  const added = merge(names, acceptable);
+  const added = mergeBindings(names, acceptable);
   if (added.length > 0) {
-    if (isLargeCluster(state)) sendAll(turn, { type: 'names', bindings: added }, from);
-    names.dueAtMs = Math.min(names.dueAtMs, env.nowMs + pauseMs);
-    refresh(turn, names, true);
+    if (isLargeCluster(state)) broadcast(turn, { type: 'names', bindings: added }, from);
+    names.dueAtMs = Math.min(names.dueAtMs, env.nowMs + tableSendIntervalMs);
+    refreshBindings(turn, names, true);
     for (const binding of added) {
       const awaited = names.awaited.get(keyOf(binding));
       if (awaited && binding.releasedAtMs !== undefined) awaited.askAtMs = env.nowMs;
@@ -71,7 +78,7 @@ export function onNames(
   }
   if (hash === undefined || names.bindings.size === 0) return;
   const sentAtMs = names.sentAtMs.get(from) ?? Number.NEGATIVE_INFINITY;
-  if (env.nowMs - sentAtMs < pauseMs || hash === hashOf(names)) return;
+  if (env.nowMs - sentAtMs < tableSendIntervalMs || hash === hashOf(names)) return;
   names.sentAtMs.set(from, env.nowMs);
   send(turn, from, { type: 'names', bindings: [...names.bindings.values()] });
 }

@@ -3,12 +3,12 @@ import { expect, test } from 'vitest';
 import { maxNames } from '../../claims/messages/namesFile.ts';
 import { encodeMessage } from '../../codec/index.ts';
 import type { NameBinding } from '../contract/index.ts';
-import type { Names } from '../state/index.ts';
-import { hashOf, merge } from './table.ts';
+import type { NameState } from '../state/index.ts';
+import { hashOf, mergeBindings } from './table.ts';
 
-function tableOf(bindings: readonly NameBinding[]): Names {
-  const names = { bindings: new Map() } as Names;
-  merge(names, bindings);
+function tableOf(bindings: readonly NameBinding[]): NameState {
+  const names = { bindings: new Map() } as NameState;
+  mergeBindings(names, bindings);
   return names;
 }
 

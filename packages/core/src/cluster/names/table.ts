@@ -11,16 +11,16 @@ import { isStickyAcrossNodes, maxNames } from '../../claims/messages/namesFile.t
 import { sha256Hex, utf8 } from '../../crypto/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { NameBinding, Piece } from '../contract/index.ts';
-import { blockKey, type Names, type NodeState, type Turn } from '../state/index.ts';
+import { blockKey, type NameState, type NodeState, type Turn } from '../state/index.ts';
 
 /** True for a pool whose sticky addresses follow their names from node to node. */
-export function isFollowing(pool: Pool | undefined): boolean {
+export function isClusterSticky(pool: Pool | undefined): boolean {
   return (
     pool?.stickyMs !== undefined && isStickyAcrossNodes({ ...pool, prefix: prefixOf(pool.prefix) })
   );
 }
 
-/** The key of an address in the maps of `Names`. */
+/** The key of an address in the maps of `NameState`. */
 export function keyOf({ pool, prefix }: Piece): string {
   return blockKey(pool, prefix);
 }
@@ -40,45 +40,51 @@ export function stickyBindingAt(
 }
 
 /** The wall clock in whole milliseconds. If the shell passes no wall clock, no binding expires. */
-export function wallOf({ env }: Pick<Turn, 'env'>): number {
+export function wallClockMs({ env }: Pick<Turn, 'env'>): number {
   return Math.max(0, Math.floor(env.wallMs ?? 0));
 }
 
-function textOf(binding: NameBinding): string {
+function bindingText(binding: NameBinding): string {
   const { version, key, sinceMs, releasedAtMs, isHeldDown } = binding;
   return `${keyOf(binding)} ${version} ${key} ${sinceMs} ${releasedAtMs} ${isHeldDown}`;
 }
 
 /** Hashes the table of bindings, so that peers can compare their tables. */
-export function hashOf({ bindings }: Names): string {
-  return sha256Hex(utf8([...bindings.values()].map(textOf).sort().join('\n')));
+export function hashOf({ bindings }: NameState): string {
+  return sha256Hex(utf8([...bindings.values()].map(bindingText).sort().join('\n')));
 }
 
 /** Adds the sticky name bindings that are newer than those in the table, and returns them. */
-export function merge(names: Names, bindings: readonly NameBinding[]): readonly NameBinding[] {
+export function mergeBindings(
+  names: NameState,
+  bindings: readonly NameBinding[],
+): readonly NameBinding[] {
   const added = bindings.filter((binding) => {
-    const known = names.bindings.get(keyOf(binding));
-    const lead = binding.version - (known?.version ?? 0);
+    const existing = names.bindings.get(keyOf(binding));
+    const versionLead = binding.version - (existing?.version ?? 0);
     const isNewer =
-      known === undefined || lead > 0 || (lead === 0 && textOf(binding) > textOf(known));
+      existing === undefined ||
+      versionLead > 0 ||
+      (versionLead === 0 && bindingText(binding) > bindingText(existing));
     if (isNewer) names.bindings.set(keyOf(binding), binding);
     return isNewer;
   });
   if (names.bindings.size > maxNames) {
-    const all = [...names.bindings.values()].sort(byWorth);
+    const all = [...names.bindings.values()].sort(byRecency);
     for (const binding of all.slice(maxNames)) names.bindings.delete(keyOf(binding));
   }
   return added.filter((binding) => names.bindings.get(keyOf(binding)) === binding);
 }
 
 /** Orders bindings: addresses in use come first, followed by the most recently released ones. */
-function byWorth(one: NameBinding, other: NameBinding): number {
-  const worth = ({ releasedAtMs = Number.MAX_SAFE_INTEGER }: NameBinding): number => releasedAtMs;
-  return worth(other) - worth(one) || (keyOf(one) < keyOf(other) ? -1 : 1);
+function byRecency(one: NameBinding, other: NameBinding): number {
+  const lastUsedMs = ({ releasedAtMs = Number.MAX_SAFE_INTEGER }: NameBinding): number =>
+    releasedAtMs;
+  return lastUsedMs(other) - lastUsedMs(one) || (keyOf(one) < keyOf(other) ? -1 : 1);
 }
 
 /** When a name loses a released address, by the wall clock. */
-export function untilOf({ pools }: NodeState, { pool, releasedAtMs }: NameBinding): number {
+export function expiresAtMs({ pools }: NodeState, { pool, releasedAtMs }: NameBinding): number {
   if (releasedAtMs === undefined) return Number.POSITIVE_INFINITY;
   return releasedAtMs + (pools.get(pool)?.stickyMs ?? 0);
 }
@@ -87,29 +93,29 @@ export function untilOf({ pools }: NodeState, { pool, releasedAtMs }: NameBindin
  * The sticky name bindings that have not expired. Of two addresses for one name, that of the container that started
  * last counts.
  */
-function inForce(turn: Turn, names: Names): ReadonlyMap<string, NameBinding> {
+function activeBindings(turn: Turn, names: NameState): ReadonlyMap<string, NameBinding> {
   const byName = new Map<string, NameBinding>();
   for (const binding of names.bindings.values()) {
-    if (binding.key === '' || untilOf(turn.state, binding) <= wallOf(turn)) continue;
+    if (binding.key === '' || expiresAtMs(turn.state, binding) <= wallClockMs(turn)) continue;
     const name = `${binding.pool} ${binding.key}`;
     const other = byName.get(name) ?? binding;
-    const lead = binding.sinceMs - other.sinceMs;
-    if (lead > 0 || (lead === 0 && binding.prefix <= other.prefix)) byName.set(name, binding);
+    const leadMs = binding.sinceMs - other.sinceMs;
+    if (leadMs > 0 || (leadMs === 0 && binding.prefix <= other.prefix)) byName.set(name, binding);
   }
   const active = [...byName.values()].map((binding) => [keyOf(binding), binding] as const);
   return new Map(active.filter(([key]) => names.awaited.get(key)?.isLastResort !== true));
 }
 
 /** Recomputes which sticky name bindings have not expired, and tells the shell if anything changed. */
-export function refresh(turn: Turn, names: Names, isTableChanged: boolean): void {
-  const active = inForce(turn, names);
+export function refreshBindings(turn: Turn, names: NameState, isTableChanged: boolean): void {
+  const active = activeBindings(turn, names);
   const isSame =
     active.size === names.kept.size &&
     [...active].every(([key, one]) => names.kept.get(key) === one);
   if (!isSame) names.kept = active;
   if (!isSame || isTableChanged) turn.effects.push({ type: 'event', event: { type: 'names' } });
   for (const binding of active.values()) {
-    const leftMs = untilOf(turn.state, binding) - wallOf(turn);
+    const leftMs = expiresAtMs(turn.state, binding) - wallClockMs(turn);
     names.dueAtMs = Math.min(names.dueAtMs, turn.env.nowMs + leftMs);
   }
 }

@@ -14,9 +14,9 @@ import {
 import type { MemberId } from '../../crypto/types.ts';
 import { shellSafeName } from '../../diagnostics/index.ts';
 import type { Message } from '../contract/index.ts';
-import { contactWith, isReachable, livingMembers, seemsAlive } from '../members/index.ts';
+import { currentMembers, isReachable, probeContact, seemsAlive } from '../members/index.ts';
 import {
-  type Names,
+  type NameState,
   type NodeState,
   send,
   sliceOf,
@@ -36,14 +36,18 @@ const retryIntervalMs = 250;
  * For this long after its start, an agent that searches for a VM's pods also waits for members that are not connected
  * yet.
  */
-const connectingMs = 10_000;
+const startupGraceMs = 10_000;
 /** In a large cluster, the search for a VM's pods connects to at most this many further nodes. */
 const maxDialled = 32;
 
 /**
  * Starts a search for a VM's running pods for each new question from an ADD. Drops the searches whose ADD has ended.
  */
-export function onVmQuestions(turn: Turn, names: Names, questions: readonly VmQuestion[]): void {
+export function onVmQuestions(
+  turn: Turn,
+  names: NameState,
+  questions: readonly VmQuestion[],
+): void {
   const { nowMs } = turn.env;
   const lookups = questions.map((question): [string, VmLookup] => {
     const fresh = { question, sinceMs: nowMs, askAtMs: nowMs, rounds: 0, answers: new Map() };
@@ -59,7 +63,7 @@ export function vmReportsOf({ names }: NodeState): readonly (readonly [string, V
   );
 }
 
-function addressesHere(names: Names | undefined, vm: string): readonly VmAddress[] {
+function localVmAddresses(names: NameState | undefined, vm: string): readonly VmAddress[] {
   const all = (names?.seen?.addresses ?? []).flatMap(({ pool, prefix, launcher }) =>
     launcher?.vm === vm
       ? [{ pool, prefix, network: launcher.network, ifname: launcher.ifname }]
@@ -76,7 +80,7 @@ export function onFindVm(turn: Turn, from: MemberId, { id, key, vm }: VmQuestion
   const { names } = sliceOf(turn.state, 'names');
   if (names !== undefined && names.seen === undefined) return;
   const bindings = [...(names?.kept.values() ?? [])].filter((binding) => binding.key === key);
-  send(turn, from, { type: 'vmFound', id, addresses: addressesHere(names, vm), bindings });
+  send(turn, from, { type: 'vmFound', id, addresses: localVmAddresses(names, vm), bindings });
 }
 
 /** Records a peer's answer about a VM's addresses. */
@@ -92,17 +96,17 @@ export function onVmFound(
 }
 
 /** Asks the peers that have not answered, and ends each search for a VM's pods that is complete or out of time. */
-export function vmLookupsDue(turn: Turn, names: Names): void {
+export function advanceVmLookups(turn: Turn, names: NameState): void {
   const { nowMs } = turn.env;
   for (const lookup of names.lookups?.values() ?? []) {
     if (lookup.report !== undefined) continue;
     const silent = peersToAsk(turn, names).filter((member) => !lookup.answers.has(member));
     const isDue = nowMs >= lookup.askAtMs;
     const isLate = isDue && lookup.rounds >= maxRounds;
-    const isOver = hasMajority(turn, lookup)
+    const isFinished = hasMajority(turn, lookup)
       ? isLate || silent.length === 0
       : isLate && !isConnecting(turn);
-    if (isOver) finish(turn, names, lookup);
+    if (isFinished) finish(turn, names, lookup);
     else if (isDue) queryMembers(turn, lookup, silent);
   }
 }
@@ -116,27 +120,27 @@ function queryMembers(turn: Turn, lookup: VmLookup, members: readonly MemberId[]
     // An agent of 0.2.0 does not support `findVm`. Compare name tables with the silent member and send it a test
     // message, since that release answers both.
     compareNames(turn, member);
-    contactWith(turn, member);
+    probeContact(turn, member);
   }
 }
 
 /** The other members. In a large cluster, those that this node stays connected to. */
 function regularPeers(turn: Turn): readonly MemberId[] {
   const { member, stayConnectedTo } = turn.state;
-  return livingMembers(turn).filter(
+  return currentMembers(turn).filter(
     (each) => each !== member && (stayConnectedTo?.has(each) ?? true),
   );
 }
 
 function isConnecting({ state, env }: Turn): boolean {
-  return env.nowMs - state.startedAtMs < connectingMs;
+  return env.nowMs - state.startedAtMs < startupGraceMs;
 }
 
 /**
  * Returns the members to ask about a VM: this node's regular peers, and the nodes that run containers with sticky
  * names.
  */
-function peersToAsk(turn: Turn, names: Names): readonly MemberId[] {
+function peersToAsk(turn: Turn, names: NameState): readonly MemberId[] {
   const { state, env } = turn;
   const regular = regularPeers(turn).filter(
     (each) => isConnecting(turn) || isReachable(state, each),
@@ -145,28 +149,28 @@ function peersToAsk(turn: Turn, names: Names): readonly MemberId[] {
   const owners = [...names.kept.values()]
     .filter(({ releasedAtMs }) => releasedAtMs === undefined)
     .flatMap(({ pool, prefix }) => env.replica.view.lookup(pool, prefix)?.owner ?? []);
-  const further = [...new Set(owners)].filter(
+  const extraPeers = [...new Set(owners)].filter(
     (each) => each !== state.member && !state.stayConnectedTo?.has(each) && seemsAlive(turn, each),
   );
-  return [...regular, ...further.slice(0, maxDialled)];
+  return [...regular, ...extraPeers.slice(0, maxDialled)];
 }
 
 function hasMajority(turn: Turn, { sinceMs }: VmLookup): boolean {
   const peers = regularPeers(turn);
   // A cluster of two needs no majority, because each member must be able to start VMs while the other is off.
-  if (livingMembers(turn).length === 2 && !isConnecting(turn)) return true;
+  if (currentMembers(turn).length === 2 && !isConnecting(turn)) return true;
   const inContact = peers.filter(
     (each) => (turn.state.peers.get(each)?.lastHeardMs ?? Number.NEGATIVE_INFINITY) >= sinceMs,
   );
   // A node without peers is a majority only once it has booted. A joining node may just not know the others yet.
-  if (peers.length === 0) return turn.state.booted && livingMembers(turn).length === 1;
+  if (peers.length === 0) return turn.state.booted && currentMembers(turn).length === 1;
   return 2 * inContact.length >= peers.length;
 }
 
-function finish(turn: Turn, names: Names, lookup: VmLookup): void {
+function finish(turn: Turn, names: NameState, lookup: VmLookup): void {
   const { state, env } = turn;
-  const here = addressesHere(names, lookup.question.vm);
-  lookup.answers = new Map(lookup.answers).set(state.member, here);
+  const localAddresses = localVmAddresses(names, lookup.question.vm);
+  lookup.answers = new Map(lookup.answers).set(state.member, localAddresses);
   const all = [...lookup.answers].flatMap(([member, found]) => {
     const node = shellSafeName(env.replica.members.get(member)?.name, member);
     return found.map((address) => ({ ...address, node }));

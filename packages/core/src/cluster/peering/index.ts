@@ -4,4 +4,4 @@
  * Emits: the effect `peers`.
  * Never: decide what is sent over a connection.
  */
-export { peersChanged, peersDue } from './peers.ts';
+export { markPeersStale, updatePeers } from './peers.ts';

@@ -16,15 +16,15 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { isGuardian } from '../../register/index.ts';
 import { currentAcceptor } from '../guarding/index.ts';
-import { activeMembers, missedMs } from '../members/index.ts';
+import { activeMembers, unreachableMs } from '../members/index.ts';
 import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 
 /** A randomly chosen peer ("neighbour") is replaced if this node cannot reach it within this time. Milliseconds. */
 const neighbourTimeoutMs = 30_000;
 /** The oldest neighbour is replaced by a new random one after about this many heartbeats. */
-const renewal = 10;
+const renewalHeartbeats = 10;
 /** A cluster that shrinks below this share of `meshUpTo` is small again. */
-const shrunk = 0.75;
+const meshShrinkRatio = 0.75;
 /**
  * During hold-downs, this node stays connected to the guardians of at most this many forgotten members: the latest that
  * it received space from.
@@ -32,40 +32,40 @@ const shrunk = 0.75;
 const maxHoldDownOwners = 8;
 
 /** Marks the choice of peers as stale, after members, guardians or connections changed. */
-export function peersChanged({ state }: Turn): void {
+export function markPeersStale({ state }: Turn): void {
   if (!state.arePeersStale) sliceOf(state, 'peering').arePeersStale = true;
 }
 
 /** Recomputes the members to stay connected to, and emits the effect `peers` if they changed. */
-export function peersDue(turn: Turn): void {
+export function updatePeers(turn: Turn): void {
   const { state, env } = turn;
-  const own = sliceOf(state, 'peering');
-  own.arePeersStale = false;
+  const slice = sliceOf(state, 'peering');
+  slice.arePeersStale = false;
   const { meshUpTo } = state.tuning;
   const wasLarge = isLargeCluster(state);
   if (!wasLarge && env.replica.members.size <= meshUpTo) return;
   const needed = neededPeers(turn);
-  const staying = state.neighbours.filter((member) => mayStay(turn, member, needed));
+  const retained = state.neighbours.filter((member) => mayKeepNeighbour(turn, member, needed));
   // Iterate over all members only if a neighbour must be drawn: in a mass join, this function runs once per new member.
-  const isComplete = wasLarge && staying.length >= state.tuning.neighbours;
-  if (!isComplete || env.nowMs >= state.renewAtMs) {
+  const hasEnoughNeighbours = wasLarge && retained.length >= state.tuning.neighbours;
+  if (!hasEnoughNeighbours || env.nowMs >= state.renewAtMs) {
     const living = activeMembers(turn);
-    const isLarge = living.length > (wasLarge ? meshUpTo * shrunk : meshUpTo);
+    const isLarge = living.length > (wasLarge ? meshUpTo * meshShrinkRatio : meshUpTo);
     if (!isLarge) return stayConnectedToAll(turn);
-    own.neighbours = drawNeighbours(turn, living, needed, staying);
+    slice.neighbours = pickNeighbours(turn, living, needed, retained);
   }
   const before = state.stayConnectedTo;
-  const all = [...new Set([...needed, ...own.neighbours])];
+  const all = [...new Set([...needed, ...slice.neighbours])];
   if (all.length === before?.size && all.every((member) => before.has(member))) return;
-  own.stayConnectedTo = new Map(all.map((member) => [member, before?.get(member) ?? env.nowMs]));
+  slice.stayConnectedTo = new Map(all.map((member) => [member, before?.get(member) ?? env.nowMs]));
   turn.effects.push({ type: 'peers', stayConnectedTo: all });
 }
 
 function stayConnectedToAll({ state, effects }: Turn): void {
   if (!isLargeCluster(state)) return;
-  const own = sliceOf(state, 'peering');
-  own.stayConnectedTo = undefined;
-  own.neighbours = [];
+  const slice = sliceOf(state, 'peering');
+  slice.stayConnectedTo = undefined;
+  slice.neighbours = [];
   effects.push({ type: 'peers', stayConnectedTo: undefined });
 }
 
@@ -83,8 +83,10 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
     if (record !== undefined && isGuardian(record.set, state)) needed.add(owner);
   }
   if (state.rests.size > 0) {
-    const from = Object.keys(estateOf(state).in).filter((member) => registers.isGone(member));
-    for (const owner of from.slice(-maxHoldDownOwners)) {
+    const departedDonors = Object.keys(estateOf(state).in).filter((member) =>
+      registers.isGone(member),
+    );
+    for (const owner of departedDonors.slice(-maxHoldDownOwners)) {
       for (const { member } of registers.latest(owner)?.members ?? []) needed.add(member);
     }
   }
@@ -93,34 +95,35 @@ function neededPeers(turn: Turn): ReadonlySet<MemberId> {
 }
 
 /** True if a random neighbour may stay: it is a current member, was reachable recently, and is not `needed` anyway. */
-function mayStay(turn: Turn, member: MemberId, needed: ReadonlySet<MemberId>): boolean {
+function mayKeepNeighbour(turn: Turn, member: MemberId, needed: ReadonlySet<MemberId>): boolean {
   const { admissions, registers } = turn.env.replica;
-  const lives = admissions.isAdmitted(member) && !registers.isGone(member);
-  return lives && !needed.has(member) && missedMs(turn, member) < neighbourTimeoutMs;
+  const isMember = admissions.isAdmitted(member) && !registers.isGone(member);
+  return isMember && !needed.has(member) && unreachableMs(turn, member) < neighbourTimeoutMs;
 }
 
 /**
- * Adds random members to the `staying` neighbours until there are enough. When a renewal is due, also replaces the
+ * Adds random members to the `retained` neighbours until there are enough. When a renewal is due, also replaces the
  * oldest.
  */
-function drawNeighbours(
+function pickNeighbours(
   turn: Turn,
   living: readonly MemberId[],
   needed: ReadonlySet<MemberId>,
-  staying: readonly MemberId[],
+  retained: readonly MemberId[],
 ): readonly MemberId[] {
   const { state, env } = turn;
   const { neighbours: count, heartbeatMs } = state.tuning;
-  const drawn = [...staying];
-  const isRenewed = env.nowMs >= state.renewAtMs && drawn.length === count;
+  const picked = [...retained];
+  const isRenewalDue = env.nowMs >= state.renewAtMs && picked.length === count;
   if (env.nowMs >= state.renewAtMs) {
-    sliceOf(state, 'peering').renewAtMs = env.nowMs + renewal * heartbeatMs * (0.5 + env.random());
+    sliceOf(state, 'peering').renewAtMs =
+      env.nowMs + renewalHeartbeats * heartbeatMs * (0.5 + env.random());
   }
-  const wanted = isRenewed ? count + 1 : count;
-  for (let tries = 8 * count; drawn.length < wanted && tries > 0; tries -= 1) {
+  const wanted = isRenewalDue ? count + 1 : count;
+  for (let tries = 8 * count; picked.length < wanted && tries > 0; tries -= 1) {
     const member = living[Math.floor(env.random() * living.length)] as MemberId;
-    const isNew = member !== state.member && !needed.has(member) && !drawn.includes(member);
-    if (isNew) drawn.push(member);
+    const isNew = member !== state.member && !needed.has(member) && !picked.includes(member);
+    if (isNew) picked.push(member);
   }
-  return drawn.slice(-count);
+  return picked.slice(-count);
 }

@@ -5,7 +5,7 @@ import { sliceOf, type Turn } from '../state/index.ts';
  * Adopts the pools from the replicated set. Called in every step, because a change may come from a peer, from this node
  * or from the disk, and lapses when its authority is removed.
  */
-export function poolsDue(turn: Turn): void {
+export function applyPools(turn: Turn): void {
   const { state, env } = turn;
   const { current } = env.replica.pools;
   if (current === state.pools) return;
@@ -15,5 +15,5 @@ export function poolsDue(turn: Turn): void {
   sliceOf(state, 'pools').pools = current;
   if (changed.length === 0) return;
   turn.effects.push({ type: 'event', event: { type: 'pools', pools: changed } });
-  turn.happens(turn, { type: 'pools' });
+  turn.emit(turn, { type: 'pools' });
 }

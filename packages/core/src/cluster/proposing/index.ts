@@ -5,16 +5,16 @@
  * Never: know what the change is for.
  */
 export {
-  answered,
-  begin,
-  type Ended,
-  goBack,
-  goTo,
-  goToLatest,
-  hurry,
+  applyAnswer,
+  beginGoal,
+  checkTimeout,
+  createProposing,
+  fetchPreviousSeed,
+  type GoalOutcome,
+  hasNewerGuardians,
   initialCell,
   isBusy,
-  openProposing,
-  timeoutDue,
-  wereReplaced,
+  shortenBackoff,
+  switchGuardians,
+  switchToLatest,
 } from './proposing.ts';

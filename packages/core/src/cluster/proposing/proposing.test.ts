@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest';
 import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import { type Answer, patience } from '../../register/index.ts';
-import { guarded } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
-import { textsOf } from '../reducer/testTexts.ts';
+import { guardiansProof } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
+import { describeEffects } from '../reducer/testTexts.ts';
 import type { Proposing, Turn } from '../state/index.ts';
 import {
-  answered,
-  begin,
-  goToLatest,
-  hurry,
+  applyAnswer,
+  beginGoal,
+  checkTimeout,
+  createProposing,
+  hasNewerGuardians,
   isBusy,
-  openProposing,
-  timeoutDue,
-  wereReplaced,
+  shortenBackoff,
+  switchToLatest,
 } from './index.ts';
 
 const owner = 'x';
@@ -23,28 +23,28 @@ const tuning = { registerMs: 300, registerMaxMs: 2_000 };
 
 /** A proposer of one node for the register of `x`. */
 class Work {
-  readonly node: TestNode = running({ tuning });
+  readonly node: TestNode = bootedNode({ tuning });
   readonly proposing: Proposing;
 
   constructor(set: GuardianSet = next) {
-    this.proposing = openProposing(this.node.turn(), owner, 'n', set);
+    this.proposing = createProposing(this.node.turn(), owner, 'n', set);
   }
 
   /** Returns the messages that are sent to guardians meanwhile. */
   does(what: (turn: Turn, proposing: Proposing) => unknown): readonly string[] {
     const turn = this.node.turn();
     what(turn, this.proposing);
-    return textsOf(turn.effects);
+    return describeEffects(turn.effects);
   }
 
   reads(): readonly string[] {
-    return this.does((turn) => begin(turn, this.proposing, { kind: 'read' }));
+    return this.does((turn) => beginGoal(turn, this.proposing, { kind: 'read' }));
   }
 
   /** Returns the messages that are sent after `ms` without an answer. */
   waits(ms: number): readonly string[] {
     this.node.clock.nowMs += ms;
-    return this.does(timeoutDue);
+    return this.does(checkTimeout);
   }
 
   /** Returns the messages that are sent after a guardian answers "unseeded". */
@@ -56,7 +56,7 @@ class Work {
       ...{ owner, epoch, guardian, type: 'refused', of: 'prepare', ballot },
       ...{ because: 'unseeded', promised: ballot, ...more },
     } as Answer<Estate>;
-    return this.does((turn) => answered(turn, this.proposing, member, answer));
+    return this.does((turn) => applyAnswer(turn, this.proposing, member, answer));
   }
 
   /** The delays before the next retries, in steps of 100 ms. */
@@ -101,13 +101,13 @@ describe("a proposer's retry delay", () => {
     const work = new Work();
     work.reads();
     work.pauses(4);
-    work.does(hurry);
+    work.does(shortenBackoff);
     expect(work.pauses(2)).toEqual([300, 600]);
   });
 
   it('triggers nothing while the proposer has no goal', () => {
     const work = new Work();
-    work.does(hurry);
+    work.does(shortenBackoff);
     expect([isBusy(work.proposing), work.waits(60_000)]).toEqual([false, []]);
   });
 });
@@ -116,7 +116,7 @@ describe('a proposer that meets unseeded guardians', () => {
   /** A proposer that knows that `x` stored its own register in the previous epoch. */
   function knowing(): Work {
     const work = new Work();
-    work.node.learns(guarded(owner, next));
+    work.node.receiveGossip(guardiansProof(owner, next));
     work.reads();
     return work;
   }
@@ -161,11 +161,11 @@ describe('a proposer whose guardians were replaced', () => {
   it('learns of it from the proof in the replicated set, and continues with the latest guardians', () => {
     const work = new Work(setOf(1, owner));
     expect(work.reads()).toEqual(asks(owner));
-    const isReplaced = (): boolean => wereReplaced(work.node.turn(), work.proposing);
+    const isReplaced = (): boolean => hasNewerGuardians(work.node.turn(), work.proposing);
     expect(isReplaced()).toBe(false);
-    work.node.learns(guarded(owner, next));
+    work.node.receiveGossip(guardiansProof(owner, next));
     expect(isReplaced()).toBe(true);
-    work.does(goToLatest);
+    work.does(switchToLatest);
     expect(isReplaced()).toBe(false);
     expect(work.waits(0)).toEqual(asks('g', 'h', 'i'));
   });

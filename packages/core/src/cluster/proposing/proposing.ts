@@ -29,23 +29,30 @@ import {
   type Versioned,
 } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
-import { acceptorKey, rulesOf } from '../guarding/index.ts';
+import { acceptorKey, registerRules } from '../guarding/index.ts';
 import { hasDrains, isDeleted, isDraining, isReachable } from '../members/index.ts';
 import { deliver, estateOf, type Proposing, type Turn } from '../state/index.ts';
 
 /** The outcome of a proposer's goal (a read, write or reconfiguration); undefined while it is in progress. */
-export type Ended = ProposerOutcome<Estate> | undefined;
+export type GoalOutcome = ProposerOutcome<Estate> | undefined;
 
 /** A proposer for the register of `owner`, with nothing to do yet. `nonce` must be new. */
-export function openProposing(
+export function createProposing(
   { state }: Turn,
   owner: MemberId,
   nonce: string,
   set: GuardianSet,
-  highest = 0,
+  highestBallot = 0,
   seen?: Seen<Estate>,
 ): Proposing {
-  const proposer = openProposer<Estate, Change>(owner, state.member, nonce, set, highest, seen);
+  const proposer = openProposer<Estate, Change>(
+    owner,
+    state.member,
+    nonce,
+    set,
+    highestBallot,
+    seen,
+  );
   const unseeded = { epoch: 0, guardians: new Set<string>() };
   return { proposer, timeoutAtMs: undefined, pauseMs: state.tuning.registerMs, unseeded };
 }
@@ -56,27 +63,27 @@ export function isBusy({ proposer }: Pick<Proposing, 'proposer'>): boolean {
 }
 
 /** Starts a read, write or reconfiguration. */
-export function begin(turn: Turn, proposing: Proposing, goal: Goal<Change>): Ended {
+export function beginGoal(turn: Turn, proposing: Proposing, goal: Goal<Change>): GoalOutcome {
   proposing.pauseMs = turn.state.tuning.registerMs;
-  return take(turn, proposing, propose(rulesOf(turn), proposing.proposer, goal), true);
+  return applyStep(turn, proposing, propose(registerRules(turn), proposing.proposer, goal), true);
 }
 
 /** Passes a guardian's answer to the proposer. */
-export function answered(
+export function applyAnswer(
   turn: Turn,
   proposing: Proposing,
   from: MemberId,
   answer: Answer<Estate>,
-): Ended {
+): GoalOutcome {
   if (answer.type === 'refused' && answer.because === 'unseeded')
     onUnseeded(turn, proposing, from, answer);
   const before = proposing.proposer;
-  const step = proposerStep(rulesOf(turn), before, { type: 'answer', from, answer });
-  return take(turn, proposing, step, step.state.phase.kind !== before.phase.kind);
+  const step = proposerStep(registerRules(turn), before, { type: 'answer', from, answer });
+  return applyStep(turn, proposing, step, step.state.phase.kind !== before.phase.kind);
 }
 
 /** Switches the proposer to another set of guardians. A goal in progress continues there at the next timeout. */
-export function goTo({ env }: Turn, proposing: Proposing, set: GuardianSet): void {
+export function switchGuardians({ env }: Turn, proposing: Proposing, set: GuardianSet): void {
   const {
     current: _,
     standing: __,
@@ -85,14 +92,14 @@ export function goTo({ env }: Turn, proposing: Proposing, set: GuardianSet): voi
     seen: _____,
     ...rest
   } = proposing.proposer;
-  const isWorking = rest.goal !== undefined;
+  const hasGoal = rest.goal !== undefined;
   proposing.proposer = {
     ...rest,
     set,
     tries: 0,
-    phase: isWorking ? { kind: 'waiting' } : rest.phase,
+    phase: hasGoal ? { kind: 'waiting' } : rest.phase,
   };
-  if (isWorking) proposing.timeoutAtMs = env.nowMs;
+  if (hasGoal) proposing.timeoutAtMs = env.nowMs;
 }
 
 /**
@@ -114,14 +121,14 @@ function onUnseeded(
   }
   const { guardians } = proposing.unseeded;
   guardians.add(guardianKey(answer.guardian));
-  if (set.members.length - guardians.size < quorumOf(set)) goBack(turn, proposing);
+  if (set.members.length - guardians.size < quorumOf(set)) fetchPreviousSeed(turn, proposing);
 }
 
 /**
  * Fetches the Stop (the previous epoch's final value) from the previous guardians, if some current ones were never
  * seeded with it.
  */
-export function goBack(turn: Turn, proposing: Proposing): void {
+export function fetchPreviousSeed(turn: Turn, proposing: Proposing): void {
   const { owner, set } = proposing.proposer;
   const { epoch, guardians } = proposing.unseeded;
   if (epoch !== set.epoch || guardians.size === 0) return;
@@ -129,31 +136,37 @@ export function goBack(turn: Turn, proposing: Proposing): void {
   const storedSet = turn.state.acceptors.get(acceptorKey(owner, set.epoch))?.record.previous;
   const previous = turn.env.replica.registers.setOf(owner, set.epoch - 1) ?? storedSet;
   if (previous === undefined || previous.epoch >= set.epoch) return;
-  const stops = turn.env.replica.registers.stopsOf(owner, previous.epoch);
-  const seed = ownStop(turn, previous, owner, stops);
+  const reconfigurations = turn.env.replica.registers.stopsOf(owner, previous.epoch);
+  const seed = rebuildOwnSeed(turn, previous, owner, reconfigurations);
   if (seed !== undefined) {
     // Give the seed to the proposer, which sends it to each guardian that answers `unseeded`.
     proposing.proposer = { ...proposing.proposer, seed };
     return;
   }
-  goTo(turn, proposing, previous);
-  proposing.proposer = { ...proposing.proposer, stops };
+  switchGuardians(turn, proposing, previous);
+  proposing.proposer = { ...proposing.proposer, stops: reconfigurations };
 }
 
 /**
  * Reconstructs the Stop that ended epoch 1, if this node's disk was rolled back to before it. This node alone stored
- * the register then, so no other can supply it. The votes in `stops` show whether the result is the same Stop.
+ * the register then, so no other can supply it. The votes in `reconfigurations` show whether the result is the same Stop.
  */
-function ownStop(
+function rebuildOwnSeed(
   turn: Turn,
   from: GuardianSet,
   owner: MemberId,
-  stops: readonly StopProof[],
+  reconfigurations: readonly StopProof[],
 ): Seed<Estate> | undefined {
   const { member, register } = turn.state;
   const { estate } = register.value;
   if (owner !== member || from.epoch !== 1 || estate.guardians.members.length > 0) return undefined;
-  return provenStop(rulesOf(turn), owner, from, initialCell(register.value), stops);
+  return provenStop(
+    registerRules(turn),
+    owner,
+    from,
+    initialCell(register.value),
+    reconfigurations,
+  );
 }
 
 /** The initial cell of this node's own acceptor: the value that the node stored alone until then. */
@@ -165,54 +178,59 @@ export function initialCell({ ballot, estate }: Versioned): Cell<Estate> {
  * True if this node knows of a later epoch than the proposer's. If the old guardians still answered as current ones,
  * too many of them were rolled back, and their value is stale.
  */
-export function wereReplaced(turn: Turn, { proposer: { owner, set } }: Proposing): boolean {
-  return (latestOf(turn, owner)?.epoch ?? 0) > set.epoch;
+export function hasNewerGuardians(turn: Turn, { proposer: { owner, set } }: Proposing): boolean {
+  return (latestGuardians(turn, owner)?.epoch ?? 0) > set.epoch;
 }
 
 /** Switches the proposer to the latest guardians that this node knows of. */
-export function goToLatest(turn: Turn, proposing: Proposing): void {
-  const latest = latestOf(turn, proposing.proposer.owner);
-  if (latest !== undefined) goTo(turn, proposing, latest);
+export function switchToLatest(turn: Turn, proposing: Proposing): void {
+  const latest = latestGuardians(turn, proposing.proposer.owner);
+  if (latest !== undefined) switchGuardians(turn, proposing, latest);
 }
 
 /**
  * Returns the latest guardians that the replicated set proves. For this node's own register, returns those on its disk
  * if they are later.
  */
-function latestOf({ state, env }: Turn, owner: MemberId): GuardianSet | undefined {
-  const proven = env.replica.registers.latest(owner);
+function latestGuardians({ state, env }: Turn, owner: MemberId): GuardianSet | undefined {
+  const latestProvenSet = env.replica.registers.latest(owner);
   const { guardians } = estateOf(state);
-  const isOwn = owner === state.member && guardians.epoch > (proven?.epoch ?? 0);
-  return isOwn ? guardians : proven;
+  const isOwn = owner === state.member && guardians.epoch > (latestProvenSet?.epoch ?? 0);
+  return isOwn ? guardians : latestProvenSet;
 }
 
 /**
  * Switches the proposer back to the latest guardians if the previous epoch's guardians do not answer its request for
  * their Stop. They may have departed.
  */
-function goOn(turn: Turn, proposing: Proposing): void {
+function abandonSeedFetch(turn: Turn, proposing: Proposing): void {
   const { owner, set, tries } = proposing.proposer;
   const latest = turn.env.replica.registers.latest(owner);
   if (latest === undefined || tries < patience || set.epoch >= proposing.unseeded.epoch) return;
   proposing.unseeded = { epoch: 0, guardians: new Set() };
-  goTo(turn, proposing, latest);
+  switchGuardians(turn, proposing, latest);
 }
 
 /** Asks guardians again that have not answered in time. The pauses double. Ends a hopeless change of guardians at once. */
-export function timeoutDue(turn: Turn, proposing: Proposing): Ended {
+export function checkTimeout(turn: Turn, proposing: Proposing): GoalOutcome {
   const { env, state } = turn;
-  if (enlistsLost(turn, proposing)) {
-    const exhausted = { ...proposing.proposer, tries: patience };
-    return take(turn, proposing, proposerStep(rulesOf(turn), exhausted, { type: 'timeout' }), true);
+  if (isEnlistHopeless(turn, proposing)) {
+    const exhaustedProposer = { ...proposing.proposer, tries: patience };
+    return applyStep(
+      turn,
+      proposing,
+      proposerStep(registerRules(turn), exhaustedProposer, { type: 'timeout' }),
+      true,
+    );
   }
   if (proposing.timeoutAtMs === undefined || env.nowMs < proposing.timeoutAtMs) return undefined;
-  goBack(turn, proposing);
-  goOn(turn, proposing);
+  fetchPreviousSeed(turn, proposing);
+  abandonSeedFetch(turn, proposing);
   proposing.pauseMs = Math.min(proposing.pauseMs * 2, state.tuning.registerMaxMs);
-  return take(
+  return applyStep(
     turn,
     proposing,
-    proposerStep(rulesOf(turn), proposing.proposer, { type: 'timeout' }),
+    proposerStep(registerRules(turn), proposing.proposer, { type: 'timeout' }),
     true,
   );
 }
@@ -221,7 +239,7 @@ export function timeoutDue(turn: Turn, proposing: Proposing): Ended {
  * True if a change of guardians waits only for drained or deleted members that are unreachable. The retries would take
  * half a minute, in which the current guardians may be drained and switched off too.
  */
-function enlistsLost({ state }: Turn, { proposer: { phase } }: Proposing): boolean {
+function isEnlistHopeless({ state }: Turn, { proposer: { phase } }: Proposing): boolean {
   if (phase.kind !== 'enlisting' || !hasDrains(state)) return false;
   return phase.next.members
     .filter((each) => !phase.ready.includes(guardianKey(each)))
@@ -232,18 +250,18 @@ function enlistsLost({ state }: Turn, { proposer: { phase } }: Proposing): boole
 }
 
 /** Shortens the proposer's backoff after a member has reconnected, because that member may be a guardian. */
-export function hurry({ env, state }: Turn, proposing: Proposing): void {
+export function shortenBackoff({ env, state }: Turn, proposing: Proposing): void {
   if (proposing.timeoutAtMs === undefined) return;
   proposing.pauseMs = state.tuning.registerMs;
   proposing.timeoutAtMs = Math.min(proposing.timeoutAtMs, env.nowMs + proposing.pauseMs);
 }
 
-function take(
+function applyStep(
   turn: Turn,
   proposing: Proposing,
   step: ProposerStep<Estate, Change>,
-  isNew: boolean,
-): Ended {
+  restartsTimer: boolean,
+): GoalOutcome {
   proposing.proposer = step.state;
   // Guardians that get the same request get the same message object, so that the transport encodes it once.
   let message: Extract<Message, { type: 'register' }> | undefined;
@@ -252,7 +270,7 @@ function take(
     deliver(turn, to, message);
   }
   if (step.state.goal === undefined) proposing.timeoutAtMs = undefined;
-  else if (isNew || proposing.timeoutAtMs === undefined) {
+  else if (restartsTimer || proposing.timeoutAtMs === undefined) {
     proposing.timeoutAtMs = turn.env.nowMs + proposing.pauseMs * (0.75 + turn.env.random() / 2);
   }
   return step.outcome;

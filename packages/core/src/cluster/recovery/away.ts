@@ -7,23 +7,23 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { currentAcceptor, isVacated } from '../guarding/index.ts';
 import {
-  isAway,
+  hasRecentlyTimedOut,
+  isAbsentDuringDrain,
   isDeleted,
   isDraining,
-  isInReach,
-  isMissedFor,
   isOwnSealed,
-  mayLive,
+  isUnreachableFor,
+  mayBeReachable,
 } from '../members/index.ts';
-import { canTake, replacement } from '../register/index.ts';
+import { hasOwnQuorum, planReplacement } from '../register/index.ts';
 import { estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { startRecovery } from './cases.ts';
 
 /** Each guardian starts this much later than the one before it, so that they do not outbid each other. Milliseconds. */
-const turnMs = 300;
+const guardianStaggerMs = 300;
 
 /** Opens a recovery case for each unreachable member whose register needs one. */
-export function watchAway(turn: Turn): void {
+export function recoverDuringDrain(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
   for (const owner of state.keptEpochs.keys()) {
@@ -31,33 +31,35 @@ export function watchAway(turn: Turn): void {
     if (!set || !accepted || abstains !== undefined) continue;
     const estate = accepted.cell.value;
     const hasDeparted = env.replica.registers.isGone(owner);
-    if (!isAway(turn, owner) || (hasDeparted && estate.outbox.length === 0)) continue;
+    if (!isAbsentDuringDrain(turn, owner) || (hasDeparted && estate.outbox.length === 0)) continue;
     if (isDeleted(state, owner)) deliverOutbox(turn, estate);
     const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
-    const mayTake = (hasReserve && mayTakeFromDeleted(turn, owner)) || maySealVacated(turn, estate);
-    if (mayTake || replacement(turn, owner, set) !== undefined) startInTurn(turn, owner, set);
+    const mayReclaim =
+      (hasReserve && mayReclaimDeleted(turn, owner)) || maySealVacated(turn, estate);
+    if (mayReclaim || planReplacement(turn, owner, set) !== undefined)
+      startStaggered(turn, owner, set);
   }
   for (const { to } of estateOf(state).outbox) lookUpDeleted(turn, to);
 }
 
 /** True if the owner is deleted, and this node is a suitable heir. */
-export function mayTakeFromDeleted(turn: Turn, owner: MemberId): boolean {
+export function mayReclaimDeleted(turn: Turn, owner: MemberId): boolean {
   const { state } = turn;
-  return isDeleted(state, owner) && !isDraining(state) && canTake(state) && !isOwnSealed(turn);
+  return isDeleted(state, owner) && !isDraining(state) && hasOwnQuorum(state) && !isOwnSealed(turn);
 }
 
 /** True if this node may seal a deleted member's register. It waits a heartbeat, because the agent may only be restarting. */
 export function maySealVacated(turn: Turn, estate: Estate): boolean {
   const { member: owner, sealed } = estate;
-  if (sealed || !mayTakeFromDeleted(turn, owner) || !isVacated(turn, estate)) return false;
-  return isMissedFor(turn, owner, 1) && !mayLive(turn, owner);
+  if (sealed || !mayReclaimDeleted(turn, owner) || !isVacated(turn, estate)) return false;
+  return isUnreachableFor(turn, owner, 1) && !hasRecentlyTimedOut(turn, owner);
 }
 
 function deliverOutbox(turn: Turn, { member: owner, outbox }: Estate): void {
   for (const to of new Set(outbox.map((entry) => entry.to))) {
     if (to === turn.state.member) startRecovery(turn, owner, 'collect');
     else if (isDeleted(turn.state, to)) lookUpDeleted(turn, to);
-    else if (isInReach(turn, to)) send(turn, to, { type: 'collect', owner });
+    else if (mayBeReachable(turn, to)) send(turn, to, { type: 'collect', owner });
   }
 }
 
@@ -68,14 +70,14 @@ function lookUpDeleted(turn: Turn, member: MemberId): void {
     startRecovery(turn, member, 'lookUp');
 }
 
-function startInTurn(turn: Turn, owner: MemberId, { members }: GuardianSet): void {
+function startStaggered(turn: Turn, owner: MemberId, { members }: GuardianSet): void {
   const { state, env } = turn;
-  const place = members
+  const rank = members
     .filter(
       ({ member }) => member === state.member || (member !== owner && !isDeleted(state, member)),
     )
     .findIndex(({ member }) => member === state.member);
-  const delayMs = place * turnMs;
+  const delayMs = rank * guardianStaggerMs;
   startRecovery(turn, owner, 'settle', { delayMs });
   const recovery = sliceOf(state, 'recovery').recoveries.get(owner);
   if (recovery?.nextAtMs !== undefined)

@@ -6,8 +6,8 @@ import type { Change, Guardian, GuardianSet } from '../../estate/index.ts';
 import { isGuardian, quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { currentAcceptor, isBarredByCensus } from '../guarding/index.ts';
-import { isReachable, type Knowledge } from '../members/index.ts';
-import { openProposing } from '../proposing/index.ts';
+import { isReachable, type NodeContext } from '../members/index.ts';
+import { createProposing } from '../proposing/index.ts';
 import {
   type NodeState,
   type Proposing,
@@ -36,31 +36,31 @@ export function startRecovery(
   } = {},
 ): boolean {
   const { state, env } = turn;
-  const own = sliceOf(state, 'recovery');
-  const known = own.recoveries.get(owner);
+  const slice = sliceOf(state, 'recovery');
+  const existing = slice.recoveries.get(owner);
   // Repeating the forget without --now restores the hold-down.
-  if (kind === 'forget' && known?.kind === 'forget') {
-    known.now &&= options.now ?? false;
-    known.order ??= options.order;
-    known.releaseDurable = options.releaseDurable ?? known.releaseDurable;
+  if (kind === 'forget' && existing?.kind === 'forget') {
+    existing.now &&= options.now ?? false;
+    existing.order ??= options.order;
+    existing.releaseDurable = options.releaseDurable ?? existing.releaseDurable;
   }
   // Turn a case that only finishes grants and replaces guardians (`settle`) into a reclaim. The case may still be
   // waiting to replace a guardian when the reclaim delay ends.
-  if (kind === 'reclaim' && known?.kind === 'settle') known.kind = kind;
-  if (known !== undefined && (kind !== 'forget' || known.kind === 'forget')) return true;
+  if (kind === 'reclaim' && existing?.kind === 'settle') existing.kind = kind;
+  if (existing !== undefined && (kind !== 'forget' || existing.kind === 'forget')) return true;
   const set =
     currentAcceptor(turn, owner)?.record.set ??
     env.replica.registers.latest(owner) ??
-    (kind === 'lookUp' ? ownStore(turn, owner) : undefined);
+    (kind === 'lookUp' ? soleGuardianSet(turn, owner) : undefined);
   if (set === undefined || owner === state.member || isBarredByCensus(state, owner)) return false;
   const needsHeir =
-    kind === 'forget' && options.anyway !== true && isOtherHeirWanted(turn, owner, set);
+    kind === 'forget' && options.anyway !== true && needsOtherHeir(turn, owner, set);
   if (!isSelfGuardian(state, set) || needsHeir)
     return forwardToGuardian(turn, owner, kind, options);
-  own.recoveries.set(owner, {
+  slice.recoveries.set(owner, {
     owner,
     kind,
-    proposing: openAmong(turn, owner, set),
+    proposing: createRecoveryProposer(turn, owner, set),
     now: options.now ?? false,
     nextAtMs: env.nowMs + (options.delayMs ?? 0),
     pauseMs: state.tuning.registerMs,
@@ -68,7 +68,7 @@ export function startRecovery(
     hearing: new Map(),
     waitsSinceMs: undefined,
     lastRead: undefined,
-    askers: new Map(known?.askers),
+    askers: new Map(existing?.askers),
     operators: new Set(),
     order: options.order,
     releaseDurable: options.releaseDurable,
@@ -80,25 +80,25 @@ export function startRecovery(
  * True if this node could not accept the member's space, so another guardian should be the heir. False if the member's
  * guardians have no reachable quorum, since then none could seal the register.
  */
-function isOtherHeirWanted(turn: Turn, owner: MemberId, set: GuardianSet): boolean {
+function needsOtherHeir(turn: Turn, owner: MemberId, set: GuardianSet): boolean {
   if (whyNoHeir(turn, owner) === undefined) return false;
   const reachable = set.members.filter(({ member }) => isReachable(turn.state, member)).length;
   return reachable >= quorumOf(set);
 }
 
 /** Creates a proposer for the owner's register, with these guardians. */
-function openAmong(turn: Turn, owner: MemberId, set: GuardianSet): Proposing {
+function createRecoveryProposer(turn: Turn, owner: MemberId, set: GuardianSet): Proposing {
   const nonce = `${turn.state.bootNonce}.${sliceOf(turn.state, 'recovery').nextRecovery++}`;
-  const known = turn.state.seen.get(owner);
-  const seen = known?.epoch === set.epoch ? known.seen : undefined;
-  return openProposing(turn, owner, nonce, set, 0, seen);
+  const existing = turn.state.seen.get(owner);
+  const seen = existing?.epoch === set.epoch ? existing.seen : undefined;
+  return createProposing(turn, owner, nonce, set, 0, seen);
 }
 
 /** Restarts the recovery of a register with a fresh proposer, as after a crash, among the latest known guardians. */
-export function beginAnew(turn: Turn, recovery: RecoveryCase): void {
+export function restartRecovery(turn: Turn, recovery: RecoveryCase): void {
   const { owner } = recovery;
-  const set = guardiansKnown(turn, owner) ?? recovery.proposing.proposer.set;
-  recovery.proposing = openAmong(turn, owner, set);
+  const set = knownGuardians(turn, owner) ?? recovery.proposing.proposer.set;
+  recovery.proposing = createRecoveryProposer(turn, owner, set);
   recovery.nextAtMs = turn.env.nowMs + turn.state.tuning.registerMaxMs;
 }
 
@@ -124,13 +124,14 @@ function forwardToGuardian(
   const { state, env } = turn;
   const { errands } = sliceOf(state, 'recovery');
   if (kind === 'reclaim' || kind === 'settle') return false;
-  const known = errands.get(owner);
-  if (kind === 'forget' && known?.kind === 'forget') {
-    known.now &&= now;
-    known.order ??= order;
+  const existing = errands.get(owner);
+  if (kind === 'forget' && existing?.kind === 'forget') {
+    existing.now &&= now;
+    existing.order ??= order;
   }
-  if (known !== undefined && releaseDurable !== undefined) known.releaseDurable = releaseDurable;
-  if (known !== undefined && (kind !== 'forget' || known.kind === 'forget')) return true;
+  if (existing !== undefined && releaseDurable !== undefined)
+    existing.releaseDurable = releaseDurable;
+  if (existing !== undefined && (kind !== 'forget' || existing.kind === 'forget')) return true;
   errands.set(owner, {
     owner,
     kind,
@@ -161,10 +162,12 @@ export function dropRecovery({ state }: Turn, owner?: MemberId): void {
 }
 
 /** The guardians of a register, as far as this node knows. */
-export function guardiansKnown(turn: Turn, owner: MemberId): GuardianSet | undefined {
+export function knownGuardians(turn: Turn, owner: MemberId): GuardianSet | undefined {
   const { registers } = turn.env.replica;
   return (
-    currentAcceptor(turn, owner)?.record.set ?? registers.latest(owner) ?? ownStore(turn, owner)
+    currentAcceptor(turn, owner)?.record.set ??
+    registers.latest(owner) ??
+    soleGuardianSet(turn, owner)
   );
 }
 
@@ -172,7 +175,7 @@ export function guardiansKnown(turn: Turn, owner: MemberId): GuardianSet | undef
  * The one-member guardian set of a member that left while it stored its register alone. It can be asked as long as it
  * still runs.
  */
-function ownStore({ env }: Turn, owner: MemberId): GuardianSet | undefined {
+function soleGuardianSet({ env }: Turn, owner: MemberId): GuardianSet | undefined {
   const store = env.replica.members.get(owner)?.store;
   if (store === undefined || !env.replica.registers.isGone(owner)) return undefined;
   return { epoch: 1, members: [{ member: owner, store }] };
@@ -194,7 +197,7 @@ const maxBackoffHeartbeats = 8;
  * The limit of the backoff in the recovery of a register. What the recovery waits for may never happen, and each read
  * costs a round trip to all guardians.
  */
-export function maxBackoffMs({ state: { tuning } }: Pick<Knowledge, 'state'>): number {
+export function maxBackoffMs({ state: { tuning } }: Pick<NodeContext, 'state'>): number {
   return Math.max(tuning.registerMaxMs, maxBackoffHeartbeats * tuning.heartbeatMs);
 }
 
@@ -211,8 +214,8 @@ export function dropRetired({ state, env }: Turn): void {
     state,
     'recovery',
   );
-  for (const notes of [endedRegisters, accepted, seen, failedForgets]) {
-    for (const member of notes.keys()) if (isRetired(env.replica, member)) notes.delete(member);
+  for (const cache of [endedRegisters, accepted, seen, failedForgets]) {
+    for (const member of cache.keys()) if (isRetired(env.replica, member)) cache.delete(member);
   }
   for (const cases of [recoveries, errands]) {
     for (const { owner, kind } of cases.values()) {

@@ -13,50 +13,51 @@ import { maxPins, type Pin, signConfirmation, type Waiver } from '../../membersh
 import { decodeProof } from '../../register/index.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { queueIntent } from '../writes/index.ts';
 
 /** Remembers whether the operator's latest command for this member had `--now`. */
 export function noteConfirmation(
   { state, env }: Turn,
   member: MemberId,
-  now: boolean,
+  skipsHoldDown: boolean,
   order?: Order,
 ): void {
-  const { confirming } = sliceOf(state, 'recovery');
+  const { pendingConfirmations } = sliceOf(state, 'recovery');
   const hadDeparted = env.replica.registers.isGone(member);
-  if (now) confirming.set(member, { order, wasGone: hadDeparted, isForgotten: false });
-  else if (!confirming.get(member)?.isForgotten) confirming.delete(member);
+  if (skipsHoldDown)
+    pendingConfirmations.set(member, { order, wasGone: hadDeparted, isForgotten: false });
+  else if (!pendingConfirmations.get(member)?.isForgotten) pendingConfirmations.delete(member);
 }
 
 /** Keeps the confirmation of a command that has succeeded, and drops that of a refused one. */
 export function settleConfirmation({ state }: Turn, member: MemberId, isDone: boolean): void {
-  const { confirming } = sliceOf(state, 'recovery');
-  const noted = confirming.get(member);
-  if (noted === undefined || noted.isForgotten) return;
-  if (isDone) noted.isForgotten = true;
-  else confirming.delete(member);
+  const { pendingConfirmations } = sliceOf(state, 'recovery');
+  const confirmation = pendingConfirmations.get(member);
+  if (confirmation === undefined || confirmation.isForgotten) return;
+  if (isDone) confirmation.isForgotten = true;
+  else pendingConfirmations.delete(member);
 }
 
 /** Publishes each confirmation once the replicated set shows that its member has departed. Called in every step. */
-export function confirmationsDue(turn: Turn): void {
+export function publishConfirmations(turn: Turn): void {
   const { state, env } = turn;
-  const { confirming } = sliceOf(state, 'recovery');
-  for (const [member, { order, wasGone: hadDeparted, isForgotten }] of confirming) {
+  const { pendingConfirmations } = sliceOf(state, 'recovery');
+  for (const [member, { order, wasGone: hadDeparted, isForgotten }] of pendingConfirmations) {
     if (!isForgotten || !env.replica.registers.isGone(member)) continue;
-    confirming.delete(member);
+    pendingConfirmations.delete(member);
     const pins = env.replica.pins?.inForce().find((each) => each.member === member)?.blocks ?? [];
-    const waivers = hadDeparted ? [...pinnedSpace(turn, pins), ...reclaimedFrom(turn, member)] : [];
+    const waivers = hadDeparted ? [...pinWaivers(turn, pins), ...reclaimedFrom(turn, member)] : [];
     const count = Math.max(Math.sign(pins.length), Math.ceil(waivers.length / maxPins));
-    const entries = Array.from({ length: count }, (_, at) => {
-      const some = waivers.slice(at * maxPins, (at + 1) * maxPins);
-      return signConfirmation(env.signer, state.network, { member, order, waivers: some });
+    const entries = Array.from({ length: count }, (_, index) => {
+      const batch = waivers.slice(index * maxPins, (index + 1) * maxPins);
+      return signConfirmation(env.signer, state.network, { member, order, waivers: batch });
     });
-    if (count > 0) intend(turn, { kind: 'publish', entries });
+    if (count > 0) queueIntent(turn, { kind: 'publish', entries });
   }
 }
 
 /** No other member has used a block since it was pinned, so it may leave its hold-down whichever way it has taken. */
-function pinnedSpace({ env }: Turn, pins: readonly Pin[]): readonly Waiver[] {
+function pinWaivers({ env }: Turn, pins: readonly Pin[]): readonly Waiver[] {
   return pins.flatMap(({ pool, prefix }) => {
     const record = env.replica.view.lookup(pool, prefix)?.record;
     return record === undefined ? [] : [{ prefix, record }];
@@ -97,17 +98,17 @@ function reclaimsBy(
 }
 
 /** The forgotten members for which `forget --now` would end a hold-down of the pool on this node. */
-export function heldDownFor(
+export function holdDownFormerOwners(
   state: NodeState,
   env: Pick<Env, 'replica'>,
   pool: string,
 ): readonly MemberId[] {
-  const held = estateOf(state).holdings.filter(
+  const inHoldDown = estateOf(state).holdings.filter(
     (each) => each.pool === pool && each.use === 'resting',
   );
-  if (held.length === 0) return [];
+  if (inHoldDown.length === 0) return [];
   const reclaims = reclaimsBy(env, state.member).filter(({ record }) =>
-    held.some((each) => each.record.startsWith(record)),
+    inHoldDown.some((each) => each.record.startsWith(record)),
   );
   return [...new Set(reclaims.map(({ from }) => from))].sort();
 }

@@ -8,8 +8,8 @@ import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, sliceOf, stateOf } from '../state/index.ts';
-import { canEndGrant, settleGrant } from './endGrants.ts';
+import { createNode, internalState, sliceOf } from '../state/index.ts';
+import { canSettleGrant, settleGrant } from './endGrants.ts';
 
 const donor = 'giver';
 const gone = 'gone';
@@ -43,13 +43,13 @@ function turnWith(told: readonly OutboxEntry[], accepted: number): Turn {
     ids.includes(id) ? 'active' : undefined,
   );
   const register = { ballot: seedBallot, estate };
-  const state = stateOf(createNode({ member: donor, genesis, register, store: 's' }));
+  const state = internalState(createNode({ member: donor, genesis, register, store: 's' }));
   sliceOf(state, 'recovery').endedRegisters.set(gone, {
     in: { [donor]: accepted },
     certificate: Uint8Array.of(1),
   });
   const env = { nowMs: 0, random: () => 0.5, signer: fakeSigner(donor), verify, replica };
-  return { state, env, effects: [], local: [], happens: dispatchEvent };
+  return { state, env, effects: [], localMessages: [], emit: dispatchEvent };
 }
 
 const as = (record: SignedRecord): SignedRecord => record;
@@ -88,7 +88,7 @@ it('a donor completes a take-back whose record is in force, but only once the re
   const shown = { ...body, record: recordId(body), disputed: false };
   const endWith = (piece: typeof shown) => {
     vi.spyOn(view, 'lookup').mockReturnValue(piece);
-    return [canEndGrant(turn, estate, entries[0]), settleGrant(turn, estate, entries[0], as)];
+    return [canSettleGrant(turn, estate, entries[0]), settleGrant(turn, estate, entries[0], as)];
   };
   expect(endWith(shown)).toEqual([false, undefined]);
   const checkpoint = { base: { tombstones: new Set([gone]) } };
@@ -111,7 +111,7 @@ it("a donor takes back nothing below the floor of the recipient's register", () 
   };
   const turn = below([entries[1]]);
   for (const each of entries) {
-    expect(canEndGrant(turn, estate, each)).toBe(false);
+    expect(canSettleGrant(turn, estate, each)).toBe(false);
     expect(settleGrant(turn, estate, each, as)).toBe(undefined);
   }
   expect(turn.state.queue).toEqual([]);
@@ -131,19 +131,19 @@ describe('a guardian that has itself left', () => {
   }
 
   it("can take back a dead donor's grant that a departed member never accepted", () => {
-    expect(canEndGrant(left(), estate, entries[2])).toBe(true);
+    expect(canSettleGrant(left(), estate, entries[2])).toBe(true);
   });
 
   it('leaves a take-back to other guardians if it would inherit the space', () => {
     const sealed = { ...estate, sealed: true as const };
-    expect(canEndGrant(left(), sealed, entries[2])).toBe(false);
-    expect(canEndGrant(turnWith([...entries], 2), sealed, entries[2])).toBe(false);
+    expect(canSettleGrant(left(), sealed, entries[2])).toBe(false);
+    expect(canSettleGrant(turnWith([...entries], 2), sealed, entries[2])).toBe(false);
     // Its own register is sealed too, and one of its recipients may have died.
     const own = left();
     expect(settleGrant(own, sealed, entries[2], as)).toBe(undefined);
     expect(own.state.queue).toEqual([]);
     const turn = left();
     sliceOf(turn.state, 'recovery').accepted.set(gone, { [donor]: 2 });
-    expect(canEndGrant(turn, sealed, entries[1])).toBe(true);
+    expect(canSettleGrant(turn, sealed, entries[1])).toBe(true);
   });
 });

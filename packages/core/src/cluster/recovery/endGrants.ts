@@ -17,23 +17,27 @@ import { recordId, signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type Change, type Estate, isBelowFloor, type OutboxEntry } from '../../estate/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { ownStamp } from '../exchange/index.ts';
+import { generationStamp } from '../exchange/index.ts';
 import { isOwnSealed } from '../members/index.ts';
 import { isPublished } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
 import { type NextStep, startRecovery } from './cases.ts';
-import { ensureInSet } from './takeIn.ts';
+import { ensureInReplica } from './takeIn.ts';
 
 /** Attaches to a record the guardians' votes that prove it. */
-type WithVotes = (record: SignedRecord) => SignedRecord;
+type AttachVotes = (record: SignedRecord) => SignedRecord;
 
 /**
  * Returns the next step that completes or takes back a grant in this estate's outbox, or undefined if there is none.
  */
-export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): NextStep | undefined {
-  const entry = estate.outbox.find((each) => canEndGrant(turn, estate, each));
+export function settleGrants(
+  turn: Turn,
+  estate: Estate,
+  attachVotes: AttachVotes,
+): NextStep | undefined {
+  const entry = estate.outbox.find((each) => canSettleGrant(turn, estate, each));
   if (entry === undefined) return undefined;
-  const change = settleGrant(turn, estate, entry, withVotes);
+  const change = settleGrant(turn, estate, entry, attachVotes);
   if (change === undefined)
     return { kind: 'wait', reason: `the last grant that ${entry.to} accepted` };
   return { kind: 'write', changes: [change] };
@@ -44,11 +48,11 @@ export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): Nex
  * Space that a sealed estate takes back passes to the proposing node, so a node whose own register is sealed leaves
  * that to others.
  */
-export function canEndGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
+export function canSettleGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   const { member, sealed } = estate;
   const { to, counter } = entry;
-  if (isShownTakenBack(turn, estate, entry)) return !(sealed && isOwnSealed(turn));
-  if (isForgottenThere(turn, member, entry)) return isShownAccepted(turn, estate, entry);
+  if (isTakenBackInView(turn, estate, entry)) return !(sealed && isOwnSealed(turn));
+  if (isAcceptanceUnknowable(turn, member, entry)) return isAcceptedInView(turn, estate, entry);
   const accepted = turn.state.accepted.get(to)?.[member] ?? 0;
   if (counter <= accepted) return true;
   return turn.env.replica.registers.isGone(to) && !(sealed && isOwnSealed(turn));
@@ -58,18 +62,22 @@ export function canEndGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boo
  * True if the recipient's register can no longer show whether it accepted the grant, because the recipient is retired
  * or the grant is below its floor. Grants to a force-forgotten recipient count as accepted regardless of the floor.
  */
-function isForgottenThere({ state, env }: Turn, donor: MemberId, entry: OutboxEntry): boolean {
+function isAcceptanceUnknowable(
+  { state, env }: Turn,
+  donor: MemberId,
+  entry: OutboxEntry,
+): boolean {
   if (isRetired(env.replica, entry.to)) return true;
-  const ended = state.endedRegisters.get(entry.to);
-  if (ended === undefined || env.replica.registers.isOverridden(entry.to)) return false;
-  return isBelowFloor(ended, donor, entry);
+  const sealedRegister = state.endedRegisters.get(entry.to);
+  if (sealedRegister === undefined || env.replica.registers.isOverridden(entry.to)) return false;
+  return isBelowFloor(sealedRegister, donor, entry);
 }
 
 /**
  * True if the view shows that this grant took effect, and so did all earlier ones to that member, which are dropped
  * with it.
  */
-function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntry): boolean {
+function isAcceptedInView(turn: Turn, estate: Estate, { to, counter }: OutboxEntry): boolean {
   const { view } = turn.env.replica;
   return estate.outbox
     .filter((each) => each.to === to && each.counter <= counter)
@@ -77,8 +85,8 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
       // A published grant is not proof enough, because a take-back also publishes the grant first. If the departed
       // recipient had accepted it, a third member owns the space by now.
       const owner = view.lookup(record.body.pool, record.body.prefix)?.owner;
-      const isBack = owner === estate.member;
-      return isPublished(turn, record) && !isBack && owner !== to;
+      const isBackAtDonor = owner === estate.member;
+      return isPublished(turn, record) && !isBackAtDonor && owner !== to;
     });
 }
 
@@ -87,15 +95,17 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
  * record, and stopped before it wrote the donor's register. Any member can publish such a record, so it counts only
  * once a checkpoint has retired the recipient. A contradicting record would have prevented that checkpoint.
  */
-function isShownTakenBack(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
+function isTakenBackInView(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
   if (!isRetired(turn.env.replica, entry.to)) return false;
   return isTakeBackInForce(turn, estate, entry);
 }
 
 function isTakeBackInForce(turn: Turn, { member }: Estate, entry: OutboxEntry): boolean {
   const { body } = entry.record;
-  const shown = turn.env.replica.view.lookup(body.pool, body.prefix);
-  return shown?.record === recordId(successorOf(body, member, 'take-back')) && !shown.disputed;
+  const viewEntry = turn.env.replica.view.lookup(body.pool, body.prefix);
+  return (
+    viewEntry?.record === recordId(successorOf(body, member, 'take-back')) && !viewEntry.disputed
+  );
 }
 
 /**
@@ -104,15 +114,15 @@ function isTakeBackInForce(turn: Turn, { member }: Estate, entry: OutboxEntry): 
  * forged, and is left out.
  */
 export function publishedTakeBacks(turn: Turn, estate: Estate, to: MemberId): readonly Change[] {
-  const accepted = acceptedBy(turn, to, estate.member);
+  const accepted = acceptedCount(turn, to, estate.member);
   return estate.outbox
     .filter((entry) => entry.to === to && entry.counter > accepted)
     .filter((entry) => isTakeBackInForce(turn, estate, entry))
-    .flatMap((entry) => takeBack(turn, estate, entry, (record) => record) ?? []);
+    .flatMap((entry) => buildTakeBack(turn, estate, entry, (record) => record) ?? []);
 }
 
 /** How many of the donor's grants the recipient has accepted, as far as this node has read its register. */
-function acceptedBy({ state }: Turn, recipient: MemberId, donor: MemberId): number {
+function acceptedCount({ state }: Turn, recipient: MemberId, donor: MemberId): number {
   return (state.endedRegisters.get(recipient)?.in ?? state.accepted.get(recipient))?.[donor] ?? 0;
 }
 
@@ -124,79 +134,82 @@ export function settleGrant(
   turn: Turn,
   estate: Estate,
   entry: OutboxEntry,
-  withVotes: WithVotes,
+  attachVotes: AttachVotes,
 ): Change | undefined {
   const { state, env } = turn;
   const { to, counter } = entry;
-  if (isShownTakenBack(turn, estate, entry)) return takeBack(turn, estate, entry, withVotes);
-  if (isForgottenThere(turn, estate.member, entry))
-    return isShownAccepted(turn, estate, entry) ? { kind: 'acknowledged', to, counter } : undefined;
+  if (isTakenBackInView(turn, estate, entry))
+    return buildTakeBack(turn, estate, entry, attachVotes);
+  if (isAcceptanceUnknowable(turn, estate.member, entry))
+    return isAcceptedInView(turn, estate, entry)
+      ? { kind: 'acknowledged', to, counter }
+      : undefined;
   if (env.replica.registers.isOverridden(to)) {
     // The recipient was force-forgotten, so it is unknown what it accepted. Count the grant as accepted; the next
     // census reclaims the space.
-    const isInSet = ensureInSet(turn, withVotes(entry.record));
+    const isInSet = ensureInReplica(turn, attachVotes(entry.record));
     return isInSet ? { kind: 'acknowledged', to, counter } : undefined;
   }
-  const ended = state.endedRegisters.get(to);
-  const accepted = acceptedBy(turn, to, estate.member);
-  if (counter <= accepted) return acknowledged(turn, estate, { to, accepted }, withVotes);
-  if (ended === undefined) {
+  const sealedRegister = state.endedRegisters.get(to);
+  const accepted = acceptedCount(turn, to, estate.member);
+  if (counter <= accepted) return buildAckChange(turn, estate, { to, accepted }, attachVotes);
+  if (sealedRegister === undefined) {
     startRecovery(turn, to, 'lookUp');
     return undefined;
   }
-  return takeBack(turn, estate, entry, withVotes, ended.certificate);
+  return buildTakeBack(turn, estate, entry, attachVotes, sealedRegister.certificate);
 }
 
 /**
  * Returns the change that takes back an unaccepted grant. `certificate` proves the seal of the recipient's register. It
  * is not needed if the take-back record is already in force.
  */
-function takeBack(
+function buildTakeBack(
   turn: Turn,
   estate: Estate,
   entry: OutboxEntry,
-  withVotes: WithVotes,
+  attachVotes: AttachVotes,
   certificate?: Uint8Array,
 ): Change | undefined {
   const { state, env } = turn;
   const { to, counter } = entry;
   // Space that returns to a sealed register would pass to this node, which is sealed too. Leave it to another guardian.
   if (estate.sealed && isOwnSealed(turn)) return undefined;
-  if (!ensureInSet(turn, withVotes(entry.record))) return undefined;
+  if (!ensureInReplica(turn, attachVotes(entry.record))) return undefined;
   const { body } = entry.record;
-  const back = signRecord(env.signer, successorOf(body, estate.member, 'take-back'));
-  const record = { ...back, ...(certificate && { certificate }) };
-  if (!ensureInSet(turn, record)) return undefined;
+  const takeBackRecord = signRecord(env.signer, successorOf(body, estate.member, 'take-back'));
+  const record = { ...takeBackRecord, ...(certificate && { certificate }) };
+  if (!ensureInReplica(turn, record)) return undefined;
   if (!estate.sealed) return { kind: 'takeBack', to, counter, record };
-  const onward = {
+  const onwardGrant = {
     to: state.member,
     counter: (estate.out[state.member] ?? 0) + 1,
     record: signRecord(env.signer, successorOf(record.body, state.member, 'reclaim')),
-    ...ownStamp(turn),
+    ...generationStamp(turn),
   };
-  return { kind: 'takeBack', to, counter, record, onward };
+  return { kind: 'takeBack', to, counter, record, onward: onwardGrant };
 }
 
 /**
  * Returns the change that drops from an outbox the grants that their recipient has accepted. Returns undefined until
  * all their records are in the replicated set.
  */
-export function acknowledged(
+export function buildAckChange(
   turn: Turn,
   { outbox }: Estate,
   { to, accepted }: { readonly to: MemberId; readonly accepted: number },
-  withVotes: WithVotes,
+  attachVotes: AttachVotes,
 ): Change | undefined {
   const entries = outbox.filter((entry) => entry.to === to && entry.counter <= accepted);
-  const missing = entries.filter(({ record }) => !ensureInSet(turn, withVotes(record)));
+  const missing = entries.filter(({ record }) => !ensureInReplica(turn, attachVotes(record)));
   return missing.length === 0 ? { kind: 'acknowledged', to, counter: accepted } : undefined;
 }
 
 function successorOf(
-  { network, pool, prefix, version, ...before }: SignedRecord['body'],
+  { network, pool, prefix, version, ...otherFields }: SignedRecord['body'],
   owner: MemberId,
   kind: 'take-back' | 'reclaim',
 ): SignedRecord['body'] {
-  const predecessors = [recordId({ network, pool, prefix, version, ...before })];
+  const predecessors = [recordId({ network, pool, prefix, version, ...otherFields })];
   return { network, pool, prefix, version: version + 1, owner, predecessors, kind };
 }

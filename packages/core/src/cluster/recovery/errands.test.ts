@@ -5,10 +5,10 @@ import type { Change, Estate } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import type { Ask } from '../../register/index.ts';
 import type { Effect, Message } from '../contract/index.ts';
-import { rulesOf } from '../guarding/index.ts';
+import { registerRules } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { founder, granted, guarded, network, pool } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
+import { founder, grantRecord, guardiansProof, network, pool } from '../reducer/testEntries.ts';
+import { bootedNode } from '../reducer/testNode.ts';
 import { decidedCell as decidedWith } from './testCase.ts';
 
 const minute = 60_000;
@@ -17,7 +17,7 @@ const eight = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 
 /** Guardians of a member, and the others. */
 function around(cluster: TestCluster, owner: MemberId): readonly (readonly MemberId[])[] {
-  const set = cluster.of(owner).replica.registers.latest(owner)?.members ?? [];
+  const set = cluster.node(owner).replica.registers.latest(owner)?.members ?? [];
   const guardians = set.map(({ member }) => member);
   const others = eight.filter((each) => each !== owner && !guardians.includes(each));
   return [guardians, others];
@@ -25,7 +25,7 @@ function around(cluster: TestCluster, owner: MemberId): readonly (readonly Membe
 
 /** The events that a node emits during `work`. */
 function eventsOf(cluster: TestCluster, member: MemberId, work: () => void): readonly unknown[] {
-  const took = vi.spyOn(cluster.of(member), 'take');
+  const took = vi.spyOn(cluster.node(member), 'applyRaw');
   work();
   const effects = took.mock.results.flatMap(({ value }) => value as readonly Effect[]);
   return effects.flatMap((each) => (each.type === 'event' ? [each.event] : []));
@@ -35,12 +35,12 @@ describe('a node that is not a guardian of a register', () => {
   it('gets no promise from its guardians, and changes nothing there', () => {
     const cluster = new TestCluster(eight, tuning);
     const [[guardian = ''] = [], [nonMember = ''] = []] = around(cluster, 'e');
-    const before = cluster.of(guardian).turn().state.acceptors;
+    const before = cluster.node(guardian).turn().state.acceptors;
     const records = [...before.values()].map(({ record }) => record);
-    const { epoch } = cluster.of('e').estate.guardians;
+    const { epoch } = cluster.node('e').estate.guardians;
     const ballot = { counter: 1000, proposer: nonMember, bootNonce: 'n' };
     const ask: Ask<Estate, Change> = { type: 'prepare', owner: 'e', epoch, ballot, has: '' };
-    const done = cluster.of(guardian).take({
+    const done = cluster.node(guardian).applyRaw({
       type: 'message',
       from: nonMember,
       message: { type: 'register', ask },
@@ -59,22 +59,22 @@ describe('a node that is not a guardian of a register', () => {
       if (members.some(isFree)) break;
       cluster.join(each);
       members.push(each);
-      cluster.pass(minute);
+      cluster.advance(minute);
     }
     const dead = members.find(isFree) as MemberId;
     const [guardians = []] = around(cluster, dead);
     cluster.down(dead);
-    cluster.pass(minute);
+    cluster.advance(minute);
     const told = eventsOf(cluster, founder, () => {
-      cluster.does(founder, { type: 'forget', member: dead, now: true });
-      cluster.pass(minute);
+      cluster.apply(founder, { type: 'forget', member: dead, now: true });
+      cluster.advance(minute);
     });
     const message = expect.stringMatching(/^[a-t] now owns its addresses/);
     const event = { type: 'forgotten', member: dead, outcome: 'done', message };
     expect(told).toContainEqual(expect.objectContaining(event));
-    const { replica } = cluster.of(founder);
+    const { replica } = cluster.node(founder);
     expect([replica.registers.isGone(dead), [...replica.view.ownedBy(dead)]]).toEqual([true, []]);
-    expect(guardians.some((each) => (cluster.of(each).estate.in[dead] ?? 0) > 0)).toBe(true);
+    expect(guardians.some((each) => (cluster.node(each).estate.in[dead] ?? 0) > 0)).toBe(true);
   });
 
   it("refuses a forget if it is not an operator, says where to run it, and accepts an authority's order", () => {
@@ -89,21 +89,21 @@ describe('a node that is not a guardian of a register', () => {
         salt: '0'.repeat(32),
       }),
     );
-    cluster.does(founder, { type: 'membership', entries });
-    cluster.pass(minute);
+    cluster.apply(founder, { type: 'membership', entries });
+    cluster.advance(minute);
     cluster.down('e');
-    cluster.pass(minute);
+    cluster.advance(minute);
     const told = eventsOf(cluster, 'b', () => {
-      cluster.does('b', { type: 'forget', member: 'e', now: true });
-      cluster.pass(2 * minute);
+      cluster.apply('b', { type: 'forget', member: 'e', now: true });
+      cluster.advance(2 * minute);
     });
     const message = expect.stringContaining('run it on a or');
     expect(told).toContainEqual({ type: 'forgotten', member: 'e', outcome: 'refused', message });
-    expect(cluster.of('b').replica.registers.isGone('e')).toBe(false);
+    expect(cluster.node('b').replica.registers.isGone('e')).toBe(false);
     const order = signOrder(network, authority, 'e');
-    cluster.does('b', { type: 'forget', member: 'e', now: true, order });
-    cluster.pass(2 * minute);
-    expect(cluster.of('b').replica.registers.isGone('e')).toBe(true);
+    cluster.apply('b', { type: 'forget', member: 'e', now: true, order });
+    cluster.advance(2 * minute);
+    expect(cluster.node('b').replica.registers.isGone('e')).toBe(true);
   });
 
   it.each([
@@ -115,9 +115,9 @@ describe('a node that is not a guardian of a register', () => {
       const cluster = new TestCluster(eight, tuning);
       const [, [outsider = ''] = []] = around(cluster, 'e');
       cluster.down('e');
-      const node = cluster.of(outsider);
-      node.take({ type: 'forget', member: 'e', now: false });
-      node.take({ type: 'tick' });
+      const node = cluster.node(outsider);
+      node.applyRaw({ type: 'forget', member: 'e', now: false });
+      node.applyRaw({ type: 'tick' });
       const { errands, failedForgets } = node.turn().state;
       expect(errands.has('e')).toBe(true);
       const result = { outcome: 'refused', ...refusal } as const;
@@ -129,29 +129,29 @@ describe('a node that is not a guardian of a register', () => {
   it('collects its grant from a dead donor, whose outbox is then cleared', () => {
     const cluster = new TestCluster(eight, tuning);
     const [[guardian = ''] = [], [recipient = ''] = []] = around(cluster, 'a');
-    const inCounter = cluster.of(recipient).estate.in.a ?? 0;
+    const inCounter = cluster.node(recipient).estate.in.a ?? 0;
     const request = { type: 'request', pool: pool.name, length: 26, needed: true } as const;
     const message: Message = { ...request, inCounter };
     cluster.down(recipient);
-    cluster.does('a', { type: 'message', from: recipient, message });
-    expect(cluster.of('a').estate.outbox).toHaveLength(1);
+    cluster.apply('a', { type: 'message', from: recipient, message });
+    expect(cluster.node('a').estate.outbox).toHaveLength(1);
     cluster.down('a');
     cluster.up(recipient);
-    cluster.pass(3 * minute);
-    expect(cluster.of(recipient).estate.in.a).toBe(inCounter + 1);
-    expect(cluster.of(guardian).guardedEstate('a')?.outbox).toEqual([]);
+    cluster.advance(3 * minute);
+    expect(cluster.node(recipient).estate.in.a).toBe(inCounter + 1);
+    expect(cluster.node(guardian).guardedEstate('a')?.outbox).toEqual([]);
   });
 });
 
 it('a node pauses before it repeats a forwarded read whose answer has not changed', () => {
-  const record = granted('10.0.1.0/26', 'b');
-  const node = running({ member: 'b', past: { in: { x: 1 } } });
+  const record = grantRecord('10.0.1.0/26', 'b');
+  const node = bootedNode({ member: 'b', past: { in: { x: 1 } } });
   const guardian = { member: 'g', store: 'sg' };
-  node.learns(record, guarded('x', setOf(2, 'g')));
-  node.meets('g');
-  node.waits(10 * minute);
+  node.receiveGossip(record, guardiansProof('x', setOf(2, 'g')));
+  node.connect('g');
+  node.advance(10 * minute);
   const { ballot, cell } = decidedWith({ outbox: [{ to: 'b', counter: 1, record }] });
-  const rules = rulesOf(running({ member: 'g' }).turn());
+  const rules = registerRules(bootedNode({ member: 'g' }).turn());
   const digest = rules.digest('x', 2, cell);
   const signature = rules.sign({ kind: 'vote', owner: 'x', epoch: 2, ballot, digest, guardian });
   const result = {
@@ -162,7 +162,7 @@ it('a node pauses before it repeats a forwarded read whose answer has not change
     votes: [{ guardian, signature }],
   } as const;
   const asksAfter = (message: Message): boolean =>
-    [...node.receive('g', message), ...node.waits(1)].includes('g: errand');
+    [...node.receive('g', message), ...node.advance(1)].includes('g: errand');
   const answer: Message = { type: 'errandDone', owner: 'x', result };
   expect(asksAfter({ type: 'collect', owner: 'x' })).toBe(true);
   expect([asksAfter(answer), asksAfter(answer)]).toEqual([true, false]);

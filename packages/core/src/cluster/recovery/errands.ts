@@ -10,12 +10,17 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Estate } from '../../estate/index.ts';
 import { type DecidedCell, isDecided, silentHeartbeats } from '../../register/index.ts';
 import type { ErrandResult, Message } from '../contract/index.ts';
-import { rulesOf } from '../guarding/index.ts';
-import { isInReach } from '../members/index.ts';
+import { registerRules } from '../guarding/index.ts';
+import { mayBeReachable } from '../members/index.ts';
 import { estateOf, type ForwardedRequest, send, sliceOf, type Turn } from '../state/index.ts';
-import { guardiansKnown, isSelfGuardian, maxBackoffMs, startRecovery } from './cases.ts';
+import { isSelfGuardian, knownGuardians, maxBackoffMs, startRecovery } from './cases.ts';
 import type { ForgetRefusal } from './forgetProblems.ts';
-import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
+import {
+  collectOwnTransfers,
+  type RegisterRead,
+  recordAcceptedGrants,
+  recordSeal,
+} from './ours.ts';
 import { reportForgetResult } from './serving.ts';
 
 /**
@@ -36,14 +41,14 @@ export function sendForwardedRequests(turn: Turn): void {
 function sendRequest(turn: Turn, request: ForwardedRequest): void {
   const { state, env } = turn;
   const { owner, kind, now, order, releaseDurable, tried } = request;
-  const to = guardianFor(turn, request);
+  const to = pickGuardian(turn, request);
   request.nextAtMs = env.nowMs + state.tuning.registerMaxMs * (0.75 + env.random() / 2);
   if (to === undefined) {
     tried.clear();
     request.failures += 1;
-    if (kind === 'forget' && doesItself(turn, request)) return;
+    if (kind === 'forget' && tryForgetLocally(turn, request)) return;
     if (request.failures > maxFailures)
-      close(turn, request, { message: request.problem ?? nobody(turn, owner) });
+      closeRequest(turn, request, { message: request.problem ?? noGuardianMessage(turn, owner) });
     return;
   }
   if (request.asked !== to) request.askedAtMs = env.nowMs;
@@ -69,8 +74,11 @@ function sendRequest(turn: Turn, request: ForwardedRequest): void {
  * Runs the `forget` locally if this node is a guardian and no other guardian could be the heir. This node accepts the
  * space later, once it is able to.
  */
-function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ForwardedRequest): boolean {
-  const set = guardiansKnown(turn, owner);
+function tryForgetLocally(
+  turn: Turn,
+  { owner, now, order, releaseDurable }: ForwardedRequest,
+): boolean {
+  const set = knownGuardians(turn, owner);
   if (set === undefined || !isSelfGuardian(turn.state, set)) return false;
   if (!startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway: true }))
     return false;
@@ -80,26 +88,26 @@ function doesItself(turn: Turn, { owner, now, order, releaseDurable }: Forwarded
 }
 
 /** The guardian to ask: the current one until its time is up, then a random one that has not been tried. */
-function guardianFor(turn: Turn, request: ForwardedRequest): MemberId | undefined {
+function pickGuardian(turn: Turn, request: ForwardedRequest): MemberId | undefined {
   const { state, env } = turn;
   const { asked, askedAtMs, kind, tried, owner } = request;
   const { heartbeatMs, registerMaxMs } = state.tuning;
   // Allow extra time for a `forget`, in which the asked guardian may wait three heartbeats for unresponsive ones.
-  const needsMs = kind === 'forget' ? (silentHeartbeats + 1) * heartbeatMs : 0;
-  const isAtIt = env.nowMs - askedAtMs < needsMs + registerMaxMs / 2;
+  const extraWaitMs = kind === 'forget' ? (silentHeartbeats + 1) * heartbeatMs : 0;
+  const hasTimeLeft = env.nowMs - askedAtMs < extraWaitMs + registerMaxMs / 2;
   if (asked !== undefined && !tried.has(asked)) {
-    if (isAtIt && isInReach(turn, asked)) return asked;
+    if (hasTimeLeft && mayBeReachable(turn, asked)) return asked;
     tried.add(asked);
   }
-  const { members = [] } = guardiansKnown(turn, owner) ?? {};
-  const left = members
+  const { members = [] } = knownGuardians(turn, owner) ?? {};
+  const untried = members
     .map(({ member }) => member)
-    .filter((each) => each !== state.member && isInReach(turn, each) && !tried.has(each));
-  return left[Math.floor(env.random() * left.length)];
+    .filter((each) => each !== state.member && mayBeReachable(turn, each) && !tried.has(each));
+  return untried[Math.floor(env.random() * untried.length)];
 }
 
-function nobody(turn: Turn, owner: MemberId): string {
-  const { members = [] } = guardiansKnown(turn, owner) ?? {};
+function noGuardianMessage(turn: Turn, owner: MemberId): string {
+  const { members = [] } = knownGuardians(turn, owner) ?? {};
   const names = members.map(({ member }) => member).join(', ');
   return `no guardian of its register answers this host: a connection to one of ${names} is required`;
 }
@@ -119,13 +127,13 @@ export function onForwardedResult(
       request.nextAtMs = turn.env.nowMs + turn.state.tuning.registerMs;
       return;
     case 'refused':
-      return request.kind === 'forget' ? close(turn, request, result) : undefined;
+      return request.kind === 'forget' ? closeRequest(turn, request, result) : undefined;
     case 'forgotten':
-      if (request.kind === 'forget') close(turn, request, undefined, result.heir);
+      if (request.kind === 'forget') closeRequest(turn, request, undefined, result.heir);
       return;
     case 'read': {
-      const read = believed(turn, owner, result);
-      if (read !== undefined && request.kind !== 'forget') goOn(turn, request, read);
+      const read = verifyRead(turn, owner, result);
+      if (read !== undefined && request.kind !== 'forget') processRead(turn, request, read);
     }
   }
 }
@@ -133,14 +141,14 @@ export function onForwardedResult(
 /**
  * Verifies a value that a guardian read. Undefined unless a quorum of the guardians that this node knows voted for it.
  */
-function believed(
+function verifyRead(
   turn: Turn,
   owner: MemberId,
   { epoch, ballot, cell, votes }: Extract<ErrandResult, { outcome: 'read' }>,
-): Read | undefined {
-  const set = guardiansKnown(turn, owner);
+): RegisterRead | undefined {
+  const set = knownGuardians(turn, owner);
   if (set?.epoch !== epoch || cell.value.member !== owner) return undefined;
-  const rules = rulesOf(turn);
+  const rules = registerRules(turn);
   const digest = rules.digest(owner, epoch, cell);
   if (!isDecided(rules.verify, { owner, set, ballot, digest }, votes)) return undefined;
   const decided: DecidedCell<Estate> = { ballot, digest, cell, votes };
@@ -151,24 +159,24 @@ function believed(
  * Accepts the transfers to this node from the register's outbox, and asks the guardian again as long as any remain
  * there.
  */
-function goOn(turn: Turn, request: ForwardedRequest, read: Read): void {
+function processRead(turn: Turn, request: ForwardedRequest, read: RegisterRead): void {
   const { env } = turn;
-  if (read.decided.cell.value.sealed) noteEnd(turn, read);
-  noteAccepted(turn, read);
-  const step = request.kind === 'collect' ? fetchOurs(turn, read) : undefined;
-  if (step === undefined) return close(turn, request, undefined);
+  if (read.decided.cell.value.sealed) recordSeal(turn, read);
+  recordAcceptedGrants(turn, read);
+  const step = request.kind === 'collect' ? collectOwnTransfers(turn, read) : undefined;
+  if (step === undefined) return closeRequest(turn, request, undefined);
   request.failures = 0;
   request.askedAtMs = env.nowMs;
   request.pauseMs = Math.min(request.pauseMs * 2, maxBackoffMs(turn));
   // The next request asks the guardian to remove the accepted grants from the outbox. Back off if the register is
   // unchanged, because the guardian may be unable to write, for example while the owner is in quarantine.
   const { digest } = read.decided;
-  const isNews = step.kind !== 'wait' && request.seen !== digest;
+  const hasProgress = step.kind !== 'wait' && request.seen !== digest;
   request.seen = digest;
-  request.nextAtMs = env.nowMs + (isNews ? 0 : request.pauseMs);
+  request.nextAtMs = env.nowMs + (hasProgress ? 0 : request.pauseMs);
 }
 
-function close(
+function closeRequest(
   turn: Turn,
   { owner, kind }: ForwardedRequest,
   problem: ForgetRefusal | undefined,

@@ -3,8 +3,8 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten, type RefusalArguments } from '../../diagnostics/index.ts';
 import { isOrdered, type Order } from '../../entries/order.ts';
-import { isOwnSealed, isReachable, mayCome } from '../members/index.ts';
-import { canTake, guardiansOf } from '../register/index.ts';
+import { isOwnSealed, isReachable, mayConnectSoon } from '../members/index.ts';
+import { guardiansOf, hasOwnQuorum } from '../register/index.ts';
 import type { ReadOnly, RecoveryCase, Turn } from '../state/index.ts';
 
 type Causes = RefusalArguments['refused'];
@@ -25,7 +25,7 @@ export function forgetRefusal<Cause extends keyof Causes>(
   return { cause, message: notForgotten(cause, args) };
 }
 
-const objections: ReadonlySet<string> = new Set<keyof Causes>([
+const unforceableCauses: ReadonlySet<string> = new Set<keyof Causes>([
   'still-running',
   'connected',
   'not-operator',
@@ -39,8 +39,8 @@ const objections: ReadonlySet<string> = new Set<keyof Causes>([
  * True if a force-forget would not help with this refusal of a `forget`. The member still runs or has durable
  * addresses, the order is not an operator's, or the asked node is starting or quarantined.
  */
-export function isObjection({ cause }: ForgetRefusal): boolean {
-  return cause !== undefined && objections.has(cause);
+export function isUnforceable({ cause }: ForgetRefusal): boolean {
+  return cause !== undefined && unforceableCauses.has(cause);
 }
 
 /** Why a forget must be refused before any guardian is asked; undefined if it may proceed. */
@@ -49,11 +49,11 @@ export function forgetProblem(turn: Turn, member: MemberId): ForgetRefusal | und
   if (member === state.member) return forgetRefusal('self', {});
   // Admission is enough: a member that never announced itself may still have been granted space.
   if (!env.replica.admissions.wasAdmitted(member)) return forgetRefusal('unknown', { member });
-  return presentProblem(turn, member);
+  return preconditionProblem(turn, member);
 }
 
 /** Why this node cannot act on an operator's confirmation that a member is off; undefined if it can. */
-export function presentProblem(turn: Turn, member: MemberId): ForgetRefusal | undefined {
+export function preconditionProblem(turn: Turn, member: MemberId): ForgetRefusal | undefined {
   const { state } = turn;
   if (isOwnSealed(turn)) return forgetRefusal('ended', {});
   if (!state.booted) return forgetRefusal('starting', {});
@@ -69,7 +69,7 @@ export function presentProblem(turn: Turn, member: MemberId): ForgetRefusal | un
  * seal names this node as the heir, no other member could accept the space instead.
  */
 export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undefined {
-  if (canTake(state) || env.replica.registers.isGone(owner)) return undefined;
+  if (hasOwnQuorum(state) || env.replica.registers.isGone(owner)) return undefined;
   const { quorum, members, reachable } = guardiansOf(state);
   const counts = { quorum, guardians: members.length, reachable };
   return notForgotten('no-heir', { member: owner, heir: state.member, ...counts });
@@ -84,7 +84,7 @@ export function sealProblem(turn: Turn, recovery: RecoveryCase): ForgetRefusal |
   if (isReachable(turn.state, recovery.owner)) {
     return forgetRefusal('connected', { member: recovery.owner });
   }
-  return hearers(recovery).length > 0 ? stillRunningRefusal(recovery) : undefined;
+  return guardiansInContact(recovery).length > 0 ? stillRunningRefusal(recovery) : undefined;
 }
 
 /**
@@ -92,13 +92,13 @@ export function sealProblem(turn: Turn, recovery: RecoveryCase): ForgetRefusal |
  * the owner. A quorum's answers are not enough, because one contact blocks the forget. Older answers do not count,
  * since the owner may have reconnected.
  */
-export function unanswered(turn: Turn, recovery: RecoveryCase): readonly MemberId[] {
+export function awaitedGuardians(turn: Turn, recovery: RecoveryCase): readonly MemberId[] {
   const { state, env } = turn;
   const { hearing, proposing } = recovery;
   const guardians = proposing.proposer.set.members.map(({ member }) => member);
   return guardians.filter((member) => {
     const reportedAtMs = hearing.get(member)?.atMs ?? Number.NEGATIVE_INFINITY;
-    const isAwaited = isReachable(state, member) || mayCome(turn, member);
+    const isAwaited = isReachable(state, member) || mayConnectSoon(turn, member);
     return isAwaited && env.nowMs - reportedAtMs >= state.tuning.heartbeatMs;
   });
 }
@@ -107,7 +107,7 @@ export function unanswered(turn: Turn, recovery: RecoveryCase): readonly MemberI
  * The refusal of a forget without a valid order. Guardians vote for a seal only on the order of an operator or an
  * authority.
  */
-export function unordered({ env }: Turn, owner: MemberId): ForgetRefusal {
+export function missingOrderRefusal({ env }: Turn, owner: MemberId): ForgetRefusal {
   const { admissions, registers } = env.replica;
   const operators = admissions
     .members()
@@ -127,7 +127,9 @@ export function hasValidOrder(
 }
 
 /** The guardians that report contact with the owner. */
-export function hearers({ hearing }: Pick<ReadOnly<RecoveryCase>, 'hearing'>): readonly MemberId[] {
+export function guardiansInContact({
+  hearing,
+}: Pick<ReadOnly<RecoveryCase>, 'hearing'>): readonly MemberId[] {
   return [...hearing].flatMap(([member, { isHeard }]) => (isHeard ? [member] : [])).sort();
 }
 
@@ -135,5 +137,8 @@ export function hearers({ hearing }: Pick<ReadOnly<RecoveryCase>, 'hearing'>): r
 export function stillRunningRefusal(
   recovery: Pick<ReadOnly<RecoveryCase>, 'owner' | 'hearing'>,
 ): ForgetRefusal {
-  return forgetRefusal('still-running', { member: recovery.owner, seenBy: hearers(recovery) });
+  return forgetRefusal('still-running', {
+    member: recovery.owner,
+    seenBy: guardiansInContact(recovery),
+  });
 }

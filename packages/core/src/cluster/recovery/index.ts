@@ -4,21 +4,21 @@
  * Notifies: the agent, with the event `forgotten`.
  * Never: take space without a decision of its owner's guardians.
  */
-export { watchAway } from './away.ts';
-export { dropRecovery, dropRetired, guardiansKnown, maxBackoffMs } from './cases.ts';
-export { confirmationsDue, heldDownFor, noteConfirmation } from './confirming.ts';
+export { recoverDuringDrain } from './away.ts';
+export { dropRecovery, dropRetired, knownGuardians, maxBackoffMs } from './cases.ts';
+export { holdDownFormerOwners, noteConfirmation, publishConfirmations } from './confirming.ts';
 export { publishedTakeBacks } from './endGrants.ts';
 export { onForwardedResult, sendForwardedRequests } from './errands.ts';
-export { forgetProblem, hearers } from './forgetProblems.ts';
-export { handOut, onHandOut } from './handOut.ts';
-export { forgetsMayWork, onForwardedRequest, reportEnd } from './serving.ts';
-export { ensureInSet } from './takeIn.ts';
-export { unpublishedDue } from './unpublished.ts';
+export { forgetProblem, guardiansInContact } from './forgetProblems.ts';
+export { onBlockReclaimRequest, reclaimBlockFor } from './handOut.ts';
+export { emitForgotten, onForwardedRequest, resetFailedForgets } from './serving.ts';
+export { ensureInReplica } from './takeIn.ts';
+export { publishOwnRecords } from './unpublished.ts';
 export {
   checkGuardedRegisters,
-  leavingGrantsDue,
   onCollect,
   onForget,
+  settleLeavingGrants,
   withOwnVotes,
 } from './watchKept.ts';
-export { onRecoveryAnswer, recoveriesDue } from './work.ts';
+export { advanceRecoveries, onRecoveryAnswer } from './work.ts';

@@ -6,50 +6,57 @@ import { inheritanceLevel } from '../../membership/levels.ts';
 import { setOf } from '../../register/fixtures.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import { maxHoldings } from '../contract/index.ts';
-import { announced, ended, granted, guarded, pieceOf, root } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
+import {
+  announcements,
+  grantedHolding,
+  grantRecord,
+  guardiansProof,
+  root,
+  sealProof,
+} from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { estateOf, type RecoveryCase, sliceOf } from '../state/index.ts';
 import { nextStep } from './nextStep.ts';
-import { decidedCell, nextFor, opened, owner } from './testCase.ts';
+import { decidedCell, describeNextStep, openCase, owner } from './testCase.ts';
 
 const reclaimMs = 10_000;
 const heartbeatMs = 1_000;
-const before = granted('10.0.128.0/17', owner);
-const reserve: Holding = { ...pieceOf(before), prefix: '10.0.128.0/26' };
+const before = grantRecord('10.0.128.0/17', owner);
+const reserve: Holding = { ...grantedHolding(before), prefix: '10.0.128.0/26' };
 const committed: Holding = { ...reserve, prefix: '10.0.128.64/26', use: 'committed' };
 
 /** The owner's first grant to this member, in its outbox. */
 function onItsWay(to: string): OutboxEntry {
-  return { to, counter: 1, record: granted('10.0.129.0/26', to, before.body) };
+  return { to, counter: 1, record: grantRecord('10.0.129.0/26', to, before.body) };
 }
 
 /** A guardian that has had no contact with the owner for the reclaim delay. */
 function heir(set = setOf(2, 'a', 'h', 'i')): TestNode {
-  const holdings = [{ ...pieceOf({ body: root }), prefix: '10.0.0.0/17' }];
-  const node = running({ past: { holdings }, tuning: { reclaimMs, heartbeatMs } });
-  node.learns(...announced('a', owner), before, guarded(owner, set));
+  const holdings = [{ ...grantedHolding({ body: root }), prefix: '10.0.0.0/17' }];
+  const node = bootedNode({ past: { holdings }, tuning: { reclaimMs, heartbeatMs } });
+  node.receiveGossip(...announcements('a', owner), before, guardiansProof(owner, set));
   node.clock.nowMs += reclaimMs;
   return node;
 }
 
 describe('a forget', () => {
   it('seals the register, whether or not it has holdings', () => {
-    expect(nextFor(heir().turn(), 'forget', decidedCell({ holdings: [reserve, committed] }))).toBe(
-      'write seal',
-    );
-    expect(nextFor(heir().turn(), 'forget', decidedCell())).toBe('write seal');
+    expect(
+      describeNextStep(heir().turn(), 'forget', decidedCell({ holdings: [reserve, committed] })),
+    ).toBe('write seal');
+    expect(describeNextStep(heir().turn(), 'forget', decidedCell())).toBe('write seal');
   });
 
   it('is refused while the owner is connected to this node', () => {
     const node = heir();
-    node.meets(owner);
-    expect(nextFor(node.turn(), 'forget', decidedCell())).toBe(
+    node.connect(owner);
+    expect(describeNextStep(node.turn(), 'forget', decidedCell())).toBe(
       `refused: ${notForgotten('connected', { member: owner })}`,
     );
   });
 
   it('is refused while a guardian is in contact with the owner', () => {
-    const next = nextFor(heir().turn(), 'forget', decidedCell(), ['h']);
+    const next = describeNextStep(heir().turn(), 'forget', decidedCell(), ['h']);
     expect(next).toBe(
       `refused: ${notForgotten('still-running', { member: owner, seenBy: ['h'] })}`,
     );
@@ -57,9 +64,9 @@ describe('a forget', () => {
 
   it('waits until each reachable guardian has recently reported whether it is in contact with the owner', () => {
     const node = heir();
-    node.meets('h');
+    node.connect('h');
     const turn = node.turn();
-    opened(turn, 'forget');
+    openCase(turn, 'forget');
     const recovery = turn.state.recoveries.get(owner) as RecoveryCase;
     const next = (): string => nextStep(node.turn(), recovery, decidedCell()).kind;
     const allSay = (): void => {
@@ -79,9 +86,9 @@ describe('a forget', () => {
   it('in a large cluster gives dialled guardians time to connect', () => {
     const node = heir();
     const many = Array.from({ length: 20 }, (_, at) => `m${at}`);
-    node.learns(...announced('a', 'h', 'i', ...many));
-    opened(node.turn(), 'forget');
-    node.take({ type: 'tick' });
+    node.receiveGossip(...announcements('a', 'h', 'i', ...many));
+    openCase(node.turn(), 'forget');
+    node.applyRaw({ type: 'tick' });
     const recovery = node.turn().state.recoveries.get(owner) as RecoveryCase;
     const next = () => nextStep(node.turn(), recovery, decidedCell());
     recovery.hearing.set('a', { isHeard: false, atMs: node.clock.nowMs + 2_999 });
@@ -96,45 +103,49 @@ describe('a forget', () => {
 
   it('is done when the register is sealed and empty', () => {
     const sealed = { sealed: true, out: { a: 1 } } as const;
-    expect(nextFor(heir().turn(), 'forget', decidedCell(sealed))).toBe('done, a has it');
-    expect(nextFor(heir().turn(), 'forget', decidedCell({ ...sealed, out: { b: 1 } }))).toBe(
-      'done',
-    );
+    expect(describeNextStep(heir().turn(), 'forget', decidedCell(sealed))).toBe('done, a has it');
+    expect(
+      describeNextStep(heir().turn(), 'forget', decidedCell({ ...sealed, out: { b: 1 } })),
+    ).toBe('done');
   });
 });
 
 describe('a reclaim', () => {
   it('takes the reserve of a silent owner', () => {
-    expect(nextFor(heir().turn(), 'reclaim', decidedCell({ holdings: [reserve, committed] }))).toBe(
-      'write reclaim',
-    );
+    expect(
+      describeNextStep(heir().turn(), 'reclaim', decidedCell({ holdings: [reserve, committed] })),
+    ).toBe('write reclaim');
   });
 
   it('leaves open blocks with the owner, because containers may use them', () => {
-    expect(nextFor(heir().turn(), 'reclaim', decidedCell({ holdings: [committed] }))).toBe('done');
+    expect(describeNextStep(heir().turn(), 'reclaim', decidedCell({ holdings: [committed] }))).toBe(
+      'done',
+    );
   });
 
   it('takes nothing if the owner is in contact again', () => {
     const node = heir();
     node.receive(owner, { type: 'collect', owner: 'nobody' });
-    expect(nextFor(node.turn(), 'reclaim', decidedCell({ holdings: [reserve] }))).toBe('done');
+    expect(describeNextStep(node.turn(), 'reclaim', decidedCell({ holdings: [reserve] }))).toBe(
+      'done',
+    );
   });
 });
 
 describe("unpublished records in a silent owner's register", () => {
-  const record = granted('10.0.1.0/26', owner, root);
+  const record = grantRecord('10.0.1.0/26', owner, root);
 
   it('are published before the recovery continues', () => {
     const node = heir();
-    const next = nextFor(node.turn(), 'settle', decidedCell({ unpublished: [record] }));
+    const next = describeNextStep(node.turn(), 'settle', decidedCell({ unpublished: [record] }));
     expect(next).toBe('wait: the records that its owner had not published must be stored first');
     expect(node.queue).toEqual([{ kind: 'publish', entries: [record] }]);
   });
 
   it('are removed from the register once they are in the set', () => {
     const node = heir();
-    node.learns(record);
-    expect(nextFor(node.turn(), 'settle', decidedCell({ unpublished: [record] }))).toBe(
+    node.receiveGossip(record);
+    expect(describeNextStep(node.turn(), 'settle', decidedCell({ unpublished: [record] }))).toBe(
       'write published',
     );
   });
@@ -145,7 +156,7 @@ describe("a grant to this node in a silent owner's outbox", () => {
 
   it("is first accepted into this node's register", () => {
     const node = heir();
-    expect(nextFor(node.turn(), 'collect', held)).toBe(
+    expect(describeNextStep(node.turn(), 'collect', held)).toBe(
       'wait: accepted grants must be written first',
     );
     expect(node.queue).toMatchObject([{ change: { kind: 'accept', from: owner, counter: 1 } }]);
@@ -153,24 +164,24 @@ describe("a grant to this node in a silent owner's outbox", () => {
 
   it('is removed from the outbox once it is accepted and published', () => {
     const node = heir();
-    nextFor(node.turn(), 'collect', held);
-    node.waits(1);
+    describeNextStep(node.turn(), 'collect', held);
+    node.advance(1);
     expect(node.estate.in).toEqual({ x: 1 });
-    expect(nextFor(node.turn(), 'collect', held)).toBe('write acknowledged');
+    expect(describeNextStep(node.turn(), 'collect', held)).toBe('write acknowledged');
   });
 
   it('is left for the owner to deliver if the owner returns', () => {
     const node = heir();
     node.receive(owner, { type: 'collect', owner: 'nobody' });
-    expect(nextFor(node.turn(), 'collect', held)).toBe('done');
+    expect(describeNextStep(node.turn(), 'collect', held)).toBe('done');
   });
 });
 
 describe("a grant to another member in a silent owner's outbox", () => {
   it("is not taken back before the departed recipient's grant counter has been read", () => {
     const node = heir();
-    node.learns(ended('z'));
-    const next = nextFor(
+    node.receiveGossip(sealProof('z'));
+    const next = describeNextStep(
       node.turn(),
       'settle',
       decidedCell({ outbox: [onItsWay('z')], out: { z: 1 } }),
@@ -179,7 +190,7 @@ describe("a grant to another member in a silent owner's outbox", () => {
   });
 
   it('is left alone if its recipient has not departed', () => {
-    const next = nextFor(
+    const next = describeNextStep(
       heir().turn(),
       'settle',
       decidedCell({ outbox: [onItsWay('z')], out: { z: 1 } }),
@@ -192,9 +203,9 @@ describe('the guardians of a silent owner', () => {
   /** The next step with these reachable members and these guardians. */
   const next = (inReach: readonly string[], ...guardians: readonly string[]): string => {
     const node = heir(setOf(2, ...guardians));
-    node.learns(...announced('g', ...inReach));
-    node.meets(...inReach);
-    return nextFor(node.turn(), 'settle', decidedCell());
+    node.receiveGossip(...announcements('g', ...inReach));
+    node.connect(...inReach);
+    return describeNextStep(node.turn(), 'settle', decidedCell());
   };
 
   it('change if one of them is lost', () => {
@@ -211,35 +222,41 @@ describe('the guardians of a silent owner', () => {
 });
 
 it('a donor drops a grant from its outbox after reading that the silent recipient had accepted it', () => {
-  const record = granted('10.0.1.0/26', owner);
+  const record = grantRecord('10.0.1.0/26', owner);
   const outbox = [{ to: owner, counter: 1, record }];
-  const node = running({ past: { out: { x: 1 }, outbox } });
-  node.learns(...announced('a', owner), record, guarded(owner, setOf(2, 'a', 'h', 'i')));
-  expect(nextFor(node.turn(), 'lookUp', decidedCell({ in: { a: 1 } }))).toBe('done');
+  const node = bootedNode({ past: { out: { x: 1 }, outbox } });
+  node.receiveGossip(
+    ...announcements('a', owner),
+    record,
+    guardiansProof(owner, setOf(2, 'a', 'h', 'i')),
+  );
+  expect(describeNextStep(node.turn(), 'lookUp', decidedCell({ in: { a: 1 } }))).toBe('done');
   const change = { kind: 'acknowledged', to: owner, counter: 1 };
   expect(node.queue).toEqual([{ kind: 'change', change }]);
 });
 
 it('an heir publishes its own grant that the silent owner had accepted', () => {
-  const record = granted('10.0.1.0/26', owner);
-  const node = running({ past: { out: { x: 1 }, outbox: [{ to: owner, counter: 1, record }] } });
-  node.learns(guarded(owner, setOf(2, 'a', 'h', 'i')));
-  nextFor(node.turn(), 'reclaim', decidedCell({ in: { a: 1 } }));
+  const record = grantRecord('10.0.1.0/26', owner);
+  const node = bootedNode({ past: { out: { x: 1 }, outbox: [{ to: owner, counter: 1, record }] } });
+  node.receiveGossip(guardiansProof(owner, setOf(2, 'a', 'h', 'i')));
+  describeNextStep(node.turn(), 'reclaim', decidedCell({ in: { a: 1 } }));
   expect(node.queue).toContainEqual({ kind: 'publish', entries: [record] });
 });
 
 it('a guardian stops settling grants when the owner returns', () => {
   const node = heir();
-  node.learns(ended('z'));
+  node.receiveGossip(sealProof('z'));
   node.receive(owner, { type: 'collect', owner: 'nobody' });
-  expect(nextFor(node.turn(), 'settle', decidedCell({ outbox: [onItsWay('z')] }))).toBe('done');
+  expect(describeNextStep(node.turn(), 'settle', decidedCell({ outbox: [onItsWay('z')] }))).toBe(
+    'done',
+  );
 });
 
 it('a recipient collects the grant of a forgotten owner that is still connected', () => {
   const node = heir();
-  node.learns(ended(owner));
-  node.meets(owner);
-  nextFor(node.turn(), 'collect', decidedCell({ outbox: [onItsWay('a')] }));
+  node.receiveGossip(sealProof(owner));
+  node.connect(owner);
+  describeNextStep(node.turn(), 'collect', decidedCell({ outbox: [onItsWay('a')] }));
   expect(node.queue).toMatchObject([{ change: { kind: 'accept', from: owner } }]);
 });
 
@@ -247,26 +264,26 @@ it('a guardian publishes a grant that a dead recipient had accepted', () => {
   const node = heir();
   const entry = onItsWay('z');
   sliceOf(node.turn().state, 'recovery').accepted.set('z', { [owner]: 1 });
-  nextFor(node.turn(), 'settle', decidedCell({ outbox: [entry] }));
+  describeNextStep(node.turn(), 'settle', decidedCell({ outbox: [entry] }));
   expect(node.queue).toEqual([{ kind: 'publish', entries: [entry.record] }]);
 });
 
 it('a guardian settles other grants while a grant to itself has to wait', () => {
   const node = heir();
   const other = onItsWay('z');
-  node.learns(other.record);
+  node.receiveGossip(other.record);
   sliceOf(node.turn().state, 'recovery').accepted.set('z', { [owner]: 1 });
-  const early = { to: 'a', counter: 2, record: granted('10.0.130.0/26', 'a', before.body) };
-  expect(nextFor(node.turn(), 'settle', decidedCell({ outbox: [early, other] }))).toBe(
+  const early = { to: 'a', counter: 2, record: grantRecord('10.0.130.0/26', 'a', before.body) };
+  expect(describeNextStep(node.turn(), 'settle', decidedCell({ outbox: [early, other] }))).toBe(
     'write acknowledged',
   );
 });
 
 it('a guardian that has left does not try to accept a grant', () => {
   const node = new TestNode({ past: { holdings: [], sealed: true } });
-  node.knows(before, guarded(owner, setOf(2, 'a', 'h', 'i')), ended('a'));
+  node.preload(before, guardiansProof(owner, setOf(2, 'a', 'h', 'i')), sealProof('a'));
   node.clock.nowMs += 3_600_000;
-  const next = nextFor(node.turn(), 'settle', decidedCell({ outbox: [onItsWay('a')] }));
+  const next = describeNextStep(node.turn(), 'settle', decidedCell({ outbox: [onItsWay('a')] }));
   expect([next, node.queue]).toEqual(['wait: the last grant that a accepted', []]);
 });
 
@@ -275,7 +292,7 @@ it('a guardian refuses to seal if the durable addresses do not fit the register 
   Object.defineProperty(turn.env.replica, 'levels', { value: { needed: inheritanceLevel } });
   const holdings = [{ ...committed, durableKeys: `${durableKey('laptop')}:5` }];
   const decided = decidedCell({ holdings, durableSerial: 1 });
-  expect(nextFor(turn, 'forget', decided)).toBe('write seal');
+  expect(describeNextStep(turn, 'forget', decided)).toBe('write seal');
   Object.assign(estateOf(turn.state), { holdings: new Array(maxHoldings - 1).fill(reserve) });
-  expect(nextFor(turn, 'forget', decided)).toMatch(/^refused: .* do not fit on /);
+  expect(describeNextStep(turn, 'forget', decided)).toMatch(/^refused: .* do not fit on /);
 });

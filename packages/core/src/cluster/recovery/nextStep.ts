@@ -20,23 +20,23 @@ import { applyChange, type Change, type Estate, reclaimBodies } from '../../esta
 import { estateBytes } from '../../register/estateBytes.ts';
 import { maxEstateBytes } from '../../register/estateRules.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
-import { hasCapacityFor, ownStamp } from '../exchange/index.ts';
+import { generationStamp, hasCapacityFor } from '../exchange/index.ts';
 import { inheritHoldDown } from '../guarding/index.ts';
-import { isDurableInheritable, isOwnSealed, isSilent } from '../members/index.ts';
-import { canTake, replacement, substitution } from '../register/index.ts';
+import { isDurableInheritable, isLongSilent, isOwnSealed } from '../members/index.ts';
+import { hasOwnQuorum, planReplacement, planSubstitution } from '../register/index.ts';
 import { estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
-import { maySealVacated, mayTakeFromDeleted } from './away.ts';
+import { mayReclaimDeleted, maySealVacated } from './away.ts';
 import { maxBackoffMs, type NextStep } from './cases.ts';
-import { endGrants } from './endGrants.ts';
+import { settleGrants } from './endGrants.ts';
 import {
+  awaitedGuardians,
   forgetRefusal,
   hasValidOrder,
+  missingOrderRefusal,
   sealProblem,
-  unanswered,
-  unordered,
 } from './forgetProblems.ts';
-import { reclaimRequested } from './handOut.ts';
-import { certified, fetchOurs, isBack, noteAccepted } from './ours.ts';
+import { reclaimRequestedBlocks } from './handOut.ts';
+import { collectOwnTransfers, isOwnerBack, recordAcceptedGrants, withCertificate } from './ours.ts';
 import { publishUnpublished } from './unpublished.ts';
 
 /** Returns the next step of a recovery case. Also queues the writes that the case needs on this node. */
@@ -46,33 +46,37 @@ export function nextStep(
   decided: DecidedCell<Estate>,
 ): NextStep {
   const read = { owner: recovery.owner, epoch: recovery.proposing.proposer.set.epoch, decided };
-  noteAccepted(turn, read);
+  recordAcceptedGrants(turn, read);
   if (recovery.kind === 'lookUp') return { kind: 'done' };
   const { value } = decided.cell;
-  const taken = takeOver(turn, recovery, value) ?? reclaimRequested(turn, recovery, value);
-  const before = taken ?? publishFirst(turn, value);
-  if (before !== undefined) return before;
-  const own = fetchOurs(turn, read);
-  if (own?.kind === 'write') return own;
-  const withVotes = (record: SignedRecord): SignedRecord => certified(read, record);
-  const others = (): NextStep | undefined => {
-    const ending = endGrants(turn, value, withVotes);
-    if (ending?.kind === 'write') return ending;
+  const reclaimStep =
+    sealOrReclaim(turn, recovery, value) ?? reclaimRequestedBlocks(turn, recovery, value);
+  const firstStep = reclaimStep ?? publishPendingRecords(turn, value);
+  if (firstStep !== undefined) return firstStep;
+  const collectStep = collectOwnTransfers(turn, read);
+  if (collectStep?.kind === 'write') return collectStep;
+  const attachVotes = (record: SignedRecord): SignedRecord => withCertificate(read, record);
+  const settleOthers = (): NextStep | undefined => {
+    const settleStep = settleGrants(turn, value, attachVotes);
+    if (settleStep?.kind === 'write') return settleStep;
     // Replace unreachable guardians first: the register could lose its quorum while a grant is waited for.
-    const move = own === undefined ? substitute(turn, recovery, value) : undefined;
-    if (move !== undefined) return move;
+    const substitution =
+      collectStep === undefined ? substituteGuardians(turn, recovery, value) : undefined;
+    if (substitution !== undefined) return substitution;
     // Stop waiting for unfinished grants once the backoff has reached its limit. This node may never learn whether
     // their recipients accepted them, and must still replace guardians that want to leave.
-    const isHopeless = ending?.kind === 'wait' && recovery.pauseMs >= maxBackoffMs(turn);
-    return ending !== undefined && !isHopeless ? ending : (replace(turn, recovery) ?? ending);
+    const isWaitExhausted = settleStep?.kind === 'wait' && recovery.pauseMs >= maxBackoffMs(turn);
+    return settleStep !== undefined && !isWaitExhausted
+      ? settleStep
+      : (replaceGuardians(turn, recovery) ?? settleStep);
   };
-  const next = isBack(turn, recovery.owner) ? undefined : others();
+  const next = isOwnerBack(turn, recovery.owner) ? undefined : settleOthers();
   // Finish other grants and replace guardians (cases 5 and 6) before waiting for a transfer to this node. That transfer
   // may depend on a record in the same outbox that is addressed to another member.
-  if (own !== undefined && (next === undefined || next.kind === 'wait')) return own;
+  if (collectStep !== undefined && (next === undefined || next.kind === 'wait')) return collectStep;
   return (
     next ??
-    untilTaken(turn, recovery, value) ??
+    waitForHeir(turn, recovery, value) ??
     sealVacated(turn, recovery, value) ?? { kind: 'done', ...heirOf(turn, recovery, decided) }
   );
 }
@@ -81,7 +85,7 @@ export function nextStep(
  * Keeps a repeated forget waiting until the heir has accepted the space. The space is unusable until then, so the
  * forget must not report success.
  */
-function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): NextStep | undefined {
+function waitForHeir(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): NextStep | undefined {
   const { registers } = turn.env.replica;
   const heir = outbox.find(({ to }) => to !== turn.state.member && !registers.isGone(to))?.to;
   if (kind !== 'forget' || heir === undefined) return undefined;
@@ -89,19 +93,19 @@ function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): Nex
 }
 
 /** Returns the step that seals the register of a member being forgotten, or reclaims a silent member's reserve. */
-function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
+function sealOrReclaim(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
   const { state, env } = turn;
   if (estate.sealed) return undefined;
   const isForget = recovery.kind === 'forget';
-  const isSilentOne = recovery.kind === 'reclaim' && isSilent(turn, recovery.owner);
-  const mayReclaim = isSilentOne && canTake(state) && !isOwnSealed(turn);
-  if (!isForget && !mayReclaim && !mayTakeFromDeleted(turn, recovery.owner)) return undefined;
+  const isOwnerSilent = recovery.kind === 'reclaim' && isLongSilent(turn, recovery.owner);
+  const mayReclaim = isOwnerSilent && hasOwnQuorum(state) && !isOwnSealed(turn);
+  if (!isForget && !mayReclaim && !mayReclaimDeleted(turn, recovery.owner)) return undefined;
   const problem = isForget ? sealProblem(turn, recovery) : undefined;
   if (problem !== undefined) return { kind: 'refused', reason: problem };
-  const first = isForget ? awaitContactReports(turn, recovery) : undefined;
-  if (first !== undefined) return first;
+  const waitStep = isForget ? awaitContactReports(turn, recovery) : undefined;
+  if (waitStep !== undefined) return waitStep;
   if (isForget && !hasValidOrder(turn, recovery))
-    return { kind: 'refused', reason: unordered(turn, recovery.owner) };
+    return { kind: 'refused', reason: missingOrderRefusal(turn, recovery.owner) };
   const count = isForget ? durableCount(estate) : 0;
   const keepsDurable = count > 0 && !recovery.releaseDurable && isDurableInheritable(env);
   if (!keepsDurable && !isReleaseConfirmed(count, recovery.releaseDurable))
@@ -118,12 +122,12 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
     to: state.member,
     counter: (estate.out[state.member] ?? 0) + 1,
     records: bodies.map((body) => signRecord(env.signer, body)),
-    ...ownStamp(turn),
+    ...generationStamp(turn),
     ...(count > 0 && (keepsDurable ? { keepsDurable } : { releaseDurable: count })),
     ...(recovery.now ? { now: true } : {}),
     ...(recovery.order === undefined ? {} : { order: recovery.order }),
   };
-  if (keepsDurable && !canCarry(turn, estate, change)) {
+  if (keepsDurable && !durableAddressesFit(turn, estate, change)) {
     const args = { member: recovery.owner, heir: state.member, count };
     return { kind: 'refused', reason: forgetRefusal('heir-full', args) };
   }
@@ -134,8 +138,8 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
 function sealVacated(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
   const { state, env } = turn;
   if (!maySealVacated(turn, estate) || sealProblem(turn, recovery) !== undefined) return undefined;
-  const first = awaitContactReports(turn, recovery);
-  if (first !== undefined) return first;
+  const waitStep = awaitContactReports(turn, recovery);
+  if (waitStep !== undefined) return waitStep;
   const bodies = reclaimBodies(estate, state.network, state.member, 'seal');
   inheritHoldDown(turn, estate, bodies);
   const seal: Change = {
@@ -143,13 +147,13 @@ function sealVacated(turn: Turn, recovery: RecoveryCase, estate: Estate): NextSt
     to: state.member,
     counter: (estate.out[state.member] ?? 0) + 1,
     records: bodies.map((body) => signRecord(env.signer, body)),
-    ...ownStamp(turn),
+    ...generationStamp(turn),
   };
   return { kind: 'write', changes: [seal] };
 }
 
 /** True if the durable addresses fit both the sealed register's outbox and this node's register. */
-function canCarry({ state }: Turn, estate: Estate, seal: Change): boolean {
+function durableAddressesFit({ state }: Turn, estate: Estate, seal: Change): boolean {
   const sealed = applyChange(estate, seal);
   if (sealed.ok && estateBytes(sealed.value).length > maxEstateBytes) return false;
   return hasCapacityFor(estateOf(state), estate.holdings);
@@ -161,7 +165,7 @@ function canCarry({ state }: Turn, estate: Estate, seal: Change): boolean {
  */
 function awaitContactReports(turn: Turn, recovery: RecoveryCase): NextStep | undefined {
   const { state, env } = turn;
-  const missing = unanswered(turn, recovery);
+  const missing = awaitedGuardians(turn, recovery);
   recovery.waitsSinceMs = missing.length > 0 ? (recovery.waitsSinceMs ?? env.nowMs) : undefined;
   const { waitsSinceMs, owner } = recovery;
   if (waitsSinceMs === undefined) return undefined;
@@ -173,7 +177,7 @@ function awaitContactReports(turn: Turn, recovery: RecoveryCase): NextStep | und
 }
 
 /** Publishes the estate's unpublished records, then drops them from the register. */
-function publishFirst(turn: Turn, estate: Estate): NextStep | undefined {
+function publishPendingRecords(turn: Turn, estate: Estate): NextStep | undefined {
   if (estate.unpublished === undefined) return undefined;
   const change = publishUnpublished(turn, estate);
   if (change !== undefined) return { kind: 'write', changes: [change] };
@@ -187,16 +191,20 @@ function publishFirst(turn: Turn, estate: Estate): NextStep | undefined {
  * Returns the step that replaces unreachable guardians before the reclaim delay has passed. A `forget` skips this step,
  * because guardians of release 0.1.1 vote for a replacement only after that delay.
  */
-function substitute(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
+function substituteGuardians(
+  turn: Turn,
+  recovery: RecoveryCase,
+  estate: Estate,
+): NextStep | undefined {
   const { kind, owner, proposing } = recovery;
   if (kind === 'forget' || (estate.sealed && estate.outbox.length === 0)) return undefined;
-  const members = substitution(turn, owner, proposing.proposer.set);
+  const members = planSubstitution(turn, owner, proposing.proposer.set);
   return members === undefined ? undefined : { kind: 'move', members };
 }
 
 /** Returns the step that replaces departed or long-unreachable guardians. It needs a quorum of the current ones. */
-function replace(turn: Turn, { owner, proposing }: RecoveryCase): NextStep | undefined {
-  const members = replacement(turn, owner, proposing.proposer.set);
+function replaceGuardians(turn: Turn, { owner, proposing }: RecoveryCase): NextStep | undefined {
+  const members = planReplacement(turn, owner, proposing.proposer.set);
   return members === undefined ? undefined : { kind: 'move', members };
 }
 
@@ -211,6 +219,6 @@ export function heirOf(
 ): { readonly heir?: MemberId } {
   const { state } = turn;
   if (kind !== 'forget') return {};
-  const isOurs = (decided.cell.value.out[state.member] ?? 0) > 0;
-  return isOurs ? { heir: state.member } : {};
+  const isSelfHeir = (decided.cell.value.out[state.member] ?? 0) > 0;
+  return isSelfHeir ? { heir: state.member } : {};
 }

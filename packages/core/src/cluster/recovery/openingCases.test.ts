@@ -2,33 +2,39 @@ import { expect, it } from 'vitest';
 import type { Estate } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { type AcceptorRecord, bornRecord } from '../../register/index.ts';
-import { rulesOf } from '../guarding/index.ts';
-import { announced, ended, granted, guarded, network } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
+import { registerRules } from '../guarding/index.ts';
+import {
+  announcements,
+  grantRecord,
+  guardiansProof,
+  network,
+  sealProof,
+} from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
 import { sliceOf } from '../state/index.ts';
-import { beginAnew, dropRecovery, startRecovery } from './cases.ts';
-import { decidedCell, kindOf, opened, owner } from './testCase.ts';
+import { dropRecovery, restartRecovery, startRecovery } from './cases.ts';
+import { decidedCell, openCase, openCaseKind, owner } from './testCase.ts';
 import { checkGuardedRegisters } from './watchKept.ts';
-import { recoveriesDue } from './work.ts';
+import { advanceRecoveries } from './work.ts';
 
 const tuning = { heartbeatMs: 1_000, reclaimMs: 10_000 };
 const set = setOf(2, 'a', 'h', 'i');
 
 function grantTo(to: string): Partial<Estate> {
-  return { out: { [to]: 1 }, outbox: [{ to, counter: 1, record: granted('10.0.1.0/26', to) }] };
+  return { out: { [to]: 1 }, outbox: [{ to, counter: 1, record: grantRecord('10.0.1.0/26', to) }] };
 }
 
 /** A running guardian that stores this estate of the owner. */
 function guardian(estate: Partial<Estate>, more: Partial<AcceptorRecord<Estate>> = {}): TestNode {
   const node = new TestNode({ tuning });
   const record = bornRecord(
-    rulesOf(node.turn()),
+    registerRules(node.turn()),
     owner,
     { member: 'a', store: 'sa' },
     decidedCell(estate).cell,
     set.epoch,
   );
-  node.knows(guarded(owner, set));
+  node.preload(guardiansProof(owner, set));
   node.start({ isAlone: true, acceptors: [{ ...record, set, ...more }] });
   return node;
 }
@@ -38,13 +44,13 @@ function caseAfter(node: TestNode, heartbeats: number): string | undefined {
   node.clock.nowMs += heartbeats * tuning.heartbeatMs;
   dropRecovery(node.turn());
   checkGuardedRegisters(node.turn());
-  return kindOf(node.turn());
+  return openCaseKind(node.turn());
 }
 
 it('a guardian stops watching an owner once a later epoch is proven', () => {
   const node = guardian(grantTo('a'));
   expect(caseAfter(node, 5)).toBe('collect');
-  node.knows(
+  node.preload(
     proofOf(network, certificateOf({ network, owner, set, next: setOf(3, 'h', 'i', 'j') })),
   );
   expect(caseAfter(node, 1)).toBe(undefined);
@@ -58,7 +64,7 @@ it('a guardian that has stopped voting acts on its copy only once per reclaim de
 it('a guardian that missed the seal reads the register', () => {
   const node = guardian({});
   expect(caseAfter(node, 10)).toBe(undefined);
-  node.knows(ended(owner));
+  node.preload(sealProof(owner));
   expect(caseAfter(node, 10)).toBe('settle');
 });
 
@@ -69,21 +75,21 @@ it('a guardian acts on an unpublished seal although the owner is in contact', ()
 
 it('a guardian that reaches few members still settles the grants of a dead owner', () => {
   const node = guardian(grantTo('z'));
-  node.knows(...announced('a', 'h', 'i', owner), ended('z'));
+  node.preload(...announcements('a', 'h', 'i', owner), sealProof('z'));
   expect([caseAfter(node, 5), caseAfter(node, 5)]).toEqual([undefined, 'settle']);
 });
 
 it('a donor reads the register of a dead recipient once per reclaim delay', () => {
-  const node = running({ tuning, past: grantTo(owner) });
-  node.knows(guarded(owner, set));
+  const node = bootedNode({ tuning, past: grantTo(owner) });
+  node.preload(guardiansProof(owner, set));
   expect([10, 5, 5].map((each) => caseAfter(node, each))).toEqual(['lookUp', undefined, 'lookUp']);
 });
 
 it('a forwarded forget adopts the signed order of a repeated command', () => {
-  const node = running();
-  node.knows(guarded(owner, setOf(2, 'h', 'i', 'j')));
+  const node = bootedNode();
+  node.preload(guardiansProof(owner, setOf(2, 'h', 'i', 'j')));
   startRecovery(node.turn(), owner, 'forget');
-  opened(node.turn(), 'forget');
+  openCase(node.turn(), 'forget');
   expect(sliceOf(node.turn().state, 'recovery').errands.get(owner)?.order).toBeDefined();
 });
 
@@ -95,11 +101,11 @@ it('a forget keeps its options when this node stops being a guardian', () => {
   const recovery = recoveries.get(owner);
   if (recovery === undefined) throw new Error('no case was opened');
   recovery.operators.add('a');
-  node.knows(
+  node.preload(
     proofOf(network, certificateOf({ network, owner, set, next: setOf(3, 'h', 'i', 'j') })),
   );
-  beginAnew(node.turn(), recovery);
+  restartRecovery(node.turn(), recovery);
   node.clock.nowMs = recovery.nextAtMs ?? 0;
-  recoveriesDue(node.turn());
+  advanceRecoveries(node.turn());
   expect(errands.get(owner)).toMatchObject(options);
 });

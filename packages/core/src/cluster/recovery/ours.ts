@@ -13,16 +13,16 @@ import {
   encodeCertificate,
   silentHeartbeats,
 } from '../../register/index.ts';
-import { isPublishing, publishProof } from '../guarding/index.ts';
-import { isAway, isOwnSealed, silentMs } from '../members/index.ts';
-import { isInSet } from '../replication/index.ts';
+import { isPublishingProof, publishProof } from '../guarding/index.ts';
+import { isAbsentDuringDrain, isOwnSealed, silentMs } from '../members/index.ts';
+import { isInReplica } from '../replication/index.ts';
 import { estateOf, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isAcknowledging } from '../writes/index.ts';
+import { isAcknowledging, queueIntent } from '../writes/index.ts';
 import type { NextStep } from './cases.ts';
-import { collect, ensureInSet } from './takeIn.ts';
+import { acceptTransfers, ensureInReplica } from './takeIn.ts';
 
 /** A register as a quorum of its guardians decided it. */
-export interface Read {
+export interface RegisterRead {
   readonly owner: MemberId;
   readonly epoch: number;
   readonly decided: DecidedCell<Estate>;
@@ -32,14 +32,16 @@ export interface Read {
  * True for an owner that is in contact again, and so finishes its own grants and replaces its own guardians. A
  * connection is not enough: an owner in quarantine is connected, but sends nothing and does neither.
  */
-export function isBack(turn: Turn, owner: MemberId): boolean {
+export function isOwnerBack(turn: Turn, owner: MemberId): boolean {
   const { heartbeatMs } = turn.state.tuning;
   const isInContact = silentMs(turn, owner) < silentHeartbeats * heartbeatMs;
-  return isInContact && !isAway(turn, owner) && !turn.env.replica.registers.isGone(owner);
+  return (
+    isInContact && !isAbsentDuringDrain(turn, owner) && !turn.env.replica.registers.isGone(owner)
+  );
 }
 
 /** Records which grants the owner has accepted. Those from this node are published, and dropped from its outbox. */
-export function noteAccepted(turn: Turn, { owner, decided }: Read): void {
+export function recordAcceptedGrants(turn: Turn, { owner, decided }: RegisterRead): void {
   const { member } = turn.state;
   const { value } = decided.cell;
   // A sealed register's counters are final, and are kept with the proof in `endedRegisters` instead.
@@ -49,9 +51,9 @@ export function noteAccepted(turn: Turn, { owner, decided }: Read): void {
     (entry) => entry.to === owner && entry.counter <= accepted,
   );
   if (entries.length === 0 || isAcknowledging(turn.state, owner, accepted)) return;
-  for (const { record } of entries) ensureInSet(turn, record);
+  for (const { record } of entries) ensureInReplica(turn, record);
   const change = { kind: 'acknowledged' as const, to: owner, counter: accepted };
-  intend(turn, { kind: 'change', change });
+  queueIntent(turn, { kind: 'change', change });
 }
 
 /**
@@ -59,25 +61,29 @@ export function noteAccepted(turn: Turn, { owner, decided }: Read): void {
  * reclaims need fetching. A sealed node accepts nothing: other guardians finish those grants by reading the sealed
  * node's register.
  */
-export function fetchOurs(turn: Turn, read: Read): NextStep | undefined {
+export function collectOwnTransfers(turn: Turn, read: RegisterRead): NextStep | undefined {
   const { owner, decided } = read;
   const { member } = turn.state;
   const entries = decided.cell.value.outbox.filter(({ to }) => to === member);
-  const isIts = isBack(turn, owner) && entries.every(({ record }) => record.body.kind === 'grant');
-  if (entries.length === 0 || isIts || isOwnSealed(turn)) return undefined;
-  const withVotes = (record: SignedRecord): SignedRecord => certified(read, record);
-  const left = collect(turn, owner, entries, withVotes);
+  const ownerDelivers =
+    isOwnerBack(turn, owner) && entries.every(({ record }) => record.body.kind === 'grant');
+  if (entries.length === 0 || ownerDelivers || isOwnSealed(turn)) return undefined;
+  const attachVotes = (record: SignedRecord): SignedRecord => withCertificate(read, record);
+  const waitReason = acceptTransfers(turn, owner, entries, attachVotes);
   const counter = estateOf(turn.state).in[owner] ?? 0;
   const accepted = entries.filter((entry) => entry.counter <= counter);
-  const isDone = accepted.every(({ record }) => isInSet(turn, withVotes(record)));
-  if (left !== undefined && (accepted.length === 0 || !isDone)) {
-    return { kind: 'wait', reason: left };
+  const isDone = accepted.every(({ record }) => isInReplica(turn, attachVotes(record)));
+  if (waitReason !== undefined && (accepted.length === 0 || !isDone)) {
+    return { kind: 'wait', reason: waitReason };
   }
   return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter }] };
 }
 
 /** Attaches the guardians' votes to a reclaim record, as its proof. A grant needs only its signature. */
-export function certified({ owner, epoch, decided }: Read, record: SignedRecord): SignedRecord {
+export function withCertificate(
+  { owner, epoch, decided }: RegisterRead,
+  record: SignedRecord,
+): SignedRecord {
   if (record.body.kind !== 'reclaim' || decided.votes === undefined) return record;
   const { ballot, cell, votes } = decided;
   const certificate = certify(owner, epoch, { ballot, cell, votes }, recordId(record.body));
@@ -87,7 +93,7 @@ export function certified({ owner, epoch, decided }: Read, record: SignedRecord)
 }
 
 /** Records the final grant counters of a sealed register, and publishes the proof of its seal. */
-export function noteEnd(turn: Turn, { owner, epoch, decided }: Read): void {
+export function recordSeal(turn: Turn, { owner, epoch, decided }: RegisterRead): void {
   const { state, env } = turn;
   const { ballot, cell, votes = [] } = decided;
   const certificate = certify(owner, epoch, { ballot, cell, votes });
@@ -102,6 +108,6 @@ export function noteEnd(turn: Turn, { owner, epoch, decided }: Read): void {
       certificate: bytes,
     });
   }
-  if (env.replica.registers.isGone(owner) || isPublishing(state, owner)) return;
+  if (env.replica.registers.isGone(owner) || isPublishingProof(state, owner)) return;
   publishProof(turn, owner, bytes);
 }

@@ -8,16 +8,16 @@ import type { Estate } from '../../estate/index.ts';
 import { estateRules } from '../../register/index.ts';
 import { latestAcceptor } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { granted, network } from '../reducer/testEntries.ts';
+import { grantRecord, network } from '../reducer/testEntries.ts';
 
 const byzantine = 'c';
 
 /** Makes all guardians of the Byzantine member accept this as its estate. */
 function poison(cluster: TestCluster, change: (estate: Estate) => Estate): void {
   const rules = estateRules(network, fakeSigner(byzantine), fakeVerify);
-  const { epoch, members } = cluster.of(byzantine).estate.guardians;
+  const { epoch, members } = cluster.node(byzantine).estate.guardians;
   for (const { member } of members) {
-    const kept = latestAcceptor(cluster.of(member).turn().state, byzantine)?.record;
+    const kept = latestAcceptor(cluster.node(member).turn().state, byzantine)?.record;
     if (kept?.accepted === undefined) throw new Error(`${member} does not keep the register`);
     const { version, value } = kept.accepted.cell;
     const ballot = { counter: kept.promised.counter + 9, proposer: byzantine, bootNonce: 'start1' };
@@ -39,16 +39,16 @@ function poison(cluster: TestCluster, change: (estate: Estate) => Estate): void 
   }
 }
 
-type Said = Extract<Parameters<TestCluster['does']>[1], { type: 'message' }>['message'];
+type Said = Extract<Parameters<TestCluster['apply']>[1], { type: 'message' }>['message'];
 
 function tells(cluster: TestCluster, to: MemberId, message: Said): readonly string[] {
-  return cluster.does(to, { type: 'message', from: byzantine, message });
+  return cluster.apply(to, { type: 'message', from: byzantine, message });
 }
 
 /** The target's effects after the Byzantine member has asked it to collect a grant. */
 function lookedUp(cluster: TestCluster, target: MemberId): readonly string[] {
   const done = tells(cluster, target, { type: 'collect', owner: byzantine });
-  return [...done, ...cluster.pass(30_000, target)];
+  return [...done, ...cluster.advance(30_000, target)];
 }
 
 /** A reclaim record for part of the Byzantine member's space. */
@@ -63,11 +63,11 @@ function takenOver(estate: Estate, owner: MemberId, prefix: string): SignedRecor
 describe("a node that reads a Byzantine owner's register", () => {
   it('ignores a record with an invalid signature, and keeps running', () => {
     const cluster = new TestCluster(['a', 'b', byzantine, 'd', 'e']);
-    const forged = { ...granted('10.0.3.0/26', 'b'), signature: new Uint8Array(64) };
+    const forged = { ...grantRecord('10.0.3.0/26', 'b'), signature: new Uint8Array(64) };
     poison(cluster, (estate) => ({ ...estate, unpublished: [forged] }));
     lookedUp(cluster, 'b');
-    expect(cluster.of('b').replica.view.status(recordId(forged.body))).toBeUndefined();
-    expect(cluster.of('b').isBooted).toBe(true);
+    expect(cluster.node('b').replica.view.status(recordId(forged.body))).toBeUndefined();
+    expect(cluster.node('b').isBooted).toBe(true);
   });
 
   it.each([
@@ -75,19 +75,19 @@ describe("a node that reads a Byzantine owner's register", () => {
     ['of less than a block', 30, undefined],
   ])('refuses a transfer %s, and raises an alarm', (_what, length, signature) => {
     const cluster = new TestCluster(['a', 'b', byzantine, 'd', 'e']);
-    const { estate } = cluster.of(byzantine);
+    const { estate } = cluster.node(byzantine);
     const [start] = estate.holdings[0]?.prefix.split('/') ?? [];
     const signed = takenOver(estate, 'b', `${start}/${length}`);
     const record = signature === undefined ? signed : { ...signed, signature };
     const counter = (estate.out['b'] ?? 0) + 1;
-    const before = cluster.of('b').holds;
+    const before = cluster.node('b').holdings;
     poison(cluster, (value) => ({
       ...value,
       out: { ...value.out, b: counter },
       outbox: [{ to: 'b', counter, record }],
     }));
     lookedUp(cluster, 'b');
-    expect(cluster.of('b').holds).toEqual(before);
-    expect(cluster.of('b').alarms).toEqual(['dispute']);
+    expect(cluster.node('b').holdings).toEqual(before);
+    expect(cluster.node('b').alarms).toEqual(['dispute']);
   });
 });

@@ -6,11 +6,16 @@ import { signOrder } from '../../entries/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Effect, Errand } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { ended, founder, granted, network, pool } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { founder, grantRecord, network, pool, sealProof } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import type { RecoveryCase, Turn } from '../state/index.ts';
 import { startRecovery } from './cases.ts';
-import { failReadRequests, notifyOperators, onForwardedRequest, serve } from './serving.ts';
+import {
+  answerReadRequests,
+  failReadRequests,
+  notifyOperators,
+  onForwardedRequest,
+} from './serving.ts';
 import { decidedCell, owner } from './testCase.ts';
 
 const read: Errand = { want: 'read', accepted: 0 };
@@ -40,26 +45,26 @@ function asked(turn: Turn, of: MemberId, forwarded: Errand): readonly string[] {
 function guardian(): TestNode {
   const cluster = new TestCluster(['a', 'b', 'c']);
   cluster.down('b');
-  return cluster.of('a');
+  return cluster.node('a');
 }
 
 describe('a forwarded request', () => {
   it('fails at once on a node that is not a guardian, is quarantined or has not booted', () => {
     const expected = ['d: failed: a is not a guardian of its register'];
-    expect(asked(running().turn(), 'b', read)).toEqual(expected);
+    expect(asked(bootedNode().turn(), 'b', read)).toEqual(expected);
     const node = guardian();
-    node.take({ type: 'wiped', pool: pool.name, prefix: '10.0.0.0/26', lost: 'notes' });
+    node.applyRaw({ type: 'wiped', pool: pool.name, prefix: '10.0.0.0/26', lost: 'notes' });
     expect(asked(node.turn(), 'b', read)).toEqual(expected);
     node.start();
     expect(asked(node.turn(), 'b', read)).toEqual(expected);
   });
 
   it('to read a register is served by its owner only if the register is sealed', () => {
-    expect(asked(running().turn(), founder, read)).toEqual([
+    expect(asked(bootedNode().turn(), founder, read)).toEqual([
       'd: failed: a has not left or been forgotten',
     ]);
     const answered = (estate: Partial<Estate>): readonly string[] => {
-      const turn = running().turn();
+      const turn = bootedNode().turn();
       const proven = { epoch: 1, decided: decidedCell(estate) };
       const register = { ...turn.state.register, proven };
       return asked({ ...turn, state: { ...turn.state, register } }, founder, read);
@@ -69,13 +74,13 @@ describe('a forwarded request', () => {
   });
 
   it('to forget a member is refused at once by a guardian in contact with that member', () => {
-    const node = new TestCluster(['a', 'b', 'c']).of('a');
+    const node = new TestCluster(['a', 'b', 'c']).node('a');
     const [answer] = asked(node.turn(), 'b', forget);
     expect(answer).toBe(
       `d: refused: ${notForgotten('still-running', { member: 'b', seenBy: ['a'] })}`,
     );
     // A departed member may keep running while others need it as a guardian.
-    node.knows(ended('b'));
+    node.preload(sealProof('b'));
     const [other] = asked(node.turn(), 'b', forget);
     expect(other).toMatch(/^d: refused: b is connected right now/);
   });
@@ -133,9 +138,13 @@ describe('a guardian that has read a register for a forwarded request', () => {
     const turn = node.turn();
     asked(turn, 'b', { want: 'read', accepted: 1 });
     const recovery = turn.state.recoveries.get('b') as RecoveryCase;
-    const outbox = [{ to, counter, record: granted('10.0.1.0/26', to) }];
-    node.knows(outbox[0]?.record as ReturnType<typeof granted>);
-    const next = serve(turn, recovery, { owner: 'b', epoch: 2, decided: decidedCell({ outbox }) });
+    const outbox = [{ to, counter, record: grantRecord('10.0.1.0/26', to) }];
+    node.preload(outbox[0]?.record as ReturnType<typeof grantRecord>);
+    const next = answerReadRequests(turn, recovery, {
+      owner: 'b',
+      epoch: 2,
+      decided: decidedCell({ outbox }),
+    });
     return [next?.kind, answersIn(turn.effects), recovery.askers.size];
   }
 
@@ -157,7 +166,7 @@ describe('when a recovery case ends', () => {
   }
 
   it('a requester that still awaits an answer gets the reason for the failure', () => {
-    const turn = running().turn();
+    const turn = bootedNode().turn();
     failReadRequests(turn, caseOf('d'), 'nobody answers');
     expect(answersIn(turn.effects)).toEqual(['d: failed: nobody answers']);
   });
@@ -166,7 +175,7 @@ describe('when a recovery case ends', () => {
     ['done', undefined, 'd: forgotten'],
     ['refused', { message: 'it runs' }, 'd: refused: it runs'],
   ])('a local or remote operator is told that the forget is %s', (outcome, problem, expected) => {
-    const turn = running().turn();
+    const turn = bootedNode().turn();
     notifyOperators(turn, caseOf('d'), problem, undefined);
     expect(answersIn(turn.effects)).toEqual([expected]);
     notifyOperators(turn, caseOf(founder), problem, undefined);
@@ -180,7 +189,7 @@ describe('when a recovery case ends', () => {
     ['c', 'c now owns its addresses'],
     [undefined, 'it was already forgotten'],
   ])('the local operator is told which member is the heir: %s', (heir, message) => {
-    const turn = running().turn();
+    const turn = bootedNode().turn();
     notifyOperators(turn, caseOf(founder), undefined, heir);
     expect(turn.effects).toMatchObject([{ event: { message } }]);
   });

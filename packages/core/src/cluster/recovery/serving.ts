@@ -11,16 +11,16 @@ import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { isSelfGuardian, type NextStep, startRecovery } from './cases.ts';
 import { settleConfirmation } from './confirming.ts';
-import { acknowledged } from './endGrants.ts';
+import { buildAckChange } from './endGrants.ts';
 import {
   type ForgetRefusal,
   forgetProblem,
   hasValidOrder,
-  isObjection,
+  isUnforceable,
   stillRunningRefusal,
   whyNoHeir,
 } from './forgetProblems.ts';
-import { certified, type Read } from './ours.ts';
+import { type RegisterRead, withCertificate } from './ours.ts';
 
 /** Handles a forwarded request about a register that this node guards. */
 export function onForwardedRequest(
@@ -31,7 +31,7 @@ export function onForwardedRequest(
   const { state, env } = turn;
   const answer = (result: ErrandResult): void =>
     send(turn, from, { type: 'errandDone', owner, result });
-  if (owner === state.member) return answer(ownEnd(turn));
+  if (owner === state.member) return answer(ownSealResult(turn));
   const record = currentAcceptor(turn, owner)?.record;
   const isGuardian =
     record !== undefined && isSelfGuardian(state, record.set) && !isBarredByCensus(state, owner);
@@ -41,11 +41,14 @@ export function onForwardedRequest(
       message: `${state.member} is not a guardian of its register`,
     });
   }
-  if (errand.want === 'read') return readFor(turn, from, owner, errand.accepted);
-  const isEnded = env.replica.registers.isGone(owner);
-  if (!isEnded && isReachable(state, owner)) {
-    const hearing = new Map([[state.member, { isHeard: true, atMs: env.nowMs }]]);
-    return answer({ outcome: 'refused', ...stillRunningRefusal({ owner, hearing }) });
+  if (errand.want === 'read') return scheduleRead(turn, from, owner, errand.accepted);
+  const hasDeparted = env.replica.registers.isGone(owner);
+  if (!hasDeparted && isReachable(state, owner)) {
+    const contactReports = new Map([[state.member, { isHeard: true, atMs: env.nowMs }]]);
+    return answer({
+      outcome: 'refused',
+      ...stillRunningRefusal({ owner, hearing: contactReports }),
+    });
   }
   const problem = forgetProblem(turn, owner);
   if (problem !== undefined) {
@@ -53,8 +56,8 @@ export function onForwardedRequest(
     return answer({ outcome: 'refused', ...problem });
   }
   const { now, releaseDurable, anyway = false } = errand;
-  const noHeir = anyway ? undefined : whyNoHeir(turn, owner);
-  if (noHeir !== undefined) return answer({ outcome: 'failed', message: noHeir });
+  const noHeirReason = anyway ? undefined : whyNoHeir(turn, owner);
+  if (noHeirReason !== undefined) return answer({ outcome: 'failed', message: noHeirReason });
   // Drop an invalid order, or the running `forget` would keep it in place of a later valid one.
   const order = hasValidOrder(turn, { owner, order: errand.order }) ? errand.order : undefined;
   if (startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway }))
@@ -65,7 +68,7 @@ export function onForwardedRequest(
  * Schedules a read of the register for a member. A paused case waits up to `registerMs`, so repeated requests cannot
  * force constant reads.
  */
-function readFor(turn: Turn, from: MemberId, owner: MemberId, accepted: number): void {
+function scheduleRead(turn: Turn, from: MemberId, owner: MemberId, accepted: number): void {
   const { state, env } = turn;
   startRecovery(turn, owner, 'lookUp');
   const recovery = sliceOf(state, 'recovery').recoveries.get(owner);
@@ -79,7 +82,7 @@ function readFor(turn: Turn, from: MemberId, owner: MemberId, accepted: number):
  * Returns this node's own sealed estate with its votes, for a donor that asks which grants it accepted. If the register
  * never had other guardians, no other member can answer.
  */
-function ownEnd({ state }: Turn): ErrandResult {
+function ownSealResult({ state }: Turn): ErrandResult {
   const { proven } = state.register;
   if (proven?.decided.cell.value.sealed !== true) {
     return { outcome: 'failed', message: `${state.member} has not left or been forgotten` };
@@ -93,13 +96,21 @@ function ownEnd({ state }: Turn): ErrandResult {
  * Sends the value that was read to the members that requested it. If one has accepted outbox entries, first returns the
  * write that removes them; the register is then read again.
  */
-export function serve(turn: Turn, recovery: RecoveryCase, read: Read): NextStep | undefined {
+export function answerReadRequests(
+  turn: Turn,
+  recovery: RecoveryCase,
+  read: RegisterRead,
+): NextStep | undefined {
   const { owner, epoch, decided } = read;
   const { ballot, cell, votes = [] } = decided;
   for (const [to, accepted] of recovery.askers) {
-    const isTaken = cell.value.outbox.some((each) => each.to === to && each.counter <= accepted);
-    const change = isTaken
-      ? acknowledged(turn, cell.value, { to, accepted }, (record) => certified(read, record))
+    const hasAccepted = cell.value.outbox.some(
+      (each) => each.to === to && each.counter <= accepted,
+    );
+    const change = hasAccepted
+      ? buildAckChange(turn, cell.value, { to, accepted }, (record) =>
+          withCertificate(read, record),
+        )
       : undefined;
     if (change !== undefined) return { kind: 'write', changes: [change] };
     const result = { outcome: 'read' as const, epoch, ballot, cell, votes };
@@ -144,7 +155,7 @@ export function notifyOperators(
  * Clears the list of failed forgets when an unreachable member returns, since it may be the guardian that they lacked.
  * Call it before the member counts as connected.
  */
-export function forgetsMayWork(turn: Turn, member: MemberId): void {
+export function resetFailedForgets(turn: Turn, member: MemberId): void {
   if (!seemsAlive(turn, member)) sliceOf(turn.state, 'recovery').failedForgets.clear();
 }
 
@@ -155,16 +166,17 @@ export function reportForgetResult(
   problem: ForgetRefusal | undefined,
   heir?: MemberId,
 ): void {
-  if (problem !== undefined && isObjection(problem))
+  if (problem !== undefined && isUnforceable(problem))
     sliceOf(turn.state, 'recovery').failedForgets.delete(member);
   const outcome = problem === undefined ? 'done' : 'refused';
-  const who = heir === turn.state.member ? 'this host' : heir;
-  const done = who === undefined ? 'it was already forgotten' : `${who} now owns its addresses`;
-  reportEnd(turn, member, outcome, problem?.message ?? done, heir);
+  const heirName = heir === turn.state.member ? 'this host' : heir;
+  const doneMessage =
+    heirName === undefined ? 'it was already forgotten' : `${heirName} now owns its addresses`;
+  emitForgotten(turn, member, outcome, problem?.message ?? doneMessage, heir);
 }
 
 /** Emits the event `forgotten`, which reports how a `forget` ended. `heir` is the new owner of the space, if known. */
-export function reportEnd(
+export function emitForgotten(
   turn: Turn,
   member: MemberId,
   outcome: 'done' | 'refused',

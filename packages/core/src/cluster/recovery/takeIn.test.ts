@@ -8,8 +8,8 @@ import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, stateOf } from '../state/index.ts';
-import { ensureInSet } from './takeIn.ts';
+import { createNode, internalState } from '../state/index.ts';
+import { ensureInReplica } from './takeIn.ts';
 
 const heir = 'heir';
 const authorities = [heir];
@@ -50,35 +50,35 @@ beforeEach(() => {
   );
   const env = { nowMs: 0, random: () => 0.5, signer: fakeSigner(heir), verify, replica };
   turn = {
-    state: stateOf(createNode({ member: heir, genesis, register, store: 's' })),
+    state: internalState(createNode({ member: heir, genesis, register, store: 's' })),
     env,
     effects: [],
-    local: [],
-    happens: dispatchEvent,
+    localMessages: [],
+    emit: dispatchEvent,
   };
 });
 
 describe("a reclaim record from a dead member's register", () => {
   it('is queued for publication only once', () => {
-    expect(ensureInSet(turn, look(1))).toBe(false);
-    expect(ensureInSet(turn, look(1))).toBe(false);
+    expect(ensureInReplica(turn, look(1))).toBe(false);
+    expect(ensureInReplica(turn, look(1))).toBe(false);
     expect(turn.state.queue).toEqual([{ kind: 'publish', entries: [look(1)] }]);
   });
 
   it('is not published again with the votes of a later read while it is pending', () => {
     vouched = [look(1)];
-    expect(ensureInSet(turn, look(2))).toBe(true);
+    expect(ensureInReplica(turn, look(2))).toBe(true);
     expect(turn.state.queue).toEqual([]);
   });
 
   it('is not published without votes', () => {
-    expect(ensureInSet(turn, signRecord(fakeSigner(heir), body))).toBe(false);
+    expect(ensureInReplica(turn, signRecord(fakeSigner(heir), body))).toBe(false);
     expect(turn.state.queue).toEqual([]);
   });
 });
 
 it('a record that lost a dispute is not published again with other votes', () => {
   vi.spyOn(turn.env.replica.view, 'status').mockReturnValue('fallen');
-  expect(ensureInSet(turn, look(2))).toBe(true);
+  expect(ensureInReplica(turn, look(2))).toBe(true);
   expect(turn.state.queue).toEqual([]);
 });

@@ -9,26 +9,26 @@ import type { SignedRecord } from '../../entries/types.ts';
 import { type OutboxEntry, stamp } from '../../estate/index.ts';
 import { earmarkOf } from '../../estate/promises.ts';
 import {
-  dropPassedOn,
+  ackReturnedGrants,
   hasCapacityFor,
+  isAcceptableRecord,
   isPremature,
-  isTakeable,
-  refuseTooOld,
+  refuseIfTooOld,
   validBindings,
 } from '../exchange/index.ts';
-import { mayAccept } from '../register/index.ts';
-import { isInSet, isWhole } from '../replication/index.ts';
-import { estateOf, raise, type Turn } from '../state/index.ts';
-import { intend, isAccepting, isPublishingRecord } from '../writes/index.ts';
+import { mayAcceptSpace } from '../register/index.ts';
+import { isCompleteRecord, isInReplica } from '../replication/index.ts';
+import { estateOf, raiseAlarm, type Turn } from '../state/index.ts';
+import { isAccepting, isPublishingRecord, queueIntent } from '../writes/index.ts';
 
 /**
  * Returns true if the record is in the replicated set. Otherwise publishes the record, unless the votes that prove it
  * are missing.
  */
-export function ensureInSet(turn: Turn, record: SignedRecord): boolean {
-  if (isInSet(turn, record)) return true;
-  if (isWhole(record) && !isPublishingRecord(turn.state, record))
-    intend(turn, { kind: 'publish', entries: [record] });
+export function ensureInReplica(turn: Turn, record: SignedRecord): boolean {
+  if (isInReplica(turn, record)) return true;
+  if (isCompleteRecord(record) && !isPublishingRecord(turn.state, record))
+    queueIntent(turn, { kind: 'publish', entries: [record] });
   return false;
 }
 
@@ -41,12 +41,12 @@ function isReclaimFromRevoked({ env }: Turn, owner: MemberId, { body }: SignedRe
 }
 
 /** Returns why this node cannot accept a grant yet, even if the grant's record is valid. */
-function whyNotYet(turn: Turn, owner: MemberId, entry: OutboxEntry): string | undefined {
-  if (!mayAccept(turn)) return "this host's register needs guardians first";
+function whyNotAcceptable(turn: Turn, owner: MemberId, entry: OutboxEntry): string | undefined {
+  if (!mayAcceptSpace(turn)) return "this host's register needs guardians first";
   if (!hasCapacityFor(estateOf(turn.state), [entry]))
     return "this host's register has no room for more durable addresses";
   if (isPremature(turn, entry)) return 'this host needs the first checkpoint';
-  if (!refuseTooOld(turn, owner, entry)) return undefined;
+  if (!refuseIfTooOld(turn, owner, entry)) return undefined;
   return `grant ${entry.counter} of ${owner} is older than the counters that this host keeps`;
 }
 
@@ -60,36 +60,36 @@ const maxUnpublished = 64;
  * Accepts these outbox entries in order. Returns a description of what it still waits for, or undefined when all are
  * accepted.
  */
-export function collect(
+export function acceptTransfers(
   turn: Turn,
   owner: MemberId,
   entries: readonly OutboxEntry[],
-  withVotes: (record: SignedRecord) => SignedRecord,
+  attachVotes: (record: SignedRecord) => SignedRecord,
 ): string | undefined {
   const { state, env } = turn;
   const accepted = estateOf(state).in[owner] ?? 0;
-  let next = accepted + 1;
+  let nextCounter = accepted + 1;
   let freeSlots = maxUnpublished - (estateOf(state).unpublished?.length ?? 0);
-  let waiting: string | undefined;
+  let waitReason: string | undefined;
   for (const entry of entries) {
-    const { counter, record: bare, rest, generation } = entry;
-    const record = withVotes(bare);
+    const { counter, record: uncertified, rest, generation } = entry;
+    const record = attachVotes(uncertified);
     if (counter <= accepted) {
       // Keep waiting until the record is in the replicated set. If it left the owner's outbox earlier, it would be lost
       // with this node's disk.
-      if (!ensureInSet(turn, record)) waiting = 'accepted grants must be published first';
+      if (!ensureInReplica(turn, record)) waitReason = 'accepted grants must be published first';
       continue;
     }
-    waiting = 'accepted grants must be written first';
-    if (counter !== next) return `grant ${next} of ${owner} is missing`;
-    next += 1;
+    waitReason = 'accepted grants must be written first';
+    if (counter !== nextCounter) return `grant ${nextCounter} of ${owner} is missing`;
+    nextCounter += 1;
     if (record.certificate !== undefined) freeSlots -= 1;
     if (isAccepting(state, record, owner)) continue;
     if (freeSlots < 0) return 'earlier transfers must be published first';
-    const obstacle = whyNotYet(turn, owner, entry);
+    const obstacle = whyNotAcceptable(turn, owner, entry);
     if (obstacle !== undefined) return obstacle;
     const isPoolUnknown = !state.pools.has(record.body.pool);
-    const status = isTakeable(turn, record) ? env.replica.view.assess(record) : 'void';
+    const status = isAcceptableRecord(turn, record) ? env.replica.view.assess(record) : 'void';
     if (isPoolUnknown || status === 'pending')
       return `the predecessor record of ${record.body.prefix} has not arrived`;
     if (
@@ -97,10 +97,10 @@ export function collect(
       !(status === 'disputed' && isReclaimFromRevoked(turn, owner, record))
     ) {
       const args = { member: owner, pool: record.body.pool, prefix: record.body.prefix };
-      raise(turn, `${owner} ${counter}`, alarm('dispute', 'invalid-recovered-grant', args));
+      raiseAlarm(turn, `${owner} ${counter}`, alarm('dispute', 'invalid-recovered-grant', args));
       return 'it is disputed';
     }
-    dropPassedOn(turn, record);
+    ackReturnedGrants(turn, record);
     const change = {
       kind: 'accept' as const,
       from: owner,
@@ -110,7 +110,7 @@ export function collect(
       ...earmarkOf(entry),
       ...validBindings(state, entry),
     };
-    intend(turn, { kind: 'change', change: rest ? { ...change, rest } : change });
+    queueIntent(turn, { kind: 'change', change: rest ? { ...change, rest } : change });
   }
-  return waiting;
+  return waitReason;
 }

@@ -11,38 +11,38 @@ import { nextStep } from './nextStep.ts';
 /** The owner of the register under test. */
 export const owner: MemberId = 'x';
 
-/** Builds a decided cell with the initial estate of `x`, overridden by the fields in `more`. */
-export function decidedCell(more: Partial<Estate> = {}): DecidedCell<Estate> {
+/** Builds a decided cell with the initial estate of `x`, overridden by the fields in `overrides`. */
+export function decidedCell(overrides: Partial<Estate> = {}): DecidedCell<Estate> {
   const ballot = { counter: 5, proposer: owner, bootNonce: 'n' };
-  const value = { ...firstEstate(owner, []), ...more };
+  const value = { ...firstEstate(owner, []), ...overrides };
   return { ballot, digest: 'd', cell: { version: 5, mark: '', value }, votes: [] };
 }
 
 /** Opens a recovery case of this kind. Returns false if the owner has no guardians to ask. */
-export function opened(turn: Turn, kind: RecoveryKind): boolean {
+export function openCase(turn: Turn, kind: RecoveryKind): boolean {
   const order = signOrder(turn.state.network, turn.env.signer, owner);
   return startRecovery(turn, owner, kind, { order });
 }
 
 /** The kind of the case that is open. */
-export function kindOf({ state }: Turn): RecoveryKind | undefined {
+export function openCaseKind({ state }: Turn): RecoveryKind | undefined {
   return state.recoveries.get(owner)?.kind;
 }
 
 /**
- * Describes the case's next step, such as "write seal", "wait: ..." or "done". `hearing` lists the guardians that
+ * Describes the case's next step, such as "write seal", "wait: ..." or "done". `inContact` lists the guardians that
  * report contact with the owner.
  */
-export function nextFor(
+export function describeNextStep(
   turn: Turn,
   kind: RecoveryKind,
   decided: DecidedCell<Estate>,
-  hearing: readonly MemberId[] = [],
+  inContact: readonly MemberId[] = [],
 ): string {
-  if (!opened(turn, kind)) throw new Error('nobody is known who keeps this register');
+  if (!openCase(turn, kind)) throw new Error('nobody is known who keeps this register');
   const recovery = turn.state.recoveries.get(owner) as RecoveryCase;
   for (const { member } of recovery.proposing.proposer.set.members) {
-    recovery.hearing.set(member, { isHeard: hearing.includes(member), atMs: turn.env.nowMs });
+    recovery.hearing.set(member, { isHeard: inContact.includes(member), atMs: turn.env.nowMs });
   }
   const next = nextStep(turn, recovery, decided);
   switch (next.kind) {

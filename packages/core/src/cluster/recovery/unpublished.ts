@@ -7,17 +7,17 @@
 import { recordId } from '../../entries/names.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
-import { isInSet } from '../replication/index.ts';
+import { isInReplica } from '../replication/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay, isEntryOnItsWay } from '../writes/index.ts';
+import { isChangePending, isEntryPending, queueIntent } from '../writes/index.ts';
 
 /** Publishes the unpublished records of this node's own register. Called in every step. */
-export function unpublishedDue(turn: Turn): void {
+export function publishOwnRecords(turn: Turn): void {
   const estate = estateOf(turn.state);
   if (estate.unpublished === undefined || turn.state.quarantined) return;
   const change = publishUnpublished(turn, estate);
   if (change === undefined) return;
-  if (!isChangeOnItsWay(turn.state, 'published')) intend(turn, { kind: 'change', change });
+  if (!isChangePending(turn.state, 'published')) queueIntent(turn, { kind: 'change', change });
 }
 
 /**
@@ -27,11 +27,13 @@ export function unpublishedDue(turn: Turn): void {
 export function publishUnpublished(turn: Turn, { unpublished = [] }: Estate): Change | undefined {
   const { state } = turn;
   if (unpublished.length === 0) return undefined;
-  const missing: readonly SignedEntry[] = unpublished.filter((record) => !isInSet(turn, record));
+  const missing: readonly SignedEntry[] = unpublished.filter(
+    (record) => !isInReplica(turn, record),
+  );
   if (missing.length === 0) {
     return { kind: 'published', records: unpublished.map(({ body }) => recordId(body)) };
   }
-  const isComing = isEntryOnItsWay(state, (each) => missing.includes(each));
-  if (!isComing) intend(turn, { kind: 'publish', entries: missing });
+  const isPending = isEntryPending(state, (each) => missing.includes(each));
+  if (!isPending) queueIntent(turn, { kind: 'publish', entries: missing });
   return undefined;
 }

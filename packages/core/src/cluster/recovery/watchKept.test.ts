@@ -4,8 +4,8 @@ import { notForgotten } from '../../diagnostics/index.ts';
 import { signAdmission } from '../../entries/clusterEntry.ts';
 import type { Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, founder, network, pool } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
+import { announcements, founder, network, pool } from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
 
 const minute = 60_000;
 const tuning = { heartbeatMs: 10_000, reclaimMs: 5 * minute };
@@ -13,25 +13,25 @@ const five = ['a', 'b', 'c', 'd', 'e'];
 
 describe('guardians that have lost contact with an owner', () => {
   const reserveOf = (cluster: TestCluster): readonly string[] =>
-    (cluster.of('b').guardedEstate('a')?.holdings ?? []).flatMap(({ prefix, use }) =>
+    (cluster.node('b').guardedEstate('a')?.holdings ?? []).flatMap(({ prefix, use }) =>
       use === 'reserve' ? [prefix] : [],
     );
 
   it('reclaim its reserve only after the reclaim delay, and leave its open blocks', () => {
     const cluster = new TestCluster(five, tuning);
     cluster.down('a');
-    cluster.pass(4 * minute);
+    cluster.advance(4 * minute);
     expect(reserveOf(cluster)).not.toEqual([]);
-    cluster.pass(3 * minute);
+    cluster.advance(3 * minute);
     expect(reserveOf(cluster)).toEqual([]);
-    const left = cluster.of('b').guardedEstate('a');
+    const left = cluster.node('b').guardedEstate('a');
     expect(left?.holdings).toMatchObject([{ prefix: '10.0.0.0/26', use: 'committed' }]);
     expect(Object.values(left?.out ?? {}).some((count) => count > 1)).toBe(true);
   });
 
   it('deliver the grants in its outbox', () => {
     const cluster = new TestCluster(five, tuning);
-    const inCounter = cluster.of('b').estate.in.a ?? 0;
+    const inCounter = cluster.node('b').estate.in.a ?? 0;
     const message: Message = {
       type: 'request',
       pool: pool.name,
@@ -40,20 +40,20 @@ describe('guardians that have lost contact with an owner', () => {
       inCounter,
     };
     cluster.down('b');
-    cluster.does('a', { type: 'message', from: 'b', message });
-    expect(cluster.of('a').estate.outbox).toHaveLength(1);
+    cluster.apply('a', { type: 'message', from: 'b', message });
+    expect(cluster.node('a').estate.outbox).toHaveLength(1);
     cluster.down('a');
     cluster.up('b');
-    cluster.pass(2 * minute);
-    expect(cluster.of('b').estate.in.a).toBe(inCounter + 1);
-    expect(cluster.of('c').guardedEstate('a')?.outbox).toEqual([]);
+    cluster.advance(2 * minute);
+    expect(cluster.node('b').estate.in.a).toBe(inCounter + 1);
+    expect(cluster.node('c').guardedEstate('a')?.outbox).toEqual([]);
   });
 });
 
 it('a donor reads the register of a dead recipient at growing intervals', () => {
   const cluster = new TestCluster(five, { ...tuning, reclaimMs: 2 * minute });
-  const donor = cluster.of('a');
-  const inCounter = cluster.of('b').estate.in.a ?? 0;
+  const donor = cluster.node('a');
+  const inCounter = cluster.node('b').estate.in.a ?? 0;
   const message: Message = {
     type: 'request',
     pool: pool.name,
@@ -62,11 +62,11 @@ it('a donor reads the register of a dead recipient at growing intervals', () => 
     inCounter,
   };
   cluster.down('b');
-  cluster.does('a', { type: 'message', from: 'b', message });
-  cluster.pass(5 * minute);
+  cluster.apply('a', { type: 'message', from: 'b', message });
+  cluster.advance(5 * minute);
   const reads: number[] = [];
   for (let delays = 3; delays <= 24; delays += 1) {
-    if (cluster.pass(2 * minute).some((text) => /prepare|read|errand/.test(text)))
+    if (cluster.advance(2 * minute).some((text) => /prepare|read|errand/.test(text)))
       reads.push(delays);
   }
   expect(donor.estate.outbox).toHaveLength(1);
@@ -75,7 +75,7 @@ it('a donor reads the register of a dead recipient at growing intervals', () => 
 
 describe('a forget is refused with an explanation', () => {
   const refusal = (node: TestNode, member: string): string | undefined => {
-    const effects = node.take({ type: 'forget', member, now: false });
+    const effects = node.applyRaw({ type: 'forget', member, now: false });
     return effects.flatMap((effect) =>
       effect.type === 'event' && effect.event.type === 'forgotten' ? [effect.event.message] : [],
     )[0];
@@ -88,17 +88,17 @@ describe('a forget is refused with an explanation', () => {
     ['c', 'no-guardians'],
     ['d', 'never-started'],
   ] as const)('for member %s, with the cause %s', (member, cause) => {
-    const node = running();
-    node.learns(...announced('b', 'c'));
+    const node = bootedNode();
+    node.receiveGossip(...announcements('b', 'c'));
     const admitted = { network, member: 'd', sequence: 1, salt: '0'.repeat(32) };
-    node.learns(signAdmission(fakeSigner(founder), { ...admitted, role: 'member' }));
-    node.meets('b');
+    node.receiveGossip(signAdmission(fakeSigner(founder), { ...admitted, role: 'member' }));
+    node.connect('b');
     expect(refusal(node, member)).toBe(notForgotten(cause, { member }));
   });
 
   it('by a node that has not booted', () => {
     const node = new TestNode();
-    node.knows(...announced('b'));
+    node.preload(...announcements('b'));
     expect(refusal(node, 'b')).toBe(notForgotten('starting', {}));
   });
 });
@@ -106,9 +106,9 @@ describe('a forget is refused with an explanation', () => {
 it('a forget completes, and leaves the forgotten member without any space', () => {
   const cluster = new TestCluster(five, tuning);
   cluster.down('e');
-  cluster.pass(minute);
-  cluster.does('a', { type: 'forget', member: 'e', now: true });
-  expect(cluster.pass(minute)).toContain('forgotten e: done');
-  expect(cluster.of('a').replica.registers.isGone('e')).toBe(true);
-  expect([...cluster.of('a').replica.view.ownedBy('e')]).toEqual([]);
+  cluster.advance(minute);
+  cluster.apply('a', { type: 'forget', member: 'e', now: true });
+  expect(cluster.advance(minute)).toContain('forgotten e: done');
+  expect(cluster.node('a').replica.registers.isGone('e')).toBe(true);
+  expect([...cluster.node('a').replica.view.ownedBy('e')]).toEqual([]);
 });

@@ -12,36 +12,36 @@ import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { certify, encodeCertificate, silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Input } from '../contract/index.ts';
-import { currentAcceptor, isBarredByCensus, passOnHoldDown } from '../guarding/index.ts';
+import { currentAcceptor, forwardHoldDown, isBarredByCensus } from '../guarding/index.ts';
 import {
   hasSynchronized,
   isDeleted,
-  isInReach,
+  isLongSilent,
   isOwnSealed,
   isReachable,
-  isSilent,
-  missedMs,
+  mayBeReachable,
   silentMs,
+  unreachableMs,
 } from '../members/index.ts';
-import { readOwn, replacement, substitution } from '../register/index.ts';
-import { isWhole } from '../replication/index.ts';
+import { planReplacement, planSubstitution, readOwnRegister } from '../register/index.ts';
+import { isCompleteRecord } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay } from '../writes/index.ts';
+import { isChangePending, queueIntent } from '../writes/index.ts';
 import { startRecovery } from './cases.ts';
 import { noteConfirmation } from './confirming.ts';
-import { canEndGrant, settleGrant } from './endGrants.ts';
+import { canSettleGrant, settleGrant } from './endGrants.ts';
 import {
   type ForgetRefusal,
   forgetProblem,
   forgetRefusal,
   hasValidOrder,
-  presentProblem,
-  unordered,
+  missingOrderRefusal,
+  preconditionProblem,
 } from './forgetProblems.ts';
 import { reportForgetResult } from './serving.ts';
 
 /** The longest time between two runs of `checkGuardedRegisters`, in heartbeats. */
-const slack = 1.2;
+const maxCheckGapHeartbeats = 1.2;
 
 /** Checks every register that this node guards, and its own grants to silent or departed members. */
 export function checkGuardedRegisters(turn: Turn): void {
@@ -53,9 +53,10 @@ export function checkGuardedRegisters(turn: Turn): void {
     if (owner === state.member || estate === undefined) continue;
     // An acceptor that has stopped voting has a stale copy, whose work may be long done. Check it only once per reclaim
     // delay.
-    if (record?.abstains === undefined || isDueAgain(turn, owner)) watch(turn, owner, estate);
+    if (record?.abstains === undefined || isRecheckDue(turn, owner))
+      checkRegister(turn, owner, estate);
   }
-  endOwnGrants(turn, estateOf(state).outbox);
+  settleOwnGrants(turn, estateOf(state).outbox);
 }
 
 /**
@@ -63,7 +64,7 @@ export function checkGuardedRegisters(turn: Turn): void {
  * leave together often grant to each other, and each take-back needs four steps. If this node cannot read a recipient's
  * register early in the leave, it retries only at heartbeats.
  */
-export function leavingGrantsDue(turn: Turn): void {
+export function settleLeavingGrants(turn: Turn): void {
   const { state, env } = turn;
   if (!state.isLeaving || !state.booted || state.quarantined) return;
   if (
@@ -73,13 +74,13 @@ export function leavingGrantsDue(turn: Turn): void {
   )
     return;
   const isEarly = env.nowMs < state.gathersUntilMs;
-  const due = estateOf(state).outbox.filter(
+  const entries = estateOf(state).outbox.filter(
     ({ to }) => env.replica.registers.isGone(to) && (isEarly || state.endedRegisters.has(to)),
   );
-  endOwnGrants(turn, due);
+  settleOwnGrants(turn, entries);
 }
 
-function watch(turn: Turn, owner: MemberId, estate: Estate): void {
+function checkRegister(turn: Turn, owner: MemberId, estate: Estate): void {
   const { state, env } = turn;
   const { registers } = env.replica;
   if (registers.isOverridden(owner) || isRetired(env.replica, owner)) return;
@@ -87,33 +88,33 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   // the owner may still run in quarantine, and send occasional messages.
   const hasDeparted = registers.isGone(owner) || estate.sealed === true;
   const isLost =
-    hasDeparted || isSilent(turn, owner) || isLongDead(turn, owner) || isDeleted(state, owner);
-  const isQuiet = silentMs(turn, owner) >= silentHeartbeats * state.tuning.heartbeatMs;
-  if (!isLost && !isQuiet) return;
-  callGuardians(turn, owner);
-  if (!hasDeparted) passOnHoldDown(turn, owner);
+    hasDeparted || isLongSilent(turn, owner) || isLongDead(turn, owner) || isDeleted(state, owner);
+  const hasMissedHeartbeats = silentMs(turn, owner) >= silentHeartbeats * state.tuning.heartbeatMs;
+  if (!isLost && !hasMissedHeartbeats) return;
+  dialGuardians(turn, owner);
+  if (!hasDeparted) forwardHoldDown(turn, owner);
   for (const to of new Set(estate.outbox.map((entry) => entry.to))) {
     if (to === state.member && !isOwnSealed(turn)) startRecovery(turn, owner, 'collect');
-    else if (isInReach(turn, to)) send(turn, to, { type: 'collect', owner });
+    else if (mayBeReachable(turn, to)) send(turn, to, { type: 'collect', owner });
     // Read the departed recipient's register now, because its guardians may leave as soon as its outbox is empty.
     if (registers.isGone(to) && !state.endedRegisters.has(to)) startRecovery(turn, to, 'lookUp');
   }
-  substituteSoon(turn, owner);
+  scheduleSubstitution(turn, owner);
   if (!isLost) return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
   const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
   for (const { to } of estate.outbox) lookUpSilentMember(turn, to);
   // Read the register if its owner has departed but this guardian missed the seal. The other guardians may all be
   // quarantined or dead, and then only this one can deliver the transfers that the seal left in the outbox.
-  const isBehind = hasDeparted && estate.sealed !== true && isDueAgain(turn, owner);
-  const hasGrantsToEnd =
-    isBehind || estate.outbox.some((entry) => canEndGrant(turn, estate, entry));
+  const isBehind = hasDeparted && estate.sealed !== true && isRecheckDue(turn, owner);
+  const hasGrantsToSettle =
+    isBehind || estate.outbox.some((entry) => canSettleGrant(turn, estate, entry));
   // Wait until this node itself has tried to reach the owner for the reclaim delay. A guardian that was added after the
   // owner fell silent may never have had contact with it.
-  const hasWaited = isReachable(state, owner) || mayBeDead(turn, missedMs(turn, owner));
-  const mayReclaim = !hasDeparted && isSilent(turn, owner) && hasWaited && !isOwnSealed(turn);
+  const hasWaited = isReachable(state, owner) || mayBeDead(turn, unreachableMs(turn, owner));
+  const mayReclaim = !hasDeparted && isLongSilent(turn, owner) && hasWaited && !isOwnSealed(turn);
   if (mayReclaim && hasReserve) startRecovery(turn, owner, 'reclaim', { delayMs });
-  else if (hasGrantsToEnd || hasLostGuardian(turn, owner))
+  else if (hasGrantsToSettle || hasLostGuardian(turn, owner))
     startRecovery(turn, owner, 'settle', { delayMs });
 }
 
@@ -121,7 +122,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
  * Dials the owner's other guardians. In a large cluster they are not connected to each other, so only a dial shows
  * whether a guardian is unreachable.
  */
-function callGuardians(turn: Turn, owner: MemberId): void {
+function dialGuardians(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   if (!isLargeCluster(state) || env.replica.registers.isGone(owner)) return;
   for (const { member } of storedGuardianSets(turn, owner).flatMap(({ members }) => members)) {
@@ -142,10 +143,12 @@ function storedGuardianSets(turn: Turn, owner: MemberId): readonly GuardianSet[]
 /**
  * Starts replacing the owner's unreachable guardians. If a recovery of its register is already paused, resumes that.
  */
-function substituteSoon(turn: Turn, owner: MemberId): void {
+function scheduleSubstitution(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
-  if (setInUse(turn, owner) === undefined) return;
-  if (storedGuardianSets(turn, owner).every((set) => substitution(turn, owner, set) === undefined))
+  if (activeGuardianSet(turn, owner) === undefined) return;
+  if (
+    storedGuardianSets(turn, owner).every((set) => planSubstitution(turn, owner, set) === undefined)
+  )
     return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
   startRecovery(turn, owner, 'settle', { delayMs });
@@ -155,32 +158,32 @@ function substituteSoon(turn: Turn, owner: MemberId): void {
 }
 
 function hasLostGuardian(turn: Turn, owner: MemberId): boolean {
-  const set = setInUse(turn, owner);
-  return set !== undefined && replacement(turn, owner, set) !== undefined;
+  const set = activeGuardianSet(turn, owner);
+  return set !== undefined && planReplacement(turn, owner, set) !== undefined;
 }
 
 /**
  * Returns the guardians of a register that this node guards. Returns undefined if the owner has departed and its outbox
  * is empty.
  */
-function setInUse(turn: Turn, owner: MemberId): GuardianSet | undefined {
+function activeGuardianSet(turn: Turn, owner: MemberId): GuardianSet | undefined {
   const record = currentAcceptor(turn, owner)?.record;
   const hasDeparted = turn.env.replica.registers.isGone(owner);
   return hasDeparted && record?.accepted?.cell.value.outbox.length === 0 ? undefined : record?.set;
 }
 
 /** Completes or takes back this node's own outstanding grants to silent or departed members. */
-function endOwnGrants(turn: Turn, entries: Estate['outbox']): void {
+function settleOwnGrants(turn: Turn, entries: Estate['outbox']): void {
   const { state, env } = turn;
   const estate = estateOf(state);
   for (const entry of entries) {
     const { to } = entry;
     // Skip a recipient that a pending write bars for a force-forget. That write drops the grant from the outbox, so a
     // take-back that is published now could never be completed.
-    if (isChangeOnItsWay(state, 'shut', ({ member }) => member === to)) continue;
+    if (isChangePending(state, 'shut', ({ member }) => member === to)) continue;
     if (env.replica.registers.isGone(to)) {
       const change = settleGrant(turn, estate, entry, (record) => withOwnVotes(turn, record));
-      if (change !== undefined) intend(turn, { kind: 'change', change });
+      if (change !== undefined) queueIntent(turn, { kind: 'change', change });
     } else lookUpSilentMember(turn, to);
   }
 }
@@ -190,19 +193,19 @@ function endOwnGrants(turn: Turn, entries: Estate['outbox']): void {
  * them yet.
  */
 export function withOwnVotes(turn: Turn, record: SignedRecord): SignedRecord {
-  if (isWhole(record)) return record;
+  if (isCompleteRecord(record)) return record;
   const { member, register } = turn.state;
   const { epoch = 0, decided } = register.proven ?? {};
   const { votes = [] } = decided ?? {};
   const certificate =
     decided && certify(member, epoch, { ...decided, votes }, recordId(record.body));
   if (certificate !== undefined) return { ...record, certificate: encodeCertificate(certificate) };
-  readOwn(turn);
+  readOwnRegister(turn);
   return record;
 }
 
 /** The longest time between two reads of a silent recipient's register, in reclaim delays. A power of two. */
-const maxReadDelays = 8;
+const maxIntervalsBetweenReads = 8;
 
 /**
  * Reads from the register of a silent member which grants it has accepted, once per reclaim delay. After a read has
@@ -210,11 +213,14 @@ const maxReadDelays = 8;
  */
 function lookUpSilentMember(turn: Turn, member: MemberId): void {
   if (turn.env.replica.registers.isGone(member)) return;
-  const missed = missedMs(turn, member);
-  const delays = Math.floor(missed / turn.state.tuning.reclaimMs);
-  const isDue = Number.isInteger(Math.log2(delays)) || delays % maxReadDelays === 0;
+  const absentMs = unreachableMs(turn, member);
+  const elapsedIntervals = Math.floor(absentMs / turn.state.tuning.reclaimMs);
+  const isDue =
+    Number.isInteger(Math.log2(elapsedIntervals)) ||
+    elapsedIntervals % maxIntervalsBetweenReads === 0;
   if (turn.state.accepted.has(member) && !isDue) return;
-  if (mayBeDead(turn, missed) && isOnceMore(turn, missed)) startRecovery(turn, member, 'lookUp');
+  if (mayBeDead(turn, absentMs) && isAtReclaimBoundary(turn, absentMs))
+    startRecovery(turn, member, 'lookUp');
 }
 
 /**
@@ -231,20 +237,20 @@ function mayBeDead({ state }: Turn, silenceMs: number): boolean {
  * and needs a quorum.
  */
 function isLongDead(turn: Turn, owner: MemberId): boolean {
-  return mayBeDead(turn, silentMs(turn, owner)) && isDueAgain(turn, owner);
+  return mayBeDead(turn, silentMs(turn, owner)) && isRecheckDue(turn, owner);
 }
 
 /**
  * True if a silent member's register is due for another check, which happens once per reclaim delay. A dead member
  * accepts nothing more, so rare checks suffice.
  */
-function isDueAgain(turn: Turn, member: MemberId): boolean {
-  return isOnceMore(turn, silentMs(turn, member));
+function isRecheckDue(turn: Turn, member: MemberId): boolean {
+  return isAtReclaimBoundary(turn, silentMs(turn, member));
 }
 
-function isOnceMore({ state }: Turn, silenceMs: number): boolean {
+function isAtReclaimBoundary({ state }: Turn, silenceMs: number): boolean {
   const { heartbeatMs, reclaimMs } = state.tuning;
-  return silenceMs % reclaimMs < heartbeatMs * slack;
+  return silenceMs % reclaimMs < heartbeatMs * maxCheckGapHeartbeats;
 }
 
 /** Handles a guardian's notice that a transfer to this node waits in the register of `owner`. */
@@ -259,13 +265,13 @@ export function onCollect(turn: Turn, owner: MemberId): void {
 export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>): void {
   const { member, now, releaseDurable } = input;
   const { registers, view } = turn.env.replica;
-  const order = input.order ?? ownOrder(turn, member);
+  const order = input.order ?? signForgetOrder(turn, member);
   noteConfirmation(turn, member, now, order);
   // A member that has departed and owns nothing needs only the confirmation, also if its register is long deleted.
   if (now && registers.isGone(member) && [...view.ownedBy(member)].length === 0) {
     const isOrdered = hasValidOrder(turn, { owner: member, order });
-    const refusal = isOrdered ? undefined : unordered(turn, member);
-    return reportForgetResult(turn, member, presentProblem(turn, member) ?? refusal);
+    const refusal = isOrdered ? undefined : missingOrderRefusal(turn, member);
+    return reportForgetResult(turn, member, preconditionProblem(turn, member) ?? refusal);
   }
   const problem = forgetProblem(turn, member);
   if (
@@ -287,7 +293,7 @@ function unguardedReason(turn: Turn, member: MemberId): ForgetRefusal {
 }
 
 /** Signs the order to forget a member, if this node is an operator. */
-function ownOrder({ state, env }: Turn, member: MemberId): Order | undefined {
+function signForgetOrder({ state, env }: Turn, member: MemberId): Order | undefined {
   if (!env.replica.admissions.mayOrder(state.member)) return undefined;
   return signOrder(state.network, env.signer, member);
 }

@@ -25,12 +25,12 @@ function without(...silent: readonly string[]): TestCluster {
 
 /** The recovery case of `a` for the register of `b`. */
 function caseOf(cluster: TestCluster): RecoveryCase | undefined {
-  return cluster.of('a').turn().state.recoveries.get('b') as RecoveryCase | undefined;
+  return cluster.node('a').turn().state.recoveries.get('b') as RecoveryCase | undefined;
 }
 
 /** `d` forwards a read of the register of `b` to `a`. */
 function asks(cluster: TestCluster): void {
-  cluster.does('a', { type: 'message', from: 'd', message: read });
+  cluster.apply('a', { type: 'message', from: 'd', message: read });
 }
 
 function hasFailed(node: TestNode): boolean {
@@ -40,9 +40,9 @@ function hasFailed(node: TestNode): boolean {
 describe('a round of a recovery case', () => {
   it('reads the register with the votes of its guardians, and ends the case when nothing is left to do', () => {
     const cluster = without('b');
-    const took = vi.spyOn(cluster.of('a'), 'take');
+    const took = vi.spyOn(cluster.node('a'), 'applyRaw');
     asks(cluster);
-    expect(cluster.pass(5_000)).toEqual(expect.arrayContaining(['c: prepare', 'c: accept']));
+    expect(cluster.advance(5_000)).toEqual(expect.arrayContaining(['c: prepare', 'c: accept']));
     const effects = took.mock.results.flatMap(({ value }) => value as readonly Effect[]);
     const told = effects.flatMap((each) => (each.type === 'send' && each.to === 'd' ? [each] : []));
     expect(told).toMatchObject([{ message: { result: { outcome: 'read', epoch: 2 } } }]);
@@ -52,8 +52,8 @@ describe('a round of a recovery case', () => {
   it('waits while this node is in quarantine', () => {
     const cluster = without('b');
     asks(cluster);
-    cluster.does('a', { type: 'wiped', pool: pool.name, prefix: '10.0.0.0/26', lost: 'notes' });
-    expect(cluster.pass(minute)).not.toContain('c: prepare');
+    cluster.apply('a', { type: 'wiped', pool: pool.name, prefix: '10.0.0.0/26', lost: 'notes' });
+    expect(cluster.advance(minute)).not.toContain('c: prepare');
   });
 });
 
@@ -61,28 +61,28 @@ describe('without a quorum', () => {
   it('a forwarded read fails after two rounds, and the requester is told', () => {
     const cluster = without('b', 'c');
     asks(cluster);
-    const told = [1, 2].map(() => cluster.pass(0.6 * minute).includes('d: errandDone'));
+    const told = [1, 2].map(() => cluster.advance(0.6 * minute).includes('d: errandDone'));
     expect(told).toEqual([false, true]);
   });
 
   it('a forget fails after six rounds, which permits a census, and succeeds once the quorum returns', () => {
     const cluster = without('b', 'c');
-    cluster.does('a', forget);
-    expect(cluster.pass(2.5 * minute)).not.toContain('forgotten b: refused');
-    expect(cluster.pass(minute)).toContain('forgotten b: refused');
-    expect(hasFailed(cluster.of('a'))).toBe(true);
+    cluster.apply('a', forget);
+    expect(cluster.advance(2.5 * minute)).not.toContain('forgotten b: refused');
+    expect(cluster.advance(minute)).toContain('forgotten b: refused');
+    expect(hasFailed(cluster.node('a'))).toBe(true);
     cluster.up('c');
-    cluster.does('a', forget);
-    expect(cluster.pass(minute)).toContain('forgotten b: done');
-    expect(hasFailed(cluster.of('a'))).toBe(false);
-    expect(cluster.of('a').turn().state.endedRegisters.has('b')).toBe(true);
+    cluster.apply('a', forget);
+    expect(cluster.advance(minute)).toContain('forgotten b: done');
+    expect(hasFailed(cluster.node('a'))).toBe(false);
+    expect(cluster.node('a').turn().state.endedRegisters.has('b')).toBe(true);
   });
 
   it('a forget is refused early if a guardian has reported contact with the owner', () => {
     const cluster = without('b', 'c');
-    cluster.does('a', forget);
+    cluster.apply('a', forget);
     caseOf(cluster)?.hearing.set('c', { isHeard: true, atMs: cluster.clock.nowMs });
-    expect(cluster.pass(minute)).toContain('forgotten b: refused');
+    expect(cluster.advance(minute)).toContain('forgotten b: refused');
   });
 });
 
@@ -93,21 +93,21 @@ describe("a guardian's report of contact with the owner during a forget", () => 
     ['does not count from another store', { guardian: { member: 'c', store: 'new' } }, undefined],
   ])('%s', (_what, more, expected) => {
     const cluster = without('b');
-    cluster.does('a', forget);
+    cluster.apply('a', forget);
     caseOf(cluster)?.hearing.clear();
     const ballot = { counter: 1, proposer: 'a', bootNonce: 'n' };
     const about = { owner: 'b', epoch: 2, guardian: { member: 'c', store: 'sc' }, ballot };
     const refused = { type: 'refused', of: 'accept', because: 'heard', promised: ballot } as const;
     const answer = { ...about, ...refused, ...more } as Answer<Estate>;
-    cluster.of('a').receive('c', { type: 'registerAnswer', answer });
+    cluster.node('a').receive('c', { type: 'registerAnswer', answer });
     expect(caseOf(cluster)?.hearing.get('c')?.isHeard).toBe(expected);
   });
 });
 
 it('a forget of a frozen register is refused, which permits a census', () => {
   const cluster = without('b', 'c');
-  cluster.does('a', forget);
-  cluster.pass(5_000);
+  cluster.apply('a', forget);
+  cluster.advance(5_000);
   const { sign } = estateRules(network, fakeSigner('b'), fakeVerify);
   const ballot = { counter: 1, proposer: 'b', bootNonce: 'n' };
   const digests = ['1'.repeat(64), '2'.repeat(64)] as const;
@@ -117,22 +117,22 @@ it('a forget of a frozen register is refused, which permits a census', () => {
   const proof = { ballot, digests, signatures: [one, two] } as const;
   const guardian = { member: 'c', store: 'sc' };
   const answer: Answer<Estate> = { owner: 'b', epoch: 2, guardian, type: 'frozen', proof };
-  const did = cluster.of('a').receive('c', { type: 'registerAnswer', answer });
+  const did = cluster.node('a').receive('c', { type: 'registerAnswer', answer });
   expect(did).toContain('forgotten b: refused');
-  expect(hasFailed(cluster.of('a'))).toBe(true);
+  expect(hasFailed(cluster.node('a'))).toBe(true);
 });
 
 it('a recovery case abandons a change of guardians that gets no votes, and starts again', () => {
   const cluster = without('b', 'c');
-  cluster.does('a', forget);
-  cluster.pass(5_000);
+  cluster.apply('a', forget);
+  cluster.advance(5_000);
   const { proposing } = caseOf(cluster) as RecoveryCase;
   const goal = { kind: 'move', next: setOf(3, 'a', 'c', 'd') } as const;
   const phase = { ...proposing.proposer.phase, kind: 'accepting' } as never;
   proposing.proposer = { ...proposing.proposer, goal, phase, tries: patience + 1 };
-  cluster.does('a', { type: 'tick' });
+  cluster.apply('a', { type: 'tick' });
   expect(caseOf(cluster)?.proposing.proposer.phase.kind).toBe('idle');
-  expect(cluster.pass(minute)).toContain('c: prepare');
+  expect(cluster.advance(minute)).toContain('c: prepare');
 });
 
 describe('if a register moves to other guardians during a recovery case', () => {
@@ -143,8 +143,8 @@ describe('if a register moves to other guardians during a recovery case', () => 
   function afterMove(cluster: TestCluster): readonly string[] {
     const { proposing } = caseOf(cluster) as RecoveryCase;
     proposing.proposer = { ...proposing.proposer, set: next };
-    cluster.of('a').learns(proofOf(network, certificateOf(moved)));
-    const did = cluster.pass(5_000);
+    cluster.node('a').receiveGossip(proofOf(network, certificateOf(moved)));
+    const did = cluster.advance(5_000);
     expect(caseOf(cluster)).toBeUndefined();
     return did;
   }
@@ -159,19 +159,19 @@ describe('if a register moves to other guardians during a recovery case', () => 
     'the former guardian forwards its %s to the new guardians',
     (kind) => {
       const cluster = without('b');
-      if (kind === 'forget') cluster.does('a', forget);
-      else startRecovery(cluster.of('a').turn(), 'b', kind);
+      if (kind === 'forget') cluster.apply('a', forget);
+      else startRecovery(cluster.node('a').turn(), 'b', kind);
       expect(afterMove(cluster)).toContain('c: errand');
     },
   );
 
   it('the former guardian answers a remote operator instead of forwarding the forget', () => {
     const cluster = without('b');
-    cluster.does('a', forget);
+    cluster.apply('a', forget);
     const { operators } = caseOf(cluster) as RecoveryCase;
     operators.clear();
     operators.add('d');
     expect(afterMove(cluster)).toContain('d: errandDone');
-    expect(cluster.of('a').turn().state.errands.size).toBe(0);
+    expect(cluster.node('a').turn().state.errands.size).toBe(0);
   });
 });

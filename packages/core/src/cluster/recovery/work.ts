@@ -17,24 +17,24 @@ import {
 } from '../../register/index.ts';
 import { publishSeed, reportedContact } from '../guarding/index.ts';
 import {
-  answered,
-  begin,
-  type Ended,
-  goToLatest,
-  timeoutDue,
-  wereReplaced,
+  applyAnswer,
+  beginGoal,
+  checkTimeout,
+  type GoalOutcome,
+  hasNewerGuardians,
+  switchToLatest,
 } from '../proposing/index.ts';
 import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
-import { beginAnew, isSelfGuardian, maxBackoffMs, startRecovery } from './cases.ts';
+import { isSelfGuardian, maxBackoffMs, restartRecovery, startRecovery } from './cases.ts';
 import {
   type ForgetRefusal,
   forgetRefusal,
-  hearers,
+  guardiansInContact,
   stillRunningRefusal,
 } from './forgetProblems.ts';
 import { heirOf, nextStep } from './nextStep.ts';
-import { noteEnd } from './ours.ts';
-import { failReadRequests, notifyOperators, serve } from './serving.ts';
+import { recordSeal } from './ours.ts';
+import { answerReadRequests, failReadRequests, notifyOperators } from './serving.ts';
 
 /** How many rounds may fail before a recovery case is closed. The guardian's next periodic check opens a new case. */
 const maxFailures = 5;
@@ -54,11 +54,11 @@ const maxCachedRegisters = 1000;
 export function onRecoveryAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
   const recovery = sliceOf(turn.state, 'recovery').recoveries.get(answer.owner);
   if (recovery === undefined) return;
-  noteHearing(turn, recovery, from, answer);
-  onOutcome(turn, recovery, answered(turn, recovery.proposing, from, answer));
+  recordContactReport(turn, recovery, from, answer);
+  onOutcome(turn, recovery, applyAnswer(turn, recovery.proposing, from, answer));
 }
 
-function noteHearing(
+function recordContactReport(
   { env }: Turn,
   recovery: RecoveryCase,
   from: MemberId,
@@ -73,19 +73,19 @@ function noteHearing(
 }
 
 /** Begins the next round of the recovery cases whose pause is over, and asks guardians again that have not answered. */
-export function recoveriesDue(turn: Turn): void {
+export function advanceRecoveries(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
   for (const recovery of [...sliceOf(state, 'recovery').recoveries.values()]) {
     if (recovery.nextAtMs !== undefined && env.nowMs >= recovery.nextAtMs) {
       if (!isSelfGuardian(state, recovery.proposing.proposer.set)) {
-        handOn(turn, recovery);
+        redirectCase(turn, recovery);
         continue;
       }
       recovery.nextAtMs = undefined;
-      onOutcome(turn, recovery, begin(turn, recovery.proposing, { kind: 'read', proof: true }));
-    } else if (isInVain(recovery)) beginAnew(turn, recovery);
-    else onOutcome(turn, recovery, timeoutDue(turn, recovery.proposing));
+      onOutcome(turn, recovery, beginGoal(turn, recovery.proposing, { kind: 'read', proof: true }));
+    } else if (isReconfigurationStalled(recovery)) restartRecovery(turn, recovery);
+    else onOutcome(turn, recovery, checkTimeout(turn, recovery.proposing));
   }
 }
 
@@ -93,7 +93,7 @@ export function recoveriesDue(turn: Turn): void {
  * True for a stalled reconfiguration that the other guardians ignore, because the guardian to be replaced is back or
  * the owner has replaced them all. It would block all other work on that register.
  */
-function isInVain({ proposing: { proposer } }: RecoveryCase): boolean {
+function isReconfigurationStalled({ proposing: { proposer } }: RecoveryCase): boolean {
   const { goal, phase, tries } = proposer;
   return goal?.kind === 'move' && phase.kind === 'accepting' && tries > patience;
 }
@@ -101,7 +101,7 @@ function isInVain({ proposing: { proposer } }: RecoveryCase): boolean {
 /**
  * Closes a recovery case because this node is no longer a guardian, and redirects its open requests to the new ones.
  */
-function handOn(turn: Turn, recovery: RecoveryCase): void {
+function redirectCase(turn: Turn, recovery: RecoveryCase): void {
   const { owner, kind, now, order, releaseDurable, operators } = recovery;
   const { member } = turn.state;
   const message = `${member} is no longer a guardian of its register`;
@@ -115,7 +115,7 @@ function handOn(turn: Turn, recovery: RecoveryCase): void {
 }
 
 /** Caches the last value that this node saw of a register. Evicts the oldest entry if the cache is full. */
-function remember(
+function cacheLastValue(
   { state }: Turn,
   owner: MemberId,
   last: { epoch: number; seen: Seen<Estate> },
@@ -128,37 +128,39 @@ function remember(
 }
 
 /** Continues a recovery case after its read or write has succeeded or failed. */
-function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
+function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: GoalOutcome): void {
   if (outcome === undefined) return;
   const { seed, seen, set } = recovery.proposing.proposer;
   // Cache the proposer's evidence even after a failed round, which may have left a value that only this node's acceptor
   // has.
-  if (seen !== undefined) remember(turn, recovery.owner, { epoch: set.epoch, seen });
+  if (seen !== undefined) cacheLastValue(turn, recovery.owner, { epoch: set.epoch, seen });
   if (seed !== undefined) publishSeed(turn, recovery.owner, seed);
   const isMoved = !isSelfGuardian(turn.state, recovery.proposing.proposer.set);
-  if (isMoved && (recovery.kind !== 'forget' || isEndRead(recovery))) {
+  if (isMoved && (recovery.kind !== 'forget' || wasReadAsSealed(recovery))) {
     // The register has moved to other guardians, which do the remaining work.
     const { heir } = recovery.lastRead ? heirOf(turn, recovery, recovery.lastRead) : {};
     return closeCase(turn, recovery, undefined, heir);
   }
   switch (outcome.kind) {
     case 'decided':
-      if (wereReplaced(turn, recovery.proposing)) {
-        goToLatest(turn, recovery.proposing);
-        return tryLater(turn, recovery, 'its guardians have no record of being replaced');
+      if (hasNewerGuardians(turn, recovery.proposing)) {
+        switchToLatest(turn, recovery.proposing);
+        return scheduleRetry(turn, recovery, 'its guardians have no record of being replaced');
       }
       recovery.failures = 0;
       sliceOf(turn.state, 'recovery').failedForgets.delete(recovery.owner);
-      return goOn(turn, recovery, outcome.value);
+      return runNextStep(turn, recovery, outcome.value);
     case 'conflict':
     case 'uncertain':
-      return tryLater(turn, recovery, 'other hosts keep writing to its register');
+      return scheduleRetry(turn, recovery, 'other hosts keep writing to its register');
     case 'unreachable': {
       const isOwnerInContact =
-        recovery.kind === 'forget' && hearers(recovery).length > 0 && !isEndRead(recovery);
+        recovery.kind === 'forget' &&
+        guardiansInContact(recovery).length > 0 &&
+        !wasReadAsSealed(recovery);
       return isOwnerInContact
         ? closeCase(turn, recovery, stillRunningRefusal(recovery))
-        : tryLater(turn, recovery, outcome.reason);
+        : scheduleRetry(turn, recovery, outcome.reason);
     }
     case 'frozen':
       sliceOf(turn.state, 'recovery').failedForgets.add(recovery.owner);
@@ -167,33 +169,37 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
 }
 
 /** True once the register was read as sealed. Contact with the owner no longer matters then. */
-function isEndRead({ lastRead }: Pick<RecoveryCase, 'lastRead'>): boolean {
+function wasReadAsSealed({ lastRead }: Pick<RecoveryCase, 'lastRead'>): boolean {
   return lastRead?.cell.value.sealed === true;
 }
 
 /** Takes the next step of a recovery after the register was read, or ends the recovery. */
-function goOn(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Estate>): void {
+function runNextStep(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Estate>): void {
   const { state } = turn;
   if (decided.votes === undefined)
-    return tryLater(turn, recovery, 'the read of its register has no proof', 0);
+    return scheduleRetry(turn, recovery, 'the read of its register has no proof', 0);
   recovery.lastRead = decided;
   const { owner, proposing } = recovery;
   const read = { owner, epoch: proposing.proposer.set.epoch, decided };
-  if (decided.cell.value.sealed) noteEnd(turn, read);
-  const step = serve(turn, recovery, read) ?? nextStep(turn, recovery, decided);
+  if (decided.cell.value.sealed) recordSeal(turn, read);
+  const step = answerReadRequests(turn, recovery, read) ?? nextStep(turn, recovery, decided);
   switch (step.kind) {
     case 'wait':
       recovery.pauseMs = Math.min(recovery.pauseMs * 2, maxBackoffMs(turn));
-      return tryLater(turn, recovery, step.reason, recovery.pauseMs);
+      return scheduleRetry(turn, recovery, step.reason, recovery.pauseMs);
     case 'write': {
       const changes: readonly Change[] = step.changes;
       const base = decided.digest;
       recovery.pauseMs = state.tuning.registerMs;
-      return onOutcome(turn, recovery, begin(turn, proposing, { kind: 'write', changes, base }));
+      return onOutcome(
+        turn,
+        recovery,
+        beginGoal(turn, proposing, { kind: 'write', changes, base }),
+      );
     }
     case 'move': {
       const next = { epoch: proposing.proposer.set.epoch + 1, members: step.members };
-      return onOutcome(turn, recovery, begin(turn, proposing, { kind: 'move', next }));
+      return onOutcome(turn, recovery, beginGoal(turn, proposing, { kind: 'move', next }));
     }
     case 'refused':
       return closeCase(turn, recovery, step.reason);
@@ -206,7 +212,7 @@ function goOn(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Estate>):
  * Schedules another round, or closes the case after too many failures. With `pauseMs`, the round only waited and counts
  * as no failure.
  */
-function tryLater(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: number): void {
+function scheduleRetry(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: number): void {
   const { state, env } = turn;
   if (pauseMs === undefined) {
     recovery.failures += 1;

@@ -3,26 +3,32 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { acknowledgedCounter } from '../../estate/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { remindOfCooldowns } from '../blocks/index.ts';
+import { resendCooldowns } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
-import { endPause, onDonorDisconnected, resendNow } from '../exchange/index.ts';
-import { latestAcceptor, onOwnerLost } from '../guarding/index.ts';
-import { drainPeerLost, sendDrainOrder } from '../leaving/index.ts';
-import { connected, disconnected, estranged, isReachable, knownMembers } from '../members/index.ts';
-import { compareNames } from '../names/index.ts';
-import { forgetsMayWork } from '../recovery/index.ts';
+import { endBackoff, onDonorDisconnected, resendNow } from '../exchange/index.ts';
+import { latestAcceptor, onOwnerDisconnected } from '../guarding/index.ts';
+import { onDrainPeerLost, sendDrainOrder } from '../leaving/index.ts';
 import {
+  isReachable,
+  knownMembers,
+  markConnected,
+  markDisconnected,
+  recordNonMember,
+} from '../members/index.ts';
+import { compareNames } from '../names/index.ts';
+import { resetFailedForgets } from '../recovery/index.ts';
+import {
+  checkHelloCounters,
   confirmCopy,
-  disownedOf,
+  disownedStarts,
   dropFirstStart,
   isUnconfirmedCopy,
-  learnCopied,
-  learnCounters,
-  memberBack,
   needsOperator,
+  onMemberReconnected,
+  recordCopyHello,
   storesRegisterAlone,
 } from '../register/index.ts';
-import { compareWith, endNew, receiveUpdate } from '../replication/index.ts';
+import { finishFirstSync, receiveUpdate, syncIfDifferent } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
 import { pollPinsSoon } from '../supply/index.ts';
 
@@ -31,12 +37,12 @@ type Hello = Extract<Message, { type: 'hello' }>;
 /** A connection is up: sends `hello` and, to a member, its unacknowledged grants. */
 export function onConnected(turn: Turn, member: MemberId, roundTripMs?: number): void {
   const { admissions } = turn.env.replica;
-  const isCalled = turn.state.called.has(member);
-  if (admissions.isAdmitted(member)) forgetsMayWork(turn, member);
-  if (!admissions.isAdmitted(member)) estranged(turn, member);
-  else connected(turn, member, roundTripMs);
-  greet(turn, member);
-  if (admissions.isAdmitted(member)) welcome(turn, member, isCalled);
+  const wasDialled = turn.state.called.has(member);
+  if (admissions.isAdmitted(member)) resetFailedForgets(turn, member);
+  if (!admissions.isAdmitted(member)) recordNonMember(turn, member);
+  else markConnected(turn, member, roundTripMs);
+  sendHello(turn, member);
+  if (admissions.isAdmitted(member)) resumeWithMember(turn, member, wasDialled);
 }
 
 /**
@@ -46,10 +52,11 @@ export function onConnected(turn: Turn, member: MemberId, roundTripMs?: number):
 export function requestHellos(turn: Turn): void {
   const { booted, isInDoubt, needsConfirmation, register } = turn.state;
   const isStarting = !booted && !isInDoubt && needsConfirmation;
-  if (isUnconfirmedCopy(turn.state) && !isInDoubt && !isStarting) greetAll(turn);
+  if (isUnconfirmedCopy(turn.state) && !isInDoubt && !isStarting) sendHelloToAll(turn);
   const isDoubtful = register.doubt !== undefined && storesRegisterAlone(turn.state);
   // A retired node sends no `hello`, because no member would answer it.
-  if ((isStarting || isDoubtful) && !isRetired(turn.env.replica, turn.state.member)) greetAll(turn);
+  if ((isStarting || isDoubtful) && !isRetired(turn.env.replica, turn.state.member))
+    sendHelloToAll(turn);
   if (isStarting || isDoubtful) dialAllIfIsolated(turn);
 }
 
@@ -69,24 +76,24 @@ function dialAllIfIsolated(turn: Turn): void {
 }
 
 /** Once a copied state directory may vote, retries its own read, and asks the members that it guards for a rewrite. */
-export function copyDue(turn: Turn): void {
+export function advanceCopyConfirmation(turn: Turn): void {
   if (!confirmCopy(turn)) return;
-  memberBack(turn);
-  greetAll(turn);
+  onMemberReconnected(turn);
+  sendHelloToAll(turn);
 }
 
 /** Exchanges `hello` with all connected members again. */
-export function greetAll(turn: Turn): void {
+export function sendHelloToAll(turn: Turn): void {
   for (const [member, { connected: isUp }] of turn.state.peers)
-    if (isUp) greet(turn, member, { asks: true });
+    if (isUp) sendHello(turn, member, { asks: true });
 }
 
-function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): void {
+function sendHello(turn: Turn, member: MemberId, extraFields: Pick<Hello, 'asks'> = {}): void {
   const { state, env } = turn;
   const { registers } = env.replica;
   const proof = env.replica.proof();
   const durable = env.replica.members.get(member)?.durable;
-  const disowned = disownedOf(turn, member, state.member);
+  const disowned = disownedStarts(turn, member, state.member);
   send(turn, member, {
     type: 'hello',
     network: state.network,
@@ -111,27 +118,27 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
     ...(isUnconfirmedCopy(state) && !state.isInDoubt && { isCopied: true }),
     ...(needsOperator(state) && { awaitsOperator: true }),
     ...(disowned.length > 0 && { disowned }),
-    ...more,
+    ...extraFields,
   });
 }
 
-/** Resumes work with a member that has connected. `isCalled`: this node dialled it on demand. */
-function welcome(turn: Turn, member: MemberId, isCalled: boolean): void {
-  memberBack(turn);
+/** Resumes work with a member that has connected. `wasDialled`: this node dialled it on demand. */
+function resumeWithMember(turn: Turn, member: MemberId, wasDialled: boolean): void {
+  onMemberReconnected(turn);
   resendNow(turn, member);
   compareNames(turn, member);
-  if (!isCalled) pollPinsSoon(turn);
-  if (mayHelp(turn, member, isCalled)) endPause(turn);
+  if (!wasDialled) pollPinsSoon(turn);
+  if (shouldEndBackoff(turn, member, wasDialled)) endBackoff(turn);
 }
 
 /**
  * True if a new connection should end the backoff of requests for space. On-demand connections normally do not, because
  * the requests themselves cause them. The exception is a member that dials this node while this node owns no space.
  */
-function mayHelp({ state }: Turn, member: MemberId, isCalled: boolean): boolean {
+function shouldEndBackoff({ state }: Turn, member: MemberId, wasDialled: boolean): boolean {
   const { stayConnectedTo } = state;
   if (stayConnectedTo === undefined || stayConnectedTo.has(member)) return true;
-  return !isCalled && estateOf(state).holdings.length === 0;
+  return !wasDialled && estateOf(state).holdings.length === 0;
 }
 
 /** Reclassifies connected peers as members or non-members, after the membership may have changed. */
@@ -139,30 +146,30 @@ export function reclassifyPeers(turn: Turn): void {
   const { peers, strangers } = turn.state;
   const { admissions } = turn.env.replica;
   for (const member of [...strangers].filter((each) => admissions.isAdmitted(each))) {
-    connected(turn, member);
-    welcome(turn, member, false);
+    markConnected(turn, member);
+    resumeWithMember(turn, member, false);
   }
   for (const [member, peer] of peers) {
     if (!peer.connected || admissions.isAdmitted(member)) continue;
     onDisconnected(turn, member);
-    estranged(turn, member);
+    recordNonMember(turn, member);
   }
 }
 
 /** Handles the end of the last connection to a member. `isSilent` means that it timed out instead of closing. */
 export function onDisconnected(turn: Turn, member: MemberId, isSilent = false): void {
-  disconnected(turn, member, isSilent);
-  onOwnerLost(turn, member);
+  markDisconnected(turn, member, isSilent);
+  onOwnerDisconnected(turn, member);
   dropFirstStart(turn, member);
   onDonorDisconnected(turn, member);
-  drainPeerLost(turn, member);
+  onDrainPeerLost(turn, member);
 }
 
 /**
  * Applies the proof of membership in a `hello`: two new members may connect before either knows of the other's
  * admission.
  */
-export function introduce(turn: Turn, from: MemberId, { network, proof }: Hello): void {
+export function applyMembershipProof(turn: Turn, from: MemberId, { network, proof }: Hello): void {
   if (proof === undefined || network !== turn.state.network) return;
   if (!turn.env.replica.admissions.isAdmitted(from)) {
     receiveUpdate(turn, from, proof, { introduces: true });
@@ -172,13 +179,13 @@ export function introduce(turn: Turn, from: MemberId, { network, proof }: Hello)
 /** Handles a member's `hello`: checks for a rollback of this node, and compares the replicated sets. */
 export function onHello(turn: Turn, from: MemberId, message: Hello): void {
   if (message.network !== turn.state.network) return;
-  if (message.asks) greet(turn, from);
-  learnCounters(turn, from, message);
-  learnCopied(turn, from, message);
+  if (message.asks) sendHello(turn, from);
+  checkHelloCounters(turn, from, message);
+  recordCopyHello(turn, from, message);
   sendDrainOrder(turn, from);
-  remindOfCooldowns(turn, from);
+  resendCooldowns(turn, from);
   // In a small cluster, a joining node need not wait for its first sync. It still waits if a peer is already sending
   // its replicated set, which may be large.
-  if (message.isSmall && turn.state.diffFrom === undefined) endNew(turn);
-  compareWith(turn, from, message.hash);
+  if (message.isSmall && turn.state.diffFrom === undefined) finishFirstSync(turn);
+  syncIfDifferent(turn, from, message.hash);
 }

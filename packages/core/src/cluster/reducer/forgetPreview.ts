@@ -6,9 +6,9 @@ import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten } from '../../diagnostics/index.ts';
 import { censusProblem } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
-import { contactLeftMs, hasSynchronized, mayLive } from '../members/index.ts';
-import { forgetProblem, guardiansKnown } from '../recovery/index.ts';
-import { type NodeState, stateOf, type Turn } from '../state/index.ts';
+import { contactLeftMs, hasRecentlyTimedOut, hasSynchronized } from '../members/index.ts';
+import { forgetProblem, knownGuardians } from '../recovery/index.ts';
+import { internalState, type NodeState, type Turn } from '../state/index.ts';
 import { planRemoval } from './removalPlan.ts';
 
 /** The predicted outcome of a `forget`. The guardians may still refuse one for which the preview shows no obstacle. */
@@ -32,10 +32,16 @@ export function previewForget(
   member: MemberId,
   live: readonly MemberId[] = [],
 ): ForgetPreview {
-  const turn: Turn = { state: stateOf(state), env, effects: [], local: [], happens: () => {} };
-  const guardians = guardiansKnown(turn, member)?.members.map((each) => each.member) ?? [];
+  const turn: Turn = {
+    state: internalState(state),
+    env,
+    effects: [],
+    localMessages: [],
+    emit: () => {},
+  };
+  const guardians = knownGuardians(turn, member)?.members.map((each) => each.member) ?? [];
   return {
-    obstacle: forgetProblem(turn, member)?.message ?? laterProblem(turn, member, guardians),
+    obstacle: forgetProblem(turn, member)?.message ?? predictLateRefusal(turn, member, guardians),
     forceObstacle: censusProblem(turn, [member]),
     forceWith: membersToForce(turn, member, live),
     hasGuardians: guardians.some((guardian) => guardian !== member),
@@ -44,13 +50,13 @@ export function previewForget(
 }
 
 /** Returns a refusal that would come only once the `forget` has begun. */
-function laterProblem(
+function predictLateRefusal(
   turn: Turn,
   member: MemberId,
   guardians: readonly MemberId[],
 ): string | undefined {
   const self = turn.state.member;
-  if (guardians.includes(self) && mayLive(turn, member))
+  if (guardians.includes(self) && hasRecentlyTimedOut(turn, member))
     return notForgotten('still-running', { member, seenBy: [self] });
   if (guardians.length > 0) return undefined;
   if (!hasSynchronized(turn)) return notForgotten('never-synchronized', {});

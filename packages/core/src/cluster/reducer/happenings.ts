@@ -1,20 +1,20 @@
 /** The handlers of internal events, in the order in which they run. */
 
-import { closeContradicted, recount, watchDisputes } from '../blocks/index.ts';
-import { retryWaiting } from '../exchange/index.ts';
-import { answerEarly } from '../guarding/index.ts';
-import { reviewDrains } from '../leaving/index.ts';
-import { peersChanged } from '../peering/index.ts';
+import { checkDisputes, closeContradictedBlocks, recountUsable } from '../blocks/index.ts';
+import { retryDeferredGrants } from '../exchange/index.ts';
+import { retryDeferredEnlist } from '../guarding/index.ts';
+import { reevaluateDrainOrder } from '../leaving/index.ts';
+import { markPeersStale } from '../peering/index.ts';
 import {
   checkRecordsForRollback,
-  learnProof,
-  learnReclaims,
-  membersChanged,
-  readOwn,
+  markGuardiansStale,
+  onRegisterProof,
+  readOwnRegister,
+  rereadIfReclaimed,
 } from '../register/index.ts';
 import type { InternalEvent, Turn } from '../state/index.ts';
-import { ensureAll, pollPinsSoon, zonesDue } from '../supply/index.ts';
-import { greetAll, reclassifyPeers } from './connections.ts';
+import { ensureSupply, pollPinsSoon, shedOutOfZoneSpace } from '../supply/index.ts';
+import { reclassifyPeers, sendHelloToAll } from './connections.ts';
 
 /**
  * True if the event may change which members this node stays connected to. In a large cluster a new member alone does
@@ -31,55 +31,55 @@ function mayChangePeers({ state }: Turn, event: InternalEvent): boolean {
 }
 
 /** A checkpoint replaced the replicated set: reruns the handlers that react to new entries. */
-function onCheckpoint(turn: Turn, isChecked: boolean): void {
+function onCheckpoint(turn: Turn, isComputedLocally: boolean): void {
   const { state } = turn;
-  peersChanged(turn);
-  if (!isChecked) {
+  markPeersStale(turn);
+  if (!isComputedLocally) {
     dispatchEvent(turn, { type: 'proof', owner: state.member });
     // Reread this node's register. The checkpoint may have replaced records that reclaimed its reserve, and this node
     // will never receive them.
-    if (state.booted && state.register.proposing !== undefined) readOwn(turn);
+    if (state.booted && state.register.proposing !== undefined) readOwnRegister(turn);
   }
   dispatchEvent(turn, { type: 'members' });
   dispatchEvent(turn, { type: 'records', records: [] });
-  closeContradicted(turn);
-  if (!isChecked) greetAll(turn);
+  closeContradictedBlocks(turn);
+  if (!isComputedLocally) sendHelloToAll(turn);
 }
 
 /** Runs the handlers of an internal event, synchronously. */
 export function dispatchEvent(turn: Turn, event: InternalEvent): void {
-  if (mayChangePeers(turn, event)) peersChanged(turn);
+  if (mayChangePeers(turn, event)) markPeersStale(turn);
   switch (event.type) {
     case 'proof':
-      learnProof(turn, event.owner);
-      return answerEarly(turn, event.owner);
+      onRegisterProof(turn, event.owner);
+      return retryDeferredEnlist(turn, event.owner);
     case 'members':
       reclassifyPeers(turn);
-      reviewDrains(turn);
+      reevaluateDrainOrder(turn);
       // The best choice of guardians may have changed, and deferred grants may be acceptable now.
-      membersChanged(turn);
-      zonesDue(turn);
+      markGuardiansStale(turn);
+      shedOutOfZoneSpace(turn);
       pollPinsSoon(turn);
-      return retryWaiting(turn);
+      return retryDeferredGrants(turn);
     case 'pools':
     case 'fences':
       // Recount and refill the free addresses, because the change may have left fewer than containers need.
-      recount(turn);
-      return ensureAll(turn);
+      recountUsable(turn);
+      return ensureSupply(turn);
     case 'records':
       // Order matters: close disputed blocks, check whether this node's reserve was reclaimed, and only then accept
       // grants.
-      watchDisputes(turn);
-      learnReclaims(turn, event.records);
+      checkDisputes(turn);
+      rereadIfReclaimed(turn, event.records);
       checkRecordsForRollback(turn, event.records);
-      return retryWaiting(turn);
+      return retryDeferredGrants(turn);
     case 'checkpoint':
       return onCheckpoint(turn, event.isChecked);
     case 'joined':
       // Request space now, because a joining node requests none before its first sync.
-      return turn.state.booted ? ensureAll(turn) : undefined;
+      return turn.state.booted ? ensureSupply(turn) : undefined;
     case 'guardians':
       // Retry deferred grants, because a node accepts none while it is about to get its first guardians.
-      return retryWaiting(turn);
+      return retryDeferredGrants(turn);
   }
 }

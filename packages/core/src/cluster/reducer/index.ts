@@ -10,15 +10,15 @@ export { previewForget } from './forgetPreview.ts';
 export { dispatchEvent } from './happenings.ts';
 export { remediesOf } from './remedies.ts';
 export {
+  minSilenceMs,
   planRemoval,
-  settleMs,
   unattendedSteps,
 } from './removalPlan.ts';
 export {
   alarmsOf,
   areBlocksConfirmed,
-  dueForProbe,
   freeOf,
+  holdingsToProbe,
   phaseOf,
   shownHoldings,
   waitingForHoldDowns,

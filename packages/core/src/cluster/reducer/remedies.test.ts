@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { remediesOf } from './remedies.ts';
-import { announced } from './testEntries.ts';
+import { announcements } from './testEntries.ts';
 import { TestNode } from './testNode.ts';
 
 const others = ['b', 'c', 'd', 'e', 'f', 'g'];
@@ -9,10 +9,10 @@ const others = ['b', 'c', 'd', 'e', 'f', 'g'];
 function restarted(connected: readonly string[]): TestNode {
   const tuning = { heartbeatMs: 10_000, meshUpTo: 4, neighbours: 2 };
   const node = new TestNode({ past: { bootNonce: 'start0' }, tuning });
-  node.knows(...announced('a', ...others));
+  node.preload(...announcements('a', ...others));
   node.start();
-  node.meets(...connected);
-  for (let beat = 0; beat < 12; beat += 1) node.waits(tuning.heartbeatMs);
+  node.connect(...connected);
+  for (let beat = 0; beat < 12; beat += 1) node.advance(tuning.heartbeatMs);
   return node;
 }
 

@@ -11,12 +11,12 @@ import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { isCensusRunning } from '../census/index.ts';
-import { hasSynchronized, isOwnSealed, isReachable, missedMs } from '../members/index.ts';
+import { hasSynchronized, isOwnSealed, isReachable, unreachableMs } from '../members/index.ts';
 import { awaitsConfirmation, missingGuardians, needsOperator } from '../register/index.ts';
-import { isSetOutdated, mayBeOutdated, type NodeState, stateOf } from '../state/index.ts';
+import { internalState, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
 import {
-  fencedMembers,
-  lossOf,
+  assessLoss,
+  barredMembers,
   type Node,
   planRemoval,
   type Removal,
@@ -33,8 +33,8 @@ export function remediesOf(
   live: RemovalFacts['live'] = [],
 ): readonly Remedy[] {
   const node = { state, env };
-  const own = quarantineRemedy(node);
-  if (own !== undefined) return [{ action: own, members: [] }];
+  const ownAction = quarantineRemedy(node);
+  if (ownAction !== undefined) return [{ action: ownAction, members: [] }];
   // A node with an outdated checkpoint proposes no steps, because its alarm `checkpoint` says what to do first.
   if (isSetOutdated(state)) return [];
   // A node that has left proposes no recovery steps, because it owns nothing and cannot be an heir.
@@ -46,55 +46,55 @@ function quarantineRemedy({ state, env }: Node): RecoveryAction | undefined {
   if (!state.quarantined || state.hasLeft) return undefined;
   if (!state.isInDoubt) return 'accept-loss';
   const causes = [...state.alarms.values()].filter(({ countsLive }) => countsLive === true);
-  const has = (code: string): boolean => causes.some((each) => each.code === code);
-  if (has('revoked')) return 'replace';
-  if (has('forgotten') || env.replica.registers.isGone(state.member)) return 'rejoin';
-  if (has('rolled-back') || has('frozen')) return 'replace';
+  const hasAlarm = (code: string): boolean => causes.some((each) => each.code === code);
+  if (hasAlarm('revoked')) return 'replace';
+  if (hasAlarm('forgotten') || env.replica.registers.isGone(state.member)) return 'rejoin';
+  if (hasAlarm('rolled-back') || hasAlarm('frozen')) return 'replace';
   return needsOperator(state) ? 'adopt' : 'stop-copy';
 }
 
 function clusterRemedies(node: Node, live: RemovalFacts['live']): readonly Remedy[] {
   const { state } = node;
   const { heartbeatMs, reclaimMs } = state.tuning;
-  const { absent, isBlocked } = lossOf(node);
-  const missedFor = (ms: number) => absent.filter((member) => missedMs(node, member) >= ms);
-  const silent = missedFor(silentHeartbeats * heartbeatMs);
+  const { absent, isBlocked } = assessLoss(node);
+  const absentFor = (ms: number) => absent.filter((member) => unreachableMs(node, member) >= ms);
+  const silent = absentFor(silentHeartbeats * heartbeatMs);
   // Joining again would lead to the same offered checkpoint. The alarm `checkpoint` says how to take it.
-  if (!hasSynchronized(node) && mayBeOutdated(stateOf(state))) return [];
-  if (!hasSynchronized(node)) return step('synchronize', silent);
+  if (!hasSynchronized(node) && mayBeOutdated(internalState(state))) return [];
+  if (!hasSynchronized(node)) return remedyStep('synchronize', silent);
   const isWaiting =
     isBlocked || state.isLeaving || missingGuardians(node).length > 0 || delaysLeave(node, silent);
-  const due = isWaiting ? silent : missedFor(reclaimMs);
-  const check = [...step('check-others', absent), ...step('reconnect', absent)];
-  const reconnect = isBlocked ? check : step('reconnect', due);
-  const { steps, unknown } = planRemoval(node, { live, lost: due });
-  if (unknown.length > 0) return step('catch-up', unknown);
+  const overdueMembers = isWaiting ? silent : absentFor(reclaimMs);
+  const checkSteps = [...remedyStep('check-others', absent), ...remedyStep('reconnect', absent)];
+  const reconnect = isBlocked ? checkSteps : remedyStep('reconnect', overdueMembers);
+  const { steps, unknown } = planRemoval(node, { live, lost: overdueMembers });
+  if (unknown.length > 0) return remedyStep('catch-up', unknown);
   if (!state.booted && !isBlocked)
     return isContradicted(node) ? [{ action: 'replace', members: [] }] : reconnect;
 
-  const named = (action: Removal['action']): readonly MemberId[] =>
+  const membersForAction = (action: Removal['action']): readonly MemberId[] =>
     steps.flatMap((each) => (each.action === action && !each.hasFailed ? each.members : []));
   const removalStep = (action: RecoveryAction, members: readonly MemberId[]): readonly Remedy[] => {
     const mustWait = steps.some((each) => each.action === action && each.waitMs > 0);
-    return step(action, members).map((each) => (mustWait ? { ...each, mustWait } : each));
+    return remedyStep(action, members).map((each) => (mustWait ? { ...each, mustWait } : each));
   };
-  const [plain, forced] = [named('forget'), named('force-forget')];
-  const needsCensus = isBlocked || forced.length > 0;
+  const [toForget, toForceForget] = [membersForAction('forget'), membersForAction('force-forget')];
+  const needsCensus = isBlocked || toForceForget.length > 0;
   // Propose no force-forget while a member has only just stopped answering, because a census must name every
   // unreachable member.
   if (!needsCensus || silent.length < absent.length || mayBeOutdated(state)) {
-    const overdue = plain.filter((each) => due.includes(each));
+    const overdue = toForget.filter((each) => overdueMembers.includes(each));
     return [...reconnect, ...removalStep('forget', overdue)];
   }
   // A force-forget must name other members, and cannot name this node. If that is impossible, advise replacing this
   // node.
-  if (forced.length === 0 || forced.includes(state.member))
+  if (toForceForget.length === 0 || toForceForget.includes(state.member))
     return [{ action: 'replace', members: [] }];
   return [
-    ...check,
-    ...step('power-off', stillRunning(node, forced)),
-    ...removalStep('forget', plain),
-    ...removalStep('force-forget', forced),
+    ...checkSteps,
+    ...remedyStep('power-off', stillRunning(node, toForceForget)),
+    ...removalStep('forget', toForget),
+    ...removalStep('force-forget', toForceForget),
   ];
 }
 
@@ -109,13 +109,13 @@ function delaysLeave({ state, env }: Node, absent: readonly MemberId[]): boolean
 /** Those of `members` that may still run. One that has left keeps running while it is a guardian, and a retired one may run unseen. */
 function stillRunning(node: Node, members: readonly MemberId[]): readonly MemberId[] {
   const { state, env } = node;
-  const fenced = fencedMembers(node);
+  const barred = barredMembers(node);
   return members.filter(
-    (each) => fenced.includes(each) || isReachable(state, each) || isRetired(env.replica, each),
+    (each) => barred.includes(each) || isReachable(state, each) || isRetired(env.replica, each),
   );
 }
 
-function step(action: RecoveryAction, members: readonly MemberId[]): readonly Remedy[] {
+function remedyStep(action: RecoveryAction, members: readonly MemberId[]): readonly Remedy[] {
   return members.length === 0 ? [] : [{ action, members }];
 }
 

@@ -2,15 +2,15 @@ import { expect, it } from 'vitest';
 import { setOf } from '../../register/fixtures.ts';
 import { remediesOf } from './remedies.ts';
 import { planRemoval, unattendedSteps } from './removalPlan.ts';
-import { announced, ended, guarded } from './testEntries.ts';
-import { running, TestNode } from './testNode.ts';
+import { announcements, guardiansProof, sealProof } from './testEntries.ts';
+import { bootedNode, TestNode } from './testNode.ts';
 
 /** A node without guardians that has reached neither `b` nor `c` since its restart. */
 function aloneFor(ms: number) {
   const node = new TestNode({ past: { bootNonce: 'start0' } });
-  node.knows(...announced('a', 'b', 'c'));
+  node.preload(...announcements('a', 'b', 'c'));
   node.start();
-  node.waits(ms);
+  node.advance(ms);
   return node.turn();
 }
 
@@ -21,10 +21,10 @@ it('names all unreachable members in a force-forget', () => {
 });
 
 it('force-forgets the forgotten guardians without which another member has no quorum', () => {
-  const node = running();
-  node.learns(...announced('b', 'c', 'd'), guarded('b', setOf(2, 'b', 'c', 'd')));
-  node.learns(ended('c'), ended('d'));
-  node.meets('b');
+  const node = bootedNode();
+  node.receiveGossip(...announcements('b', 'c', 'd'), guardiansProof('b', setOf(2, 'b', 'c', 'd')));
+  node.receiveGossip(sealProof('c'), sealProof('d'));
+  node.connect('b');
   expect(planRemoval(node.turn(), { lost: ['c', 'd'] })).toMatchObject({
     steps: [{ action: 'force-forget', members: ['c', 'd'] }],
     withoutQuorum: ['b'],

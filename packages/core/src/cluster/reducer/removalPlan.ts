@@ -9,15 +9,15 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { departedPins } from '../blocks/index.ts';
-import { canBeForgotten, isStranded, seemsToHaveQuorum } from '../census/index.ts';
+import { canBeForgotten, hasStrandedSpace, seemsToHaveQuorum } from '../census/index.ts';
 import {
   contactLeftMs,
   hasSynchronized,
   isOwnSealed,
   isReachable,
-  type Knowledge,
   knownMembers,
   type Moment,
+  type NodeContext,
   seemsAlive,
   silentMs,
 } from '../members/index.ts';
@@ -25,7 +25,7 @@ import { nonVotersIn } from '../register/index.ts';
 import { estateOf, isSetOutdated, mayBeOutdated } from '../state/index.ts';
 
 /** The state and environment of a node, as they are available between two reducer steps. */
-export type Node = Knowledge & Moment;
+export type Node = NodeContext & Moment;
 
 /** What the caller knows about members, and the reducer does not. */
 export interface RemovalFacts {
@@ -71,19 +71,19 @@ const risks = {
 } as const;
 
 /** A running member reconnects within 30 s. Until this much silence, no program counts on its absence. Milliseconds. */
-export const settleMs: number = 35_000;
+export const minSilenceMs: number = 35_000;
 
 /** Plans the removal of the lost members from this node. */
 export function planRemoval(node: Node, facts: RemovalFacts = {}): RemovalPlan {
   const unknown = unknownAmong(node, facts.live ?? []);
   if (unknown.length > 0 || !canRemove(node)) return { steps: [], withoutQuorum: [], unknown };
-  const loss = lossOf(node, facts.lost);
+  const loss = assessLoss(node, facts.lost);
   const answering = new Set(facts.answering);
-  const steps = stepsFor(node, loss).filter(
+  const steps = removalSteps(node, loss).filter(
     ({ members }) => !members.some((each) => answering.has(each)),
   );
   const withoutQuorum = knownMembers(node).filter(
-    (each) => !loss.isAbsent(each) && missedGuardians(node, each, loss).length > 0,
+    (each) => !loss.isAbsent(each) && absentGuardians(node, each, loss).length > 0,
   );
   return { steps, withoutQuorum, unknown };
 }
@@ -95,11 +95,11 @@ export function unattendedSteps<Step extends Removal>(
 ): readonly Step[] {
   return steps
     .filter(({ members }) => members.every((member) => destroyed.has(member)))
-    .filter((step) => step.action !== 'force-forget' || step.silentMs >= settleMs);
+    .filter((step) => step.action !== 'force-forget' || step.silentMs >= minSilenceMs);
 }
 
 /** Those of `members` of which this node has no record, neither as current nor as departed members. */
-function unknownAmong({ env }: Knowledge, members: readonly MemberId[]): readonly MemberId[] {
+function unknownAmong({ env }: NodeContext, members: readonly MemberId[]): readonly MemberId[] {
   const { admissions, registers } = env.replica;
   return members.filter((each) => !admissions.wasAdmitted(each) && !registers.isGone(each));
 }
@@ -110,7 +110,7 @@ function canRemove(node: Node): boolean {
 }
 
 /** Which members are missing, and what that means for this node. */
-interface Loss {
+interface LossAssessment {
   readonly lost: readonly MemberId[];
   /** The members that have not departed, and on which this node cannot count. */
   readonly absent: readonly MemberId[];
@@ -120,56 +120,62 @@ interface Loss {
 }
 
 /** Assesses the loss of these members, by default of all that are unreachable. */
-export function lossOf(node: Node, lost?: readonly MemberId[]): Loss {
+export function assessLoss(node: Node, lost?: readonly MemberId[]): LossAssessment {
   const { state, env } = node;
   const { registers } = env.replica;
   // In a large cluster, this node may not have dialled a lost member yet. Its vote counts until a dial has failed.
-  const presumed = new Set(
+  const presumedAbsent = new Set(
     lost?.filter((each) => isReachable(state, each) || registers.isGone(each)),
   );
-  const isAbsent = (each: MemberId): boolean => presumed.has(each) || !seemsAlive(node, each);
+  const isAbsent = (each: MemberId): boolean => presumedAbsent.has(each) || !seemsAlive(node, each);
   const absent = involvedMembers(node).filter(isAbsent);
   const isBlocked = lostGuardians(node, isAbsent).length > 0 || needsAnyMember(node, absent);
   return { lost: lost ?? absent, absent, isAbsent, isBlocked };
 }
 
-function stepsFor(node: Node, loss: Loss): readonly Removal[] {
+function removalSteps(node: Node, loss: LossAssessment): readonly Removal[] {
   const { state, env } = node;
   const { lost, absent, isAbsent, isBlocked } = loss;
   if (!state.booted && !isBlocked) return [];
   const { registers, members, admissions } = env.replica;
   const current = lost.filter((each) => !registers.isGone(each));
   const started = current.filter((each) => members.has(each) || absent.includes(each));
-  const unstarted = current.filter(
+  const neverStarted = current.filter(
     (each) => !started.includes(each) && admissions.isAdmitted(each),
   );
-  const pinning = departedPins(env).filter(({ member }) => lost.includes(member));
+  const pinStatements = departedPins(env).filter(({ member }) => lost.includes(member));
   const hasQuorum = (each: MemberId): boolean =>
     !isBlocked && seemsToHaveQuorum(node, each, isAbsent);
-  const stuck = started.filter((each) => !hasQuorum(each) || !canBeForgotten(node, each));
-  const forced = mayBeOutdated(state) ? [] : membersToForce(node, loss, stuck);
+  const needingCensus = started.filter((each) => !hasQuorum(each) || !canBeForgotten(node, each));
+  const toForceForget = mayBeOutdated(state) ? [] : membersToForce(node, loss, needingCensus);
   // A force-forget is refused while a plain `forget` can remove one of its members.
-  const plain = [...new Set([...started, ...(forced.length > 0 ? absent : [])])].filter(hasQuorum);
+  const toForget = [...new Set([...started, ...(toForceForget.length > 0 ? absent : [])])].filter(
+    hasQuorum,
+  );
   return [
-    ...unstarted.map((each) => removal(node, 'revoke', [each])),
-    ...plain.sort().map((each) => removal(node, 'forget', [each])),
-    ...pinning.map(({ member }) => removal(node, 'end-pins', [member])),
-    ...(forced.length > 0 ? [removal(node, 'force-forget', forced)] : []),
+    ...neverStarted.map((each) => buildRemoval(node, 'revoke', [each])),
+    ...toForget.sort().map((each) => buildRemoval(node, 'forget', [each])),
+    ...pinStatements.map(({ member }) => buildRemoval(node, 'end-pins', [member])),
+    ...(toForceForget.length > 0 ? [buildRemoval(node, 'force-forget', toForceForget)] : []),
   ];
 }
 
-/** The members that one force-forget must name, or none if none is needed. A plain `forget` cannot remove those in `stuck`. */
-function membersToForce(node: Node, loss: Loss, stuck: readonly MemberId[]): readonly MemberId[] {
+/** The members that one force-forget must name, or none if none is needed. A plain `forget` cannot remove those in `needingCensus`. */
+function membersToForce(
+  node: Node,
+  loss: LossAssessment,
+  needingCensus: readonly MemberId[],
+): readonly MemberId[] {
   const hasDeparted = (each: MemberId): boolean => node.env.replica.registers.isGone(each);
   const stranded = strandedMembers(node);
   // A census that restores a quorum must also name the departed guardians of that register.
   const ownGuardians = lostGuardians(node, loss.isAbsent).filter(hasDeparted);
   const otherGuardians = knownMembers(node)
-    .flatMap((each) => missedGuardians(node, each, loss))
+    .flatMap((each) => absentGuardians(node, each, loss))
     .filter((each) => hasDeparted(each) && loss.lost.includes(each));
   const causes = [
-    ...stuck,
-    ...fencedMembers(node),
+    ...needingCensus,
+    ...barredMembers(node),
     ...stranded,
     ...ownGuardians,
     ...otherGuardians,
@@ -178,15 +184,19 @@ function membersToForce(node: Node, loss: Loss, stuck: readonly MemberId[]): rea
   return [...new Set([...loss.absent, ...causes])].sort();
 }
 
-function removal(node: Node, action: Removal['action'], members: readonly MemberId[]): Removal {
+function buildRemoval(
+  node: Node,
+  action: Removal['action'],
+  members: readonly MemberId[],
+): Removal {
   // Past contact delays a removal only if the member's guardians can be asked about it.
-  const delaying = members.filter(
+  const contactCheckedMembers = members.filter(
     (each) => isReachable(node.state, each) || seemsToHaveQuorum(node, each),
   );
   return {
     action,
     members,
-    waitMs: Math.max(0, ...delaying.map((each) => waitMs(node, each))),
+    waitMs: Math.max(0, ...contactCheckedMembers.map((each) => contactWaitMs(node, each))),
     silentMs: Math.floor(Math.min(...members.map((each) => silentMs(node, each)))),
     risk: risks[action],
     hasFailed: action === 'forget' && !members.every((each) => canBeForgotten(node, each)),
@@ -194,14 +204,18 @@ function removal(node: Node, action: Removal['action'], members: readonly Member
 }
 
 /** If this node has had no contact with the member, a guardian may have had some just before this node started. */
-function waitMs(node: Node, member: MemberId): number {
+function contactWaitMs(node: Node, member: MemberId): number {
   const { peers, tuning } = node.state;
   if (peers.get(member)?.lastHeardMs !== undefined) return contactLeftMs(node, member);
   return Math.ceil((silentHeartbeats + 1) * tuning.heartbeatMs - silentMs(node, member));
 }
 
 /** The member's absent guardians, if the others are no quorum. Otherwise none. */
-function missedGuardians(node: Node, owner: MemberId, { isAbsent }: Loss): readonly MemberId[] {
+function absentGuardians(
+  node: Node,
+  owner: MemberId,
+  { isAbsent }: LossAssessment,
+): readonly MemberId[] {
   const set = node.env.replica.registers.latest(owner);
   if (set === undefined || seemsToHaveQuorum(node, owner, isAbsent)) return [];
   return set.members.map(({ member }) => member).filter(isAbsent);
@@ -228,7 +242,7 @@ function involvedMembers(node: Node): readonly MemberId[] {
 }
 
 /** This node's guardians that are unreachable or have stopped voting, if the others are no quorum. Otherwise empty. */
-function lostGuardians(node: Node, isAbsent: Loss['isAbsent']): readonly MemberId[] {
+function lostGuardians(node: Node, isAbsent: LossAssessment['isAbsent']): readonly MemberId[] {
   const { state, env } = node;
   const set = state.register.proposing?.proposer.set;
   if (set === undefined) return [];
@@ -246,7 +260,7 @@ function needsAnyMember(node: Node, absent: readonly MemberId[]): boolean {
 }
 
 /** Running members that an unfinished census has barred, or whose register it cannot return to them. */
-export function fencedMembers(node: Node): readonly MemberId[] {
+export function barredMembers(node: Node): readonly MemberId[] {
   const { registers } = node.env.replica;
   const { shut = [] } = estateOf(node.state);
   const { contradicted } = node.state.censuses;
@@ -260,7 +274,7 @@ function strandedMembers(node: Node): readonly MemberId[] {
   const owners = view.pools.flatMap((pool) => [...view.shares(pool).keys()]);
   const recipients = estateOf(node.state).outbox.map(({ to }) => to);
   const stranded = [...new Set([...owners, ...recipients])].filter((each) =>
-    isStranded(node, each),
+    hasStrandedSpace(node, each),
   );
   // Include the members' earlier heirs. An earlier heir's register may still hold the same space, so the census must
   // bar that heir too.

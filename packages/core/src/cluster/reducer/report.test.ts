@@ -4,8 +4,8 @@ import { allCheckers } from '../../testing/checkers/all.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { Cluster } from '../../testing/world/cluster.ts';
 import { phaseOf, shownHoldings, waitingOf } from './report.ts';
-import { announced } from './testEntries.ts';
-import { running } from './testNode.ts';
+import { announcements } from './testEntries.ts';
+import { bootedNode } from './testNode.ts';
 
 const minute = 60_000;
 const tuning = { heartbeatMs: 10_000, reclaimMs: 5 * minute, reserveBlocks: 1 };
@@ -120,13 +120,13 @@ test('the message for a lost quorum says how long the node can still allocate, o
 });
 
 test('a node reports a member that has been connected for 30 s without an announcement', () => {
-  const node = running();
-  node.meets('b');
+  const node = bootedNode();
+  node.connect('b');
   const waits = () => node.waiting.filter(({ code }) => code === 'words');
   expect(waits()).toEqual([]);
-  node.waits(31_000);
+  node.advance(31_000);
   expect(waits()).toMatchObject([{ args: { members: ['b'] } }]);
-  node.learns(...announced('b'));
+  node.receiveGossip(...announcements('b'));
   expect(waits()).toEqual([]);
 });
 
@@ -152,7 +152,7 @@ test('a founder that is still opening its blocks reports no shortage', () => {
 });
 
 test('a node is not ready until its first block is open in the run directory', () => {
-  const { state } = running().turn();
+  const { state } = bootedNode().turn();
   const opening = [...state.blocks].map(
     ([key, block]) => [key, { ...block, phase: 'opening' }] as const,
   );

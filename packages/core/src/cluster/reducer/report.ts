@@ -11,8 +11,8 @@ import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import {
   capacityOf,
+  countFreeAddresses,
   departedPins,
-  freeCommitted,
   holdDownLeftMs,
   isHoldDownExtended,
   isServing,
@@ -23,53 +23,54 @@ import { waitingForHandovers } from '../handover/index.ts';
 import { waitingToLeave } from '../leaving/index.ts';
 import {
   awaitsOperator,
+  currentMembers,
   isDraining,
   isReachable,
-  type Knowledge,
-  livingMembers,
+  type NodeContext,
 } from '../members/index.ts';
-import { hearers, heldDownFor } from '../recovery/index.ts';
+import { guardiansInContact, holdDownFormerOwners } from '../recovery/index.ts';
 import {
   awaitedByCopy,
-  canTake,
   guardiansOf,
+  hasOwnQuorum,
   isConfirmed,
   isIsolated,
   missingGuardians,
 } from '../register/index.ts';
 import {
+  type AddressSearch,
   type BlockPhase,
   type BlockState,
-  type Demand,
   estateOf,
+  internalState,
   isOfflineBlock,
   isOutsideZone,
   isSetOutdated,
-  mayOpen,
+  mayOpenBlocks,
   type NodeState,
   type Peer,
+  type PoolDemand,
   type ReadOnly,
   type RecoveryCase,
-  type Search,
   type Shortage,
-  stateOf,
   watermarksOf,
   withLiveCount,
 } from '../state/index.ts';
-import { isCommitting, isCrumbled, isServingOffline } from '../supply/index.ts';
-import { isPassedOver, waitingForStart } from './starting.ts';
+import { isCommitting, isServingOffline, isTooFragmented } from '../supply/index.ts';
+import { isHelloOverdue, waitingForStart } from './starting.ts';
 
 /** The node's current phase, such as `joining` or `ready`. */
 export function phaseOf(state: NodeState, knownMembers: number): Phase {
-  if (state.quarantined && !servesOn(state)) return 'quarantined';
+  if (state.quarantined && !servesDespiteWipe(state)) return 'quarantined';
   if (state.isLeaving) return 'leaving';
   if (isServingOffline(state))
     return [...state.blocks.values()].some(isOpenOffline) ? 'isolated' : 'joining';
   // A node with the alarm `isolated` reports `joining`, because it allocates nothing until its guardians confirm its
   // register.
   if (isIsolated(state)) return 'joining';
-  const needsNone = [...state.pools.keys()].every((pool) => state.onDemand?.has(pool));
-  if (!state.booted || !(needsNone || [...state.blocks.values()].some(isOurs))) return 'joining';
+  const needsNoBlock = [...state.pools.keys()].every((pool) => state.onDemand?.has(pool));
+  if (!state.booted || !(needsNoBlock || [...state.blocks.values()].some(isReadyBlock)))
+    return 'joining';
   const isAlone = ![...state.peers.values()].some((peer) => peer.connected);
   return isAlone && knownMembers > 1 ? 'isolated' : 'ready';
 }
@@ -78,8 +79,8 @@ export function phaseOf(state: NodeState, knownMembers: number): Phase {
  * True if a node is quarantined only for a wiped run directory, and has a surviving or newly opened block to allocate
  * from.
  */
-function servesOn(state: NodeState): boolean {
-  if (!mayOpen(state) || state.isLeaving) return false;
+function servesDespiteWipe(state: NodeState): boolean {
+  if (!mayOpenBlocks(state) || state.isLeaving) return false;
   return [...state.blocks.values()].some(({ phase }) => phase === 'open');
 }
 
@@ -87,7 +88,7 @@ function servesOn(state: NodeState): boolean {
  * A block in these phases does not make the node ready. One that is `opening` or `late` may still wait for the check of the
  * host's addresses.
  */
-const unready: ReadonlySet<BlockPhase> = new Set([
+const unreadyPhases: ReadonlySet<BlockPhase> = new Set([
   'found',
   'opening',
   'late',
@@ -100,8 +101,8 @@ function isOpenOffline({ phase, isPublishing }: Readonly<BlockState>): boolean {
   return phase === 'found' && isPublishing !== true;
 }
 
-function isOurs({ phase }: { readonly phase: BlockPhase }): boolean {
-  return !unready.has(phase);
+function isReadyBlock({ phase }: { readonly phase: BlockPhase }): boolean {
+  return !unreadyPhases.has(phase);
 }
 
 /**
@@ -136,7 +137,7 @@ export function waitingOf(
   } else if (!state.booted && !state.isInDoubt && !estateOf(state).sealed) {
     const members = env === undefined || isSetOutdated(state) ? [] : awaitedByCopy({ state, env });
     if (members.length > 0) all.push(waiting('start', 'copied', { members }));
-    else all.push(waitingForStart(state, env && livingMembers({ state, env })));
+    else all.push(waitingForStart(state, env && currentMembers({ state, env })));
   }
   if (state.register.doubt !== undefined && !isIsolated(state))
     all.push(waiting('start', 'suspended', {}));
@@ -147,18 +148,18 @@ export function waitingOf(
     const { pool, prefix } = record.body;
     const isConnected = state.peers.get(member)?.connected === true;
     const args = { member, pool, prefix, counter, isConnected };
-    const many = `grants to ${member} are not acknowledged`;
-    all.push({ ...waiting('acknowledgement', 'grant', args), many });
+    const pluralMessage = `grants to ${member} are not acknowledged`;
+    all.push({ ...waiting('acknowledgement', 'grant', args), many: pluralMessage });
   }
   all.push(...waitingForHandovers(state));
-  for (const pool of state.pools.values()) all.push(...waitingForPieces(state, pool));
+  for (const pool of state.pools.values()) all.push(...fragmentationWaiting(state, pool));
   for (const [pool, demand] of state.demands)
     all.push(...waitingForSpace(state, env, pool, demand));
   return all;
 }
 
 /** Whether and for how long this node keeps allocating without a quorum. */
-function allocationOf(state: NodeState): Allocation {
+function allocationMode(state: NodeState): Allocation {
   if (state.quarantined) return 'quarantined';
   if (isIsolated(state)) return 'expired';
   if (!isServing(state)) return 'no-block';
@@ -181,7 +182,10 @@ function waitingForRegister(
     isSetOutdated(state) || (env !== undefined && isRetired(env.replica, state.member));
   if (reachable < quorum && !areGuardiansOutdated) {
     const counts = { quorum, guardians: members.length, reachable };
-    const allocation = { allocation: allocationOf(state), limitMs: state.tuning.forgetRestMs / 2 };
+    const allocation = {
+      allocation: allocationMode(state),
+      limitMs: state.tuning.forgetRestMs / 2,
+    };
     const unconfirmed = members.filter((member) => awaitsOperator(state, member));
     if (unconfirmed.length > 0)
       all.push(waiting('quorum', 'unconfirmed', { members: unconfirmed }));
@@ -200,7 +204,7 @@ function waitingForRegister(
 }
 
 /** A connected member's announcement is overdue after this time. It normally arrives within seconds. Milliseconds. */
-const silentAfterMs = 30_000;
+const announcementTimeoutMs = 30_000;
 
 /**
  * Reports connected members whose announcement has not arrived, which suggests that only short messages do. Example: a
@@ -210,26 +214,26 @@ function waitingForAnnouncements(
   { peers }: NodeState,
   { replica, nowMs }: Pick<Env, 'replica' | 'nowMs'>,
 ): readonly Waiting[] {
-  const isMute = ([member, { connected, metAtMs = nowMs }]: [MemberId, Peer]): boolean =>
-    connected && !replica.members.has(member) && nowMs - metAtMs >= silentAfterMs;
-  const mute = [...peers].filter(isMute).map(([member]) => member);
-  if (mute.length === 0) return [];
-  return [waiting('words', 'no-announcement', { members: mute })];
+  const isUnannounced = ([member, { connected, metAtMs = nowMs }]: [MemberId, Peer]): boolean =>
+    connected && !replica.members.has(member) && nowMs - metAtMs >= announcementTimeoutMs;
+  const unannounced = [...peers].filter(isUnannounced).map(([member]) => member);
+  if (unannounced.length === 0) return [];
+  return [waiting('words', 'no-announcement', { members: unannounced })];
 }
 
 /**
  * Reports an estate that is too fragmented. Each requested address needs its own block, which splits the prefix around
  * it.
  */
-function waitingForPieces(state: NodeState, pool: Pool): readonly Waiting[] {
+function fragmentationWaiting(state: NodeState, pool: Pool): readonly Waiting[] {
   const estate = estateOf(state);
-  if (!isCrumbled(estate, pool)) return [];
+  if (!isTooFragmented(estate, pool)) return [];
   return [waiting('pieces', 'fragmented', { pool: pool.name, fragments: estate.holdings.length })];
 }
 
 /** Reports the members that this node must reach to get guardians. */
-function waitingForGuardians(known: Knowledge): readonly Waiting[] {
-  const missing = missingGuardians(known);
+function waitingForGuardians(node: NodeContext): readonly Waiting[] {
+  const missing = missingGuardians(node);
   if (missing.length === 0) return [];
   return [waiting('guardians', 'unreachable', { members: missing })];
 }
@@ -244,15 +248,19 @@ function waitingToForget(
   const reachable = set.members.filter((each) => isReachable(state, each.member)).length;
   if (reachable < quorum)
     return waiting('forget', 'no-quorum', { member, quorum, guardians, reachable });
-  const own = guardiansOf(state);
-  const isEnded = lastRead?.cell.value.sealed === true;
-  if (isEnded && own.reachable < own.quorum) {
-    const counts = { quorum: own.quorum, guardians: own.members.length, reachable: own.reachable };
+  const ownGuardians = guardiansOf(state);
+  const isSealed = lastRead?.cell.value.sealed === true;
+  if (isSealed && ownGuardians.reachable < ownGuardians.quorum) {
+    const counts = {
+      quorum: ownGuardians.quorum,
+      guardians: ownGuardians.members.length,
+      reachable: ownGuardians.reachable,
+    };
     return waiting('forget', 'no-own-quorum', { member, ...counts });
   }
-  const seenBy = hearers({ hearing });
+  const seenBy = guardiansInContact({ hearing });
   const waitMs = silentHeartbeats * state.tuning.heartbeatMs;
-  if (seenBy.length > 0 && !isEnded)
+  if (seenBy.length > 0 && !isSealed)
     return waiting('forget', 'still-running', { member, seenBy, waitMs });
   return waiting('forget', waitsSinceMs === undefined ? 'voting' : 'contact-unknown', { member });
 }
@@ -261,7 +269,7 @@ function waitingForSpace(
   state: NodeState,
   env: Pick<Env, 'replica' | 'nowMs'> | undefined,
   name: string,
-  demand: ReadOnly<Demand>,
+  demand: ReadOnly<PoolDemand>,
 ): readonly Waiting[] {
   const pool = state.pools.get(name);
   // Report no shortage before this start has booted. Until then the node requests no space, and uses the blocks that it
@@ -269,19 +277,19 @@ function waitingForSpace(
   if (pool === undefined || state.isLeaving || !state.booted) return [];
   if (isOutsideZone(state, name)) return [];
   const { round } = demand;
-  const free = freeCommitted(state, pool);
+  const free = countFreeAddresses(state, pool);
   const searches = [...(state.searches?.values() ?? [])].filter((each) => each.pool === name);
   const latest = searches.sort((a, b) => a.wishedAtMs - b.wishedAtMs).at(-1);
   const isLow =
     state.wanted.has(name) || latest !== undefined || free < watermarksOf(state, pool).lowFree;
   const isShort =
     capacityOf(pool).blocks > 0 &&
-    (getsOnDemand(state, name) || isDraining(state) ? isHindered(state, latest) : isLow);
+    (isOnDemandPool(state, name) || isDraining(state) ? isContainerBlocked(state, latest) : isLow);
   // Report nothing while enough addresses are free. An empty reserve alone is harmless, and normal in a small pool.
   if (!isShort) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
     return [waiting('space', 'storage', { pool: name, free })];
-  if (!canTake(state)) return [waiting('space', 'no-quorum', { pool: name, free })];
+  if (!hasOwnQuorum(state)) return [waiting('space', 'no-quorum', { pool: name, free })];
   if (state.fences?.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
   const connected = [...state.peers.values()].some((peer) => peer.connected);
@@ -291,45 +299,51 @@ function waitingForSpace(
   const pinned = hasNoDonor && env !== undefined && waitingForPins(state, env, pool);
   if (pinned) return [pinned];
   if (latest?.shortage !== undefined && (connected || latest.shortage.kind !== 'unreachable'))
-    return [waitingInVain(state, pool, latest, latest.shortage, env)];
+    return [shortageWaiting(state, pool, latest, latest.shortage, env)];
   // A node that is opening another block of its own pool lacks no space.
-  if (ownsAll && free > 0 && isCommitting(stateOf(state), name)) return [];
+  if (ownsAll && free > 0 && isCommitting(internalState(state), name)) return [];
   const isUsedUp = ownsAll && free === 0 && env !== undefined;
   const holdDown =
     isUsedUp && waitingForHoldDown(state, pool, latest?.excluded ?? [], env.nowMs, env);
   if (holdDown) return [holdDown];
-  const others = connected ? 'reachable' : 'unreachable';
+  const donorState = connected ? 'reachable' : 'unreachable';
   return [
     waiting('space', 'requesting', {
-      ...shortageIn(state, pool),
-      donors: ownsAll ? 'none' : others,
+      ...shortageArgs(state, pool),
+      donors: ownsAll ? 'none' : donorState,
       ...(round?.asked === undefined ? {} : { asking: round.asked }),
       ...(isTradedOut(estateOf(state)) ? { partnerLimit: mostTraded } : {}),
-      answers: answersOf(demand, latest),
+      answers: donorRefusals(demand, latest),
     }),
   ];
 }
 
 /** True for a small pool that this node shares with others: having few free addresses of it, or none, is normal. */
-function getsOnDemand({ small, onDemand, peers }: NodeState, pool: string): boolean {
+function isOnDemandPool({ small, onDemand, peers }: NodeState, pool: string): boolean {
   return small?.has(pool) === true && onDemand?.has(pool) === true && peers.size > 0;
 }
 
 /** True if a container waits, and not just for the moment that a block takes to arrive. */
-function isHindered(state: NodeState, search: ReadOnly<Search> | undefined): boolean {
+function isContainerBlocked(
+  state: NodeState,
+  search: ReadOnly<AddressSearch> | undefined,
+): boolean {
   if (search === undefined) return false;
   const { shortage, hasSilent, slow } = search;
   return (
     shortage !== undefined ||
     hasSilent ||
     slow.size > 0 ||
-    !canTake(state) ||
+    !hasOwnQuorum(state) ||
     state.retryAtMs !== undefined
   );
 }
 
 /** Returns the reasons why donors granted nothing, in the last round of requests or after they had offered a block. */
-function answersOf({ answers }: ReadOnly<Demand>, search: ReadOnly<Search> | undefined) {
+function donorRefusals(
+  { answers }: ReadOnly<PoolDemand>,
+  search: ReadOnly<AddressSearch> | undefined,
+) {
   const refused = [...(search?.slow ?? [])].map(([member, detail]) => ({ member, detail }));
   const others = [...answers].filter(([member]) => !search?.slow.has(member));
   return [
@@ -340,9 +354,9 @@ function answersOf({ answers }: ReadOnly<Demand>, search: ReadOnly<Search> | und
   ];
 }
 
-function shortageIn(state: NodeState, pool: Pool) {
+function shortageArgs(state: NodeState, pool: Pool) {
   const ranges = pool.range === undefined ? {} : { hasRanges: true };
-  return { pool: pool.name, free: freeCommitted(state, pool), ...ranges };
+  return { pool: pool.name, free: countFreeAddresses(state, pool), ...ranges };
 }
 
 /** Returns the waiting code for a pool without spare blocks, if forgotten members pin some of it. */
@@ -357,25 +371,29 @@ function waitingForPins(
   );
   if (first === undefined) return undefined;
   const blocks = first.blocks.filter((block) => block.pool === pool.name).length;
-  return waiting('space', 'pinned', { ...shortageIn(state, pool), pinnedBy: first.member, blocks });
+  return waiting('space', 'pinned', {
+    ...shortageArgs(state, pool),
+    pinnedBy: first.member,
+    blocks,
+  });
 }
 
 /** Returns the waiting code for a hold-down, if this node has addresses outside `excluded` in hold-down. */
 function waitingForHoldDown(
   state: NodeState,
   pool: Pool,
-  excluded: ReadOnly<Search>['excluded'],
+  excluded: ReadOnly<AddressSearch>['excluded'],
   nowMs: number,
   env: Pick<Env, 'replica'> | undefined,
 ): Waiting | undefined {
   const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
   const leftMs = holdDownLeftMs(state, pool.name, nowMs, area);
   if (leftMs === undefined) return undefined;
-  const about = { ...shortageIn(state, pool), isRestricted: excluded.length > 0 };
+  const args = { ...shortageArgs(state, pool), isRestricted: excluded.length > 0 };
   const extended = isHoldDownExtended(state, pool.name, area) ? { isExtended: true } : {};
-  const heldFor = env && heldDownFor(state, env, pool.name)[0];
+  const heldFor = env && holdDownFormerOwners(state, env, pool.name)[0];
   return waiting('space', 'hold-down', {
-    ...about,
+    ...args,
     ...extended,
     ...(heldFor && { heldFor }),
     minutes: Math.ceil(leftMs / 60_000),
@@ -383,30 +401,31 @@ function waitingForHoldDown(
 }
 
 /** The waiting code for the shortage that the last survey of owners found. */
-function waitingInVain(
+function shortageWaiting(
   state: NodeState,
   pool: Pool,
-  { excluded }: ReadOnly<Search>,
+  { excluded }: ReadOnly<AddressSearch>,
   { kind, members, stranded, held, cooling, cooldownMs = 0, atMs }: Shortage,
   env: Pick<Env, 'replica' | 'nowMs'> | undefined,
 ): Waiting {
   const nowMs = env?.nowMs ?? atMs;
-  const about = { ...shortageIn(state, pool), isRestricted: excluded.length > 0 };
-  if (kind === 'full') return waiting('space', 'full', about);
-  if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...about, members });
+  const args = { ...shortageArgs(state, pool), isRestricted: excluded.length > 0 };
+  if (kind === 'full') return waiting('space', 'full', args);
+  if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...args, members });
   if (kind === 'stranded') {
     // Report this node's hold-down only if no other node has free addresses, since the container could start there.
-    const here = stranded > 0 ? undefined : waitingForHoldDown(state, pool, excluded, nowMs, env);
-    return here ?? waiting('space', 'stranded', { ...about, members, stranded, held });
+    const localHoldDown =
+      stranded > 0 ? undefined : waitingForHoldDown(state, pool, excluded, nowMs, env);
+    return localHoldDown ?? waiting('space', 'stranded', { ...args, members, stranded, held });
   }
   const seconds = Math.max(0, Math.ceil((atMs + cooldownMs - nowMs) / 1000));
-  return waiting('space', 'cooldown', { ...about, members, cooling, seconds });
+  return waiting('space', 'cooldown', { ...args, members, cooling, seconds });
 }
 
 /** All alarms that stand, with the number of addresses that are in use at this moment. */
 export function alarmsOf(state: NodeState): readonly Alarm[] {
-  const raised = [...state.alarms.values()].map((each) => withLiveCount(state, each));
-  return isPassedOver(state) ? [...raised, alarm('clone', 'no-hello', {})] : raised;
+  const activeAlarms = [...state.alarms.values()].map((each) => withLiveCount(state, each));
+  return isHelloOverdue(state) ? [...activeAlarms, alarm('clone', 'no-hello', {})] : activeAlarms;
 }
 
 /** Free addresses in committed blocks and blocks in reserve, of one pool. */
@@ -415,7 +434,7 @@ export function freeOf(state: NodeState, name: string): { committed: number; res
   if (pool === undefined) return { committed: 0, reserve: 0 };
   const { holdings } = estateOf(state);
   const reserve = reserveBlocks(holdings, name, pool.blockLength);
-  return { committed: isOutsideZone(state, name) ? 0 : freeCommitted(state, pool), reserve };
+  return { committed: isOutsideZone(state, name) ? 0 : countFreeAddresses(state, pool), reserve };
 }
 
 /** The most addresses that one waiting code about hold-downs lists. */
@@ -425,16 +444,18 @@ const maxListedAddresses = 16;
  * Returns the holdings that are due for a hold-down probe. Returns none without a quorum, because an unanswered probe
  * may then mean that this node is cut off.
  */
-export function dueForProbe(state: NodeState, nowMs: number): readonly Holding[] {
-  return canTake(state) ? overdueHoldDowns(state, nowMs) : [];
+export function holdingsToProbe(state: NodeState, nowMs: number): readonly Holding[] {
+  return hasOwnQuorum(state) ? overdueHoldDowns(state, nowMs) : [];
 }
 
 /** Returns the waiting codes that explain extended hold-downs, one for each pool and cause. */
 export function waitingForHoldDowns(state: NodeState): readonly Waiting[] {
-  const { extended, pools } = stateOf(state);
-  if (extended.size === 0) return [];
+  const { holdDownExtensions, pools } = internalState(state);
+  if (holdDownExtensions.size === 0) return [];
   return [...pools.keys()].flatMap((pool) => {
-    const all = [...extended].flatMap(([key, each]) => (key.startsWith(`${pool} `) ? [each] : []));
+    const all = [...holdDownExtensions].flatMap(([key, each]) =>
+      key.startsWith(`${pool} `) ? [each] : [],
+    );
     const live = [...new Set(all.flatMap((each) => ('addresses' in each ? each.addresses : [])))];
     const answers = { pool, addresses: live.slice(0, maxListedAddresses), count: live.length };
     const detail = all.find((each) => each.cause === 'probe-failed')?.detail;

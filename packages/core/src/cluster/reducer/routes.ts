@@ -2,21 +2,21 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import {
-  cooldownsDue,
-  endWiped,
+  clearWipedAlarm,
+  expireCooldowns,
+  markLateBlocks,
   onCooldowns,
-  onDurable,
+  onDurableChanges,
   onProbed,
   onWithheld,
-  openingDue,
   startHoldDowns,
 } from '../blocks/index.ts';
 import {
-  answerOwn,
   onCensus,
   onCensusAnswer,
   onForceForget,
   onRelayedGrant,
+  recordOwnAnswer,
 } from '../census/index.ts';
 import {
   hasOtherCheckpoint,
@@ -26,68 +26,69 @@ import {
   onCheckpointStored,
   onTakeCheckpoint,
 } from '../checkpoints/index.ts';
-import { persisted, persistFailed } from '../commit/index.ts';
+import { onPersisted, onPersistFailed } from '../commit/index.ts';
 import type { Effect, Input, Message } from '../contract/index.ts';
 import {
+  expireDonorRequests,
   onAck,
   onGrant,
   onRefusal,
   onRequest,
   onSurvey,
-  resendDue,
+  resendOverdueGrants,
   resendTo,
-  roundsDue,
 } from '../exchange/index.ts';
 import { onMigration } from '../fences/index.ts';
 import {
   acceptorKey,
-  feed,
+  onBlockStillUsed,
   onDepartedContact,
   onHeartbeat,
   onHoldDown,
   onProposerRequest,
-  onStillUsed,
+  stepAcceptor,
 } from '../guarding/index.ts';
 import { onHandover } from '../handover/index.ts';
-import { beginLeaving, drainsDue, onDrains, orderDrains } from '../leaving/index.ts';
+import { beginLeaving, onDrains, orderDrains, reviewDrainGuardians } from '../leaving/index.ts';
 import { onAnnounce, onMembership, recordContact } from '../members/index.ts';
 import { onFindVm, onNames, onStickyRefused, onVmFound } from '../names/index.ts';
 import {
+  onBlockReclaimRequest,
   onCollect,
   onForget,
   onForwardedRequest,
   onForwardedResult,
-  onHandOut,
   onRecoveryAnswer,
 } from '../recovery/index.ts';
 import {
-  canTake,
-  lastHeartbeat,
+  hasOwnQuorum,
   onHeartbeatReply,
   onIsolated,
   onOwnAnswer,
+  onSuspended,
   passesCloneCheck,
+  sendLastHeartbeat,
   start,
-  stoodStill,
   withholdsVote,
 } from '../register/index.ts';
 import {
-  compareDue,
-  compareWith,
   gossipUnsentIfDue,
-  noteNews,
   onSyncIds,
   onSyncSlice,
   onSyncUpdate,
   onSyncVector,
   receiveUpdate,
+  scheduleSyncNotice,
   sendSyncNoticeIfDue,
-  syncNow,
+  syncIfDifferent,
+  syncIfDue,
+  syncNextPeer,
 } from '../replication/index.ts';
-import { onRequested, onRequestRefused } from '../requests/index.ts';
-import { isClone, type Local, type Turn } from '../state/index.ts';
+import { onAddressRequested, onRequestRefused } from '../requests/index.ts';
+import { isClone, type LocalMessage, type Turn } from '../state/index.ts';
 import {
-  onChosen,
+  onBlocksChosen,
+  onBlockWanted,
   onOfferRefused,
   onOfflineStored,
   onPins,
@@ -95,14 +96,13 @@ import {
   onPublished,
   onSurveyAnswer,
   onUsage,
-  onWanted,
   onWiped,
   onWithdrawn,
   startOffline,
-  withdrawDue,
+  withdrawIdleBlocks,
 } from '../supply/index.ts';
-import { introduce, onConnected, onDisconnected, onHello } from './connections.ts';
-import { registersDue } from './timetable.ts';
+import { applyMembershipProof, onConnected, onDisconnected, onHello } from './connections.ts';
+import { runRegisterTimers } from './timetable.ts';
 
 /** Passes an input to the module that handles it. */
 export function route(turn: Turn, input: Input): void {
@@ -110,7 +110,7 @@ export function route(turn: Turn, input: Input): void {
     case 'start':
       return onStart(turn, input);
     case 'chosen':
-      return onChosen(turn, input.blocks);
+      return onBlocksChosen(turn, input.blocks);
     case 'offlineStored':
       return onOfflineStored(turn, input.failure);
     case 'checkpointStored':
@@ -118,9 +118,9 @@ export function route(turn: Turn, input: Input): void {
     case 'takeCheckpoint':
       return onTakeCheckpoint(turn, input);
     case 'persisted':
-      return persisted(turn, input);
+      return onPersisted(turn, input);
     case 'persistFailed':
-      return persistFailed(turn, input);
+      return onPersistFailed(turn, input);
     case 'connected':
       return onConnected(turn, input.peer, input.roundTripMs);
     case 'disconnected':
@@ -147,9 +147,9 @@ export function route(turn: Turn, input: Input): void {
     case 'isolated':
       return onIsolated(turn, input.afterMs);
     case 'stoodStill':
-      return stoodStill(turn);
+      return onSuspended(turn);
     case 'stopping':
-      return lastHeartbeat(turn);
+      return sendLastHeartbeat(turn);
     case 'tick':
       return onTick(turn);
     default:
@@ -163,13 +163,13 @@ function onHostInput(turn: Turn, input: Input): void {
     case 'usage':
       return onUsage(turn, input);
     case 'durable':
-      return onDurable(turn, input.changes);
+      return onDurableChanges(turn, input.changes);
     case 'withheld':
       return onWithheld(turn, input);
     case 'wanted':
       return input.requested === undefined
-        ? onWanted(turn, input)
-        : onRequested(turn, input.pool, input.requested);
+        ? onBlockWanted(turn, input)
+        : onAddressRequested(turn, input.pool, input.requested);
     case 'published':
       return onPublished(turn, input);
     case 'withdrawn':
@@ -179,11 +179,11 @@ function onHostInput(turn: Turn, input: Input): void {
     case 'probed':
       // Ignore the result of a hold-down probe while this node has no quorum. An unanswered probe may then mean that
       // this node is cut off.
-      return canTake(turn.state) ? onProbed(turn, input) : undefined;
+      return hasOwnQuorum(turn.state) ? onProbed(turn, input) : undefined;
     case 'orderDrains':
       return orderDrains(turn, input);
     case 'lossAccepted':
-      return endWiped(turn);
+      return clearWipedAlarm(turn);
   }
 }
 
@@ -196,17 +196,21 @@ function onStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
 
 function onAcceptorWritten(turn: Turn, input: Extract<Input, { epoch: number }>): void {
   const type = input.type === 'acceptorPersisted' ? 'persisted' : 'persistFailed';
-  feed(turn, acceptorKey(input.owner, input.epoch), { type });
+  stepAcceptor(turn, acceptorKey(input.owner, input.epoch), { type });
 }
 
 /** Delivers the messages between this node's own proposers and acceptors, within the current step. */
-export function workOff(turn: Turn): void {
-  for (let next = turn.local.shift(); next !== undefined; next = turn.local.shift()) {
+export function deliverLocalMessages(turn: Turn): void {
+  for (
+    let next = turn.localMessages.shift();
+    next !== undefined;
+    next = turn.localMessages.shift()
+  ) {
     onRegister(turn, turn.state.member, next);
   }
 }
 
-function onRegister(turn: Turn, from: MemberId, message: Local): void {
+function onRegister(turn: Turn, from: MemberId, message: LocalMessage): void {
   if (message.type === 'register' && withholdsVote(turn, from, message.ask)) return;
   if (message.type === 'register') return onProposerRequest(turn, from, message.ask);
   if (message.answer.owner === turn.state.member) return onOwnAnswer(turn, from, message.answer);
@@ -216,7 +220,7 @@ function onRegister(turn: Turn, from: MemberId, message: Local): void {
 function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void {
   const { from, message } = input;
   if (isClone(turn.state)) return;
-  if (message.type === 'hello') introduce(turn, from, message);
+  if (message.type === 'hello') applyMembershipProof(turn, from, message);
   // Checkpoint messages skip the membership check below, and their handlers check the sender. A node with an old
   // checkpoint may not know the sender as a member yet.
   if (message.type === 'checkpoint') return onCheckpointNotice(turn, from, message);
@@ -247,7 +251,7 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'handOut':
       return onExchange(turn, input, message);
     case 'syncHash':
-      return compareWith(turn, from, message.hash);
+      return syncIfDifferent(turn, from, message.hash);
     case 'syncVector':
       return onSyncVector(turn, from, message);
     case 'syncUpdate':
@@ -274,9 +278,9 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'stillHeard':
       return onDepartedContact(turn, from, message.owner);
     case 'stillUsed':
-      return onStillUsed(turn, message);
+      return onBlockStillUsed(turn, message);
     case 'census':
-      return answerOwn(turn, onCensus(turn, from, message));
+      return recordOwnAnswer(turn, onCensus(turn, from, message));
     case 'censusAnswer':
       return onCensusAnswer(turn, from, message);
     default:
@@ -349,28 +353,28 @@ function onExchange(
     case 'resend':
       return resendTo(turn, from, message.after);
     case 'handOut':
-      return onHandOut(turn, from, message);
+      return onBlockReclaimRequest(turn, from, message);
   }
 }
 
 function onTick(turn: Turn): void {
-  cooldownsDue(turn);
-  drainsDue(turn);
-  registersDue(turn);
+  expireCooldowns(turn);
+  reviewDrainGuardians(turn);
+  runRegisterTimers(turn);
   const { booted, startedAtMs, tuning } = turn.state;
-  compareDue(turn);
+  syncNextPeer(turn);
   gossipUnsentIfDue(turn);
   if (!booted) {
     // Sync even without booting: the quorum may be lost, and a census waits until all remaining members have the same
     // view.
-    if (turn.env.nowMs - startedAtMs >= tuning.syncMs) syncNow(turn);
+    if (turn.env.nowMs - startedAtMs >= tuning.syncMs) syncIfDue(turn);
     return;
   }
-  resendDue(turn);
-  roundsDue(turn);
-  openingDue(turn);
-  withdrawDue(turn);
-  syncNow(turn);
+  resendOverdueGrants(turn);
+  expireDonorRequests(turn);
+  markLateBlocks(turn);
+  withdrawIdleBlocks(turn);
+  syncIfDue(turn);
   sendSyncNoticeIfDue(turn);
 }
 
@@ -393,8 +397,8 @@ function applyGossip(
   if (admissions.isRevoked(from)) return { type: 'reject' };
   if (!admissions.isAdmitted(from)) return { type: 'ignore' };
   recordContact(turn, from);
-  const { refused, update: news } = receiveUpdate(turn, from, update);
-  if (news !== undefined) noteNews(turn, 'gossip');
+  const { refused, update: newUpdate } = receiveUpdate(turn, from, update);
+  if (newUpdate !== undefined) scheduleSyncNotice(turn, 'gossip');
   if (refused?.code === 'invalid') return { type: 'reject' };
   return refused?.code === 'stranger' ? { type: 'ignore' } : undefined;
 }

@@ -12,15 +12,15 @@ import { isServingOffline } from '../supply/index.ts';
 export function waitingForStart(state: NodeState, others: readonly MemberId[] = []): Waiting {
   if (isSetOutdated(state)) return waiting('start', 'behind', {});
   if (state.register.proposing !== undefined) {
-    const lost = lostGuardians(state);
+    const nonVoting = nonVotingGuardians(state);
     const { members, quorum } = guardiansOf(state);
-    if (members.length - lost.length < quorum)
+    if (members.length - nonVoting.length < quorum)
       return waiting('start', 'guardians-lost', {
-        members: lost,
+        members: nonVoting,
         quorum,
         guardians: members.length,
       });
-    const voting = members.filter((each) => isReachable(state, each) && !lost.includes(each));
+    const voting = members.filter((each) => isReachable(state, each) && !nonVoting.includes(each));
     const unconfirmed = voting.filter((each) => awaitsOperator(state, each));
     if (voting.length - unconfirmed.length < quorum)
       return waiting('start', isServingOffline(state) ? 'offline' : 'no-quorum', {});
@@ -28,7 +28,7 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
     // node is its own only guardian.
     if (!awaitsConfirmation(state) && members.some((each) => each !== state.member)) {
       const waitMs = silentHeartbeats * state.tuning.heartbeatMs;
-      return isRefusedLong(state)
+      return isStartOverdue(state)
         ? waiting('start', 'write-refused', {})
         : waiting('start', 'earlier-start', { waitMs });
     }
@@ -38,7 +38,7 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
     return waiting('start', 'doubted', { members: [...doubtedBy] });
   if (!state.needsConfirmation)
     return waiting('start', state.listensUntilMs > 0 ? 'listening' : 'first-write', {});
-  if (isPassedOver(state)) return waiting('start', 'no-hello', {});
+  if (isHelloOverdue(state)) return waiting('start', 'no-hello', {});
   if (isServingOffline(state)) return waiting('start', 'offline', {});
   const members = others.filter((each) => !isReachable(state, each));
   return waiting('start', 'confirmation', { members });
@@ -48,7 +48,7 @@ export function waitingForStart(state: NodeState, others: readonly MemberId[] = 
  * True if a connected member has sent nothing for three heartbeats while this start awaits confirmation. Members send
  * `hello` at once, so this member's `hello` must have gone to a clone.
  */
-export function isPassedOver(state: NodeState): boolean {
+export function isHelloOverdue(state: NodeState): boolean {
   const { booted, isInDoubt, needsConfirmation, heartbeatAtMs, tuning } = state;
   if (booted || isInDoubt || !needsConfirmation) return false;
   return [...state.peers.values()].some(({ connected, lastHeardMs }) => {
@@ -58,7 +58,7 @@ export function isPassedOver(state: NodeState): boolean {
 }
 
 /** This node's guardians that answer but had stopped voting, as of the last heartbeat. */
-function lostGuardians(state: NodeState): readonly MemberId[] {
+function nonVotingGuardians(state: NodeState): readonly MemberId[] {
   const { register, heartbeatAtMs, tuning } = state;
   if (register.proposing === undefined) return [];
   const { set } = register.proposing.proposer;
@@ -69,8 +69,8 @@ function lostGuardians(state: NodeState): readonly MemberId[] {
  * True once this start has waited six heartbeats for its guardians. They normally accept a new start after the previous
  * one has been silent for three.
  */
-function isRefusedLong(state: NodeState): boolean {
+function isStartOverdue(state: NodeState): boolean {
   const { heartbeatAtMs, startedAtMs, tuning } = state;
-  const beats = (heartbeatAtMs - startedAtMs) / tuning.heartbeatMs;
-  return beats > 2 * silentHeartbeats + 1;
+  const heartbeats = (heartbeatAtMs - startedAtMs) / tuning.heartbeatMs;
+  return heartbeats > 2 * silentHeartbeats + 1;
 }

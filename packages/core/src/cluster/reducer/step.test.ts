@@ -8,18 +8,18 @@ import { setOf } from '../../register/fixtures.ts';
 import type { Input, Message } from '../contract/index.ts';
 import { TestCluster } from './testCluster.ts';
 import {
-  announced,
+  announcements,
   forceForgetProof,
   founder,
-  granted,
-  guarded,
+  grantedHolding,
+  grantRecord,
+  guardiansProof,
   network,
-  pieceOf,
   pool,
+  poolRequest,
   restoreProof,
-  wanted,
 } from './testEntries.ts';
-import { running, TestNode } from './testNode.ts';
+import { bootedNode, TestNode } from './testNode.ts';
 
 const authority = fakeSigner(founder);
 const full: Input = {
@@ -33,14 +33,14 @@ function called(name: string): Omit<MemberBody, 'network' | 'member' | 'sequence
 }
 
 /** The grant of half of the pool to `b`, its first one. */
-const half: Message = { type: 'grant', counter: 1, record: granted('10.0.0.0/17', 'b') };
+const half: Message = { type: 'grant', counter: 1, record: grantRecord('10.0.0.0/17', 'b') };
 
 /** What follows when a member that has no space gets half of the pool, and in the same write these entries. */
 function getsHalf(node: TestNode, ...entries: readonly ClusterEntry[]): readonly string[] {
   node.isDiskSlow = true;
-  node.does({ type: 'announce', body: called('other') });
+  node.apply({ type: 'announce', body: called('other') });
   node.receive(founder, half);
-  node.does({ type: 'membership', entries });
+  node.apply({ type: 'membership', entries });
   node.store();
   node.isDiskSlow = false;
   return node.store();
@@ -48,7 +48,7 @@ function getsHalf(node: TestNode, ...entries: readonly ClusterEntry[]): readonly
 
 describe('the order of the stages in a step ensures that', () => {
   it("a pool's new exclusions apply before a block is opened", () => {
-    const node = running({ member: 'b' });
+    const node = bootedNode({ member: 'b' });
     const properties = { exclude: ['10.0.0.0/18'] };
     getsHalf(
       node,
@@ -58,42 +58,42 @@ describe('the order of the stages in a step ensures that', () => {
   });
 
   it('a force-forgotten node stops before another stage queues a write', () => {
-    const node = running({ member: 'b' });
-    node.meets('c', 'd');
-    const did = node.learns(...announced('b', 'c', 'd'), forceForgetProof('b', 'c'));
+    const node = bootedNode({ member: 'b' });
+    node.connect('c', 'd');
+    const did = node.receiveGossip(...announcements('b', 'c', 'd'), forceForgetProof('b', 'c'));
     expect(did).toEqual(['storeLater', 'alarm forgotten']);
   });
 
   it('a revoked node stops before it opens another block', () => {
-    const node = running({ member: 'b' });
-    node.meets('a');
+    const node = bootedNode({ member: 'b' });
+    node.connect('a');
     const did = getsHalf(node, signRevocation(authority, { network, member: 'b', sequence: 1 }));
     expect(did).toEqual(['gossip', 'a: ack 1', 'alarm revoked']);
   });
 
   it('a register that a census has returned is restored before anything is written to it', () => {
     const cluster = new TestCluster(['a', 'b', 'c']);
-    const node = cluster.of('a');
-    node.meets('d');
-    const did = node.learns(...announced('d'), restoreProof('a', 2, 'c'));
+    const node = cluster.node('a');
+    node.connect('d');
+    const did = node.receiveGossip(...announcements('d'), restoreProof('a', 2, 'c'));
     expect(did.slice(0, 2)).toEqual(['storeLater', 'persistAcceptor']);
   });
 
   it('a node that is no longer booted queues no further write', () => {
-    const node = running({ member: 'b' });
+    const node = bootedNode({ member: 'b' });
     node.isDiskSlow = true;
     node.receive(founder, half);
     // The register turns out to have guardians, so the boot on its own store does not count.
-    node.learns(guarded('b', setOf(2, 'g', 'h', 'i')));
+    node.receiveGossip(guardiansProof('b', setOf(2, 'g', 'h', 'i')));
     node.store();
     expect([node.isBooted, node.queue]).toEqual([false, []]);
   });
 
   it('a block that a dispute resolution reopens is counted before further blocks are opened', () => {
-    const mine = granted('10.0.128.0/26', 'b');
-    const holdings = [{ ...pieceOf(mine), use: 'committed' as const }];
-    const node = running({ member: 'b', past: { holdings } });
-    node.learns(mine, granted('10.0.128.0/26', 'c'));
+    const mine = grantRecord('10.0.128.0/26', 'b');
+    const holdings = [{ ...grantedHolding(mine), use: 'committed' as const }];
+    const node = bootedNode({ member: 'b', past: { holdings } });
+    node.receiveGossip(mine, grantRecord('10.0.128.0/26', 'c'));
     expect(node.blocks).toEqual(['10.0.128.0/26 closed']);
     const stands = [recordId(mine.body)];
     getsHalf(node, signRuling(authority, { network, sequence: 1, stands, yields: [] }));
@@ -101,8 +101,8 @@ describe('the order of the stages in a step ensures that', () => {
   });
 
   it('the recipient of the keystone adds a pending pool before it can grant the keystone away', () => {
-    const node = running({ member: 'b' });
-    node.learns(wanted('more', '10.9.0.0/20'));
+    const node = bootedNode({ member: 'b' });
+    node.receiveGossip(poolRequest('more', '10.9.0.0/20'));
     node.isDiskSlow = true;
     node.receive(founder, half);
     node.store();
@@ -111,16 +111,16 @@ describe('the order of the stages in a step ensures that', () => {
   });
 
   it('a usage report opens a new block without waiting for a tick', () => {
-    expect(running().does(full)).toEqual(['persist', 'publishBlock 10.0.0.64/26']);
+    expect(bootedNode().apply(full)).toEqual(['persist', 'publishBlock 10.0.0.64/26']);
   });
 
   it('the register moves to other guardians only while no write is under way', () => {
-    const node = running();
-    node.learns(...announced('a', 'b', 'c'));
-    node.meets('b');
+    const node = bootedNode();
+    node.receiveGossip(...announcements('a', 'b', 'c'));
+    node.connect('b');
     node.isDiskSlow = true;
-    node.does(full);
-    expect(node.meets('c')).toEqual(['c: hello']);
+    node.apply(full);
+    expect(node.connect('c')).toEqual(['c: hello']);
     expect(node.store()).toContain('c: enlist');
   });
 
@@ -129,19 +129,19 @@ describe('the order of the stages in a step ensures that', () => {
     const node = new TestNode({ past: { guardians }, tuning: { meshUpTo: 4, neighbours: 1 } });
     node.start();
     const kept = (): readonly string[] => [...(node.turn().state.stayConnectedTo?.keys() ?? [])];
-    node.learns(...announced('a', 'm1', 'm2', 'm3', 'm4', 'm5'));
+    node.receiveGossip(...announcements('a', 'm1', 'm2', 'm3', 'm4', 'm5'));
     expect(kept()).toEqual(['m1', 'm2', 'm3']);
     node.isDiskSlow = true;
-    node.learns(restoreProof('a', 2, 'm1'));
+    node.receiveGossip(restoreProof('a', 2, 'm1'));
     expect(kept()).toHaveLength(1);
   });
 
   it('an heir sends its census before it answers the census itself', () => {
-    const node = running();
-    node.learns(...announced('a', 'b', 'x'));
-    node.meets('b');
+    const node = bootedNode();
+    node.receiveGossip(...announcements('a', 'b', 'x'));
+    node.connect('b');
     const order = signGiveUp(network, authority, { member: 'x', heir: 'a' });
-    expect(node.does({ type: 'giveUp', orders: [order], now: false })).toEqual([
+    expect(node.apply({ type: 'giveUp', orders: [order], now: false })).toEqual([
       'b: census',
       'persist',
     ]);
@@ -149,25 +149,25 @@ describe('the order of the stages in a step ensures that', () => {
   });
 
   it('a census reply waits for every write that the same step has queued', () => {
-    const node = running();
-    node.does({ type: 'announce', body: called('now') });
-    node.meets('b');
+    const node = bootedNode();
+    node.apply({ type: 'announce', body: called('now') });
+    node.connect('b');
     node.isDiskSlow = true;
     const orders = [signGiveUp(network, authority, { member: 'x', heir: 'b' })];
     node.receive('b', { type: 'census', owners: ['x'], stuck: [], orders });
     // An earlier start of this node announced another name, which the next write corrects.
     const earlier = { network, member: 'a', sequence: 9, ...called('earlier') };
-    node.learns(signMember(authority, earlier));
+    node.receiveGossip(signMember(authority, earlier));
     expect(node.store()).toEqual(['persist']);
     expect(node.store()).toEqual(['gossip', 'b: censusAnswer']);
   });
 
   it('decided records are published together with the write of the same step', () => {
-    const node = running();
-    node.meets('b');
+    const node = bootedNode();
+    node.connect('b');
     node.isDiskSlow = true;
-    node.learns(wanted('more', '10.9.0.0/20'));
-    node.does(full);
+    node.receiveGossip(poolRequest('more', '10.9.0.0/20'));
+    node.apply(full);
     expect(node.store()).toEqual(['persist']);
     expect(node.store()).toEqual(['gossip', 'publishBlock 10.0.0.64/26', 'persist']);
   });

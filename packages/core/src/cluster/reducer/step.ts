@@ -13,46 +13,51 @@
 import { alarm } from '../../diagnostics/index.ts';
 import {
   applyResolutions,
-  heldDue,
+  applyWaivers,
+  commitHeldBlocks,
   isStaleAnswer,
   quarantine,
-  waiversDue,
 } from '../blocks/index.ts';
-import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts';
-import { checkpointsDue } from '../checkpoints/index.ts';
+import {
+  advanceCensus,
+  answerCensusIfReady,
+  recordOwnAnswer,
+  stopIfForceForgotten,
+} from '../census/index.ts';
+import { advanceCheckpoints } from '../checkpoints/index.ts';
 import { flush } from '../commit/index.ts';
 import type { Effect, Env, Input } from '../contract/index.ts';
-import { addWanted, endDeferral, retryWaiting } from '../exchange/index.ts';
-import { fencesDue } from '../fences/index.ts';
-import { handoversDue } from '../handover/index.ts';
-import { drainSpaceDue, leaveDue } from '../leaving/index.ts';
+import { addRequestedPool, endDeferral, retryDeferredGrants } from '../exchange/index.ts';
+import { applyFences } from '../fences/index.ts';
+import { advanceHandovers } from '../handover/index.ts';
+import { advanceLeave, drainUnusedSpace } from '../leaving/index.ts';
 import { announce } from '../members/index.ts';
-import { namesDue } from '../names/index.ts';
-import { peersDue } from '../peering/index.ts';
-import { poolsDue } from '../pools/index.ts';
-import { confirmationsDue, unpublishedDue } from '../recovery/index.ts';
+import { advanceNames } from '../names/index.ts';
+import { updatePeers } from '../peering/index.ts';
+import { applyPools } from '../pools/index.ts';
+import { publishConfirmations, publishOwnRecords } from '../recovery/index.ts';
 import {
   bootWhenReady,
-  canTake,
-  disownRivals,
+  disownOtherStarts,
   ensureGuardians,
+  hasOwnQuorum,
   isGuardianReviewDue,
-  isolationDue,
+  recoverFromIsolation,
   resumeRestoredRegister,
-  rewriteDue,
+  rewriteIfRequested,
 } from '../register/index.ts';
-import { requestsDue } from '../requests/index.ts';
-import { alarmOf, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
+import { expireRequests } from '../requests/index.ts';
+import { findAlarm, internalState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import {
-  ensureAll,
-  offlineUseDue,
-  pinsDue,
-  smallPoolsDue,
+  advancePinning,
+  ensureSupply,
   updateOfflineRecord,
+  updateOfflineUse,
+  updateSmallPools,
 } from '../supply/index.ts';
-import { copyDue } from './connections.ts';
+import { advanceCopyConfirmation } from './connections.ts';
 import { dispatchEvent } from './happenings.ts';
-import { route, workOff } from './routes.ts';
+import { deliverLocalMessages, route } from './routes.ts';
 import { nextWakeMs } from './timetable.ts';
 
 /** The state after a step, and the effects for the shell to carry out. */
@@ -63,22 +68,28 @@ export interface StepResult {
 
 /** Processes one input. Never throws for bad input, only for a bug in Hedgerow. */
 export function step(state: NodeState, input: Input, env: Env): StepResult {
-  const turn: Turn = { state: stateOf(state), env, effects: [], local: [], happens: dispatchEvent };
+  const turn: Turn = {
+    state: internalState(state),
+    env,
+    effects: [],
+    localMessages: [],
+    emit: dispatchEvent,
+  };
   if (isStaleAnswer(turn.state, input)) return { state, effects: [] };
   route(turn, input);
-  workOff(turn);
-  for (const { isDue = always, does } of stages) if (isDue(turn, input)) does(turn, input);
+  deliverLocalMessages(turn);
+  for (const { isDue = always, run } of stages) if (isDue(turn, input)) run(turn, input);
   commit(turn);
   setTimer(turn, input);
   return { state, effects: turn.effects };
 }
 
-/** Work that every step does after its input. `because` explains its position in the order. */
+/** Work that every step does after its input. `orderReason` explains its position in the order. */
 interface Stage {
-  readonly does: (turn: Turn, input: Input) => void;
+  readonly run: (turn: Turn, input: Input) => void;
   /** Tells whether the stage runs in this step. By default it runs in every step. */
   readonly isDue?: (turn: Turn, input: Input) => boolean;
-  readonly because: string;
+  readonly orderReason: string;
 }
 
 const always = (): boolean => true;
@@ -86,113 +97,117 @@ const always = (): boolean => true;
 /** The order of the stages. Each may queue writes for `commit`, which comes after them all. */
 const stages: readonly Stage[] = [
   {
-    does: checkpointsDue,
-    because: 'a checkpoint replaces the set that all other stages read',
+    run: advanceCheckpoints,
+    orderReason: 'a checkpoint replaces the set that all other stages read',
   },
   {
-    does: poolsDue,
-    because: 'what a pool excludes counts for all that the other stages open and give',
+    run: applyPools,
+    orderReason: 'what a pool excludes counts for all that the other stages open and give',
   },
   {
-    does: overruledDue,
-    because:
+    run: stopIfForceForgotten,
+    orderReason:
       'a member that was given up writes nothing any more: it ends before another stage queues a write',
   },
   {
-    does: revokedDue,
-    because: 'a node that is no member any more closes its blocks before it opens another one',
+    run: quarantineIfRevoked,
+    orderReason: 'a node that is no member any more closes its blocks before it opens another one',
   },
   {
-    does: fencesDue,
-    because: 'the stages below open blocks for addresses that are not fenced',
+    run: applyFences,
+    orderReason: 'the stages below open blocks for addresses that are not fenced',
   },
   {
-    does: resumeRestoredRegister,
-    because: 'a register that was given back is read before anything is written to it',
+    run: resumeRestoredRegister,
+    orderReason: 'a register that was given back is read before anything is written to it',
   },
   {
-    does: disownRivals,
-    because: 'peers learn of a clone before anything else that this step sends',
+    run: disownOtherStarts,
+    orderReason: 'peers learn of a clone before anything else that this step sends',
   },
-  { does: copyDue, because: 'a copied state directory boots only after its peers have answered' },
-  { does: bootWhenReady, because: 'what needs a booted node comes after its boot is queued' },
   {
-    does: isolationDue,
-    because: 'its read of the register goes before the writes that the stages below queue',
+    run: advanceCopyConfirmation,
+    orderReason: 'a copied state directory boots only after its peers have answered',
   },
-  { does: rewriteDue, because: 'it waits for no write that the stages below queue' },
+  { run: bootWhenReady, orderReason: 'what needs a booted node comes after its boot is queued' },
   {
-    does: applyResolutions,
-    because:
+    run: recoverFromIsolation,
+    orderReason: 'its read of the register goes before the writes that the stages below queue',
+  },
+  { run: rewriteIfRequested, orderReason: 'it waits for no write that the stages below queue' },
+  {
+    run: applyResolutions,
+    orderReason:
       "blocks that are this node's again are counted by the stages that open and ask for others",
   },
   {
-    does: heldDue,
-    because: 'a block with a held address is committed before the stages below count free space',
+    run: commitHeldBlocks,
+    orderReason:
+      'a block with a held address is committed before the stages below count free space',
   },
   {
-    does: waiversDue,
-    because: 'the stages above decide whether this node may still end a hold-down',
+    run: applyWaivers,
+    orderReason: 'the stages above decide whether this node may still end a hold-down',
   },
   {
-    does: pinsDue,
-    because: 'the record of the offline blocks pins only what the latest statement lists',
+    run: advancePinning,
+    orderReason: 'the record of the offline blocks pins only what the latest statement lists',
   },
   {
-    does: updateOfflineRecord,
-    because: 'the stages above decide what is in doubt, excluded, fenced or yielded',
+    run: updateOfflineRecord,
+    orderReason: 'the stages above decide what is in doubt, excluded, fenced or yielded',
   },
   {
-    does: offlineUseDue,
-    because: 'offline blocks open only after this step has found no reason to doubt them',
+    run: updateOfflineUse,
+    orderReason: 'offline blocks open only after this step has found no reason to doubt them',
   },
   {
-    does: handoversDue,
-    because: 'the stages above decide whether this node may still promise or grant a block',
+    run: advanceHandovers,
+    orderReason: 'the stages above decide whether this node may still promise or grant a block',
   },
   {
-    does: namesDue,
-    because: 'what is kept for names is not free space for the stages below',
+    run: advanceNames,
+    orderReason: 'what is kept for names is not free space for the stages below',
   },
   {
-    does: addWanted,
-    because: 'the keystone is looked for before what follows gives it away',
+    run: addRequestedPool,
+    orderReason: 'the keystone is looked for before what follows gives it away',
   },
   {
-    does: resumeExchange,
-    because: 'the stages above decide whether this node can accept space',
+    run: resumeExchange,
+    orderReason: 'the stages above decide whether this node can accept space',
   },
   {
-    does: upkeep,
+    run: runUpkeep,
     isDue: (_, input) => needsUpkeep(input),
-    because: 'commits, requests and leaving follow from what came in',
+    orderReason: 'commits, requests and leaving follow from what came in',
   },
   {
-    does: ensureGuardians,
+    run: ensureGuardians,
     isDue: isGuardianReviewDue,
-    because:
+    orderReason:
       'the register moves to other guardians only while no write is under way, and the stages above queue writes',
   },
   {
-    does: peersDue,
+    run: updatePeers,
     isDue: ({ state }) => state.arePeersStale,
-    because: 'whom this node must hear follows from who keeps its register, and whose it keeps',
+    orderReason: 'whom this node must hear follows from who keeps its register, and whose it keeps',
   },
   {
-    does: censusDue,
-    because: 'an heir asks before this node, which may be asked as well, answers',
+    run: advanceCensus,
+    orderReason: 'an heir asks before this node, which may be asked as well, answers',
   },
   {
-    does: (turn) => answerOwn(turn, countDue(turn)),
-    because: 'the answer to a census must know of every write that this step has queued',
+    run: (turn) => recordOwnAnswer(turn, answerCensusIfReady(turn)),
+    orderReason: 'the answer to a census must know of every write that this step has queued',
   },
   {
-    does: confirmationsDue,
-    because: 'the census above may have completed the command that confirms',
+    run: publishConfirmations,
+    orderReason: 'the census above may have completed the command that confirms',
   },
   {
-    does: unpublishedDue,
-    because: 'records in force go into the set together with what this step writes',
+    run: publishOwnRecords,
+    orderReason: 'records in force go into the set together with what this step writes',
   },
 ];
 
@@ -202,8 +217,8 @@ const stages: readonly Stage[] = [
  */
 function commit(turn: Turn): void {
   flush(turn);
-  while (turn.local.length > 0) {
-    workOff(turn);
+  while (turn.localMessages.length > 0) {
+    deliverLocalMessages(turn);
     flush(turn);
   }
 }
@@ -228,17 +243,17 @@ function needsUpkeep(input: Input): boolean {
 /** Accepts the grants and sends the requests that waited until this node could accept space. */
 function resumeExchange(turn: Turn): void {
   if (!endDeferral(turn)) return;
-  retryWaiting(turn);
-  ensureAll(turn);
+  retryDeferredGrants(turn);
+  ensureSupply(turn);
 }
 
-function upkeep(turn: Turn): void {
-  announce(turn, !turn.state.booted && !canTake(turn.state));
-  if (turn.state.booted) ensureAll(turn);
-  else smallPoolsDue(turn);
-  requestsDue(turn);
-  leaveDue(turn);
-  drainSpaceDue(turn);
+function runUpkeep(turn: Turn): void {
+  announce(turn, !turn.state.booted && !hasOwnQuorum(turn.state));
+  if (turn.state.booted) ensureSupply(turn);
+  else updateSmallPools(turn);
+  expireRequests(turn);
+  advanceLeave(turn);
+  drainUnusedSpace(turn);
 }
 
 // This section handles the revocation of this node by an authority.
@@ -247,9 +262,9 @@ function upkeep(turn: Turn): void {
  * Quarantines a revoked node: members ignore it, and its space goes to others once it is forgotten. Called in every
  * step, because the revocation may be on disk at startup or arrive at any time.
  */
-function revokedDue(turn: Turn): void {
+function quarantineIfRevoked(turn: Turn): void {
   const { state, env } = turn;
-  const isAlarmRaised = alarmOf(turn, 'revoked', '') !== undefined;
+  const isAlarmRaised = findAlarm(turn, 'revoked', '') !== undefined;
   if (isAlarmRaised || !env.replica.admissions.isRevoked(state.member)) return;
   quarantine(turn, '', alarm('revoked', 'revoked', {}));
 }

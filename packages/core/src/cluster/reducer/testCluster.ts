@@ -4,9 +4,9 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Effect, Input, Tuning } from '../contract/index.ts';
-import { announced, founder } from './testEntries.ts';
+import { announcements, founder } from './testEntries.ts';
 import { TestNode } from './testNode.ts';
-import { textsOf } from './testTexts.ts';
+import { describeEffects } from './testTexts.ts';
 
 /** If one input causes more messages than this, the nodes are taken to be in an endless exchange. */
 const maxMessages = 10_000;
@@ -19,116 +19,120 @@ export class TestCluster {
   readonly #tuning: Partial<Tuning>;
 
   /** Starts the members, the founder first, with knowledge of each other. Then lets the given time pass. */
-  constructor(members: readonly MemberId[], tuning: Partial<Tuning> = {}, passedMs = 60_000) {
+  constructor(members: readonly MemberId[], tuning: Partial<Tuning> = {}, warmUpMs = 60_000) {
     this.#tuning = tuning;
     for (const member of members) this.join(member);
-    this.pass(passedMs);
+    this.advance(warmUpMs);
   }
 
   /** Adds a member that the others did not know. */
   join(member: MemberId): TestNode {
     const { clock } = this;
     const node = new TestNode({ member, tuning: this.#tuning, clock });
-    node.random = chanceOf(this.#nodes.size);
+    node.random = createRandom(this.#nodes.size);
     this.#nodes.set(member, node);
     node.start();
     for (const [other] of this.#nodes) if (other !== member) this.#connect(member, other);
-    const [{ body }] = announced(member) as [ReturnType<typeof announced>[number]];
-    this.does(member, { type: 'announce', body });
+    const [{ body }] = announcements(member) as [ReturnType<typeof announcements>[number]];
+    this.apply(member, { type: 'announce', body });
     return node;
   }
 
-  of(member: MemberId): TestNode {
+  node(member: MemberId): TestNode {
     const node = this.#nodes.get(member);
     if (node === undefined) throw new Error(`${member} is no member here`);
     return node;
   }
 
   /** Gives a node an input, and delivers messages until none are left. Returns that node's effects as strings. */
-  does(member: MemberId, input: Input): readonly string[] {
-    const done: string[] = [];
+  apply(member: MemberId, input: Input): readonly string[] {
+    const effectTexts: string[] = [];
     const inputs = [{ to: member, input }];
     let count = 0;
     for (let next = inputs.shift(); next !== undefined; next = inputs.shift()) {
-      if (++count > maxMessages) throw new Error(`no end of messages: ${done.slice(-5).join()}`);
+      if (++count > maxMessages)
+        throw new Error(`no end of messages: ${effectTexts.slice(-5).join()}`);
       if (this.#down.has(next.to)) continue;
       const { to } = next;
-      const effects = this.of(to).take(next.input);
-      if (to === member) done.push(...textsOf(effects));
-      inputs.push(...effects.flatMap((effect) => this.#arrivals(to, effect)));
+      const effects = this.node(to).applyRaw(next.input);
+      if (to === member) effectTexts.push(...describeEffects(effects));
+      inputs.push(...effects.flatMap((effect) => this.#deliveries(to, effect)));
     }
-    return done;
+    return effectTexts;
   }
 
   /** Disconnects and pauses these members until `up` is called for them. */
   down(...members: readonly MemberId[]): void {
     for (const member of members) {
       this.#down.add(member);
-      for (const other of this.#up()) this.does(other, { type: 'disconnected', peer: member });
+      for (const other of this.#runningMembers())
+        this.apply(other, { type: 'disconnected', peer: member });
     }
   }
 
   /** Restarts a member that is `down`, delivers all resulting messages, and returns the member's effects. */
   restart(member: MemberId): readonly string[] {
-    const start = this.of(member).starting();
+    const start = this.node(member).startInput();
     this.#down.delete(member);
-    const done = [...this.does(member, start)];
-    for (const other of this.#up()) {
+    const effectTexts = [...this.apply(member, start)];
+    for (const other of this.#runningMembers()) {
       if (other === member) continue;
-      done.push(...this.does(member, { type: 'connected', peer: other }));
-      this.does(other, { type: 'connected', peer: member });
+      effectTexts.push(...this.apply(member, { type: 'connected', peer: other }));
+      this.apply(other, { type: 'connected', peer: member });
     }
-    return done;
+    return effectTexts;
   }
 
   /** Resumes a paused member. The others reconnect to it, beginning with `first`. */
   up(member: MemberId, first: MemberId = member): void {
     this.#down.delete(member);
-    for (const other of new Set([first, ...this.#up()])) {
+    for (const other of new Set([first, ...this.#runningMembers()])) {
       if (other !== member) this.#connect(other, member);
     }
   }
 
   /** Advances the time on all running nodes, and returns the effects of `member`. */
-  pass(ms: number, member: MemberId = founder): readonly string[] {
+  advance(ms: number, member: MemberId = founder): readonly string[] {
     const endMs = this.clock.nowMs + ms;
-    const done: string[] = [];
+    const effectTexts: string[] = [];
     for (;;) {
-      const due = this.#up().toSorted((a, b) => this.of(a).wakeAtMs - this.of(b).wakeAtMs)[0];
-      const atMs = due === undefined ? endMs : this.of(due).wakeAtMs;
-      if (due === undefined || atMs >= endMs) break;
+      const nextMember = this.#runningMembers().toSorted(
+        (a, b) => this.node(a).wakeAtMs - this.node(b).wakeAtMs,
+      )[0];
+      const atMs = nextMember === undefined ? endMs : this.node(nextMember).wakeAtMs;
+      if (nextMember === undefined || atMs >= endMs) break;
       this.clock.nowMs = Math.max(this.clock.nowMs, atMs);
-      const did = this.does(due, { type: 'tick' });
-      if (due === member) done.push(...did);
+      const tickEffects = this.apply(nextMember, { type: 'tick' });
+      if (nextMember === member) effectTexts.push(...tickEffects);
     }
     this.clock.nowMs = endMs;
-    return done;
+    return effectTexts;
   }
 
-  #up(): readonly MemberId[] {
+  #runningMembers(): readonly MemberId[] {
     return [...this.#nodes.keys()].filter((member) => !this.#down.has(member));
   }
 
   #connect(one: MemberId, other: MemberId): void {
     if (this.#down.has(one) || this.#down.has(other)) return;
-    this.does(one, { type: 'connected', peer: other });
-    this.does(other, { type: 'connected', peer: one });
+    this.apply(one, { type: 'connected', peer: other });
+    this.apply(other, { type: 'connected', peer: one });
   }
 
-  #arrivals(from: MemberId, effect: Effect): readonly { to: MemberId; input: Input }[] {
+  #deliveries(from: MemberId, effect: Effect): readonly { to: MemberId; input: Input }[] {
     if (effect.type === 'send' && this.#nodes.has(effect.to)) {
       return [{ to: effect.to, input: { type: 'message', from, message: effect.message } }];
     }
     if (effect.type !== 'gossip') return [];
     const { update } = effect;
-    return this.#up().flatMap((to) =>
+    return this.#runningMembers().flatMap((to) =>
       to === from ? [] : [{ to, input: { type: 'gossip', from, update } as const }],
     );
   }
 }
 
 /** Returns a source of evenly spread numbers, in a different order for each node. */
-function chanceOf(index: number): () => number {
+function createRandom(index: number): () => number {
   let last = index / 7;
   return () => {
     last = (last + 0.618034) % 1;

@@ -44,7 +44,7 @@ const others: readonly MemberId[] = [
   ...'bcdefghijklmnopqrstuvwxyz',
   'elsewhere',
   'new',
-  ...Array.from({ length: 600 }, (_, at) => `m${at}`),
+  ...Array.from({ length: 600 }, (_, index) => `m${index}`),
 ];
 
 /** The test cluster's genesis. */
@@ -65,47 +65,51 @@ export const network: NetworkId = networkIdOf(genesis);
 /** The root record, which gives the founder the whole pool. */
 export const root: RecordBody = genesisRecords(genesis)[0] as RecordBody;
 
-/** Builds a record in which the owner of `before` grants `prefix` to `owner`. */
-export function granted(prefix: Cidr, owner: MemberId, before: RecordBody = root): SignedRecord {
-  return signRecord(fakeSigner(before.owner), {
+/** Builds a record in which the owner of `predecessor` grants `prefix` to `owner`. */
+export function grantRecord(
+  prefix: Cidr,
+  owner: MemberId,
+  predecessor: RecordBody = root,
+): SignedRecord {
+  return signRecord(fakeSigner(predecessor.owner), {
     network,
     pool: pool.name,
     prefix,
-    version: before.version + 1,
+    version: predecessor.version + 1,
     owner,
-    predecessors: [recordId(before)],
+    predecessors: [recordId(predecessor)],
     kind: 'grant',
   });
 }
 
 /** Builds a request to add a pool, signed by the authority unless the test names another signer. */
-export function wanted(
+export function poolRequest(
   name: string,
   prefix: Cidr,
   sequence: number = 1,
   writer: MemberId = founder,
 ): SignedAddition {
-  const more = { name, prefix, blockLength: 26, subnet: 'pool' } as const;
-  return signAddition(fakeSigner(writer), { network, sequence, pool: more });
+  const newPool = { name, prefix, blockLength: 26, subnet: 'pool' } as const;
+  return signAddition(fakeSigner(writer), { network, sequence, pool: newPool });
 }
 
 /** Returns the holding that a grant gives its recipient. */
-export function pieceOf({ body }: Pick<SignedRecord, 'body'>): Holding {
+export function grantedHolding({ body }: Pick<SignedRecord, 'body'>): Holding {
   const { prefix, version } = body;
   return { pool: pool.name, prefix, version, record: recordId(body), use: 'reserve' };
 }
 
 /** Builds the members' announcements. Each store id is `s` followed by the member id. */
-export function announced(...members: readonly MemberId[]): readonly SignedMember[] {
+export function announcements(...members: readonly MemberId[]): readonly SignedMember[] {
   return members.map((member) => {
-    const about = { name: member, zone: '', store: `s${member}`, nodeAddresses: [], dial: [] };
-    const body: MemberBody = { network, member, sequence: 1, ...about };
+    const fields = { name: member, zone: '', store: `s${member}`, nodeAddresses: [], dial: [] };
+    const body: MemberBody = { network, member, sequence: 1, ...fields };
     return signMember(fakeSigner(member), body);
   });
 }
 
 /** Builds the proof of the seal of a register that its owner stored alone. */
-export function ended(member: MemberId): SignedRegister {
+export function sealProof(member: MemberId): SignedRegister {
   return proofOf(
     network,
     certificateOf({ network, owner: member, set: setOf(1, member), sealed: true }),
@@ -113,14 +117,14 @@ export function ended(member: MemberId): SignedRegister {
 }
 
 /** The proof that a member's register went from its own store to these guardians. */
-export function guarded(member: MemberId, next: GuardianSet): SignedRegister {
+export function guardiansProof(member: MemberId, next: GuardianSet): SignedRegister {
   return proofOf(network, certificateOf({ network, owner: member, set: setOf(1, member), next }));
 }
 
 /** Builds the proof that a member was force-forgotten on the founder's order, with no space for its heir. */
 export function forceForgetProof(member: MemberId, heir: MemberId): SignedRegister {
   const order = signGiveUp(network, fakeSigner(founder), { member, heir });
-  return overriding(signOverride(network, fakeSigner(heir), order, { epoch: 1, records: [] }));
+  return overrideEntry(signOverride(network, fakeSigner(heir), order, { epoch: 1, records: [] }));
 }
 
 /**
@@ -136,10 +140,10 @@ export function restoreProof(
   const order = signGiveUp(network, fakeSigner(founder), { member: lost, heir: member });
   const signer = fakeSigner(member);
   const stuck = signStuck(network, signer, { epoch, store });
-  return overriding(consented(stuck, signConsent(network, signer, stuck), order));
+  return overrideEntry(consented(stuck, signConsent(network, signer, stuck), order));
 }
 
-function overriding(override: Override): SignedRegister {
+function overrideEntry(override: Override): SignedRegister {
   const { owner, heir } = override;
   return signRegister(fakeSigner(heir), {
     network,

@@ -18,8 +18,8 @@ import {
   createNode,
   estateOf,
   type Intent,
+  internalState,
   type NodeState,
-  stateOf,
   type Turn,
 } from '../state/index.ts';
 import { dispatchEvent } from './happenings.ts';
@@ -27,8 +27,8 @@ import { alarmsOf, waitingOf } from './report.ts';
 import { step } from './step.ts';
 import { TestDisk, type Write } from './testDisk.ts';
 import { founder, genesis } from './testEntries.ts';
-import { emptySet } from './testSets.ts';
-import { textsOf } from './testTexts.ts';
+import { emptyReplica } from './testSets.ts';
+import { describeEffects } from './testTexts.ts';
 
 type Start = Extract<Input, { type: 'start' }>;
 
@@ -36,7 +36,7 @@ type Start = Extract<Input, { type: 'start' }>;
 const maxEffects = 10_000;
 
 /** How a test node differs from a founder that starts for the first time. */
-export interface Situation {
+export interface TestNodeOptions {
   readonly member?: MemberId;
   /** Fields that override the node's initial estate. */
   readonly past?: Partial<Estate>;
@@ -56,32 +56,32 @@ export class TestNode {
   /** When the node wants its next tick. */
   wakeAtMs: number = Number.POSITIVE_INFINITY;
   readonly #tuning: Partial<Tuning>;
-  readonly #elsewhere: PlainReplica = emptySet('elsewhere');
+  readonly #remoteReplica: PlainReplica = emptyReplica('elsewhere');
   readonly #disk: TestDisk;
   #writes: Write[] = [];
   #state: NodeState;
   #starts = 0;
 
-  constructor({ member = founder, past = {}, tuning = {}, clock }: Situation = {}) {
+  constructor({ member = founder, past = {}, tuning = {}, clock }: TestNodeOptions = {}) {
     this.member = member;
     this.clock = clock ?? { nowMs: 1_000 };
-    this.replica = emptySet(member);
+    this.replica = emptyReplica(member);
     const estate = { ...firstEstate(member, genesisHoldings(genesis, member)), ...past };
     const register = { ballot: { counter: 0, proposer: member, bootNonce: '' }, estate };
     this.#disk = new TestDisk(register);
     this.#tuning = tuning;
-    this.#state = this.#fresh();
+    this.#state = this.#createState();
   }
 
   /** Starts the node from its disk, and returns the effects. Boot nonces are `start1`, `start2` and so on. */
   start(more: Partial<Start> = {}): readonly string[] {
-    return this.does(this.starting(more));
+    return this.apply(this.startInput(more));
   }
 
   /** Builds the `start` input, for callers that deliver its effects themselves. */
-  starting(more: Partial<Start> = {}): Start {
-    const nonces = ['', ...Array.from({ length: this.#starts }, (_, at) => `start${at + 1}`)];
-    if (this.#starts > 0) this.#state = this.#fresh();
+  startInput(more: Partial<Start> = {}): Start {
+    const nonces = ['', ...Array.from({ length: this.#starts }, (_, index) => `start${index + 1}`)];
+    if (this.#starts > 0) this.#state = this.#createState();
     this.#starts += 1;
     const { register, acceptors } = this.#disk;
     const bootNonce = `start${this.#starts}`;
@@ -89,52 +89,57 @@ export class TestNode {
   }
 
   /** Processes an input and the disk writes that it causes, and returns all effects. */
-  take(input: Input): readonly Effect[] {
+  applyRaw(input: Input): readonly Effect[] {
     const all: Effect[] = [];
     const inputs = [input];
     for (let next = inputs.shift(); next !== undefined; next = inputs.shift()) {
       const { effects } = step(this.#state, next, this.#env());
       all.push(...effects);
-      if (all.length > maxEffects) throw new Error(`no end: ${textsOf(all.slice(-5)).join()}`);
+      if (all.length > maxEffects)
+        throw new Error(`no end: ${describeEffects(all.slice(-5)).join()}`);
       inputs.push(...effects.flatMap((effect) => this.#answersTo(effect)));
     }
     return all;
   }
 
-  /** Works like `take`, but returns the effects as short strings. */
-  does(input: Input): readonly string[] {
-    return textsOf(this.take(input));
+  /** Works like `applyRaw`, but returns the effects as short strings. */
+  apply(input: Input): readonly string[] {
+    return describeEffects(this.applyRaw(input));
   }
 
   /** Delivers a member's message, and returns the effects. */
   receive(from: MemberId, message: Message): readonly string[] {
-    return this.does({ type: 'message', from, message });
+    return this.apply({ type: 'message', from, message });
   }
 
   /** Connects these members in order, and returns the effects. */
-  meets(...members: readonly MemberId[]): readonly string[] {
-    return members.flatMap((peer) => this.does({ type: 'connected', peer }));
+  connect(...members: readonly MemberId[]): readonly string[] {
+    return members.flatMap((peer) => this.apply({ type: 'connected', peer }));
   }
 
   /** Delivers entries to the node's replica, and returns the effects. */
-  learns(...entries: readonly SignedEntry[]): readonly string[] {
-    return this.does({ type: 'gossip', from: 'elsewhere', update: this.#published(entries) });
+  receiveGossip(...entries: readonly SignedEntry[]): readonly string[] {
+    return this.apply({
+      type: 'gossip',
+      from: 'elsewhere',
+      update: this.#publishRemotely(entries),
+    });
   }
 
   /** Delivers one part of a member's sync answer, and returns the effects. `more` says that further parts follow. */
-  gets(from: MemberId, entries: readonly SignedEntry[], more: boolean): readonly string[] {
-    return this.receive(from, { type: 'syncUpdate', update: this.#published(entries), more });
+  receiveSync(from: MemberId, entries: readonly SignedEntry[], more: boolean): readonly string[] {
+    return this.receive(from, { type: 'syncUpdate', update: this.#publishRemotely(entries), more });
   }
 
   /** Puts entries into the node's replica before it starts, as if they were on its disk. */
-  knows(...entries: readonly SignedEntry[]): void {
-    this.replica.receive(this.#published(entries));
+  preload(...entries: readonly SignedEntry[]): void {
+    this.replica.receive(this.#publishRemotely(entries));
   }
 
   /** Advances the node's clock by `ms`, and returns the effects of one tick at the end. */
-  waits(ms: number): readonly string[] {
+  advance(ms: number): readonly string[] {
     this.clock.nowMs += ms;
-    return this.does({ type: 'tick' });
+    return this.apply({ type: 'tick' });
   }
 
   /** Completes the pending disk writes, and returns the effects. */
@@ -150,11 +155,11 @@ export class TestNode {
   /** Creates the context of a reducer step, for tests that call a module's functions directly. */
   turn(): Turn {
     return {
-      state: stateOf(this.#state),
+      state: internalState(this.#state),
       env: this.#env(),
       effects: [],
-      local: [],
-      happens: dispatchEvent,
+      localMessages: [],
+      emit: dispatchEvent,
     };
   }
 
@@ -167,7 +172,7 @@ export class TestNode {
   }
 
   /** The node's holdings, as strings such as "10.0.0.0/26 committed". */
-  get holds(): readonly string[] {
+  get holdings(): readonly string[] {
     return this.estate.holdings.map(({ prefix, use }) => `${prefix} ${use}`);
   }
 
@@ -230,20 +235,20 @@ export class TestNode {
     }
   }
 
-  #published(entries: readonly SignedEntry[]): Update {
-    const update = this.#elsewhere.prepare(entries);
+  #publishRemotely(entries: readonly SignedEntry[]): Update {
+    const update = this.#remoteReplica.prepare(entries);
     if (update === undefined) throw new Error('these entries were published before');
-    this.#elsewhere.receive(update);
+    this.#remoteReplica.receive(update);
     return update;
   }
 
   #endWrites(end: (write: Write) => Input): readonly string[] {
     const writes = this.#writes;
     this.#writes = [];
-    return writes.flatMap((write) => this.does(end(write)));
+    return writes.flatMap((write) => this.apply(end(write)));
   }
 
-  #fresh(): NodeState {
+  #createState(): NodeState {
     const { member } = this;
     const { register } = this.#disk;
     return createNode({ member, genesis, register, store: `s${member}`, tuning: this.#tuning });
@@ -251,8 +256,8 @@ export class TestNode {
 }
 
 /** Creates a node that has booted without waiting for another member's confirmation. */
-export function running(situation: Situation = {}): TestNode {
-  const node = new TestNode(situation);
+export function bootedNode(options: TestNodeOptions = {}): TestNode {
+  const node = new TestNode(options);
   node.start({ isAlone: true });
   if (!node.isBooted)
     throw new Error(`${node.member} did not boot: it waits ${JSON.stringify(node.waiting)}`);

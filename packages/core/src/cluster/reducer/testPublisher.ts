@@ -7,7 +7,7 @@ import type { Update } from '../../replica/types.ts';
 import { genesis, network } from './testEntries.ts';
 
 /** Returns a function that publishes entries as this member. Each call yields the next update of its new log. */
-export function publisher(member: string): (...entries: readonly SignedEntry[]) => Update {
+export function createPublisher(member: string): (...entries: readonly SignedEntry[]) => Update {
   const verify = fakeVerify;
   const ledger = createLedger({ network, roots: genesisRecords(genesis), verify, trust: genesis });
   const replica = createPlainReplica({ network, member, storeId: 's', verify, ledger });

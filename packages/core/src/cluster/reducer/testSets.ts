@@ -8,7 +8,7 @@ import { createLedger, createPlainReplica, type PlainReplica } from '../../repli
 import { genesis, network } from './testEntries.ts';
 
 /** Creates an empty replica for a member of the test cluster. */
-export function emptySet(member: MemberId): PlainReplica {
+export function emptyReplica(member: MemberId): PlainReplica {
   const verify = fakeVerify;
   const roots = genesisRecords(genesis);
   const ledger = createLedger({ network, roots, verify, trust: genesis });
@@ -19,7 +19,7 @@ export function emptySet(member: MemberId): PlainReplica {
  * Moves a replica to a checkpoint that covers all its entries, without votes. The checkpoint claims this generation and
  * these tombstones.
  */
-export function atGeneration(
+export function moveToGeneration(
   replica: PlainReplica,
   generation: number,
   retired: readonly MemberId[] = [],

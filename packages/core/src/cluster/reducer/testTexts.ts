@@ -2,7 +2,7 @@
 import type { Effect, Message } from '../contract/index.ts';
 
 /** Returns one string for each observable effect, such as "persist" or "b: grant 1 of 10.0.0.0/26". */
-export function textsOf(effects: readonly Effect[]): readonly string[] {
+export function describeEffects(effects: readonly Effect[]): readonly string[] {
   return effects.flatMap((effect) => {
     switch (effect.type) {
       case 'send':

@@ -1,83 +1,83 @@
 /** The periodic work on registers, and the time of the next tick. */
 
-import { cooldownsWakeMs, endExpiredHoldDowns, lateAtMs } from '../blocks/index.ts';
-import { censusWakeMs, relayGrants, takeLeftovers } from '../census/index.ts';
-import { checkpointsBeat, checkpointsWakeMs } from '../checkpoints/index.ts';
+import { cooldownsWakeMs, endExpiredHoldDowns, openDeadlineMs } from '../blocks/index.ts';
+import { censusWakeMs, reclaimLeftovers, relayGrants } from '../census/index.ts';
+import { checkpointsOnHeartbeat, checkpointsWakeMs } from '../checkpoints/index.ts';
 import type { Env } from '../contract/index.ts';
 import {
-  coalesceDue,
-  dropPastPartners,
-  lowerTooOld,
+  clearTooOldAlarms,
+  coalesceHoldings,
   mayResend,
-  pruneDue,
+  pruneDepartedPartners,
+  pruneGrantCounters,
 } from '../exchange/index.ts';
 import {
   dropHoldDowns,
-  dropOver,
+  pruneAcceptors,
+  publishOverdueSeeds,
   reportBlocksInUse,
   reportDepartedContact,
-  seedsDue,
 } from '../guarding/index.ts';
 import { handoversWakeMs } from '../handover/index.ts';
 import { drainsWakeMs } from '../leaving/index.ts';
-import { dropPastPeers, durableDueMs } from '../members/index.ts';
+import { durableAnnounceAtMs, pruneStalePeers } from '../members/index.ts';
 import { namesWakeMs } from '../names/index.ts';
-import { peersChanged } from '../peering/index.ts';
+import { markPeersStale } from '../peering/index.ts';
 import {
+  advanceRecoveries,
   checkGuardedRegisters,
   dropRetired,
-  leavingGrantsDue,
-  recoveriesDue,
   sendForwardedRequests,
+  settleLeavingGrants,
 } from '../recovery/index.ts';
 import {
-  beatWhenDue,
-  doubtDue,
-  dropPastRivals,
+  checkLogForRollback,
+  clearOtherStarts,
+  confirmIfOnlyMember,
   guardiansWaitMs,
-  learnPublished,
-  membersChanged,
-  ownDue,
-  relieve,
-  seedAll,
+  markGuardiansStale,
+  pickOverloadedGuardian,
+  retryOwnProposal,
+  seedGuardians,
+  sendHeartbeatIfDue,
 } from '../register/index.ts';
-import { dropPastDiffs, firstSyncDeadlineMs, unsentGossipAtMs } from '../replication/index.ts';
+import { firstSyncDeadlineMs, pruneSyncState, unsentGossipAtMs } from '../replication/index.ts';
 import { requestsWakeMs } from '../requests/index.ts';
 import { estateOf, type State, type Turn } from '../state/index.ts';
 import { pinsWakeMs, searchesWakeMs } from '../supply/index.ts';
 import { requestHellos } from './connections.ts';
 
 /** Runs the register timers that are due, and the work of each heartbeat. */
-export function registersDue(turn: Turn): void {
-  ownDue(turn);
-  seedsDue(turn);
-  if (beatWhenDue(turn)) {
-    doubtDue(turn);
-    learnPublished(turn);
+export function runRegisterTimers(turn: Turn): void {
+  retryOwnProposal(turn);
+  publishOverdueSeeds(turn);
+  if (sendHeartbeatIfDue(turn)) {
+    confirmIfOnlyMember(turn);
+    checkLogForRollback(turn);
     requestHellos(turn);
-    relieve(turn);
-    membersChanged(turn);
-    peersChanged(turn);
-    seedAll(turn);
-    dropOver(turn);
+    pickOverloadedGuardian(turn);
+    markGuardiansStale(turn);
+    markPeersStale(turn);
+    seedGuardians(turn);
+    pruneAcceptors(turn);
     dropHoldDowns(turn);
     dropRetired(turn);
     checkGuardedRegisters(turn);
-    takeLeftovers(turn);
+    reclaimLeftovers(turn);
     relayGrants(turn);
-    pruneDue(turn);
-    lowerTooOld(turn);
-    coalesceDue(turn);
-    checkpointsBeat(turn);
-    dropPastPeers(turn);
-    dropPastDiffs(turn);
-    dropPastRivals(turn);
-    dropPastPartners(turn);
+    pruneGrantCounters(turn);
+    clearTooOldAlarms(turn);
+    coalesceHoldings(turn);
+    checkpointsOnHeartbeat(turn);
+    pruneStalePeers(turn);
+    pruneSyncState(turn);
+    clearOtherStarts(turn);
+    pruneDepartedPartners(turn);
     reportDepartedContact(turn);
     reportBlocksInUse(turn);
   }
-  leavingGrantsDue(turn);
-  recoveriesDue(turn);
+  settleLeavingGrants(turn);
+  advanceRecoveries(turn);
   sendForwardedRequests(turn);
   endExpiredHoldDowns(turn);
 }
@@ -121,8 +121,8 @@ export function nextWakeMs(state: State, env: Env): number {
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);
   atMs = Math.min(atMs, state.proposeAtMs ?? atMs);
-  const durableMs = durableDueMs(state, env);
-  if (durableMs > env.nowMs) atMs = Math.min(atMs, durableMs);
+  const announceAtMs = durableAnnounceAtMs(state, env);
+  if (announceAtMs > env.nowMs) atMs = Math.min(atMs, announceAtMs);
   atMs = Math.min(atMs, unguardedWakeMs(state, env));
   const firstSyncEndMs = firstSyncDeadlineMs(state) ?? 0;
   if (firstSyncEndMs > env.nowMs) atMs = Math.min(atMs, firstSyncEndMs);
@@ -149,9 +149,9 @@ function startingWakeMs({ listensUntilMs, tuning }: State, { nowMs }: Env): numb
  * postpone the tick.
  */
 function leavingWakeMs(state: State, { nowMs, replica }: Env): number {
-  const everyMs = state.tuning.persistRetryMs;
+  const intervalMs = state.tuning.persistRetryMs;
   const isSettling = estateOf(state).outbox.some(({ to }) => replica.registers.isGone(to));
-  return isSettling ? (Math.floor(nowMs / everyMs) + 1) * everyMs : nowMs + everyMs;
+  return isSettling ? (Math.floor(nowMs / intervalMs) + 1) * intervalMs : nowMs + intervalMs;
 }
 
 /** The time at which a node that needs space stops waiting for guardians. */
@@ -169,7 +169,7 @@ function blocksWakeMs(state: State, env: Env): number {
   const { withdrawAfterMs } = state.tuning;
   for (const block of state.blocks.values()) {
     const { phase, emptySinceMs } = block;
-    if (phase === 'opening') atMs = Math.min(atMs, lateAtMs(block));
+    if (phase === 'opening') atMs = Math.min(atMs, openDeadlineMs(block));
     if (phase !== 'open' || emptySinceMs === undefined) continue;
     const dueMs = emptySinceMs + withdrawAfterMs;
     if (dueMs > env.nowMs) atMs = Math.min(atMs, dueMs);

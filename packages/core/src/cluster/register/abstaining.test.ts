@@ -5,7 +5,7 @@ import { type Answer, seedBallot, silentHeartbeats } from '../../register/index.
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { dispatchEvent } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, stateOf } from '../state/index.ts';
+import { createNode, internalState } from '../state/index.ts';
 import { hasNonVoter, recordVotingStatus } from './abstaining.ts';
 
 const owner = 'x';
@@ -61,8 +61,8 @@ beforeEach(() => {
     replica,
   };
   const tuning = { heartbeatMs };
-  const state = stateOf(createNode({ member: owner, genesis, register, store: 's', tuning }));
-  turn = { state, env, effects: [], local: [], happens: dispatchEvent };
+  const state = internalState(createNode({ member: owner, genesis, register, store: 's', tuning }));
+  turn = { state, env, effects: [], localMessages: [], emit: dispatchEvent };
 });
 
 describe.each(['abstains', 'unseeded'] as const)('a guardian that says "%s"', (because) => {

@@ -6,7 +6,7 @@
  */
 import type { Estate, Guardian, GuardianSet } from '../../estate/index.ts';
 import { type Answer, guardianKey, isGuardian, silentHeartbeats } from '../../register/index.ts';
-import type { Ended } from '../proposing/index.ts';
+import type { GoalOutcome } from '../proposing/index.ts';
 import { type NodeState, type Proposing, sliceOf, type Turn } from '../state/index.ts';
 
 /**
@@ -21,9 +21,9 @@ export function recordVotingStatus(
   const { abstaining, declined } = sliceOf(state, 'register').register;
   const { guardian, epoch } = answer;
   const key = guardianKey(guardian);
-  const isNext =
+  const isNextEpoch =
     epoch === set.epoch + 1 && env.replica.members.get(guardian.member)?.store === guardian.store;
-  if (isNext && answer.type === 'refused' && answer.because === 'abstains')
+  if (isNextEpoch && answer.type === 'refused' && answer.because === 'abstains')
     declined.set(key, Number.POSITIVE_INFINITY);
   if (epoch !== set.epoch || !isGuardian(set, guardian)) return;
   const hasStoppedVoting =
@@ -36,11 +36,11 @@ export function recordVotingStatus(
  * If a reconfiguration failed because some new guardians did not confirm that they are ready, excludes those for the
  * reclaim delay. Otherwise one Byzantine or hung member could keep a joining node from ever getting guardians.
  */
-export function noteUnready(
+export function excludeUnready(
   { state, env }: Turn,
   phase: Proposing['proposer']['phase'],
-  outcome: Ended,
-): Ended {
+  outcome: GoalOutcome,
+): GoalOutcome {
   if (phase.kind !== 'enlisting' || outcome?.kind !== 'unreachable') return outcome;
   const { declined } = sliceOf(state, 'register').register;
   const untilMs = env.nowMs + state.tuning.reclaimMs;
@@ -57,16 +57,16 @@ export function noteUnready(
  * Returns the candidates for guardian, without those that refused to enlist or recently did not answer. If fewer than
  * `minCount` remain, it leaves out only those that refused.
  */
-export function willing<G extends Guardian>(
+export function withoutDeclined<G extends Guardian>(
   { state, env }: Turn,
   candidates: readonly G[],
   minCount: number,
 ): readonly G[] {
   const { declined } = state.register;
-  const at = (ms: number): readonly G[] =>
+  const eligibleAt = (ms: number): readonly G[] =>
     candidates.filter((each) => (declined.get(guardianKey(each)) ?? 0) <= ms);
-  const all = at(env.nowMs);
-  return all.length < minCount ? at(Number.MAX_VALUE) : all;
+  const all = eligibleAt(env.nowMs);
+  return all.length < minCount ? eligibleAt(Number.MAX_VALUE) : all;
 }
 
 /**
@@ -78,10 +78,10 @@ export function nonVotersIn(
   { members }: GuardianSet,
   nowMs: number,
 ): GuardianSet['members'] {
-  const beforeMs = nowMs - silentHeartbeats * tuning.heartbeatMs;
+  const cutoffMs = nowMs - silentHeartbeats * tuning.heartbeatMs;
   return members.filter((each) => {
     const sinceMs = register.abstaining.get(guardianKey(each));
-    return sinceMs !== undefined && sinceMs <= beforeMs;
+    return sinceMs !== undefined && sinceMs <= cutoffMs;
   });
 }
 

@@ -3,8 +3,8 @@ import type { Estate } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import type { DecidedCell } from '../../register/index.ts';
 import { restoreProof } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
-import { textsOf } from '../reducer/testTexts.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
+import { describeEffects } from '../reducer/testTexts.ts';
 import type { Turn } from '../state/index.ts';
 import { adoptRead } from './adopt.ts';
 
@@ -18,18 +18,18 @@ function decided(value: Estate): DecidedCell<Estate> {
 function finds(node: TestNode, change: Partial<Estate>): readonly string[] {
   const turn = node.turn();
   adoptRead(turn, decided({ ...node.estate, ...change }));
-  return textsOf(turn.effects);
+  return describeEffects(turn.effects);
 }
 
 describe('a value that a node reads from its register', () => {
   it('replaces its local estate', () => {
-    const node = running();
+    const node = bootedNode();
     expect(finds(node, { out: { b: 4 } })).toEqual([]);
     expect(node.register).toMatchObject({ ballot: { counter: 9 }, estate: { out: { b: 4 } } });
   });
 
   it('makes it close the blocks that it no longer owns', () => {
-    const node = running();
+    const node = bootedNode();
     expect(finds(node, { holdings: [] })).toEqual([
       'closeBlock 10.0.0.0/26',
       'withdrawBlock 10.0.0.0/26',
@@ -37,14 +37,14 @@ describe('a value that a node reads from its register', () => {
   });
 
   it('quarantines it if the register is sealed', () => {
-    const node = running();
+    const node = bootedNode();
     const did = finds(node, { holdings: [], sealed: true });
     expect(did).toEqual(['closeBlock 10.0.0.0/26', 'alarm forgotten']);
     expect(node.isQuarantined).toBe(true);
   });
 
   it('quarantines it as a clone if another start wrote the value', () => {
-    const node = running();
+    const node = bootedNode();
     expect(finds(node, { bootNonce: 'other' })).toEqual(['closeBlock 10.0.0.0/26', 'alarm clone']);
     expect(node.isQuarantined).toBe(true);
   });
@@ -53,9 +53,9 @@ describe('a value that a node reads from its register', () => {
     const told = (epoch: number): readonly string[] => {
       const happened: string[] = [];
       const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
-      const happens: Turn['happens'] = (_, { type }) => happened.push(type);
+      const emit: Turn['emit'] = (_, { type }) => happened.push(type);
       const guardians = setOf(epoch, 'b', 'c', 'e');
-      adoptRead({ ...node.turn(), happens }, decided({ ...node.estate, guardians }));
+      adoptRead({ ...node.turn(), emit }, decided({ ...node.estate, guardians }));
       return happened;
     };
     expect(told(3)).toEqual(['guardians']);
@@ -86,6 +86,6 @@ it('a rolled-back owner votes in the register that a census returns to it', () =
   node.start();
   finds(node, { bootNonce: 'unknown' });
   expect(node.alarms).toEqual(['abstains']);
-  node.learns(restoreProof('a', 2, 'b'));
+  node.receiveGossip(restoreProof('a', 2, 'b'));
   expect(node.isBooted).toBe(true);
 });

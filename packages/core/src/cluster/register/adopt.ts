@@ -6,10 +6,10 @@
 import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import { type DecidedCell, sameBallot, seedBallot, type Versioned } from '../../register/index.ts';
-import { letGo, quarantine, valueChanged } from '../blocks/index.ts';
-import { feedAll } from '../guarding/index.ts';
-import { raise, sliceOf, type Turn } from '../state/index.ts';
-import { noteRival } from './clones.ts';
+import { closeUnownedBlocks, quarantine, updateHoldDownTimers } from '../blocks/index.ts';
+import { stepAcceptors } from '../guarding/index.ts';
+import { raiseAlarm, sliceOf, type Turn } from '../state/index.ts';
+import { recordOtherStart } from './clones.ts';
 import { storesRegisterAlone } from './inReach.ts';
 
 /** Makes the decided value this node's estate, and at once closes the blocks that it lacks. */
@@ -19,17 +19,17 @@ function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
   const { register } = sliceOf(state, 'register');
   const { epoch } = register.proposing?.proposer.set ?? {};
   if (epoch !== undefined && decided.votes !== undefined) register.proven = { epoch, decided };
-  const known = register.value;
-  const isMoved = cell.value.guardians.epoch !== known.estate.guardians.epoch;
+  const previous = register.value;
+  const isNewEpoch = cell.value.guardians.epoch !== previous.estate.guardians.epoch;
   register.value = {
-    ballot: isOwnInitialValue(turn, known, decided) ? known.ballot : ballot,
+    ballot: isOwnInitialValue(turn, previous, decided) ? previous.ballot : ballot,
     estate: cell.value,
   };
-  valueChanged(turn);
-  if (state.booted) watchForClone(turn, cell.value);
-  letGo(turn, cell.value);
-  if (isMoved) register.declined.clear();
-  if (isMoved) turn.happens(turn, { type: 'guardians' });
+  updateHoldDownTimers(turn);
+  if (state.booted) checkForClone(turn, cell.value);
+  closeUnownedBlocks(turn, cell.value);
+  if (isNewEpoch) register.declined.clear();
+  if (isNewEpoch) turn.emit(turn, { type: 'guardians' });
 }
 
 /**
@@ -39,19 +39,19 @@ function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
  */
 function isOwnInitialValue(
   { state }: Turn,
-  known: Versioned,
+  previous: Versioned,
   { ballot, cell }: DecidedCell<Estate>,
 ): boolean {
   const { epoch, members = [] } = state.register.proposing?.proposer.set ?? {};
   const isOwn = epoch === 1 && members.length === 1 && members[0]?.member === state.member;
-  return isOwn && sameBallot(ballot, seedBallot) && cell.version === known.ballot.counter;
+  return isOwn && sameBallot(ballot, seedBallot) && cell.version === previous.ballot.counter;
 }
 
 /** Quarantines this node if another agent with its key has written to the register since it booted. */
-function watchForClone(turn: Turn, { bootNonce }: Estate): void {
+function checkForClone(turn: Turn, { bootNonce }: Estate): void {
   const { state } = turn;
   if (bootNonce === state.bootNonce) return;
-  noteRival(turn, bootNonce);
+  recordOtherStart(turn, bootNonce);
   const args = { start: bootNonce, ownStart: state.bootNonce };
   quarantine(turn, '', alarm('clone', 'register-written', args));
 }
@@ -67,8 +67,8 @@ function checkNonce(turn: Turn, { bootNonce }: Estate): void {
   // has returned its register, and would lose its quorum each time if it stopped voting.
   if (bootNonce === turn.state.register.value.estate.bootNonce) return;
   const reason = `the register was written by an agent start (${bootNonce}) that this state directory has no record of`;
-  feedAll(turn, { type: 'suspect', reason });
-  raise(turn, '', alarm('abstains', 'unknown-start', { start: bootNonce }));
+  stepAcceptors(turn, { type: 'suspect', reason });
+  raiseAlarm(turn, '', alarm('abstains', 'unknown-start', { start: bootNonce }));
 }
 
 /** Adopts this node's decided proposal and queues it for storage. Its consequences wait until it is stored. */
@@ -94,7 +94,7 @@ export function adoptRead(turn: Turn, decided: DecidedCell<Estate>): void {
   // Only other guardians can confirm that this node was not forgotten while it was suspended. Its own disk cannot.
   if (register.doubt === 'read' && !storesRegisterAlone(turn.state)) register.doubt = undefined;
   if (isFirst) checkNonce(turn, decided.cell.value);
-  const isKnown = !isFirst && isSame(register.value, decided);
+  const isKnown = !isFirst && isSameValue(register.value, decided);
   register.mayHoldUnknownCommits ||= !isKnown;
   adopt(turn, decided);
   // Store the value only if it is new. A peer that triggers reads must not be able to trigger a disk write each time.
@@ -102,7 +102,7 @@ export function adoptRead(turn: Turn, decided: DecidedCell<Estate>): void {
 }
 
 /** True when a read found the value that is known already, under the ballot under which it is known. */
-function isSame({ ballot, estate }: Versioned, decided: DecidedCell<Estate>): boolean {
+function isSameValue({ ballot, estate }: Versioned, decided: DecidedCell<Estate>): boolean {
   const { guardians } = decided.cell.value;
   return guardians.epoch === estate.guardians.epoch && sameBallot(ballot, decided.ballot);
 }

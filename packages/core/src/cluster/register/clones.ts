@@ -12,11 +12,11 @@ import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import { type DisownedStart, type Input, type Message, maxDisowned } from '../contract/index.ts';
-import { feedAll } from '../guarding/index.ts';
+import { stepAcceptors } from '../guarding/index.ts';
 import { connectedPeers, noteAwaitsOperator } from '../members/index.ts';
 import { isClone, send, sliceOf, type Turn } from '../state/index.ts';
 import { storesRegisterAlone } from './inReach.ts';
-import { awaitOperator, storeRecord } from './unconfirmed.ts';
+import { awaitOperator, storeCloneRecord } from './unconfirmed.ts';
 
 /** Loads what earlier starts stored about clones, and applies the operator's adoption. */
 export function startClones(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
@@ -26,10 +26,14 @@ export function startClones(turn: Turn, input: Extract<Input, { type: 'start' }>
   if (input.isAdopted) {
     const { disowned, isClone: wasClone } = clones.record;
     // The original of a clone kept voting, so peers must still bring these acceptors up to date.
-    storeRecord(turn, { disowned, adoptedAt: bootNonce, ...(wasClone && { isUnconfirmed: true }) });
+    storeCloneRecord(turn, {
+      disowned,
+      adoptedAt: bootNonce,
+      ...(wasClone && { isUnconfirmed: true }),
+    });
   }
   const starts = [...earlierStarts, bootNonce];
-  clones.lineage = starts.slice(Math.max(0, starts.indexOf(clones.record.adoptedAt ?? '')));
+  clones.ownStarts = starts.slice(Math.max(0, starts.indexOf(clones.record.adoptedAt ?? '')));
 }
 
 function signingBytes({ state }: Turn, start: string): Uint8Array {
@@ -37,26 +41,26 @@ function signingBytes({ state }: Turn, start: string): Uint8Array {
 }
 
 /** Notes another start with this node's key. It takes only a few per heartbeat, because each causes disk writes. */
-export function noteRival({ state }: Turn, start: string): void {
-  const { rivals, lineage } = sliceOf(state, 'register').clones;
-  if (start === '' || lineage.includes(start) || rivals.has(start)) return;
-  if (rivals.size < maxDisowned) rivals.set(start, false);
+export function recordOtherStart({ state }: Turn, start: string): void {
+  const { otherStarts, ownStarts } = sliceOf(state, 'register').clones;
+  if (start === '' || ownStarts.includes(start) || otherStarts.has(start)) return;
+  if (otherStarts.size < maxDisowned) otherStarts.set(start, false);
 }
 
 /** Notes that a peer is in contact with another start of this node. */
-export function noteRivalReport({ state, env }: Turn): void {
-  sliceOf(state, 'register').clones.rivalReportedAtMs = env.nowMs;
+export function recordCloneReport({ state, env }: Turn): void {
+  sliceOf(state, 'register').clones.cloneReportedAtMs = env.nowMs;
 }
 
 /** True while such a report is recent. By then, a guardian has either repeated it or lost contact with that start. */
-export function hasRival({ state, env }: Turn): boolean {
-  const { rivalReportedAtMs = Number.NEGATIVE_INFINITY } = state.clones;
-  return env.nowMs - rivalReportedAtMs < silentHeartbeats * state.tuning.heartbeatMs;
+export function hasRecentCloneReport({ state, env }: Turn): boolean {
+  const { cloneReportedAtMs = Number.NEGATIVE_INFINITY } = state.clones;
+  return env.nowMs - cloneReportedAtMs < silentHeartbeats * state.tuning.heartbeatMs;
 }
 
 /** Clears the other starts, so that further ones can be reported. Call it once per heartbeat. */
-export function dropPastRivals({ state }: Turn): void {
-  if (state.booted) sliceOf(state, 'register').clones.rivals.clear();
+export function clearOtherStarts({ state }: Turn): void {
+  if (state.booted) sliceOf(state, 'register').clones.otherStarts.clear();
 }
 
 /**
@@ -66,28 +70,29 @@ export function dropPastRivals({ state }: Turn): void {
 function mayDisown({ state }: Turn): boolean {
   if (!state.booted || isClone(state)) return false;
   return (
-    !storesRegisterAlone(state) || (state.clones.isGreeted === true && !state.needsConfirmation)
+    !storesRegisterAlone(state) ||
+    (state.clones.hasReceivedHello === true && !state.needsConfirmation)
   );
 }
 
 /** Disowns the other starts that were reported. */
-export function disownRivals(turn: Turn): void {
+export function disownOtherStarts(turn: Turn): void {
   const { state, env } = turn;
-  const { rivals } = sliceOf(state, 'register').clones;
-  if (rivals.size === 0 || !mayDisown(turn)) return;
-  for (const [start, isDone] of rivals) {
+  const { otherStarts } = sliceOf(state, 'register').clones;
+  if (otherStarts.size === 0 || !mayDisown(turn)) return;
+  for (const [start, isDone] of otherStarts) {
     if (isDone) continue;
-    rivals.set(start, true);
+    otherStarts.set(start, true);
     const signature = toHex(env.signer.sign(signingBytes(turn, start)));
     if (!isDisowned(turn, state.member, start))
-      remember(turn, { member: state.member, start, signature });
-    const disowned = disownedOf(turn, state.member);
+      storeDisowned(turn, { member: state.member, start, signature });
+    const disowned = disownedStarts(turn, state.member);
     for (const peer of connectedPeers(turn)) send(turn, peer, { type: 'disowned', disowned });
   }
 }
 
 /** The disowned starts of these members that this node has stored. */
-export function disownedOf(
+export function disownedStarts(
   { state }: Turn,
   ...members: readonly MemberId[]
 ): readonly DisownedStart[] {
@@ -95,17 +100,17 @@ export function disownedOf(
 }
 
 function isDisowned(turn: Turn, member: MemberId, start: string | undefined): boolean {
-  return disownedOf(turn, member).some((each) => each.start === start);
+  return disownedStarts(turn, member).some((each) => each.start === start);
 }
 
 /** Stores a statement. It drops that member's oldest beyond the limit, and those of departed members. */
-function remember(turn: Turn, statement: DisownedStart): void {
+function storeDisowned(turn: Turn, statement: DisownedStart): void {
   const { record } = turn.state.clones;
   const others = record.disowned.filter(
     ({ member }) => member !== statement.member && !turn.env.replica.registers.isGone(member),
   );
-  const latest = [...disownedOf(turn, statement.member), statement].slice(-maxDisowned);
-  storeRecord(turn, { ...record, disowned: [...others, ...latest] });
+  const latest = [...disownedStarts(turn, statement.member), statement].slice(-maxDisowned);
+  storeCloneRecord(turn, { ...record, disowned: [...others, ...latest] });
 }
 
 function isSigned(turn: Turn, { member, start, signature }: DisownedStart): boolean {
@@ -114,23 +119,23 @@ function isSigned(turn: Turn, { member, start, signature }: DisownedStart): bool
 }
 
 /** Handles a statement about this node or about its sender. */
-function learnDisowned(turn: Turn, from: MemberId, statement: DisownedStart): void {
+function onDisowned(turn: Turn, from: MemberId, statement: DisownedStart): void {
   const { state } = turn;
   const { member, start } = statement;
-  const isOwn = member === state.member && state.clones.lineage.includes(start);
-  const isNews = member === from && !isDisowned(turn, member, start);
-  if (isClone(state) || !(isOwn || isNews) || !isSigned(turn, statement)) return;
+  const isOwn = member === state.member && state.clones.ownStarts.includes(start);
+  const isNew = member === from && !isDisowned(turn, member, start);
+  if (isClone(state) || !(isOwn || isNew) || !isSigned(turn, statement)) return;
   if (isOwn) {
-    storeRecord(turn, { ...state.clones.record, isClone: true });
+    storeCloneRecord(turn, { ...state.clones.record, isClone: true });
     return awaitOperator(turn, alarm('clone', 'disowned', {}));
   }
-  remember(turn, statement);
-  feedAll(turn, { type: 'left', bootNonce: start }, member);
+  storeDisowned(turn, statement);
+  stepAcceptors(turn, { type: 'left', bootNonce: start }, member);
   notifyClone(turn, member);
 }
 
 function notifyClone(turn: Turn, member: MemberId): void {
-  send(turn, member, { type: 'disowned', disowned: disownedOf(turn, member) });
+  send(turn, member, { type: 'disowned', disowned: disownedStarts(turn, member) });
 }
 
 /** The start that sent a message, if the message names it. */
@@ -147,19 +152,19 @@ export function passesCloneCheck(turn: Turn, from: MemberId, message: Message): 
     return false;
   }
   if (message.type === 'hello' || message.type === 'disowned')
-    for (const statement of message.disowned ?? []) learnDisowned(turn, from, statement);
+    for (const statement of message.disowned ?? []) onDisowned(turn, from, statement);
   // Only a booted agent sends these, so an earlier `hello` that awaited an operator came from its clone.
   if (message.type === 'heartbeat' || message.type === 'disowned')
     noteAwaitsOperator(turn, from, false);
   if (message.type === 'hello') {
     noteAwaitsOperator(turn, from, message.awaitsOperator === true);
-    sliceOf(turn.state, 'register').clones.isGreeted = true;
+    sliceOf(turn.state, 'register').clones.hasReceivedHello = true;
     reportSecondStart(turn, from, message.bootNonce);
   }
   return !isClone(turn.state);
 }
 
-/** Tells a member without guardians that two of its starts are connected. Otherwise its guardians do: see `onSign`. */
+/** Tells a member without guardians that two of its starts are connected. Otherwise its guardians do: see `recordOwnerContact`. */
 function reportSecondStart(turn: Turn, from: MemberId, start: string): void {
   if ((turn.env.replica.registers.latest(from)?.members.length ?? 1) > 1) return;
   const { firstStarts } = sliceOf(turn.state, 'register').clones;

@@ -5,9 +5,9 @@ import { Cluster } from '../../testing/world/cluster.ts';
 import type { Message } from '../contract/index.ts';
 import { alarmsOf } from '../reducer/report.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, granted, network } from '../reducer/testEntries.ts';
-import { running, TestNode } from '../reducer/testNode.ts';
-import { contradicts } from './doubts.ts';
+import { announcements, grantRecord, network } from '../reducer/testEntries.ts';
+import { bootedNode, TestNode } from '../reducer/testNode.ts';
+import { arePeerCountersAhead } from './doubts.ts';
 
 function hello(taken: number): Message {
   const about = { epoch: 0, taken, given: 0 };
@@ -22,8 +22,8 @@ it.each([
 ])(
   "after 2 grants sent and 3 accepted, a peer's counters %o contradict the register: %s",
   (word, is) => {
-    const node = running({ past: { out: { b: 2 }, in: { b: 3 } } });
-    expect(contradicts(node.turn(), 'b', word)).toBe(is);
+    const node = bootedNode({ past: { out: { b: 2 }, in: { b: 3 } } });
+    expect(arePeerCountersAhead(node.turn(), 'b', word)).toBe(is);
   },
 );
 
@@ -33,22 +33,22 @@ describe('a peer that reports more grants than an owner with guardians knows of'
   it('makes the owner reread its register, without an alarm or a quarantine', () => {
     const cluster = new TestCluster(five);
     const message = hello(99);
-    const did = cluster.does('a', { type: 'message', from: 'b', message });
+    const did = cluster.apply('a', { type: 'message', from: 'b', message });
     expect(did.slice(0, 2)).toEqual(['b: prepare', 'c: prepare']);
-    expect([cluster.of('a').isQuarantined, cluster.of('a').alarms]).toEqual([false, []]);
+    expect([cluster.node('a').isQuarantined, cluster.node('a').alarms]).toEqual([false, []]);
   });
 
   it('causes no alarm if it reclaimed the reserve while the owner was partitioned', () => {
     const cluster = new TestCluster(five, { reclaimMs: 300_000, heartbeatMs: 10_000 });
     cluster.down('a');
-    cluster.pass(600_000);
-    const { out: before } = cluster.of('a').estate;
-    const { out } = cluster.of('b').guardedEstate('a') ?? cluster.of('a').estate;
+    cluster.advance(600_000);
+    const { out: before } = cluster.node('a').estate;
+    const { out } = cluster.node('b').guardedEstate('a') ?? cluster.node('a').estate;
     const heir = Object.keys(out).find((member) => out[member] !== before[member]);
     expect(heir).toBeDefined();
     cluster.up('a', heir);
-    cluster.pass(60_000);
-    expect(cluster.of('a').alarms).toEqual([]);
+    cluster.advance(60_000);
+    expect(cluster.node('a').alarms).toEqual([]);
   });
 });
 
@@ -69,12 +69,12 @@ it('a rolled-back node in a cluster of two raises an alarm instead of waiting fo
 });
 
 describe('a start without guardians', () => {
-  const own = granted('10.0.1.0/24', 'b');
-  const others = [granted('10.0.1.0/26', 'c', own.body), ...announced('b', 'c', 'd')];
+  const own = grantRecord('10.0.1.0/24', 'b');
+  const others = [grantRecord('10.0.1.0/26', 'c', own.body), ...announcements('b', 'c', 'd')];
 
   it('detects a rollback from a published grant that it signed but its store lacks', () => {
     const node = new TestNode();
-    node.knows(...others, own);
+    node.preload(...others, own);
     const read = vi.spyOn(node.replica, 'get');
     node.start();
     expect(node.alarms).toEqual([expect.stringContaining('rolled-back')]);
@@ -83,7 +83,7 @@ describe('a start without guardians', () => {
 
   it('reads no entry of other members', () => {
     const node = new TestNode();
-    node.knows(...others);
+    node.preload(...others);
     const read = vi.spyOn(node.replica, 'get');
     node.start();
     expect([node.alarms, read.mock.calls]).toEqual([[], []]);

@@ -19,7 +19,7 @@ import { estateOf, type PeerCounters, type Turn } from '../state/index.ts';
  * True if the counters that `from` reports are ahead of this node's estate, which suggests a rollback. They count the
  * grants in each direction, and the changes of this node's durable allocations.
  */
-export function contradicts(
+export function arePeerCountersAhead(
   { state, env }: Turn,
   from: MemberId,
   { taken, given, durableSerial = 0 }: PeerCounters,
@@ -27,8 +27,8 @@ export function contradicts(
   const estate = estateOf(state);
   if (durableSerial > (estate.durableSerial ?? 0)) return true;
   // The counter of grants to a departed member is eventually pruned, so its absence proves nothing.
-  const forgotten = env.replica.registers.isGone(from) ? Number.POSITIVE_INFINITY : 0;
-  return taken > (estate.out[from] ?? forgotten) || given > (estate.in[from] ?? 0);
+  const defaultCounter = env.replica.registers.isGone(from) ? Number.POSITIVE_INFINITY : 0;
+  return taken > (estate.out[from] ?? defaultCounter) || given > (estate.in[from] ?? 0);
 }
 
 /**
@@ -60,7 +60,7 @@ export function checkRecordsForRollback(turn: Turn, records: readonly SignedReco
   const { state } = turn;
   const { member } = state;
   if (!isStoredLocally(turn)) return;
-  const forgotten = records.find(
+  const lostRecord = records.find(
     ({ body, writer }) =>
       writer === member &&
       (body.kind === 'pool' || (body.kind === 'grant' && body.owner !== member)) &&
@@ -68,13 +68,13 @@ export function checkRecordsForRollback(turn: Turn, records: readonly SignedReco
         body.predecessors.includes(record),
       ),
   );
-  if (forgotten === undefined) return learnPublished(turn);
-  const { owner, prefix, pool, kind } = forgotten.body;
+  if (lostRecord === undefined) return checkLogForRollback(turn);
+  const { owner, prefix, pool, kind } = lostRecord.body;
   const evidence =
     kind === 'pool'
       ? alarm('rolled-back', 'own-pool-lost', { member: owner })
       : alarm('rolled-back', 'own-grant-lost', { member: owner, pool, prefix });
-  stopForGood(turn, owner, evidence);
+  quarantinePermanently(turn, owner, evidence);
 }
 
 /**
@@ -82,14 +82,18 @@ export function checkRecordsForRollback(turn: Turn, records: readonly SignedReco
  * and the replicated set has entries that this node published but its disk had lost. Example: one of two nodes is
  * rolled back, and had only accepted grants since the snapshot, so no grant that it signed proves the rollback.
  */
-export function learnPublished(turn: Turn): void {
+export function checkLogForRollback(turn: Turn): void {
   const { state, env } = turn;
-  const [by] = state.register.doubtedBy;
-  if (by === undefined || state.quarantined) return;
+  const [doubter] = state.register.doubtedBy;
+  if (doubter === undefined || state.quarantined) return;
   if (!env.replica.isFromPast || !isStoredLocally(turn)) return;
-  stopForGood(turn, by, alarm('rolled-back', 'own-transfers-lost', { member: by }));
+  quarantinePermanently(
+    turn,
+    doubter,
+    alarm('rolled-back', 'own-transfers-lost', { member: doubter }),
+  );
 }
 
-function stopForGood(turn: Turn, member: MemberId, evidence: Alarm): void {
+function quarantinePermanently(turn: Turn, member: MemberId, evidence: Alarm): void {
   quarantine(turn, member, evidence);
 }

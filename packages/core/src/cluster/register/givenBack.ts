@@ -18,24 +18,24 @@ import {
 } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import { bornRecord, guardianKey, quorumOf, type Stuck, signStuck } from '../../register/index.ts';
-import { acceptorKey, rulesOf, takeUp } from '../guarding/index.ts';
-import { openProposing } from '../proposing/index.ts';
+import { acceptorKey, addAcceptor, registerRules } from '../guarding/index.ts';
+import { createProposing } from '../proposing/index.ts';
 import { estateOf, sliceOf, type Turn } from '../state/index.ts';
-import { putBack } from '../writes/index.ts';
-import { readOwn } from './own.ts';
+import { requeueIntents } from '../writes/index.ts';
+import { readOwnRegister } from './own.ts';
 
 /**
  * A register that a census returned to its owner restarts at the version `epoch * versionsOfEpoch`. No member knows the
  * last version that the lost guardians decided, but it is certainly lower.
  */
-const versionsOfEpoch = 2 ** 32;
+const versionsPerEpoch = 2 ** 32;
 
 /**
  * True if too few of this node's guardians remain for a quorum. A guardian does not count if it has departed, has
  * stopped voting, or is among the `owners` being force-forgotten. If the register moved to new guardians while this
  * node was suspended, the check uses the new guardians, unless they were never seeded.
  */
-export function isStuck({ state, env }: Turn, owners: readonly MemberId[]): boolean {
+export function hasLostQuorum({ state, env }: Turn, owners: readonly MemberId[]): boolean {
   const { proposing } = state.register;
   if (proposing === undefined) return false;
   const { registers } = env.replica;
@@ -54,11 +54,11 @@ export function isStuck({ state, env }: Turn, owners: readonly MemberId[]): bool
  * Signs this node's statement that its register has lost its quorum. It names the latest epoch known from the disk or
  * the replicated set.
  */
-export function ownStuck({ state, env }: Turn): Stuck {
+export function signLostQuorum({ state, env }: Turn): Stuck {
   const { network, member, register, keptEpochs, store } = state;
-  const known = register.proposing?.proposer.set.epoch ?? 1;
+  const knownEpoch = register.proposing?.proposer.set.epoch ?? 1;
   const proven = env.replica.registers.latest(member)?.epoch ?? 1;
-  const epoch = Math.max(known, proven, keptEpochs.get(member)?.[0] ?? 0);
+  const epoch = Math.max(knownEpoch, proven, keptEpochs.get(member)?.[0] ?? 0);
   return signStuck(network, env.signer, { epoch, store });
 }
 
@@ -70,27 +70,27 @@ export function resumeRestoredRegister(turn: Turn): void {
   const { state, env } = turn;
   const set = env.replica.registers.givenBack(state.member);
   if (set === undefined || state.register.self !== undefined) return;
-  const known = state.register.proposing?.proposer.set.epoch ?? 1;
-  const isTaken = state.acceptors.has(acceptorKey(state.member, set.epoch));
-  if (set.epoch < known || (set.epoch === known && isTaken)) return;
-  if (set.members.every(({ store }) => store === state.store)) takeBack(turn, set);
+  const knownEpoch = state.register.proposing?.proposer.set.epoch ?? 1;
+  const hasAcceptor = state.acceptors.has(acceptorKey(state.member, set.epoch));
+  if (set.epoch < knownEpoch || (set.epoch === knownEpoch && hasAcceptor)) return;
+  if (set.members.every(({ store }) => store === state.store)) restoreRegister(turn, set);
 }
 
-function takeBack(turn: Turn, set: GuardianSet): void {
+function restoreRegister(turn: Turn, set: GuardianSet): void {
   const { state, env } = turn;
   const { member, store } = state;
-  const own = sliceOf(state, 'register');
-  const { register } = own;
-  const value: Estate = { ...ours(env.replica.view, estateOf(state)), guardians: set };
-  const version = set.epoch * versionsOfEpoch;
+  const slice = sliceOf(state, 'register');
+  const { register } = slice;
+  const value: Estate = { ...stillOwnedEstate(env.replica.view, estateOf(state)), guardians: set };
+  const version = set.epoch * versionsPerEpoch;
   if (!state.acceptors.has(acceptorKey(member, set.epoch))) {
     const cell = { version, mark: '', value };
-    takeUp(state, bornRecord(rulesOf(turn), member, { member, store }, cell, set.epoch));
+    addAcceptor(state, bornRecord(registerRules(turn), member, { member, store }, cell, set.epoch));
   }
-  const again = register.writing?.map(({ intent }) => intent) ?? [];
+  const retryIntents = register.writing?.map(({ intent }) => intent) ?? [];
   register.writing = undefined;
-  putBack(turn, again);
-  register.proposing = openProposing(
+  requeueIntents(turn, retryIntents);
+  register.proposing = createProposing(
     turn,
     member,
     state.bootNonce,
@@ -99,15 +99,15 @@ function takeBack(turn: Turn, set: GuardianSet): void {
   );
   register.isRead = false;
   // Count the current boot nonce as known, so that finding it in the reread register is not mistaken for a clone.
-  if (state.booted) own.nonces = [...state.nonces, state.bootNonce];
-  readOwn(turn);
+  if (state.booted) slice.nonces = [...state.nonces, state.bootNonce];
+  readOwnRegister(turn);
 }
 
 /**
  * The estate without the space that the view assigns to other members. A holding stays if its record is not in the
  * replicated set yet.
  */
-function ours(view: OwnershipView, estate: Estate): Estate {
+function stillOwnedEstate(view: OwnershipView, estate: Estate): Estate {
   const parts = estate.holdings.flatMap((each) => remainderOf(view, estate.member, each));
   const holdings = parts.filter((each) => {
     if (!hasTakenEffect(view, each)) return true;
@@ -140,8 +140,8 @@ function remainderOf(view: OwnershipView, member: MemberId, holding: Holding): r
  * knowing that it was decided. A grant from the earlier record would contradict it.
  */
 function asCoalesced(view: OwnershipView, member: MemberId, holding: Holding): Holding {
-  const shown = view.lookup(holding.pool, holding.prefix);
-  if (shown?.owner !== member || shown.version <= holding.version) return holding;
-  const { record, version } = shown;
+  const viewEntry = view.lookup(holding.pool, holding.prefix);
+  if (viewEntry?.owner !== member || viewEntry.version <= holding.version) return holding;
+  const { record, version } = viewEntry;
   return view.kindOf(record) === 'coalesce' ? { ...holding, record, version } : holding;
 }

@@ -3,14 +3,14 @@ import type { Estate } from '../../estate/index.ts';
 import { type Answer, seedBallot } from '../../register/index.ts';
 import type { Input, Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, pool } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
+import { announcements, pool } from '../reducer/testEntries.ts';
+import { bootedNode } from '../reducer/testNode.ts';
 
 const tuning = { heartbeatMs: 10_000, reclaimMs: 300_000 };
 const minute = 60_000;
 
 function guardiansOf(cluster: TestCluster, member = 'a'): string {
-  const { epoch, members } = cluster.of(member).estate.guardians;
+  const { epoch, members } = cluster.node(member).estate.guardians;
   return `${epoch}: ${members.map((each) => each.member).join(' ')}`;
 }
 
@@ -41,11 +41,11 @@ describe('the guardians of a register', () => {
   it('change only after one of them has been unreachable for three heartbeats', () => {
     const cluster = new TestCluster(['a', 'b', 'c', 'd', 'e', 'f'], tuning);
     const before = guardiansOf(cluster);
-    const [away = ''] = cluster.of('a').estate.guardians.members.map(({ member }) => member);
+    const [away = ''] = cluster.node('a').estate.guardians.members.map(({ member }) => member);
     cluster.down(away);
-    cluster.pass(29_000);
+    cluster.advance(29_000);
     expect(guardiansOf(cluster)).toBe(before);
-    cluster.pass(15_000);
+    cluster.advance(15_000);
     expect(guardiansOf(cluster)).not.toBe(before);
     expect(guardiansOf(cluster)).not.toContain(away);
   });
@@ -53,61 +53,61 @@ describe('the guardians of a register', () => {
   it('shrink to three, which survive no rollback, only after the reclaim delay', () => {
     const cluster = new TestCluster([...'abcd'], tuning);
     cluster.down('d');
-    cluster.pass(4 * minute);
+    cluster.advance(4 * minute);
     expect(guardiansOf(cluster)).toBe('3: a b c d');
-    cluster.pass(2 * minute);
+    cluster.advance(2 * minute);
     expect(guardiansOf(cluster)).toBe('4: a b c');
   });
 
   it('remain three if one is unreachable and no member can replace it', () => {
     const cluster = new TestCluster(['a', 'b', 'c'], tuning);
     cluster.down('c');
-    cluster.pass(10 * minute);
+    cluster.advance(10 * minute);
     expect(guardiansOf(cluster)).toBe('2: a b c');
   });
 
   it('are enlisted only once all of them are reachable', () => {
-    const node = running();
-    node.learns(...announced('a', 'b', 'c'));
-    expect(node.meets('b')).toEqual(['b: hello']);
-    expect(node.meets('c').slice(0, 3)).toEqual(['c: hello', 'b: enlist', 'c: enlist']);
+    const node = bootedNode();
+    node.receiveGossip(...announcements('a', 'b', 'c'));
+    expect(node.connect('b')).toEqual(['b: hello']);
+    expect(node.connect('c').slice(0, 3)).toEqual(['c: hello', 'b: enlist', 'c: enlist']);
   });
 
   it('do not change while one that would remain is unreachable', () => {
     const cluster = new TestCluster(['a', 'b', 'c'], tuning);
     cluster.down('c');
     cluster.join('d');
-    expect(cluster.pass(20_000).filter((text) => text.endsWith('enlist'))).toEqual([]);
+    expect(cluster.advance(20_000).filter((text) => text.endsWith('enlist'))).toEqual([]);
     expect(guardiansOf(cluster)).toBe('2: a b c');
     cluster.up('c');
-    cluster.pass(minute);
+    cluster.advance(minute);
     expect(guardiansOf(cluster)).toBe('3: a b c d');
   });
 
   it('stay unchanged, and writes resume, if the new guardians do not answer', () => {
-    const node = running();
-    node.learns(...announced('a', 'b', 'c'));
-    node.meets('b', 'c');
+    const node = bootedNode();
+    node.receiveGossip(...announcements('a', 'b', 'c'));
+    node.connect('b', 'c');
     node.clock.nowMs += 1_000;
-    expect(node.does({ type: 'wanted', pool: pool.name })).toEqual([]);
-    const did = Array.from({ length: 12 }, () => node.waits(10_000)).flat();
+    expect(node.apply({ type: 'wanted', pool: pool.name })).toEqual([]);
+    const did = Array.from({ length: 12 }, () => node.advance(10_000)).flat();
     expect(did).toContain('publishBlock 10.0.0.64/26');
     expect(node.estate.guardians.members).toEqual([]);
   });
 
   it('are redrawn if a new guardian never confirms that it is ready', () => {
-    const node = running({ tuning });
+    const node = bootedNode({ tuning });
     const others = [...'bcdefgh'];
-    node.learns(...announced('a', ...others));
+    node.receiveGossip(...announcements('a', ...others));
     let silent: string | undefined;
-    let did = node.meets(...others);
+    let did = node.connect(...others);
     for (let round = 0; round < 30 && !did.some((text) => text.endsWith('seed')); round += 1) {
       const asked = others.filter((member) => did.includes(`${member}: enlist`));
       silent ??= asked[0];
       did = asked
         .filter((each) => each !== silent)
         .flatMap((each) => node.receive(each, ready(each)));
-      did = [...did, ...node.waits(3_000)];
+      did = [...did, ...node.advance(3_000)];
     }
     const next = new Set(did.filter((text) => text.endsWith('seed')));
     expect(next.size).toBe(4);
@@ -117,14 +117,14 @@ describe('the guardians of a register', () => {
   it('do not change because of refusals that another member forges in their name', () => {
     const cluster = new TestCluster([...'abcdef'], tuning);
     const before = guardiansOf(cluster);
-    const { epoch, members } = cluster.of('a').estate.guardians;
+    const { epoch, members } = cluster.node('a').estate.guardians;
     for (let round = 0; round < 5; round += 1) {
       for (const guardian of members) {
         const refused = { type: 'refused', of: 'accept', because: 'abstains' } as const;
         const about = { owner: 'a', epoch, guardian, ballot: seedBallot, promised: seedBallot };
-        cluster.does('a', answered('f', { ...about, ...refused }));
+        cluster.apply('a', answered('f', { ...about, ...refused }));
       }
-      cluster.pass(10_000);
+      cluster.advance(10_000);
     }
     expect(guardiansOf(cluster)).toBe(before);
   });
@@ -134,14 +134,14 @@ describe('the guardians of a register', () => {
     const settle = (members: string, zone: string): void => {
       for (const member of members) {
         const about = { name: member, zone, store: `s${member}`, nodeAddresses: [], dial: [] };
-        cluster.does(member, { type: 'announce', body: about });
+        cluster.apply(member, { type: 'announce', body: about });
       }
     };
     settle('abcdef', 'x');
     for (const member of 'ghijkl') cluster.join(member);
     settle('ghi', 'y');
     settle('jkl', 'z');
-    cluster.pass(2 * minute);
+    cluster.advance(2 * minute);
     expect(guardiansOf(cluster)).toMatch(/^\d+: [b-f] [b-f] [g-i] [g-i] [j-l] [j-l]$/);
   });
 });

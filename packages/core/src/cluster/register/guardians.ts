@@ -9,47 +9,58 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { largeSet, largeSetFrom, smallSet } from '../../register/guardians.ts';
 import { manyZones, sameSet } from '../../register/index.ts';
-import { isPublishing } from '../guarding/index.ts';
-import { hasSynchronized, isDeleted, isOneStaying, isOutgoing } from '../members/index.ts';
-import { hurry, isBusy } from '../proposing/index.ts';
-import { isLargeCluster, mayOpen, sliceOf, type Turn } from '../state/index.ts';
+import { isPublishingProof } from '../guarding/index.ts';
+import {
+  hasSynchronized,
+  isDeleted,
+  isDrainingOrDeleted,
+  isOnlyOneStaying,
+} from '../members/index.ts';
+import { isBusy, shortenBackoff } from '../proposing/index.ts';
+import { isLargeCluster, mayOpenBlocks, sliceOf, type Turn } from '../state/index.ts';
 import { hasNonVoter } from './abstaining.ts';
 import { storesRegisterAlone } from './inReach.ts';
 import { isLongLost, noteReplaced, unreachableGuardians } from './lost.ts';
-import { moveOwn } from './own.ts';
+import { changeGuardians } from './own.ts';
 import { needsGuardians } from './unguarded.ts';
-import { areConnected, comeMs, guardedFrom, isUnguarded, wantedGuardians } from './wanted.ts';
+import {
+  areConnected,
+  connectTimeoutMs,
+  isUnguarded,
+  minGuardedMembers,
+  wantedGuardians,
+} from './wanted.ts';
 
 /** Marks the choice of guardians as stale, after members joined, departed or changed. */
-export function membersChanged({ state }: Turn): void {
+export function markGuardiansStale({ state }: Turn): void {
   sliceOf(state, 'register').register.isSetStale = true;
 }
 
 /** A member has reconnected. It may be a guardian that did not answer, so pending requests are retried soon. */
-export function memberBack(turn: Turn): void {
-  membersChanged(turn);
+export function onMemberReconnected(turn: Turn): void {
+  markGuardiansStale(turn);
   const { proposing } = sliceOf(turn.state, 'register').register;
-  if (proposing !== undefined) hurry(turn, proposing);
+  if (proposing !== undefined) shortenBackoff(turn, proposing);
 }
 
 /** Starts a reconfiguration if this node's register should have other guardians and no write is under way. */
 export function ensureGuardians(turn: Turn): void {
   const { state, env } = turn;
   const { register } = sliceOf(state, 'register');
-  const isQuiet = register.writing === undefined && state.inFlight === undefined;
-  if (!mayOpen(state) || state.hasLeft || !isQuiet) return;
+  const isIdle = register.writing === undefined && state.inFlight === undefined;
+  if (!mayOpenBlocks(state) || state.hasLeft || !isIdle) return;
   if (register.proposing !== undefined && (isBusy(register.proposing) || !register.isRead)) return;
   if (!isGuardianReviewDue(turn) || env.nowMs < register.moveAtMs) return;
   // Wait until the proof of the current guardians is stored, because the next guardians require it.
-  if (isPublishing(state, state.member)) return;
+  if (isPublishingProof(state, state.member)) return;
   if (awaitsCheckpoint(turn)) return;
   register.isSetStale = false;
-  const awaited = stillAwaited(turn);
+  const awaited = pendingGuardians(turn);
   if (awaited === undefined) register.lookAtMs = Number.POSITIVE_INFINITY;
   const { member, store } = state;
   const current = register.proposing?.proposer.set ?? { epoch: 1, members: [{ member, store }] };
   const lost = unreachableGuardians(turn, current);
-  const members = wantedChange(turn, current, lost, awaited);
+  const members = changedGuardians(turn, current, lost, awaited);
   if (members !== undefined && !areConnected(turn, members, awaited !== undefined)) {
     if (awaited === undefined) scheduleRedraw(turn, members, isUnguarded(member, current.members));
     return;
@@ -60,7 +71,7 @@ export function ensureGuardians(turn: Turn): void {
   register.abstaining.clear();
   register.relieved = undefined;
   noteReplaced(turn, lost, members);
-  moveOwn(turn, members);
+  changeGuardians(turn, members);
 }
 
 /**
@@ -74,19 +85,20 @@ function awaitsCheckpoint(turn: Turn): boolean {
 }
 
 /** Returns the guardians that should replace the `current` ones, or undefined if no change is needed. */
-function wantedChange(
+function changedGuardians(
   turn: Turn,
   current: GuardianSet,
   lost: readonly MemberId[],
   awaited: readonly Guardian[] | undefined,
 ): readonly Guardian[] | undefined {
-  const isIntact = isLargeCluster(turn.state) && lost.length === 0 && areInOffice(turn, current);
-  if (isIntact && !mayImprove(turn, current)) return undefined;
+  const isIntact =
+    isLargeCluster(turn.state) && lost.length === 0 && areGuardiansHealthy(turn, current);
+  if (isIntact && !mayImproveGuardians(turn, current)) return undefined;
   const members = awaited ?? nextGuardians(turn, current, lost);
   const isSame = sameSet({ ...current, members }, current) && !hasNonVoter(turn, current);
   if (members.length === 0 || isSame) return undefined;
-  const shrinks = members.length < guardedFrom && current.members.length >= guardedFrom;
-  return shrinks && needsGuardians(turn) && !isOneStaying(turn.state) ? undefined : members;
+  const shrinks = members.length < minGuardedMembers && current.members.length >= minGuardedMembers;
+  return shrinks && needsGuardians(turn) && !isOnlyOneStaying(turn.state) ? undefined : members;
 }
 
 /**
@@ -96,20 +108,20 @@ function wantedChange(
  */
 function nextGuardians(
   turn: Turn,
-  { members: inOffice }: GuardianSet,
+  { members: current }: GuardianSet,
   lost: readonly MemberId[],
 ): readonly Guardian[] {
   const { member, register } = turn.state;
   const draw = (isConnectedOnly: boolean): readonly Guardian[] => {
     if (lost.length > 0) {
-      const others = wantedGuardians(turn, member, inOffice, { lost, isConnectedOnly });
-      if (others.length >= Math.min(smallSet, inOffice.length)) return others;
+      const others = wantedGuardians(turn, member, current, { lost, isConnectedOnly });
+      if (others.length >= Math.min(smallSet, current.length)) return others;
     }
-    return wantedGuardians(turn, member, inOffice, { isConnectedOnly });
+    return wantedGuardians(turn, member, current, { isConnectedOnly });
   };
   const connected = register.drawn.length > 0 ? draw(true) : [];
   const isEnough =
-    connected.length >= Math.max(smallSet, inOffice.length) &&
+    connected.length >= Math.max(smallSet, current.length) &&
     !connected.some((each) => lost.includes(each.member));
   return isEnough ? connected : draw(false);
 }
@@ -118,40 +130,42 @@ function nextGuardians(
  * True if the set of guardians is large enough and all its guardians are alive and voting. A large cluster then needs
  * no new choice of guardians.
  */
-function areInOffice(turn: Turn, set: GuardianSet): boolean {
+function areGuardiansHealthy(turn: Turn, set: GuardianSet): boolean {
   const { members } = turn.env.replica;
   const { relieved } = turn.state.register;
-  const isThere = ({ member, store }: Guardian): boolean =>
+  const isHealthy = ({ member, store }: Guardian): boolean =>
     member !== relieved &&
     members.get(member)?.store === store &&
     !isLongLost(turn, member) &&
-    !isOutgoing(turn.state, member);
-  return set.members.length >= smallSet && set.members.every(isThere) && !hasNonVoter(turn, set);
+    !isDrainingOrDeleted(turn.state, member);
+  return set.members.length >= smallSet && set.members.every(isHealthy) && !hasNonVoter(turn, set);
 }
 
 /**
  * True if a better set of guardians may exist. Either the cluster allows a larger set, or one zone has more than two
  * guardians although they could spread over three zones.
  */
-function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
+function mayImproveGuardians({ state, env }: Turn, { members }: GuardianSet): boolean {
   const { replica } = env;
   const isSmall = members.length < largeSet;
   if (isSmall && replica.present.size >= largeSetFrom) return true;
-  const own = replica.members.get(state.member)?.zone;
+  const ownZone = replica.members.get(state.member)?.zone;
   // Assume that if this node has no zone, the other members have none either, and skip counting them.
-  if (!own) return false;
+  if (!ownZone) return false;
   const zones = members.map(({ member }) => replica.members.get(member)?.zone);
-  const isCrowded = zones.some((zone) => zone && zones.filter((each) => each === zone).length > 2);
-  if (!isSmall && !isCrowded) return false;
-  let large = 0;
+  const isZoneCrowded = zones.some(
+    (zone) => zone && zones.filter((each) => each === zone).length > 2,
+  );
+  if (!isSmall && !isZoneCrowded) return false;
+  let largeZoneCount = 0;
   for (const [zone, count] of replica.zones) {
-    if (count - (zone === own ? 1 : 0) >= 2) large += 1;
-    if (large === manyZones) return true;
+    if (count - (zone === ownZone ? 1 : 0) >= 2) largeZoneCount += 1;
+    if (largeZoneCount === manyZones) return true;
   }
   return false;
 }
 
-/** Gives the newly chosen guardians `comeMs` to connect, and schedules a new draw to replace those that do not. */
+/** Gives the newly chosen guardians `connectTimeoutMs` to connect, and schedules a new draw to replace those that do not. */
 function scheduleRedraw(
   { state, env }: Turn,
   members: readonly Guardian[],
@@ -160,20 +174,20 @@ function scheduleRedraw(
   const { register } = sliceOf(state, 'register');
   const isLarge = isLargeCluster(state);
   register.drawn = isLarge ? members : [];
-  if (isLarge || isUrgent) register.lookAtMs = env.nowMs + comeMs;
+  if (isLarge || isUrgent) register.lookAtMs = env.nowMs + connectTimeoutMs;
 }
 
 /**
  * The recently drawn guardians that are still being dialled, in a large cluster. In a mass join, a node learns of
  * hundreds of members before its guardians connect. If it drew again each time, no draw would ever complete.
  */
-function stillAwaited({ state, env }: Turn): readonly Guardian[] | undefined {
+function pendingGuardians({ state, env }: Turn): readonly Guardian[] | undefined {
   const { drawn, lookAtMs } = state.register;
   const { registers } = env.replica;
-  const isOver = drawn.length === 0 || env.nowMs >= lookAtMs || !isLargeCluster(state);
+  const isExpired = drawn.length === 0 || env.nowMs >= lookAtMs || !isLargeCluster(state);
   const isUnfit = ({ member }: Guardian): boolean =>
     registers.isGone(member) || isDeleted(state, member);
-  return isOver || drawn.some(isUnfit) ? undefined : drawn;
+  return isExpired || drawn.some(isUnfit) ? undefined : drawn;
 }
 
 /** True if the guardians should be reconsidered: the membership changed, or drawn guardians did not connect in time. */

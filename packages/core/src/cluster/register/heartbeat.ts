@@ -5,32 +5,32 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { isServing } from '../blocks/index.ts';
-import { feedAll, ownHoldDown } from '../guarding/index.ts';
-import { raise, send, sliceOf, type Turn } from '../state/index.ts';
-import { noteRival, noteRivalReport } from './clones.ts';
+import { ownHoldDownReport, stepAcceptors } from '../guarding/index.ts';
+import { raiseAlarm, send, sliceOf, type Turn } from '../state/index.ts';
+import { recordCloneReport, recordOtherStart } from './clones.ts';
 import { storesRegisterAlone } from './inReach.ts';
 
 /** Sends the heartbeat when it is due, and counts one interval of silence for every member that this node guards. */
-export function beatWhenDue(turn: Turn): boolean {
+export function sendHeartbeatIfDue(turn: Turn): boolean {
   const { state, env } = turn;
   if (env.nowMs < state.heartbeatAtMs) return false;
   sliceOf(state, 'register').heartbeatAtMs =
     env.nowMs + state.tuning.heartbeatMs * (0.9 + env.random() / 5);
-  feedAll(turn, { type: 'heartbeat' });
+  stepAcceptors(turn, { type: 'heartbeat' });
   // A quarantined node sends heartbeats as long as it still allocates, as after a wipe, so that it does not appear
   // dead.
-  if (state.booted && (!state.isInDoubt || isServing(state))) beat(turn, false);
+  if (state.booted && (!state.isInDoubt || isServing(state))) sendHeartbeat(turn, false);
   return true;
 }
 
 /** Tells the guardians of a clean stop, so that they accept the next start without waiting three heartbeats. */
-export function lastHeartbeat(turn: Turn): void {
-  if (turn.state.booted) beat(turn, true);
+export function sendLastHeartbeat(turn: Turn): void {
+  if (turn.state.booted) sendHeartbeat(turn, true);
 }
 
-function beat(turn: Turn, isLast: boolean): void {
+function sendHeartbeat(turn: Turn, isLast: boolean): void {
   const { state } = turn;
-  const holdDown = ownHoldDown(turn);
+  const holdDown = ownHoldDownReport(turn);
   for (const { member } of state.register.proposing?.proposer.set.members ?? []) {
     if (member === state.member || state.peers.get(member)?.connected !== true) continue;
     send(turn, member, { type: 'heartbeat', bootNonce: state.bootNonce, isLast });
@@ -48,8 +48,8 @@ export function onHeartbeatReply(turn: Turn, from: MemberId, bootNonce: string):
     ({ member }) => member === from,
   );
   if (!isGuardian && !storesRegisterAlone(state)) return;
-  noteRivalReport(turn);
+  recordCloneReport(turn);
   if (bootNonce === state.bootNonce || state.nonces.includes(bootNonce)) return;
-  noteRival(turn, bootNonce);
-  raise(turn, '', alarm('clone', 'seen-by-guardian', { member: from, start: bootNonce }));
+  recordOtherStart(turn, bootNonce);
+  raiseAlarm(turn, '', alarm('clone', 'seen-by-guardian', { member: from, start: bootNonce }));
 }

@@ -42,7 +42,7 @@ export function guardiansOf(state: NodeState): Guardians {
  * True while a quorum of this node's guardians is reachable, so that it can record space that it receives. That
  * includes a leaving node, which passes the space on: it may be a dead member's last reachable guardian.
  */
-export function canTake(state: NodeState): boolean {
+export function hasOwnQuorum(state: NodeState): boolean {
   const { quorum, reachable } = guardiansOf(state);
   return reachable >= quorum;
 }

@@ -8,67 +8,72 @@
 
 export { nonVotersIn } from './abstaining.ts';
 export {
-  disownedOf,
-  disownRivals,
+  clearOtherStarts,
+  disownedStarts,
+  disownOtherStarts,
   dropFirstStart,
-  dropPastRivals,
-  hasRival,
+  hasRecentCloneReport,
   passesCloneCheck,
 } from './clones.ts';
 export {
   awaitedByCopy,
   confirmCopy,
   isUnconfirmedCopy,
-  learnCopied,
-  rewriteDue,
+  recordCopyHello,
+  rewriteIfRequested,
   withholdsVote,
 } from './copied.ts';
-export { checkRecordsForRollback, learnPublished } from './doubts.ts';
-export { isStuck, ownStuck, resumeRestoredRegister } from './givenBack.ts';
+export { checkLogForRollback, checkRecordsForRollback } from './doubts.ts';
+export { hasLostQuorum, resumeRestoredRegister, signLostQuorum } from './givenBack.ts';
 export {
   ensureGuardians,
   isGuardianReviewDue,
-  memberBack,
-  membersChanged,
+  markGuardiansStale,
+  onMemberReconnected,
 } from './guardians.ts';
-export { beatWhenDue, lastHeartbeat, onHeartbeatReply } from './heartbeat.ts';
-export { canTake, type Guardians, guardiansOf, storesRegisterAlone } from './inReach.ts';
+export { onHeartbeatReply, sendHeartbeatIfDue, sendLastHeartbeat } from './heartbeat.ts';
+export { type Guardians, guardiansOf, hasOwnQuorum, storesRegisterAlone } from './inReach.ts';
 export {
-  doubtDue,
+  confirmIfOnlyMember,
   hasConfirmedQuorum,
   isIsolated,
-  isolationDue,
   onIsolated,
-  stoodStill,
+  onSuspended,
+  recoverFromIsolation,
 } from './isolated.ts';
 export {
-  endOwn,
-  mayWriteOwn,
-  notStored,
+  closeOwnRegister,
+  mayWriteRegister,
   onOwnAnswer,
+  onRegisterStored,
+  onRegisterStoreFailed,
   openInitialAcceptor,
-  openUnknown,
-  ownDue,
-  proposeOwn,
+  openUnknownCommits,
+  proposeChanges,
   proposeToSelf,
-  readOwn,
-  seedAll,
-  stored,
+  readOwnRegister,
+  retryOwnProposal,
+  seedGuardians,
   takeDecided,
 } from './own.ts';
 export {
   awaitsConfirmation,
   boot,
   bootWhenReady,
+  checkHelloCounters,
   confirmIfOthersDeleted,
   isConfirmed,
-  learnCounters,
-  learnProof,
-  learnReclaims,
+  onRegisterProof,
   requireConfirmation,
+  rereadIfReclaimed,
   start,
-  trustAlone,
+  waiveConfirmation,
 } from './start.ts';
-export { isOnlyMoved, needsOperator } from './unconfirmed.ts';
-export { guardiansWaitMs, lacksGuardians, mayAccept, missingGuardians } from './unguarded.ts';
-export { guardedFrom, relieve, replacement, substitution } from './wanted.ts';
+export { isOnlyMachineChanged, needsOperator } from './unconfirmed.ts';
+export { guardiansWaitMs, lacksGuardians, mayAcceptSpace, missingGuardians } from './unguarded.ts';
+export {
+  minGuardedMembers,
+  pickOverloadedGuardian,
+  planReplacement,
+  planSubstitution,
+} from './wanted.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Message } from '../contract/index.ts';
 import { areBlocksConfirmed, waitingOf } from '../reducer/report.ts';
-import { announced, ended, network } from '../reducer/testEntries.ts';
+import { announcements, network, sealProof } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
 
 function hello(hash: string): Message {
@@ -13,9 +13,9 @@ function hello(hash: string): Message {
 function awake(): TestNode {
   const node = new TestNode();
   node.start();
-  node.learns(...announced('b'));
-  node.meets('b');
-  node.take({ type: 'stoodStill' });
+  node.receiveGossip(...announcements('b'));
+  node.connect('b');
+  node.applyRaw({ type: 'stoodStill' });
   return node;
 }
 
@@ -29,16 +29,16 @@ it("after a suspension, a node's blocks are unconfirmed until a peer's hello sho
   // A peer that has force-forgotten the node also sends `hello`, before the proof arrives.
   node.receive('b', hello('another set'));
   expect(isSure(node)).toBe(false);
-  expect(node.waits(60_000)).toContain('b: hello');
+  expect(node.advance(60_000)).toContain('b: hello');
   node.receive('b', hello(node.replica.mark()));
   expect(isSure(node)).toBe(true);
 });
 
 it('after a suspension, a node confirms its blocks itself if no member remains that could have forgotten it', () => {
   const node = awake();
-  node.learns(ended('b'));
-  node.waits(60_000);
+  node.receiveGossip(sealProof('b'));
+  node.advance(60_000);
   expect(isSure(node)).toBe(true);
-  node.take({ type: 'stoodStill' });
+  node.applyRaw({ type: 'stoodStill' });
   expect(isSure(node)).toBe(true);
 });

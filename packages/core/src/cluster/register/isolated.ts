@@ -5,10 +5,10 @@
  * Guarantee: the alarm, which stops all allocation, stays raised until the guardians have confirmed the register again.
  */
 import { alarm } from '../../diagnostics/index.ts';
-import { livingMembers } from '../members/index.ts';
-import { lower, type NodeState, raise, sliceOf, type Turn } from '../state/index.ts';
-import { canTake, storesRegisterAlone } from './inReach.ts';
-import { readOwn } from './own.ts';
+import { currentMembers } from '../members/index.ts';
+import { clearAlarm, type NodeState, raiseAlarm, sliceOf, type Turn } from '../state/index.ts';
+import { hasOwnQuorum, storesRegisterAlone } from './inReach.ts';
+import { readOwnRegister } from './own.ts';
 
 /** True while the alarm `isolated` is raised. */
 export function isIsolated({ alarms }: NodeState): boolean {
@@ -17,7 +17,7 @@ export function isIsolated({ alarms }: NodeState): boolean {
 
 /** True while a quorum is reachable and has confirmed this start. A node without guardians is its own quorum. */
 export function hasConfirmedQuorum(state: NodeState): boolean {
-  return storesRegisterAlone(state) || (isConfirmed(state) && canTake(state));
+  return storesRegisterAlone(state) || (isConfirmed(state) && hasOwnQuorum(state));
 }
 
 function isConfirmed({ booted, register }: NodeState): boolean {
@@ -31,16 +31,16 @@ function isConfirmed({ booted, register }: NodeState): boolean {
 export function onIsolated(turn: Turn, afterMs: number): void {
   if (turn.state.isInDoubt || turn.state.hasLeft) return;
   // Only a booted node must be made to reread its register. A starting node reads it anyway.
-  if (turn.state.booted) stoodStill(turn);
-  raise(turn, '', alarm('isolated', 'no-quorum', { afterMs }));
+  if (turn.state.booted) onSuspended(turn);
+  raiseAlarm(turn, '', alarm('isolated', 'no-quorum', { afterMs }));
 }
 
 /** Reads the register as soon as no write is under way, and clears the alarm `isolated` once that is done. */
-export function isolationDue(turn: Turn): void {
+export function recoverFromIsolation(turn: Turn): void {
   const { state } = turn;
   if (!isIsolated(state)) return;
-  if (state.register.doubt === 'new') readOwn(turn);
-  if (isConfirmed(state) || state.isInDoubt) lower(turn, 'isolated', '');
+  if (state.register.doubt === 'new') readOwnRegister(turn);
+  if (isConfirmed(state) || state.isInDoubt) clearAlarm(turn, 'isolated', '');
 }
 
 /**
@@ -50,17 +50,17 @@ export function isolationDue(turn: Turn): void {
  * Guarantee: the open blocks are unconfirmed until the register has been read again, so plugins allocate nothing from
  * them.
  */
-export function stoodStill(turn: Turn): void {
+export function onSuspended(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   register.doubt = 'new';
-  doubtDue(turn);
-  if (register.doubt !== undefined && register.proposing !== undefined) readOwn(turn);
+  confirmIfOnlyMember(turn);
+  if (register.doubt !== undefined && register.proposing !== undefined) readOwnRegister(turn);
 }
 
 /** Confirms the register after a suspension if this node is the only member, since no other could have forgotten it. */
-export function doubtDue(turn: Turn): void {
+export function confirmIfOnlyMember(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   if (register.doubt === undefined) return;
-  const hasOthers = livingMembers(turn).some((member) => member !== turn.state.member);
+  const hasOthers = currentMembers(turn).some((member) => member !== turn.state.member);
   if (!hasOthers) register.doubt = undefined;
 }

@@ -8,17 +8,17 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
-import { awaitsOperator, isMissedFor, missedMs, redialMs } from '../members/index.ts';
+import { awaitsOperator, isUnreachableFor, redialMs, unreachableMs } from '../members/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
 
 /** True for a member that this node has failed to reach for three heartbeats, or whose votes wait for an operator. */
 export function isUnreachable(turn: Turn, member: MemberId): boolean {
-  return isMissedFor(turn, member, silentHeartbeats) || awaitsOperator(turn.state, member);
+  return isUnreachableFor(turn, member, silentHeartbeats) || awaitsOperator(turn.state, member);
 }
 
 /** True for a member that this node has failed to reach for the reclaim delay. */
-export function isLongMissed(turn: Turn, member: MemberId): boolean {
-  return missedMs(turn, member) >= turn.state.tuning.reclaimMs;
+export function isLongUnreachable(turn: Turn, member: MemberId): boolean {
+  return unreachableMs(turn, member) >= turn.state.tuning.reclaimMs;
 }
 
 /**
@@ -27,7 +27,9 @@ export function isLongMissed(turn: Turn, member: MemberId): boolean {
  */
 export function isLongLost(turn: Turn, member: MemberId): boolean {
   const { registers, admissions } = turn.env.replica;
-  return registers.isGone(member) || !admissions.isAdmitted(member) || isLongMissed(turn, member);
+  return (
+    registers.isGone(member) || !admissions.isAdmitted(member) || isLongUnreachable(turn, member)
+  );
 }
 
 /**
@@ -38,12 +40,12 @@ export function unreachableGuardians(turn: Turn, set: GuardianSet): readonly Mem
   const { state, env } = turn;
   const members = set.members.map(({ member }) => member);
   const sinceMs = env.nowMs - Math.min(redialMs, state.tuning.heartbeatMs);
-  const steady = members.filter((member) => {
+  const stable = members.filter((member) => {
     if (awaitsOperator(state, member)) return false;
     const { connected = false, connectedAtMs = 0 } = state.peers.get(member) ?? {};
     return member === state.member || (connected && connectedAtMs <= sinceMs);
   });
-  if (steady.length < quorumOf(set)) return [];
+  if (stable.length < quorumOf(set)) return [];
   return members.filter((member) => isUnreachable(turn, member));
 }
 
@@ -69,14 +71,14 @@ export function noteReplaced(
  * Filters out candidates that were repeatedly replaced as unreachable guardians, unless fewer than `minCount` would
  * remain. The exclusion lasts for one reclaim delay.
  */
-export function notFlapping<G extends Guardian>(
+export function withoutFlapping<G extends Guardian>(
   { state, env }: Turn,
   candidates: readonly G[],
   minCount: number,
 ): readonly G[] {
-  const steady = candidates.filter(({ member }) => {
+  const stable = candidates.filter(({ member }) => {
     const last = state.register.replaced?.get(member);
     return last?.isRepeated !== true || env.nowMs - last.atMs >= state.tuning.reclaimMs;
   });
-  return steady.length >= minCount ? steady : candidates;
+  return stable.length >= minCount ? stable : candidates;
 }

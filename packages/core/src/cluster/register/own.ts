@@ -19,57 +19,63 @@ import {
   type SelfState,
   type Versioned,
 } from '../../register/index.ts';
-import { openMissing, quarantine, valueChanged } from '../blocks/index.ts';
-import { acceptorKey, dropUntouched, publishSeed, rulesOf, takeUp } from '../guarding/index.ts';
+import { openMissingBlocks, quarantine, updateHoldDownTimers } from '../blocks/index.ts';
+import {
+  acceptorKey,
+  addAcceptor,
+  dropUnusedAcceptor,
+  publishSeed,
+  registerRules,
+} from '../guarding/index.ts';
 import { hasDrains } from '../members/index.ts';
 import {
-  answered,
-  begin,
-  type Ended,
-  goBack,
-  goTo,
-  goToLatest,
+  applyAnswer,
+  beginGoal,
+  checkTimeout,
+  createProposing,
+  fetchPreviousSeed,
+  type GoalOutcome,
+  hasNewerGuardians,
   initialCell,
   isBusy,
-  openProposing,
-  timeoutDue,
-  wereReplaced,
+  switchGuardians,
+  switchToLatest,
 } from '../proposing/index.ts';
-import { isInSet, isWhole } from '../replication/index.ts';
+import { isCompleteRecord, isInReplica } from '../replication/index.ts';
 import {
-  type Applied,
-  type Decided,
-  type Durable,
+  type AppliedIntent,
+  type DecidedWrite,
   estateOf,
-  type InFlight,
+  type InFlightWrite,
   type NodeState,
   type Proposing,
+  type StoredProof,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { putBack } from '../writes/index.ts';
-import { noteUnready, recordVotingStatus } from './abstaining.ts';
+import { requeueIntents } from '../writes/index.ts';
+import { excludeUnready, recordVotingStatus } from './abstaining.ts';
 import { adoptDecided, adoptRead } from './adopt.ts';
-import { noteRivalReport } from './clones.ts';
+import { recordCloneReport } from './clones.ts';
 
 /** A failed reconfiguration is retried after this long, and sooner during a drain. Milliseconds. */
-const movePauseMs = 5_000;
+const reconfigureRetryMs = 5_000;
 
 /** A read after which every reachable guardian has the current value under a new ballot. */
-const rewrite: Goal<Change> = { kind: 'read', proof: true, sendsValue: true };
+const rewriteGoal: Goal<Change> = { kind: 'read', proof: true, sendsValue: true };
 
 /**
  * Opens the register with the latest guardians known from the disk or the replicated set. If there are any, starts
  * reading it from them.
  */
-export function openOwn(turn: Turn): void {
+export function openOwnRegister(turn: Turn): void {
   const { state, env } = turn;
   const { member } = state;
   const { register } = sliceOf(state, 'register');
   const stored = estateOf(state).guardians;
-  const proven = env.replica.registers.latest(member);
+  const latestProvenSet = env.replica.registers.latest(member);
   const initialSet = state.acceptors.get(acceptorKey(member, 1))?.record.set;
-  const sets = [stored.members.length > 0 ? stored : undefined, proven, initialSet];
+  const sets = [stored.members.length > 0 ? stored : undefined, latestProvenSet, initialSet];
   let latest: GuardianSet | undefined;
   for (const set of sets) if (set && set.epoch > (latest?.epoch ?? 0)) latest = set;
   if (latest === undefined) {
@@ -78,41 +84,42 @@ export function openOwn(turn: Turn): void {
   }
   register.self = undefined;
   const { counter } = register.value.ballot;
-  register.proposing = openProposing(turn, member, state.bootNonce, latest, counter);
-  readOwn(turn);
+  register.proposing = createProposing(turn, member, state.bootNonce, latest, counter);
+  readOwnRegister(turn);
 }
 
 /** Rereads this node's register. If a write is under way, sets `wantsRead` so that the read follows the write. */
-export function readOwn(turn: Turn): void {
-  const own = sliceOf(turn.state, 'register');
-  const { register } = own;
+export function readOwnRegister(turn: Turn): void {
+  const slice = sliceOf(turn.state, 'register');
+  const { register } = slice;
   const { proposing, writing } = register;
   register.wantsRead = true;
   if (proposing === undefined || isBusy(proposing) || writing !== undefined) return;
   register.wantsRead = false;
   if (register.doubt !== undefined) register.doubt = 'read';
-  const needsProof = estateOf(turn.state).sealed === true || hasUntaken(turn);
+  const needsProof = estateOf(turn.state).sealed === true || hasUnacceptedReclaim(turn);
   const read: Goal<Change> = needsProof ? { kind: 'read', proof: true } : { kind: 'read' };
-  const goal = own.wantsRewrite ? rewrite : read;
-  own.wantsRewrite = false;
-  onOutcome(turn, proposing, begin(turn, proposing, goal));
+  const goal = slice.wantsRewrite ? rewriteGoal : read;
+  slice.wantsRewrite = false;
+  onOutcome(turn, proposing, beginGoal(turn, proposing, goal));
 }
 
 /**
  * True if a member reclaimed reserve from this node while it was cut off, did not accept it, and has departed or is
  * being force-forgotten. Recovering that space needs the votes of this node's guardians, which alone prove the reclaim.
  */
-function hasUntaken(turn: Turn): boolean {
+function hasUnacceptedReclaim(turn: Turn): boolean {
   const { registers } = turn.env.replica;
-  const named = turn.state.censuses.answered?.of.owners ?? [];
-  const isLost = (member: MemberId): boolean => registers.isGone(member) || named.includes(member);
+  const censusOwners = turn.state.censuses.answered?.of.owners ?? [];
+  const isLost = (member: MemberId): boolean =>
+    registers.isGone(member) || censusOwners.includes(member);
   return estateOf(turn.state).outbox.some(
-    ({ to, record }) => !isWhole(record) && isLost(to) && !isInSet(turn, record),
+    ({ to, record }) => !isCompleteRecord(record) && isLost(to) && !isInReplica(turn, record),
   );
 }
 
 /** True when a write may be proposed to the guardians now. */
-export function mayWriteOwn({ register }: NodeState): boolean {
+export function mayWriteRegister({ register }: NodeState): boolean {
   const { proposing, isRead, writing } = register;
   const isKnown = proposing?.proposer.current !== undefined;
   if (proposing === undefined || !isKnown || !isRead) return false;
@@ -123,9 +130,9 @@ export function mayWriteOwn({ register }: NodeState): boolean {
  * Proposes changes on top of the known value. `applied` are the queued writes to carry out once the changes are decided
  * and stored.
  */
-export function proposeOwn(
+export function proposeChanges(
   turn: Turn,
-  applied: readonly Applied[],
+  applied: readonly AppliedIntent[],
   changes: readonly Change[],
 ): void {
   const { register } = sliceOf(turn.state, 'register');
@@ -135,17 +142,17 @@ export function proposeOwn(
   if (proposing === undefined || base === undefined)
     throw new Error('register: a write before a read');
   const goal: Goal<Change> = { kind: 'write', changes, base };
-  onOutcome(turn, proposing, begin(turn, proposing, goal));
+  onOutcome(turn, proposing, beginGoal(turn, proposing, goal));
 }
 
 /**
  * Moves the register to other guardians. If this node stores it alone, it first moves into a local acceptor, which can
  * vote for the reconfiguration. Epoch 1 then ends like every other.
  */
-export function moveOwn(turn: Turn, members: GuardianSet['members']): void {
+export function changeGuardians(turn: Turn, members: GuardianSet['members']): void {
   const proposing = sliceOf(turn.state, 'register').register.proposing ?? openInitialAcceptor(turn);
   const next = { epoch: proposing.proposer.set.epoch + 1, members };
-  onOutcome(turn, proposing, begin(turn, proposing, { kind: 'move', next }));
+  onOutcome(turn, proposing, beginGoal(turn, proposing, { kind: 'move', next }));
 }
 
 /** Moves the register from plain local storage into a local acceptor, whose signed votes other members can verify. */
@@ -155,9 +162,9 @@ export function openInitialAcceptor(turn: Turn): Proposing {
   const { register } = sliceOf(state, 'register');
   const cell = initialCell(register.value);
   const guardian = { member, store };
-  takeUp(state, bornRecord(rulesOf(turn), member, guardian, cell));
+  addAcceptor(state, bornRecord(registerRules(turn), member, guardian, cell));
   const set = { epoch: 1, members: [guardian] };
-  const proposing = openProposing(turn, member, state.bootNonce, set, cell.version);
+  const proposing = createProposing(turn, member, state.bootNonce, set, cell.version);
   register.self = undefined;
   register.proposing = proposing;
   return proposing;
@@ -168,76 +175,81 @@ export function onOwnAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>):
   const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing === undefined || answer.guardian.member !== from) return;
   recordVotingStatus(turn, proposing.proposer.set, answer);
-  if (answer.type === 'refused' && answer.because === 'nonce') noteRivalReport(turn);
-  onOutcome(turn, proposing, answered(turn, proposing, from, answer));
+  if (answer.type === 'refused' && answer.because === 'nonce') recordCloneReport(turn);
+  onOutcome(turn, proposing, applyAnswer(turn, proposing, from, answer));
 }
 
 /** Retries this node's unanswered requests to its guardians. If they were replaced, it asks their successors. */
-export function ownDue(turn: Turn): void {
+export function retryOwnProposal(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   const { proposing } = register;
   if (proposing === undefined) return;
-  catchUp(turn, proposing);
+  followProvenGuardians(turn, proposing);
   const { phase } = proposing.proposer;
-  onOutcome(turn, proposing, noteUnready(turn, phase, timeoutDue(turn, proposing)));
+  onOutcome(turn, proposing, excludeUnready(turn, phase, checkTimeout(turn, proposing)));
   // Reread the register if the proposer knows no decided value, which can happen after a failed change of guardians.
   if (proposing.proposer.current === undefined) register.wantsRead = true;
   if (register.doubt !== undefined && !isBusy(proposing)) register.wantsRead = true;
-  if (register.wantsRead && register.isRead) readOwn(turn);
+  if (register.wantsRead && register.isRead) readOwnRegister(turn);
 }
 
 /**
  * For how many timeouts the proposer asks the previous guardians for their final value, before it returns to the latest
  * ones.
  */
-const backTries = 6;
+const maxSeedFetchTries = 6;
 
 /**
  * Switches to the latest guardians that the replicated set proves. An heir or a guardian may have moved the register to
  * them while this node was suspended or cut off.
  */
-function catchUp(turn: Turn, proposing: Proposing): void {
+function followProvenGuardians(turn: Turn, proposing: Proposing): void {
   const { state, env } = turn;
-  const proven = env.replica.registers.latest(state.member);
-  if (proven === undefined || proven.epoch <= proposing.proposer.set.epoch) return;
-  if (proven.epoch <= proposing.unseeded.epoch && proposing.proposer.tries < backTries) return;
-  goTo(turn, proposing, proven);
+  const latestProvenSet = env.replica.registers.latest(state.member);
+  if (latestProvenSet === undefined || latestProvenSet.epoch <= proposing.proposer.set.epoch)
+    return;
+  if (
+    latestProvenSet.epoch <= proposing.unseeded.epoch &&
+    proposing.proposer.tries < maxSeedFetchTries
+  )
+    return;
+  switchGuardians(turn, proposing, latestProvenSet);
   sliceOf(state, 'register').register.wantsRead = true;
 }
 
 /** Sends the epoch's initial value to guardians that never received it. Until then they answer, but cannot vote. */
-export function seedAll(turn: Turn): void {
+export function seedGuardians(turn: Turn): void {
   const { register } = sliceOf(turn.state, 'register');
   const { proposing } = register;
   if (proposing === undefined || isBusy(proposing) || register.writing !== undefined) return;
   const { epoch, guardians } = proposing.unseeded;
   if (epoch !== proposing.proposer.set.epoch || guardians.size === 0) return;
-  goBack(turn, proposing);
-  readOwn(turn);
+  fetchPreviousSeed(turn, proposing);
+  readOwnRegister(turn);
 }
 
 /** Handles the outcome of a read, a write or a change of guardians on this node's own register. */
-function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
+function onOutcome(turn: Turn, proposing: Proposing, outcome: GoalOutcome): void {
   if (outcome === undefined) return;
   const { register } = sliceOf(turn.state, 'register');
   const { seed } = proposing.proposer;
   if (seed !== undefined) publishSeed(turn, turn.state.member, seed);
   switch (outcome.kind) {
     case 'decided':
-      if (register.writing === undefined && wereReplaced(turn, proposing))
+      if (register.writing === undefined && hasNewerGuardians(turn, proposing))
         return rereadFromLatest(turn, proposing);
       return adoptDecided(turn, outcome.value);
     case 'conflict':
     case 'uncertain': {
-      const again = register.writing?.map((each) => each.intent) ?? [];
+      const retryIntents = register.writing?.map((each) => each.intent) ?? [];
       register.writing = undefined;
-      putBack(turn, again);
-      return wereReplaced(turn, proposing)
+      requeueIntents(turn, retryIntents);
+      return hasNewerGuardians(turn, proposing)
         ? rereadFromLatest(turn, proposing)
         : adoptRead(turn, outcome.value);
     }
     case 'unreachable':
-      return stayWithGuardians(turn);
+      return postponeReconfiguration(turn);
     case 'frozen':
       quarantine(
         turn,
@@ -252,7 +264,7 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
  * replaced. Example: a quorum of the former guardians was restored from day-old snapshots.
  */
 function rereadFromLatest(turn: Turn, proposing: Proposing): void {
-  goToLatest(turn, proposing);
+  switchToLatest(turn, proposing);
   sliceOf(turn.state, 'register').register.wantsRead = true;
 }
 
@@ -260,32 +272,32 @@ function rereadFromLatest(turn: Turn, proposing: Proposing): void {
  * Abandons this node's first reconfiguration if it is still enlisting guardians, because a proof shows that the
  * register already has some.
  */
-export function endHandOver({ state }: Turn): void {
-  if (state.register.proposing?.proposer.phase.kind === 'enlisting') keepAlone(state);
+export function abortFirstReconfiguration({ state }: Turn): void {
+  if (state.register.proposing?.proposer.phase.kind === 'enlisting') revertToLocalStorage(state);
 }
 
 /** Makes this node store its register alone again, if its first move to guardians has not written anything yet. */
-function keepAlone(state: NodeState): void {
+function revertToLocalStorage(state: NodeState): void {
   const { register } = sliceOf(state, 'register');
-  if (register.proposing?.proposer.set.epoch !== 1 || !dropUntouched(state)) return;
+  if (register.proposing?.proposer.set.epoch !== 1 || !dropUnusedAcceptor(state)) return;
   register.proposing = undefined;
   register.self = openSelf(register.value);
 }
 
 /** Keeps the current guardians and schedules a retry, because some of the proposed guardians did not answer. */
-function stayWithGuardians({ state, env }: Turn): void {
+function postponeReconfiguration({ state, env }: Turn): void {
   const { register } = sliceOf(state, 'register');
-  const pauseMs = hasDrains(state) ? state.tuning.registerMs : movePauseMs;
+  const pauseMs = hasDrains(state) ? state.tuning.registerMs : reconfigureRetryMs;
   register.moveAtMs = env.nowMs + pauseMs * (1 + env.random());
   register.isSetStale = true;
-  keepAlone(state);
+  revertToLocalStorage(state);
 }
 
 // This section stores this node's register on its disk. Without guardians, a write is decided once it is on disk. With
 // guardians, their votes decide the write first, and the node stores it afterwards.
 
 /** Removes and returns the writes that guardians decided and this node has not stored yet, for the next persist. */
-export function takeDecided({ state }: Turn): readonly Decided[] {
+export function takeDecided({ state }: Turn): readonly DecidedWrite[] {
   const { register } = sliceOf(state, 'register');
   const { decided } = register;
   register.decided = [];
@@ -300,16 +312,16 @@ export function proposeToSelf({ state }: Turn, self: SelfState, estate: Estate):
 }
 
 /** Handles a completed disk write. If this node stores its register alone, the written value is now decided. */
-export function stored(turn: Turn, { isSelf }: InFlight): void {
+export function onRegisterStored(turn: Turn, { isSelf }: InFlightWrite): void {
   if (!isSelf) return;
   const { register } = sliceOf(turn.state, 'register');
   register.self = decideSelf(register.self as SelfState);
   register.value = register.self.value;
-  valueChanged(turn);
+  updateHoldDownTimers(turn);
 }
 
 /** Handles a failed disk write. Values that the guardians decided stay decided, and the next disk write stores them. */
-export function notStored({ state }: Turn, { isSelf, decided }: InFlight): void {
+export function onRegisterStoreFailed({ state }: Turn, { isSelf, decided }: InFlightWrite): void {
   const { register } = sliceOf(state, 'register');
   if (isSelf) register.self = dropSelf(register.self as SelfState);
   register.decided = [...decided, ...register.decided];
@@ -319,15 +331,15 @@ export function notStored({ state }: Turn, { isSelf, decided }: InFlight): void 
  * Opens committed blocks that this start does not remember committing: a value read from the guardians may include a
  * write that seemed lost. Waits until that value is stored here.
  */
-export function openUnknown(turn: Turn, durable: Durable): void {
+export function openUnknownCommits(turn: Turn, durable: StoredProof): void {
   const { register } = sliceOf(turn.state, 'register');
   if (!register.mayHoldUnknownCommits || register.decided.length > 0) return;
   register.mayHoldUnknownCommits = false;
-  openMissing(turn, durable);
+  openMissingBlocks(turn, durable);
 }
 
 /** Stops all use of the register, because this member was force-forgotten. False if that was already known. */
-export function endOwn({ state }: Turn): boolean {
+export function closeOwnRegister({ state }: Turn): boolean {
   const { register } = sliceOf(state, 'register');
   if (register.isGivenUp) return false;
   register.isGivenUp = true;

@@ -3,10 +3,16 @@ import { setOf } from '../../register/fixtures.ts';
 import { bornRecord } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { defaultTuning } from '../contract/index.ts';
-import { rulesOf } from '../guarding/index.ts';
+import { registerRules } from '../guarding/index.ts';
 import { initialCell } from '../proposing/index.ts';
 import { alarmsOf, areBlocksConfirmed, waitingOf } from '../reducer/report.ts';
-import { announced, ended, granted, guarded, network } from '../reducer/testEntries.ts';
+import {
+  announcements,
+  grantRecord,
+  guardiansProof,
+  network,
+  sealProof,
+} from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
 
 type About = Extract<Message, { type: 'hello' }>['about'];
@@ -20,7 +26,7 @@ function hello(about: Partial<About> = {}): Message {
 /** A member that has run before and knows these members. */
 function before(...members: readonly string[]): TestNode {
   const node = new TestNode({ past: { bootNonce: 'start0', out: { b: 2 } } });
-  node.knows(...announced('a', ...members));
+  node.preload(...announcements('a', ...members));
   return node;
 }
 
@@ -34,8 +40,8 @@ describe('a starting node without guardians', () => {
   it('first listens for peers for 2 s if it has run before and knows no other member', () => {
     const node = before();
     expect(node.start()).toEqual([]);
-    expect(node.waits(1_999)).toEqual([]);
-    node.waits(1);
+    expect(node.advance(1_999)).toEqual([]);
+    node.advance(1);
     expect(node.isBooted).toBe(true);
   });
 
@@ -43,14 +49,14 @@ describe('a starting node without guardians', () => {
     const node = before();
     const endMs = node.clock.nowMs + defaultTuning.listenMs;
     node.start();
-    node.waits(defaultTuning.listenMs - 300);
+    node.advance(defaultTuning.listenMs - 300);
     expect(node.turn().state.wakeAtMs).toBe(endMs);
   });
 
   it('waits indefinitely for a hello if it knows other members', () => {
     const node = before('b');
     node.start();
-    expect(node.waits(3_600_000)).toEqual([]);
+    expect(node.advance(3_600_000)).toEqual([]);
     expect(node.isBooted).toBe(false);
     node.receive('b', hello({ taken: 2 }));
     expect(node.isBooted).toBe(true);
@@ -59,19 +65,19 @@ describe('a starting node without guardians', () => {
   it('asks for a hello at each heartbeat until it gets one', () => {
     const node = before('b', 'c');
     node.start();
-    node.meets('b');
-    expect(node.waits(defaultTuning.heartbeatMs)).toContain('b: hello');
-    expect(node.waits(defaultTuning.heartbeatMs)).toContain('b: hello');
+    node.connect('b');
+    expect(node.advance(defaultTuning.heartbeatMs)).toContain('b: hello');
+    expect(node.advance(defaultTuning.heartbeatMs)).toContain('b: hello');
     node.receive('b', hello({ taken: 2 }));
     expect(node.isBooted).toBe(true);
-    expect(node.waits(3 * defaultTuning.heartbeatMs)).not.toContain('b: hello');
+    expect(node.advance(3 * defaultTuning.heartbeatMs)).not.toContain('b: hello');
   });
 
   it('replies once to a hello that asks for a reply, and not to an ordinary hello', () => {
     const node = new TestNode();
-    node.knows(...announced('b'));
+    node.preload(...announcements('b'));
     node.start();
-    node.meets('b');
+    node.connect('b');
     expect(node.receive('b', hello())).not.toContain('b: hello');
     const asks = { ...hello(), asks: true } as Message;
     expect(node.receive('b', asks).filter((each) => each === 'b: hello')).toHaveLength(1);
@@ -81,7 +87,7 @@ describe('a starting node without guardians', () => {
     const node = new TestNode();
     node.start();
     expect(node.blocks).toEqual(['10.0.0.0/26 open']);
-    node.learns(guarded(node.member, setOf(2, 'g', 'h', 'i')));
+    node.receiveGossip(guardiansProof(node.member, setOf(2, 'g', 'h', 'i')));
     expect([node.isBooted, node.blocks]).toEqual([false, ['10.0.0.0/26 closed']]);
     expect(areBlocksConfirmed(node.turn().state)).toBe(true);
   });
@@ -99,7 +105,7 @@ describe('a starting node without guardians', () => {
     expect(waiting).toMatchObject({ code: 'start', cause: 'doubted', args: { members: ['b'] } });
     node.receive('b', hello({ taken: 2 }));
     expect(node.isBooted).toBe(false);
-    node.waits(2_000);
+    node.advance(2_000);
     expect(node.isBooted).toBe(true);
   });
 
@@ -107,7 +113,7 @@ describe('a starting node without guardians', () => {
     const node = before('b');
     node.start();
     node.receive('b', hello({ taken: 3 }));
-    expect(node.learns(granted('10.0.4.0/26', 'b'))).toContain('alarm rolled-back');
+    expect(node.receiveGossip(grantRecord('10.0.4.0/26', 'b'))).toContain('alarm rolled-back');
     expect([node.isBooted, node.isQuarantined]).toEqual([false, true]);
   });
 
@@ -119,9 +125,9 @@ describe('a starting node without guardians', () => {
         .map(({ code, cause }) => `${code}: ${cause}`)
         .join();
     expect(told()).toBe('start: confirmation');
-    node.take({ type: 'connected', peer: 'b' });
+    node.applyRaw({ type: 'connected', peer: 'b' });
     expect(told()).not.toMatch(/clone/);
-    for (let beats = 0; beats < 5; beats += 1) node.waits(defaultTuning.heartbeatMs * 1.1);
+    for (let beats = 0; beats < 5; beats += 1) node.advance(defaultTuning.heartbeatMs * 1.1);
     expect(told()).toBe('clone: no-hello,start: no-hello');
     node.receive('b', hello({ taken: 2 }));
     expect(told()).not.toMatch(/no-hello|confirmation/);
@@ -132,7 +138,7 @@ describe('a starting node without guardians', () => {
     node.start();
     node.receive('b', hello({ epoch: 2 }));
     expect(node.isBooted).toBe(false);
-    const asked = node.learns(guarded('a', setOf(2, 'b', 'c', 'd')));
+    const asked = node.receiveGossip(guardiansProof('a', setOf(2, 'b', 'c', 'd')));
     expect(asked.slice(0, 3)).toEqual(['b: prepare', 'c: prepare', 'd: prepare']);
     expect(node.isBooted).toBe(false);
   });
@@ -144,9 +150,9 @@ describe('a starting node without guardians', () => {
   });
 
   it('writes nothing to its register before a peer confirms it, not even an acknowledgement', () => {
-    const outbox = [{ to: 'b', counter: 1, record: granted('10.0.1.0/26', 'b') }];
+    const outbox = [{ to: 'b', counter: 1, record: grantRecord('10.0.1.0/26', 'b') }];
     const node = new TestNode({ past: { bootNonce: 'start0', out: { b: 1 }, outbox } });
-    node.knows(...announced('a', 'b'));
+    node.preload(...announcements('a', 'b'));
     node.start();
     node.receive('b', { type: 'ack', counter: 1 });
     expect(node.estate.outbox).toEqual(outbox);
@@ -158,7 +164,7 @@ describe('a starting node without guardians', () => {
 describe('a starting node with guardians', () => {
   it("reads its register from them, and does not boot on another member's hello", () => {
     const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
-    node.knows(...announced('a', 'b', 'c', 'd', 'e'));
+    node.preload(...announcements('a', 'b', 'c', 'd', 'e'));
     expect(node.start()).toEqual(['b: prepare', 'c: prepare', 'd: prepare']);
     node.receive('e', hello());
     expect(node.isBooted).toBe(false);
@@ -182,7 +188,7 @@ describe('a starting node closes its blocks and raises an alarm', () => {
 
   it('without waiting for its guardians if the replicated set proves that it was forgotten', () => {
     const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
-    node.knows(ended('a'));
+    node.preload(sealProof('a'));
     const did = node.start({ found });
     expect(did.slice(-2)).toEqual(['closeBlock 10.0.0.0/26', 'alarm forgotten']);
   });
@@ -210,9 +216,9 @@ it('a disk from just before the first reconfiguration needs confirmation by anot
   const node = before('b');
   const guardian = { member: 'a', store: 'sa' };
   node.start({
-    acceptors: [bornRecord(rulesOf(node.turn()), 'a', guardian, initialCell(node.register))],
+    acceptors: [bornRecord(registerRules(node.turn()), 'a', guardian, initialCell(node.register))],
   });
-  node.waits(60_000);
+  node.advance(60_000);
   expect([node.isBooted, node.blocks]).toEqual([false, []]);
   node.receive('b', hello({ taken: 2 }));
   expect(node.isBooted).toBe(true);
@@ -221,7 +227,7 @@ it('a disk from just before the first reconfiguration needs confirmation by anot
 it('a start without a quorum still compares its set with its peers', () => {
   const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
   node.start();
-  node.meets('b');
-  expect(node.waits(2 * defaultTuning.syncMs)).toContain('b: syncHash');
+  node.connect('b');
+  expect(node.advance(2 * defaultTuning.syncMs)).toContain('b: syncHash');
   expect(node.isBooted).toBe(false);
 });

@@ -10,24 +10,24 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import {
   closeAllBlocks,
-  learnSeal,
-  letGoAtStart,
-  noteFound,
-  openAll,
-  valueChanged,
+  closeAllIfSealed,
+  closeUnownedAtStart,
+  openAllBlocks,
+  recordFoundBlocks,
+  updateHoldDownTimers,
 } from '../blocks/index.ts';
 import type { Input, Message } from '../contract/index.ts';
-import { onSign, takeUp } from '../guarding/index.ts';
-import { connectedPeers, isDeleted, livingMembers } from '../members/index.ts';
-import { planSync } from '../replication/index.ts';
-import { type Durable, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay } from '../writes/index.ts';
+import { addAcceptor, recordOwnerContact } from '../guarding/index.ts';
+import { connectedPeers, currentMembers, isDeleted } from '../members/index.ts';
+import { initSync } from '../replication/index.ts';
+import { estateOf, type NodeState, type StoredProof, sliceOf, type Turn } from '../state/index.ts';
+import { isChangePending, queueIntent } from '../writes/index.ts';
 import { startClones } from './clones.ts';
-import { awaitsGreetings } from './copied.ts';
-import { checkRollbackAtStart, contradicts, learnPublished } from './doubts.ts';
+import { awaitsHellos } from './copied.ts';
+import { arePeerCountersAhead, checkLogForRollback, checkRollbackAtStart } from './doubts.ts';
 import { storesRegisterAlone } from './inReach.ts';
-import { endHandOver, openOwn, readOwn } from './own.ts';
-import { endCopied, startCopied } from './unconfirmed.ts';
+import { abortFirstReconfiguration, openOwnRegister, readOwnRegister } from './own.ts';
+import { checkCopyAtStart, markCopyConfirmed } from './unconfirmed.ts';
 
 type Start = Extract<Input, { type: 'start' }>;
 type Hello = Extract<Message, { type: 'hello' }>;
@@ -36,31 +36,31 @@ type Hello = Extract<Message, { type: 'hello' }>;
 export function start(turn: Turn, input: Start): void {
   const { state, env } = turn;
   const { nowMs } = env;
-  const own = sliceOf(state, 'register');
-  planSync(turn, input.isAlone === true);
-  own.startedAtMs = nowMs;
-  own.heartbeatAtMs = nowMs + state.tuning.heartbeatMs * env.random();
-  own.bootNonce = input.bootNonce;
-  own.nonces = input.nonces ?? [input.register.estate.bootNonce];
-  for (const record of input.acceptors ?? []) takeUp(state, record);
-  noteFound(turn, input.found ?? []);
+  const slice = sliceOf(state, 'register');
+  initSync(turn, input.isAlone === true);
+  slice.startedAtMs = nowMs;
+  slice.heartbeatAtMs = nowMs + state.tuning.heartbeatMs * env.random();
+  slice.bootNonce = input.bootNonce;
+  slice.nonces = input.nonces ?? [input.register.estate.bootNonce];
+  for (const record of input.acceptors ?? []) addAcceptor(state, record);
+  recordFoundBlocks(turn, input.found ?? []);
   startClones(turn, input);
-  startCopied(turn, input);
-  valueChanged(turn);
-  openOwn(turn);
+  checkCopyAtStart(turn, input);
+  updateHoldDownTimers(turn);
+  openOwnRegister(turn);
   checkRollbackAtStart(turn);
-  letGoAtStart(turn);
-  const isOwn = storesRegisterAlone(state) && input.isAlone !== true;
-  own.needsConfirmation = isOwn && othersOf(turn).length > 0;
+  closeUnownedAtStart(turn);
+  const storesAlone = storesRegisterAlone(state) && input.isAlone !== true;
+  slice.needsConfirmation = storesAlone && otherMembers(turn).length > 0;
   // Wait for peers before booting, because a rolled-back disk may predate the register's move to guardians. A guardian
   // publishes the proof of that move within `listenMs`.
   const isFirst = estateOf(state).bootNonce === '';
-  if (isOwn && !isFirst) own.listensUntilMs = nowMs + state.tuning.listenMs;
+  if (storesAlone && !isFirst) slice.listensUntilMs = nowMs + state.tuning.listenMs;
 }
 
 /** The other members, according to this node's replicated set. */
-function othersOf(turn: Turn): readonly MemberId[] {
-  return livingMembers(turn).filter((member) => member !== turn.state.member);
+function otherMembers(turn: Turn): readonly MemberId[] {
+  return currentMembers(turn).filter((member) => member !== turn.state.member);
 }
 
 /**
@@ -68,7 +68,7 @@ function othersOf(turn: Turn): readonly MemberId[] {
  * member is known after a short time of listening.
  */
 export function isConfirmed(state: NodeState, nowMs: number): boolean {
-  if (awaitsGreetings(state)) return false;
+  if (awaitsHellos(state)) return false;
   if (!state.register.isRead || nowMs < state.listensUntilMs) return false;
   return !state.needsConfirmation || !storesRegisterAlone(state);
 }
@@ -87,18 +87,18 @@ export function bootWhenReady(turn: Turn): void {
   const { state } = turn;
   // A proof that the register has guardians may have arrived while the boot nonce was being stored locally. That write
   // is then void.
-  if (hasUnnoticedGuardians(turn)) learnProof(turn, state.member);
+  if (hasUnnoticedGuardians(turn)) onRegisterProof(turn, state.member);
   if (state.booted || state.isInDoubt || !isConfirmed(state, turn.env.nowMs)) return;
   if (estateOf(state).sealed || state.bootNonce === '') return;
-  if (isChangeOnItsWay(state, 'boot')) return;
-  intend(turn, { kind: 'change', change: { kind: 'boot', bootNonce: state.bootNonce } });
+  if (isChangePending(state, 'boot')) return;
+  queueIntent(turn, { kind: 'change', change: { kind: 'boot', bootNonce: state.bootNonce } });
 }
 
 /** Marks this start as booted and opens its blocks, now that its boot nonce is in the register. */
-export function boot(turn: Turn, durable: Durable): void {
+export function boot(turn: Turn, durable: StoredProof): void {
   if (hasUnnoticedGuardians(turn)) return;
   sliceOf(turn.state, 'register').booted = true;
-  openAll(turn, durable);
+  openAllBlocks(turn, durable);
 }
 
 /**
@@ -114,33 +114,37 @@ function hasUnnoticedGuardians({ state, env }: Turn): boolean {
  * Checks what a peer's `hello` says about this node: the latest epoch of its register, and the grants between the two.
  * If the peer knows more than the register does, the disk may have been rolled back (see doubts.ts).
  */
-export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, hash }: Hello): void {
+export function checkHelloCounters(
+  turn: Turn,
+  from: MemberId,
+  { about, bootNonce, hash }: Hello,
+): void {
   const { state, env } = turn;
-  onSign(turn, from, { type: 'heard', bootNonce });
-  const own = sliceOf(state, 'register');
-  const { register } = own;
+  recordOwnerContact(turn, from, { type: 'heard', bootNonce });
+  const slice = sliceOf(state, 'register');
+  const { register } = slice;
   if (!register.isRead) return;
   // With only two members, stop listening early: there can be no guardians that this peer does not know of.
   const isListening = env.nowMs < state.listensUntilMs;
-  if (isListening && hash === env.replica.mark() && othersOf(turn).length < 2)
-    own.listensUntilMs = 0;
-  const known = register.proposing?.proposer.set.epoch ?? 0;
-  if (storesRegisterAlone(state) && about.epoch > known) {
+  if (isListening && hash === env.replica.mark() && otherMembers(turn).length < 2)
+    slice.listensUntilMs = 0;
+  const knownEpoch = register.proposing?.proposer.set.epoch ?? 0;
+  if (storesRegisterAlone(state) && about.epoch > knownEpoch) {
     // The peer knows a later epoch, so this node's register has moved to guardians. Wait for the proof, which arrives
     // when the two replicas sync.
-    own.needsConfirmation = true;
+    slice.needsConfirmation = true;
     return;
   }
-  if (contradicts(turn, from, about)) {
+  if (arePeerCountersAhead(turn, from, about)) {
     register.doubtedBy.add(from);
     // Reread the register from the guardians, because a member may have reclaimed reserve since the last read.
-    if (register.proposing !== undefined) return readOwn(turn);
-    own.needsConfirmation = true;
-    return learnPublished(turn);
+    if (register.proposing !== undefined) return readOwnRegister(turn);
+    slice.needsConfirmation = true;
+    return checkLogForRollback(turn);
   }
   register.doubtedBy.delete(from);
   if (register.doubtedBy.size > 0) return;
-  own.needsConfirmation = false;
+  slice.needsConfirmation = false;
   // Conclude that this node was not forgotten only if both replicated sets are equal. A `hello` alone proves nothing,
   // because a peer sends it even after it has force-forgotten this node.
   if (storesRegisterAlone(state) && hash === env.replica.mark()) register.doubt = undefined;
@@ -167,47 +171,50 @@ export function confirmIfOthersDeleted(turn: Turn): void {
   const isOnlyGuardianOf = (owner: MemberId): boolean =>
     env.replica.registers.latest(owner)?.members.every(({ member }) => member === state.member) ===
     true;
-  const others = othersOf(turn);
+  const others = otherMembers(turn);
   if (others.length > 0 && others.every((each) => isDeleted(state, each) && isOnlyGuardianOf(each)))
     sliceOf(state, 'register').needsConfirmation = false;
 }
 
 /** Waives the confirmation of the register, because this node is force-forgetting all members that could give it. */
-export function trustAlone(turn: Turn): void {
-  endCopied(turn);
+export function waiveConfirmation(turn: Turn): void {
+  markCopyConfirmed(turn);
   sliceOf(turn.state, 'register').needsConfirmation = false;
 }
 
 /** Handles a proof that this node's register moved to other guardians or was sealed without its knowledge. */
-export function learnProof(turn: Turn, owner: MemberId): void {
+export function onRegisterProof(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
-  const own = sliceOf(state, 'register');
-  const { register } = own;
+  const slice = sliceOf(state, 'register');
+  const { register } = slice;
   if (owner !== state.member) return;
-  learnSeal(turn);
-  const isEnded = env.replica.registers.isGone(owner) && estateOf(state).sealed !== true;
-  if (!isEnded && env.replica.registers.latest(owner) !== undefined) endHandOver(turn);
+  closeAllIfSealed(turn);
+  const isNewlySealed = env.replica.registers.isGone(owner) && estateOf(state).sealed !== true;
+  if (!isNewlySealed && env.replica.registers.latest(owner) !== undefined)
+    abortFirstReconfiguration(turn);
   if (register.self === undefined) {
-    if (isEnded) readOwn(turn);
+    if (isNewlySealed) readOwnRegister(turn);
     return;
   }
   if (env.replica.registers.latest(owner) === undefined || state.inFlight?.isSelf) return;
   // Undo the boot, which used a stale local register. Examples: an empty disk under an old key, or the founder's disk
   // rolled back to when it was alone. Blocks opened since then may belong to other members.
-  own.booted = false;
+  slice.booted = false;
   closeAllBlocks(turn, 'doubt');
   register.isRead = false;
-  own.needsConfirmation = false;
-  openOwn(turn);
+  slice.needsConfirmation = false;
+  openOwnRegister(turn);
 }
 
 /** Rereads the register if new records show that this node's reserve was reclaimed while it seemed dead. */
-export function learnReclaims(turn: Turn, records: readonly SignedRecord[]): void {
+export function rereadIfReclaimed(turn: Turn, records: readonly SignedRecord[]): void {
   const { state } = turn;
   if (state.register.proposing === undefined) return;
-  const taken = records.filter(({ body }) => body.kind === 'reclaim');
-  if (taken.length === 0) return;
-  const ours = new Set(estateOf(state).holdings.map((holding) => holding.record));
-  const isOurs = taken.some(({ body }) => body.predecessors.some((each) => ours.has(each)));
-  if (isOurs) readOwn(turn);
+  const reclaims = records.filter(({ body }) => body.kind === 'reclaim');
+  if (reclaims.length === 0) return;
+  const ownRecords = new Set(estateOf(state).holdings.map((holding) => holding.record));
+  const isOwnSpace = reclaims.some(({ body }) =>
+    body.predecessors.some((each) => ownRecords.has(each)),
+  );
+  if (isOwnSpace) readOwnRegister(turn);
 }

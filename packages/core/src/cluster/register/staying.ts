@@ -12,11 +12,11 @@ import type { Candidate } from '../../register/index.ts';
 import {
   activeMembers,
   isCordoned,
-  isOneStaying,
-  isOutgoing,
+  isDrainingOrDeleted,
+  isOnlyOneStaying,
   isReachable,
-  missedMs,
   seemsAlive,
+  unreachableMs,
 } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 
@@ -24,7 +24,7 @@ import type { Turn } from '../state/index.ts';
 const minGuardians = 3;
 
 /** A member still counts as answering for this long, so that the restart of an agent shrinks no set. Milliseconds. */
-const restartMs = 3_000;
+const restartGraceMs = 3_000;
 
 /**
  * The guardians of a register for which fewer than three candidates stay. Empty if it should keep its current ones.
@@ -33,34 +33,38 @@ const restartMs = 3_000;
  * - Otherwise draining members fill the set up to three, cordoned ones first. It survives the loss of a staying member too.
  * - Only two members run: each stores its own register, and both store those of deleted members.
  */
-export function amongFewStaying(
+export function chooseDrainGuardians(
   turn: Turn,
   owner: MemberId,
   { staying, draining }: Record<'staying' | 'draining', readonly Candidate[]>,
-  inOffice: readonly Guardian[],
+  current: readonly Guardian[],
 ): readonly Guardian[] {
   const { state } = turn;
-  const only = (chosen: readonly Candidate[]): readonly Guardian[] => fillGuardians(chosen, [], 0);
-  const answering = draining.filter(({ member }) => answers(turn, member));
+  const toGuardians = (chosen: readonly Candidate[]): readonly Guardian[] =>
+    fillGuardians(chosen, [], 0);
+  const answering = draining.filter(({ member }) => isAnswering(turn, member));
   const cordoned = answering.filter(({ member }) => isCordoned(state, member));
-  const keepsThree =
+  const keepsMinGuardians =
     staying.length + answering.length >= minGuardians && staying.length + cordoned.length >= 2;
-  if (isOneStaying(state) && !keepsThree) return only(staying);
-  const mayLast = (candidate: Candidate): number => Number(cordoned.includes(candidate));
-  const isUsable = ({ member }: Candidate): number => Number(isReachable(state, member));
-  const isSeated = ({ member }: Candidate): number =>
-    Number(inOffice.some((each) => each.member === member));
-  const spare = draining.toSorted(
-    (a, b) => mayLast(b) - mayLast(a) || isUsable(b) - isUsable(a) || isSeated(b) - isSeated(a),
+  if (isOnlyOneStaying(state) && !keepsMinGuardians) return toGuardians(staying);
+  const cordonScore = (candidate: Candidate): number => Number(cordoned.includes(candidate));
+  const reachableScore = ({ member }: Candidate): number => Number(isReachable(state, member));
+  const incumbentScore = ({ member }: Candidate): number =>
+    Number(current.some((each) => each.member === member));
+  const fallbackGuardians = draining.toSorted(
+    (a, b) =>
+      cordonScore(b) - cordonScore(a) ||
+      reachableScore(b) - reachableScore(a) ||
+      incumbentScore(b) - incumbentScore(a),
   );
-  const filled = [...staying, ...spare].slice(0, minGuardians);
-  if (filled.length === minGuardians) return only(filled);
+  const chosenGuardians = [...staying, ...fallbackGuardians].slice(0, minGuardians);
+  if (chosenGuardians.length === minGuardians) return toGuardians(chosenGuardians);
   if (staying.length < activeMembers(turn).length) return [];
-  return only(
-    isOutgoing(state, owner) ? staying : staying.filter(({ member }) => member === owner),
+  return toGuardians(
+    isDrainingOrDeleted(state, owner) ? staying : staying.filter(({ member }) => member === owner),
   );
 }
 
-function answers(turn: Turn, member: MemberId): boolean {
-  return seemsAlive(turn, member) || missedMs(turn, member) < restartMs;
+function isAnswering(turn: Turn, member: MemberId): boolean {
+  return seemsAlive(turn, member) || unreachableMs(turn, member) < restartGraceMs;
 }

@@ -9,22 +9,22 @@ import { alarm } from '../../diagnostics/index.ts';
 import { seedBallot } from '../../register/index.ts';
 import { quarantine } from '../blocks/index.ts';
 import type { Alarm, CloneRecord, Input } from '../contract/index.ts';
-import { type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
+import { internalState, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 /** Decides whether this start's state directory is unconfirmed, and who can confirm it. */
-export function startCopied(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
+export function checkCopyAtStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
   const { isClone, isUnconfirmed } = turn.state.clones.record;
   if (isClone) awaitOperator(turn, alarm('clone', 'disowned', {}));
   else if (input.suspicion !== undefined)
     awaitOperator(turn, alarm('clone', 'machine-changed', { detail: input.suspicion }));
-  else if (input.isAlone) endCopied(turn);
+  else if (input.isAlone) markCopyConfirmed(turn);
   else if (input.isCopied || isUnconfirmed) withholdVotes(turn, false);
 }
 
 /** Stops this node until an operator confirms its state directory. If a later start lacks the evidence, peers confirm it. */
 export function awaitOperator(turn: Turn, evidence: Alarm): void {
   const { record } = turn.state.clones;
-  if (!record.isUnconfirmed) storeRecord(turn, { ...record, isUnconfirmed: true });
+  if (!record.isUnconfirmed) storeCloneRecord(turn, { ...record, isUnconfirmed: true });
   withholdVotes(turn, true);
   quarantine(turn, '', evidence);
 }
@@ -35,33 +35,33 @@ function withholdVotes({ state }: Turn, needsOperator: boolean): void {
   );
   sliceOf(state, 'register').copied = {
     needsOperator,
-    greeted: new Map(),
-    isGreeted: false,
+    isCopyBySender: new Map(),
+    hasEnoughHellos: false,
     ballots,
   };
 }
 
 /** Records that the state directory is confirmed. */
-export function endCopied(turn: Turn): void {
+export function markCopyConfirmed(turn: Turn): void {
   sliceOf(turn.state, 'register').copied = undefined;
   const { isUnconfirmed, ...record } = turn.state.clones.record;
-  if (isUnconfirmed) storeRecord(turn, record);
+  if (isUnconfirmed) storeCloneRecord(turn, record);
 }
 
 /** Has the shell store what later starts must know about copies. */
-export function storeRecord(turn: Turn, record: CloneRecord): void {
+export function storeCloneRecord(turn: Turn, record: CloneRecord): void {
   sliceOf(turn.state, 'register').clones.record = record;
   turn.effects.push({ type: 'event', event: { type: 'clones', record } });
 }
 
 /** True if only an operator can confirm this node's state directory. */
 export function needsOperator(state: NodeState): boolean {
-  return stateOf(state).copied?.needsOperator === true;
+  return internalState(state).copied?.needsOperator === true;
 }
 
 /** True if a changed machine id is the only reason for this node's quarantine. */
-export function isOnlyMoved(state: NodeState): boolean {
-  if (!needsOperator(state) || stateOf(state).clones.record.isClone) return false;
+export function isOnlyMachineChanged(state: NodeState): boolean {
+  if (!needsOperator(state) || internalState(state).clones.record.isClone) return false;
   return [...state.alarms.values()].every(
     ({ countsLive, cause }) => !countsLive || cause === 'machine-changed',
   );

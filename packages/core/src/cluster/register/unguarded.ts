@@ -9,15 +9,15 @@ import type { MemberId } from '../../crypto/types.ts';
 import {
   activeMembers,
   isDeleted,
-  isOneStaying,
+  isOnlyOneStaying,
   isReachable,
-  type Knowledge,
   type Moment,
-  missedMs,
+  type NodeContext,
   reachesCordoned,
+  unreachableMs,
 } from '../members/index.ts';
 import { isLargeCluster } from '../state/index.ts';
-import { guardedFrom } from './wanted.ts';
+import { minGuardedMembers } from './wanted.ts';
 
 /**
  * A node stops waiting for a member as its first guardian after it has failed to reach it for this long. Milliseconds.
@@ -25,22 +25,22 @@ import { guardedFrom } from './wanted.ts';
 const firstGuardianTimeoutMs = 3_000;
 
 /** True if this node stores its register alone although it knows three members or more. */
-export function lacksGuardians(known: Knowledge): boolean {
-  const guardianCount = known.state.register.proposing?.proposer.set.members.length ?? 1;
-  return guardianCount < guardedFrom && needsGuardians(known);
+export function lacksGuardians(node: NodeContext): boolean {
+  const guardianCount = node.state.register.proposing?.proposer.set.members.length ?? 1;
+  return guardianCount < minGuardedMembers && needsGuardians(node);
 }
 
 /**
- * True if `activeMembers` would list at least `guardedFrom`, unless all but one of them drain and none that answers
+ * True if `activeMembers` would list at least `minGuardedMembers`, unless all but one of them drain and none that answers
  * is merely cordoned. It stops counting there, because every status report asks.
  */
-export function needsGuardians({ state, env }: Knowledge): boolean {
-  if (isOneStaying(state) && !reachesCordoned(state)) return false;
+export function needsGuardians({ state, env }: NodeContext): boolean {
+  if (isOnlyOneStaying(state) && !reachesCordoned(state)) return false;
   const { present, admissions } = env.replica;
   const living = new Set([state.member]);
   for (const member of present.keys()) {
     if (admissions.isAdmitted(member) && !isDeleted(state, member)) living.add(member);
-    if (living.size >= guardedFrom) return true;
+    if (living.size >= minGuardedMembers) return true;
   }
   return false;
 }
@@ -49,27 +49,27 @@ export function needsGuardians({ state, env }: Knowledge): boolean {
  * How much longer this node waits for guardians before it accepts space, in milliseconds. It is infinite while enough
  * members are connected.
  */
-export function guardiansWaitMs(node: Knowledge & Moment): number {
+export function guardiansWaitMs(node: NodeContext & Moment): number {
   if (!lacksGuardians(node)) return 0;
   const members = activeMembers(node);
   const absent = members.filter((member) => !isReachable(node.state, member));
-  const lacking = guardedFrom - (members.length - absent.length);
-  if (lacking <= 0) return Number.POSITIVE_INFINITY;
-  const missed = absent.map((member) => missedMs(node, member)).sort((a, b) => a - b);
-  return Math.max(0, firstGuardianTimeoutMs - (missed[lacking - 1] as number));
+  const shortfall = minGuardedMembers - (members.length - absent.length);
+  if (shortfall <= 0) return Number.POSITIVE_INFINITY;
+  const absentTimesMs = absent.map((member) => unreachableMs(node, member)).sort((a, b) => a - b);
+  return Math.max(0, firstGuardianTimeoutMs - (absentTimesMs[shortfall - 1] as number));
 }
 
 /** True unless this node must wait for guardians before its register gains space. */
-export function mayAccept(node: Knowledge & Moment): boolean {
+export function mayAcceptSpace(node: NodeContext & Moment): boolean {
   return guardiansWaitMs(node) === 0;
 }
 
 /** The members that this node cannot reach while it lacks guardians. The list is empty otherwise. */
-export function missingGuardians(known: Knowledge): readonly MemberId[] {
-  const { state } = known;
-  if (!state.booted || state.quarantined || state.isLeaving || !lacksGuardians(known)) return [];
+export function missingGuardians(node: NodeContext): readonly MemberId[] {
+  const { state } = node;
+  if (!state.booted || state.quarantined || state.isLeaving || !lacksGuardians(node)) return [];
   // In a large cluster, a member is missing only if it was dialled without success.
-  return activeMembers(known).filter(
+  return activeMembers(node).filter(
     (member) => !isReachable(state, member) && (!isLargeCluster(state) || state.called.has(member)),
   );
 }

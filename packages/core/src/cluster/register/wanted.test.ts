@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { setOf } from '../../register/fixtures.ts';
 import { Random } from '../../testing/chance/index.ts';
-import { announced, ended } from '../reducer/testEntries.ts';
+import { announcements, sealProof } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
-import { replacement } from './wanted.ts';
+import { planReplacement } from './wanted.ts';
 
 const many = Array.from({ length: 300 }, (_, at) => `m${at}`);
 
@@ -14,14 +14,14 @@ it.each([1, 2, 3, 4, 5, 6])(
     const node = new TestNode();
     const chance = new Random(seed);
     node.random = () => chance.next();
-    node.knows(...announced('a', 'b', 'd', 'e', ...many), ended('c'));
+    node.preload(...announcements('a', 'b', 'd', 'e', ...many), sealProof('c'));
     node.start({ isAlone: true });
-    node.meets('d', 'e');
+    node.connect('d', 'e');
     const look = (): readonly string[] | undefined => {
       const turn = node.turn();
-      const found = replacement(turn, 'b', setOf(2, 'a', 'c', 'd', 'e'));
+      const found = planReplacement(turn, 'b', setOf(2, 'a', 'c', 'd', 'e'));
       const called = turn.effects.flatMap((effect) => (effect.type === 'send' ? [effect.to] : []));
-      node.meets(...called);
+      node.connect(...called);
       return found?.map(({ member }) => member);
     };
     expect(look()).toBe(undefined);

@@ -24,7 +24,7 @@ export const gossipLimits = {
 export interface BatchPorts<Peer, Item> {
   /** Monotonic milliseconds. */
   nowMs(): number;
-  after(ms: number, then: () => void): void;
+  after(ms: number, callback: () => void): void;
   /** Sends one message. */
   send(to: Peer, items: readonly Item[]): void;
 }
@@ -32,9 +32,9 @@ export interface BatchPorts<Peer, Item> {
 /** Queues and batches one node's outgoing gossip. It holds at most one full batch per peer. */
 export class GossipBatches<Peer, Item> {
   readonly #ports: BatchPorts<Peer, Item>;
-  readonly #waiting = new Map<Peer, { readonly items: Item[]; bytes: number }>();
+  readonly #pendingBatches = new Map<Peer, { readonly items: Item[]; bytes: number }>();
   #window = { sinceMs: Number.NEGATIVE_INFINITY, sent: 0 };
-  #isLoaded = false;
+  #isUnderLoad = false;
 
   constructor(ports: BatchPorts<Peer, Item>) {
     this.#ports = ports;
@@ -43,13 +43,13 @@ export class GossipBatches<Peer, Item> {
   /** Forwards another member's update to a peer, either now or with the next batch. `bytes` is the update's size. */
   forward(to: Peer, item: Item, bytes: number): void {
     this.#add(to, item, bytes);
-    if (this.#isLoaded) return;
+    if (this.#isUnderLoad) return;
     const nowMs = this.#ports.nowMs();
     if (nowMs - this.#window.sinceMs >= gossipLimits.windowMs)
       this.#window = { sinceMs: nowMs, sent: 0 };
     this.#window.sent += 1;
     if (this.#window.sent <= gossipLimits.atOnce) this.#send(to);
-    else this.#collect();
+    else this.#startBatching();
   }
 
   /**
@@ -62,28 +62,28 @@ export class GossipBatches<Peer, Item> {
   }
 
   #add(to: Peer, item: Item, bytes: number): void {
-    const before = this.#waiting.get(to);
-    const isFull = before?.items.length === gossipLimits.maxUpdates;
-    if (isFull || (before?.bytes ?? 0) + bytes > gossipLimits.maxBytes) this.#send(to);
-    const batch = this.#waiting.get(to) ?? { items: [], bytes: 0 };
+    const pending = this.#pendingBatches.get(to);
+    const isFull = pending?.items.length === gossipLimits.maxUpdates;
+    if (isFull || (pending?.bytes ?? 0) + bytes > gossipLimits.maxBytes) this.#send(to);
+    const batch = this.#pendingBatches.get(to) ?? { items: [], bytes: 0 };
     batch.items.push(item);
     batch.bytes += bytes;
-    this.#waiting.set(to, batch);
+    this.#pendingBatches.set(to, batch);
   }
 
   /** Collects updates for one interval, then sends them. Batching ends after an interval with nothing to send. */
-  #collect(): void {
-    this.#isLoaded = true;
+  #startBatching(): void {
+    this.#isUnderLoad = true;
     this.#ports.after(gossipLimits.intervalMs, () => {
-      this.#isLoaded = false;
-      if (this.#waiting.size > 0) this.#collect();
-      for (const to of [...this.#waiting.keys()]) this.#send(to);
+      this.#isUnderLoad = false;
+      if (this.#pendingBatches.size > 0) this.#startBatching();
+      for (const to of [...this.#pendingBatches.keys()]) this.#send(to);
     });
   }
 
   #send(to: Peer): void {
-    const batch = this.#waiting.get(to);
-    this.#waiting.delete(to);
+    const batch = this.#pendingBatches.get(to);
+    this.#pendingBatches.delete(to);
     if (batch !== undefined) this.#ports.send(to, batch.items);
   }
 }

@@ -4,13 +4,13 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { inCompanySinceMs, isReachable, meet } from '../members/index.ts';
+import { connectedSinceMs, ensurePeer, isReachable } from '../members/index.ts';
 import {
+  internalState,
   isLargeCluster,
   type NodeState,
   send,
   sliceOf,
-  stateOf,
   type Turn,
 } from '../state/index.ts';
 
@@ -18,20 +18,20 @@ import {
  * A peer loses its turn to sync if it sends no further part within this time. A large cluster also pauses this long
  * between peers. Milliseconds.
  */
-const answerMs = 1_000;
+const partTimeoutMs = 1_000;
 /**
  * The longest time for which this node syncs with one peer while others wait. A Byzantine peer could otherwise trickle
  * parts forever. Milliseconds.
  */
-const turnMs = 10_000;
+const maxSyncTurnMs = 10_000;
 
 /**
  * Requests missing entries from a peer whose replicated set has a different hash. If this node is syncing with another
  * peer, it queues this peer instead.
  */
-export function compareWith(turn: Turn, peer: MemberId, hash: string): void {
+export function syncIfDifferent(turn: Turn, peer: MemberId, hash: string): void {
   if (hash === turn.env.replica.mark()) return;
-  if (isFree(turn, peer)) startSync(turn, peer);
+  if (maySyncWith(turn, peer)) startSync(turn, peer);
   else sliceOf(turn.state, 'replication').differing.set(peer, hash);
 }
 
@@ -39,33 +39,34 @@ export function compareWith(turn: Turn, peer: MemberId, hash: string): void {
  * A peer's sync request shows that it has entries that this node lacks. Requests them in turn, unless the peer is
  * already sending them.
  */
-export function compareBack(turn: Turn, peer: MemberId, hash: string): void {
+export function requestReverseSync(turn: Turn, peer: MemberId, hash: string): void {
   const { diffFrom } = turn.state;
-  if (!isFree(turn, peer)) return void sliceOf(turn.state, 'replication').differing.set(peer, hash);
+  if (!maySyncWith(turn, peer))
+    return void sliceOf(turn.state, 'replication').differing.set(peer, hash);
   const isSyncing = diffFrom?.peer === peer && !diffFrom.isWhole;
   if (isSyncing && turn.env.nowMs < diffFrom.untilMs) return;
-  waitFor(turn, peer);
+  awaitDiffFrom(turn, peer);
   sendVector(turn, peer, false);
 }
 
 /**
- * Handles one part of a peer's answer to a sync request. `isWhole` marks the last part. In a large cluster this node
+ * Handles one part of a peer's answer to a sync request. `isLastPart` marks the last part. In a large cluster this node
  * then pauses before it syncs with the next peer. Gossip brings the entries that the next peer would send, and during a
  * mass join no two sets are ever equal.
  */
-export function answeredDiff(turn: Turn, peer: MemberId, isWhole: boolean): void {
-  if (isWhole) endNew(turn);
+export function onDiffPart(turn: Turn, peer: MemberId, isLastPart: boolean): void {
+  if (isLastPart) finishFirstSync(turn);
   if (turn.state.diffFrom?.peer !== peer) return;
-  if (!isWhole || isLargeCluster(turn.state)) return waitFor(turn, peer, isWhole);
+  if (!isLastPart || isLargeCluster(turn.state)) return awaitDiffFrom(turn, peer, isLastPart);
   sliceOf(turn.state, 'replication').diffFrom = undefined;
-  compareDue(turn);
+  syncNextPeer(turn);
 }
 
 /** Ends a joining node's wait for its first sync: it acts on its replicated set from now on. */
-export function endNew(turn: Turn): void {
+export function finishFirstSync(turn: Turn): void {
   if (!turn.state.isNew) return;
   sliceOf(turn.state, 'replication').isNew = false;
-  turn.happens(turn, { type: 'joined' });
+  turn.emit(turn, { type: 'joined' });
 }
 
 /** How long a joining node waits for its first sync after it connects to a member. Milliseconds. */
@@ -77,26 +78,28 @@ const firstSyncTimeoutMs = 1_000;
  * node.
  */
 export function firstSyncDeadlineMs(state: NodeState): number | undefined {
-  const metMs = state.isNew ? inCompanySinceMs(state) : undefined;
+  const connectedAtMs = state.isNew ? connectedSinceMs(state) : undefined;
   // Do not end the wait while a downloaded checkpoint is being verified or adopted.
-  if (metMs !== undefined && stateOf(state).checkpoints?.jobs.length)
+  if (connectedAtMs !== undefined && internalState(state).checkpoints?.jobs.length)
     return Number.POSITIVE_INFINITY;
   // Extend the wait while parts of a large replicated set or checkpoint are still arriving.
   const partEndsMs = Math.max(
     state.diffFrom?.untilMs ?? 0,
     state.checkpoints?.download?.untilMs ?? 0,
   );
-  return metMs === undefined ? undefined : Math.max(metMs + firstSyncTimeoutMs, partEndsMs);
+  return connectedAtMs === undefined
+    ? undefined
+    : Math.max(connectedAtMs + firstSyncTimeoutMs, partEndsMs);
 }
 
 /** Syncs with the next queued peer whose set still differs. */
-export function compareDue(turn: Turn): void {
+export function syncNextPeer(turn: Turn): void {
   const { state, env } = turn;
   for (const [peer, hash] of state.differing) {
-    if (!isFree(turn, peer)) return;
+    if (!maySyncWith(turn, peer)) return;
     sliceOf(state, 'replication').differing.delete(peer);
     if (hash === env.replica.mark()) continue;
-    if (isLargeCluster(state)) compareAgain(turn, peer);
+    if (isLargeCluster(state)) resendHash(turn, peer);
     else startSync(turn, peer);
   }
 }
@@ -105,26 +108,27 @@ export function compareDue(turn: Turn): void {
  * Sends this node's hash instead of a request, because the peer's queued hash may be stale. The peer starts a sync if
  * the sets still differ.
  */
-function compareAgain(turn: Turn, peer: MemberId): void {
+function resendHash(turn: Turn, peer: MemberId): void {
   if (!isReachable(turn.state, peer)) return;
   send(turn, peer, { type: 'syncHash', hash: turn.env.replica.mark() });
 }
 
 /** True if this node may sync with the peer now, because no other peer has the turn. */
-function isFree({ state, env }: Turn, peer: MemberId): boolean {
+function maySyncWith({ state, env }: Turn, peer: MemberId): boolean {
   const { diffFrom } = state;
   return diffFrom === undefined || diffFrom.peer === peer || env.nowMs >= diffFrom.untilMs;
 }
 
 function startSync(turn: Turn, peer: MemberId): void {
-  if (requestDiff(turn, peer)) waitFor(turn, peer);
+  if (requestDiff(turn, peer)) awaitDiffFrom(turn, peer);
 }
 
-function waitFor({ state, env }: Turn, peer: MemberId, isWhole: boolean = false): void {
+function awaitDiffFrom({ state, env }: Turn, peer: MemberId, isWhole: boolean = false): void {
   const { diffFrom, differing } = state;
-  const isOn = diffFrom?.peer === peer && (env.nowMs < diffFrom.untilMs || differing.size > 0);
-  const sinceMs = isOn ? diffFrom.sinceMs : env.nowMs;
-  const untilMs = Math.min(env.nowMs + answerMs, sinceMs + turnMs);
+  const isSameTurn =
+    diffFrom?.peer === peer && (env.nowMs < diffFrom.untilMs || differing.size > 0);
+  const sinceMs = isSameTurn ? diffFrom.sinceMs : env.nowMs;
+  const untilMs = Math.min(env.nowMs + partTimeoutMs, sinceMs + maxSyncTurnMs);
   sliceOf(state, 'replication').diffFrom = { peer, sinceMs, untilMs, isWhole };
 }
 
@@ -137,7 +141,7 @@ const diffPauseMs = 500;
  */
 export function requestDiff(turn: Turn, to: MemberId, isUrgent = false): boolean {
   const { env, state } = turn;
-  meet(turn, to);
+  ensurePeer(turn, to);
   if (state.peers.get(to)?.connected !== true) return false;
   const { diffsAskedAtMs } = sliceOf(state, 'replication');
   const askedAtMs = diffsAskedAtMs.get(to) ?? Number.NEGATIVE_INFINITY;
@@ -150,7 +154,7 @@ export function requestDiff(turn: Turn, to: MemberId, isUrgent = false): boolean
 /** Sends this node's state vector, which requests the entries that the peer has beyond it. */
 export function sendVector(turn: Turn, to: MemberId, reply: boolean): void {
   const { replica } = turn.env;
-  noteShared(turn, to);
+  recordSharedLength(turn, to);
   send(turn, to, { type: 'syncVector', hash: replica.mark(), vector: replica.vector(), reply });
 }
 
@@ -158,14 +162,14 @@ export function sendVector(turn: Turn, to: MemberId, reply: boolean): void {
  * Records the current length of this node's own log. If the peer's vector then turns out to lack nothing, the peer has
  * all those positions.
  */
-export function noteShared({ state, env }: Turn, peer: MemberId): void {
+export function recordSharedLength({ state, env }: Turn, peer: MemberId): void {
   sliceOf(state, 'replication').shared.set(peer, env.replica.ownPlaces);
 }
 
 /** Drops the sync state of members that are no longer peers. */
-export function dropPastDiffs({ state }: Turn): void {
+export function pruneSyncState({ state }: Turn): void {
   const { diffsAskedAtMs, shared } = sliceOf(state, 'replication');
-  for (const notes of [diffsAskedAtMs, shared]) {
-    for (const member of notes.keys()) if (!state.peers.has(member)) notes.delete(member);
+  for (const byPeer of [diffsAskedAtMs, shared]) {
+    for (const member of byPeer.keys()) if (!state.peers.has(member)) byPeer.delete(member);
   }
 }

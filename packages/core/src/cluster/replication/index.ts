@@ -7,28 +7,34 @@
 
 export { GossipBatches } from './batches.ts';
 export {
-  compareDue,
-  compareWith,
-  dropPastDiffs,
-  endNew,
+  finishFirstSync,
   firstSyncDeadlineMs,
+  pruneSyncState,
   requestDiff,
+  syncIfDifferent,
+  syncNextPeer,
 } from './compare.ts';
-export { isInSet, isPublished, isSigned, isWhole, unprovenReclaims } from './published.ts';
-export { absorb, receiveUpdate } from './receive.ts';
 export {
+  isCompleteRecord,
+  isInReplica,
+  isPublished,
+  isSigned,
+  unprovenReclaims,
+} from './published.ts';
+export { applyUpdate, receiveUpdate } from './receive.ts';
+export {
+  initSync,
   onSyncIds,
   onSyncSlice,
   onSyncUpdate,
   onSyncVector,
-  planSync,
-  sendLacking,
-  syncNow,
+  sendMissingEntries,
+  syncIfDue,
 } from './sync.ts';
 export {
   gossipUnsentIfDue,
   gossipUpdate,
-  noteNews,
+  scheduleSyncNotice,
   sendSyncNoticeIfDue,
   unsentGossipAtMs,
 } from './tell.ts';

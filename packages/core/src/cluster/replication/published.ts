@@ -16,7 +16,7 @@ export function isPublished(turn: Turn, record: SignedRecord): boolean {
 }
 
 /** True if a record is complete. A reclaim also needs its certificate, which has the guardians' votes. */
-export function isWhole({ body, certificate }: SignedRecord): boolean {
+export function isCompleteRecord({ body, certificate }: SignedRecord): boolean {
   return body.kind !== 'reclaim' || certificate !== undefined;
 }
 
@@ -37,11 +37,11 @@ export function isSigned(
  * of a register yields different votes. Also true for a record without a valid signature, which has no effect and can
  * never be published.
  */
-export function isInSet(turn: Turn, record: SignedRecord): boolean {
+export function isInReplica(turn: Turn, record: SignedRecord): boolean {
   const { replica } = turn.env;
-  const isThere = isWhole(record) && replica.has(entryId(record));
-  const hasFallen = replica.view.status(recordId(record.body)) === 'fallen';
-  if (isThere || hasFallen || replica.view.isVouched(record) || isPublished(turn, record))
+  const isStored = isCompleteRecord(record) && replica.has(entryId(record));
+  const isOverruled = replica.view.status(recordId(record.body)) === 'fallen';
+  if (isStored || isOverruled || replica.view.isVouched(record) || isPublished(turn, record))
     return true;
   return !isSigned(turn, record);
 }
@@ -56,6 +56,8 @@ export function unprovenReclaims(
   heir: MemberId,
 ): readonly SignedRecord[] {
   return outbox
-    .filter(({ to, record }) => to === heir && !isWhole(record) && !isInSet(turn, record))
+    .filter(
+      ({ to, record }) => to === heir && !isCompleteRecord(record) && !isInReplica(turn, record),
+    )
     .map(({ record }) => record);
 }

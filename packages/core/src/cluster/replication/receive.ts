@@ -35,7 +35,7 @@ function isVote(entry: SignedEntry): boolean {
 }
 
 /** Applies an update to the replicated set, and reports the new entries to the shell and to other modules. */
-export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
+export function applyUpdate(turn: Turn, update: Update, sender?: Sender): Received {
   const { replica } = turn.env;
   const received = replica.receive(update, sender);
   if (received.added.length === 0) return received;
@@ -53,18 +53,18 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
     if (entry.type === 'ownership') records.push(entry);
     else if (entry.type === 'member') members.push(entry.body);
     else {
-      const about = subjectOf(entry);
-      if (entry.type === 'register') turn.happens(turn, { type: 'proof', owner: about });
-      const known = replica.members.get(about);
-      if (known !== undefined) members.push(known);
+      const subject = subjectOf(entry);
+      if (entry.type === 'register') turn.emit(turn, { type: 'proof', owner: subject });
+      const announcement = replica.members.get(subject);
+      if (announcement !== undefined) members.push(announcement);
     }
   }
   if (records.length < added.length) {
-    turn.happens(turn, { type: 'members' });
+    turn.emit(turn, { type: 'members' });
   }
   if (records.length > 0 || affectsResolutions) {
     turn.effects.push({ type: 'event', event: { type: 'ownership', records } });
-    turn.happens(turn, { type: 'records', records });
+    turn.emit(turn, { type: 'records', records });
   }
   if (records.length < added.length) {
     turn.effects.push({ type: 'event', event: { type: 'members', members } });
@@ -74,15 +74,15 @@ export function absorb(turn: Turn, update: Update, sender?: Sender): Received {
 
 /**
  * Applies an update from another member, by gossip or anti-entropy. New entries are stored lazily. The result says what
- * was refused, and why. `about` says whether the sender presents the update as proof of its own admission.
+ * was refused, and why. `senderOptions` says whether the sender presents the update as proof of its own admission.
  */
 export function receiveUpdate(
   turn: Turn,
   from: MemberId,
   update: Update,
-  about: Omit<Sender, 'member'> = {},
+  senderOptions: Omit<Sender, 'member'> = {},
 ): Received {
-  const received = absorb(turn, update, { ...about, member: from });
+  const received = applyUpdate(turn, update, { ...senderOptions, member: from });
   if (received.update !== undefined) {
     turn.effects.push({ type: 'storeLater', update: received.update });
   }

@@ -5,9 +5,9 @@ import { grant } from '../../replica/fixtures.ts';
 import { kinds, type Make, publish } from '../../replica/testReplicas.ts';
 import type { Input, Message } from '../contract/index.ts';
 import { step } from '../reducer/index.ts';
-import { announced, granted } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
-import { publisher } from '../reducer/testPublisher.ts';
+import { announcements, grantRecord } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
+import { createPublisher } from '../reducer/testPublisher.ts';
 import { createNode } from '../state/index.ts';
 
 /** A started node on a replica of this kind, and what it says to its one peer. */
@@ -51,7 +51,7 @@ function talk(one: TestNode, other: TestNode): readonly string[] {
   for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
     if (said.length > 1_000) throw new Error(`no end: ${said.slice(-5).join()}`);
     const { to, from } = next;
-    for (const effect of to.take(next.input)) {
+    for (const effect of to.applyRaw(next.input)) {
       if (effect.type !== 'send' && effect.type !== 'gossip') continue;
       const carried =
         effect.type === 'send' ? { message: effect.message } : { update: effect.update };
@@ -64,23 +64,23 @@ function talk(one: TestNode, other: TestNode): readonly string[] {
 }
 
 test('two different entries at one log position, as after a restored snapshot, reach both nodes', () => {
-  const [one, other] = [running({ member: 'b' }), running({ member: 'd' })];
+  const [one, other] = [bootedNode({ member: 'b' }), bootedNode({ member: 'd' })];
   // Both begin the log of the same store.
-  one.replica.receive(publisher('c')(granted('10.0.0.0/24', 'c')));
-  other.replica.receive(publisher('c')(granted('10.0.128.0/24', 'c')));
+  one.replica.receive(createPublisher('c')(grantRecord('10.0.0.0/24', 'c')));
+  other.replica.receive(createPublisher('c')(grantRecord('10.0.128.0/24', 'c')));
   expect(talk(one, other)).toContain('syncIds');
   expect(one.replica.hash()).toBe(other.replica.hash());
   expect(one.replica.ids()).toEqual(expect.arrayContaining([...other.replica.ids()]));
 });
 
 test('a peer that keeps sending new hashes delays synchronization with another peer by only seconds', () => {
-  const node = running();
-  node.learns(...announced('a', 'b', 'c'));
-  node.meets('b', 'c');
+  const node = bootedNode();
+  node.receiveGossip(...announcements('a', 'b', 'c'));
+  node.connect('b', 'c');
   const did = ['b', 'c'].flatMap((peer) => node.receive(peer, { type: 'syncHash', hash: peer }));
   expect(did).toEqual(['b: syncVector']);
   for (let round = 0; round < 20; round += 1) {
-    did.push(...node.waits(600), ...node.receive('b', { type: 'syncHash', hash: `${round}` }));
+    did.push(...node.advance(600), ...node.receive('b', { type: 'syncHash', hash: `${round}` }));
   }
   expect(did).toContain('c: syncVector');
 });

@@ -11,10 +11,16 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Vector } from '../../replica/types.ts';
 import type { Message } from '../contract/index.ts';
 import { estateOf, send, sliceOf, type Turn } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
-import { answeredDiff, compareBack, endNew, noteShared, sendVector } from './compare.ts';
+import { queueIntent } from '../writes/index.ts';
+import {
+  finishFirstSync,
+  onDiffPart,
+  recordSharedLength,
+  requestReverseSync,
+  sendVector,
+} from './compare.ts';
 import { receiveUpdate } from './receive.ts';
-import { noteNews } from './tell.ts';
+import { scheduleSyncNotice } from './tell.ts';
 
 /** Anti-entropy lists the entry ids of a range ("slice") with up to about this many, and subdivides a larger range. */
 const idsPerSlice = 2048;
@@ -22,28 +28,32 @@ const idsPerSlice = 2048;
 const maxIds = 4 * idsPerSlice;
 
 /** The size limit of one `syncUpdate` message, in bytes. */
-const updateBytes = 256 * 1024;
+const maxUpdateBytes = 256 * 1024;
 
-type Sync<T extends Message['type']> = Extract<Message, { type: T }>;
+type MessageOfType<T extends Message['type']> = Extract<Message, { type: T }>;
 
 /** Handles a peer's state vector: sends the entries that it lacks, and requests those that this node lacks. */
-export function onSyncVector(turn: Turn, from: MemberId, message: Sync<'syncVector'>): void {
+export function onSyncVector(
+  turn: Turn,
+  from: MemberId,
+  message: MessageOfType<'syncVector'>,
+): void {
   const { replica } = turn.env;
-  const lacking = replica.lacks(message.vector);
+  const isBehind = replica.lacks(message.vector);
   // If the peer has more entries, the sync is not over: its vector may arrive between the parts of a large set.
-  if (!lacking && message.reply) endNew(turn);
-  else if (!lacking) answeredDiff(turn, from, true);
+  if (!isBehind && message.reply) finishFirstSync(turn);
+  else if (!isBehind) onDiffPart(turn, from, true);
   if (message.hash === replica.mark()) return;
-  const isSent = sendLacking(turn, from, message.vector);
-  if (lacking && message.reply) compareBack(turn, from, message.hash);
-  if (isSent || lacking) return;
-  noteShared(turn, from);
+  const isSent = sendMissingEntries(turn, from, message.vector);
+  if (isBehind && message.reply) requestReverseSync(turn, from, message.hash);
+  if (isSent || isBehind) return;
+  recordSharedLength(turn, from);
   compareSlice(turn, from, '');
 }
 
 /** Sends the next part of the entries that a peer's vector lacks. Returns false if it lacks none. */
-export function sendLacking(turn: Turn, to: MemberId, vector: Vector): boolean {
-  const portion = turn.env.replica.portion(vector, updateBytes);
+export function sendMissingEntries(turn: Turn, to: MemberId, vector: Vector): boolean {
+  const portion = turn.env.replica.portion(vector, maxUpdateBytes);
   if (portion === undefined) return false;
   const { update, more } = portion;
   send(turn, to, { type: 'syncUpdate', update, more });
@@ -51,12 +61,16 @@ export function sendLacking(turn: Turn, to: MemberId, vector: Vector): boolean {
 }
 
 /** Applies the entries that a peer sent in a sync. If the peer has more, requests the next part at once. */
-export function onSyncUpdate(turn: Turn, from: MemberId, message: Sync<'syncUpdate'>): void {
+export function onSyncUpdate(
+  turn: Turn,
+  from: MemberId,
+  message: MessageOfType<'syncUpdate'>,
+): void {
   const { update } = receiveUpdate(turn, from, message.update);
-  if (update !== undefined) noteNews(turn, 'comparing');
-  const isMore = message.more && update !== undefined;
-  answeredDiff(turn, from, !isMore);
-  if (isMore) sendVector(turn, from, false);
+  if (update !== undefined) scheduleSyncNotice(turn, 'comparing');
+  const hasMore = message.more && update !== undefined;
+  onDiffPart(turn, from, !hasMore);
+  if (hasMore) sendVector(turn, from, false);
 }
 
 const digits = [...'0123456789abcdef'];
@@ -72,11 +86,13 @@ function compareSlice(turn: Turn, to: MemberId, slice: string): void {
 }
 
 /** Compares a peer's hashes of 16 ranges of entry ids with this node's, and continues with a range that differs. */
-export function onSyncSlice(turn: Turn, from: MemberId, message: Sync<'syncSlice'>): void {
+export function onSyncSlice(turn: Turn, from: MemberId, message: MessageOfType<'syncSlice'>): void {
   const { replica, random } = turn.env;
   const parts = digits.map((digit) => message.slice + digit);
-  const different = parts.filter((part, at) => replica.sliceHash(part) !== message.hashes[at]);
-  const picked = different[Math.floor(random() * different.length)];
+  const differingSlices = parts.filter(
+    (part, index) => replica.sliceHash(part) !== message.hashes[index],
+  );
+  const picked = differingSlices[Math.floor(random() * differingSlices.length)];
   if (picked !== undefined) compareSlice(turn, from, picked);
 }
 
@@ -89,12 +105,12 @@ function sendIds(turn: Turn, to: MemberId, slice: string, reply: boolean): void 
  * Handles a peer's list of the entry ids in one range. Republishes the entries that the peer lacks, and replies once
  * with this node's own ids.
  */
-export function onSyncIds(turn: Turn, from: MemberId, message: Sync<'syncIds'>): void {
-  const theirs = new Set(message.ids);
+export function onSyncIds(turn: Turn, from: MemberId, message: MessageOfType<'syncIds'>): void {
+  const peerIds = new Set(message.ids);
   const { replica } = turn.env;
-  const missing = replica.ids(message.slice).filter((id) => !theirs.has(id));
+  const missing = replica.ids(message.slice).filter((id) => !peerIds.has(id));
   replica.doubt(missing, turn.state.shared.get(from) ?? 0);
-  if (missing.length > 0) intend(turn, { kind: 'republish', ids: missing.slice(0, maxIds) });
+  if (missing.length > 0) queueIntent(turn, { kind: 'republish', ids: missing.slice(0, maxIds) });
   if (message.reply) sendIds(turn, from, message.slice, false);
 }
 
@@ -102,17 +118,17 @@ export function onSyncIds(turn: Turn, from: MemberId, message: Sync<'syncIds'>):
  * Initializes replication at startup. The first sync is at a random time, so that nodes that start together do not sync
  * at once.
  */
-export function planSync({ state, env }: Turn, isAlone: boolean): void {
+export function initSync({ state, env }: Turn, isAlone: boolean): void {
   const slice = sliceOf(state, 'replication');
   slice.syncAtMs = env.nowMs + state.tuning.syncMs * env.random();
   const { members, ownPlaces } = env.replica;
-  const isAmongOthers = members.size > 1;
-  slice.isNew = !isAlone && !isAmongOthers && estateOf(state).holdings.length === 0;
-  slice.toldPlaces = isAmongOthers ? ownPlaces : 0;
+  const knowsOthers = members.size > 1;
+  slice.isNew = !isAlone && !knowsOthers && estateOf(state).holdings.length === 0;
+  slice.toldPlaces = knowsOthers ? ownPlaces : 0;
 }
 
 /** Compares hashes with a random connected peer, once a period. */
-export function syncNow(turn: Turn): void {
+export function syncIfDue(turn: Turn): void {
   const { state, env } = turn;
   if (env.nowMs < state.syncAtMs) return;
   sliceOf(state, 'replication').syncAtMs =

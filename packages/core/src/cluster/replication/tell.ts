@@ -1,6 +1,6 @@
 // How a node spreads new entries: its own by gossip, and those from a sync by notifying its other peers.
 import type { Update } from '../../replica/types.ts';
-import { connectedPeers, inCompanySinceMs } from '../members/index.ts';
+import { connectedPeers, connectedSinceMs } from '../members/index.ts';
 import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
 
 // A node gossips each entry together with those that it published while it had no peers, such as a new member's
@@ -10,12 +10,12 @@ import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../sta
  * How long unsent entries wait after the first connection. A node usually publishes again soon, and can then gossip
  * them together. Milliseconds.
  */
-const greetingMs = 1_000;
+const firstGossipDelayMs = 1_000;
 
 /** Gossips a stored update, or keeps it until a member is connected. */
 export function gossipUpdate(turn: Turn, update: Update): void {
   sliceOf(turn.state, 'replication').untold = update;
-  if (inCompanySinceMs(turn.state) !== undefined) emitGossip(turn, update);
+  if (connectedSinceMs(turn.state) !== undefined) emitGossip(turn, update);
 }
 
 /** Gossips entries that were published while no member was connected, unless a later update has included them. */
@@ -27,8 +27,8 @@ export function gossipUnsentIfDue(turn: Turn): void {
 
 /** When `gossipUnsentIfDue` must gossip the unsent entries; infinite if there are none or no member is connected. */
 export function unsentGossipAtMs(state: NodeState): number {
-  const sinceMs = state.untold === undefined ? undefined : inCompanySinceMs(state);
-  return sinceMs === undefined ? Number.POSITIVE_INFINITY : sinceMs + greetingMs;
+  const sinceMs = state.untold === undefined ? undefined : connectedSinceMs(state);
+  return sinceMs === undefined ? Number.POSITIVE_INFINITY : sinceMs + firstGossipDelayMs;
 }
 
 function emitGossip({ state, env, effects }: Turn, update: Update): void {
@@ -47,7 +47,7 @@ function emitGossip({ state, env, effects }: Turn, update: Update): void {
 // because a Byzantine member could feed single nodes entries that others lack.
 
 /** The time without new entries that counts as quiet. Gossip reaches every member within it. Milliseconds. */
-const quietMs = 1_000;
+const quietPeriodMs = 1_000;
 /**
  * After a sync brought new entries, this node waits at most this long for gossip to pause before it notifies its peers.
  * It is also the shortest time between two such notifications.
@@ -58,23 +58,23 @@ const maxNoticeDelayMs = 10_000;
  * Schedules a notice to this node's peers after a sync has brought new entries, so that they can fetch them too.
  * Entries that arrive by gossip only postpone a notice that is already scheduled.
  */
-export function noteNews({ state, env }: Turn, by: 'gossip' | 'comparing'): void {
+export function scheduleSyncNotice({ state, env }: Turn, source: 'gossip' | 'comparing'): void {
   if (!isLargeCluster(state) || state.isNew) return;
   const { tellOn } = state;
   const { nowMs } = env;
-  if (tellOn.atMs === undefined && by === 'gossip') return;
-  const lastMs = tellOn.atMs === undefined ? nowMs + maxNoticeDelayMs : tellOn.lastMs;
-  const firstMs = tellOn.toldMs + maxNoticeDelayMs;
-  const atMs = Math.max(firstMs, Math.min(nowMs + quietMs, lastMs));
-  sliceOf(state, 'replication').tellOn = { ...tellOn, atMs, lastMs };
+  if (tellOn.atMs === undefined && source === 'gossip') return;
+  const deadlineMs = tellOn.atMs === undefined ? nowMs + maxNoticeDelayMs : tellOn.lastMs;
+  const earliestMs = tellOn.toldMs + maxNoticeDelayMs;
+  const atMs = Math.max(earliestMs, Math.min(nowMs + quietPeriodMs, deadlineMs));
+  sliceOf(state, 'replication').tellOn = { ...tellOn, atMs, lastMs: deadlineMs };
 }
 
-/** Sends this node's hash to all connected peers, when the time that `noteNews` set has come. */
+/** Sends this node's hash to all connected peers, when the time that `scheduleSyncNotice` set has come. */
 export function sendSyncNoticeIfDue(turn: Turn): void {
   const { state, env } = turn;
-  const { atMs = Number.POSITIVE_INFINITY, lastMs } = state.tellOn;
+  const { atMs = Number.POSITIVE_INFINITY, lastMs: deadlineMs } = state.tellOn;
   if (env.nowMs < atMs) return;
-  sliceOf(state, 'replication').tellOn = { atMs: undefined, lastMs, toldMs: env.nowMs };
+  sliceOf(state, 'replication').tellOn = { atMs: undefined, lastMs: deadlineMs, toldMs: env.nowMs };
   const hash = env.replica.mark();
   for (const member of connectedPeers(turn)) send(turn, member, { type: 'syncHash', hash });
 }

@@ -3,4 +3,9 @@
  * May call: blocks, exchange, members, recovery, register, supply.
  * Never: decide who owns a block.
  */
-export { onRequested, onRequestRefused, requestsDue, requestsWakeMs } from './requests.ts';
+export {
+  expireRequests,
+  onAddressRequested,
+  onRequestRefused,
+  requestsWakeMs,
+} from './requests.ts';

@@ -12,43 +12,43 @@ import type { Obstacle } from '../../claims/messages/owners.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { estateFor } from '../blocks/index.ts';
+import { usableEstate } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { whyNotAccepting } from '../exchange/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
-import { guardiansKnown, handOut } from '../recovery/index.ts';
-import { canTake } from '../register/index.ts';
+import { knownGuardians, reclaimBlockFor } from '../recovery/index.ts';
+import { hasOwnQuorum } from '../register/index.ts';
 import {
   type AddressRequest,
   blockKey,
   estateOf,
-  isAwaitedHere,
   isOutsideZone,
-  mayOpen,
+  isStickyAwaited,
+  mayOpenBlocks,
   type State,
   send,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isCrumbled, seek } from '../supply/index.ts';
+import { acquireBlock, isTooFragmented } from '../supply/index.ts';
 
 /**
  * A request expires if it is not repeated within this time. A waiting plugin repeats it at least once a second.
  * Milliseconds.
  */
-const liveMs = 2_000;
+const requestLifetimeMs = 2_000;
 /** The least time between two requests for the block of a requested address. */
 const retryIntervalMs = 190;
 /** The guardians are asked once a connected owner has left a request unanswered for this long. */
-const unansweredMs = 350;
+const ownerTimeoutMs = 350;
 /**
- * The wait before the guardians are asked for a sticky address. It exceeds `unansweredMs` because such a request is
+ * The wait before the guardians are asked for a sticky address. It exceeds `ownerTimeoutMs` because such a request is
  * repeated less often.
  */
 const stickyOwnerTimeoutMs = 2_000;
 
 /** Starts or continues to fetch the block of an address that a plugin or program has requested in the pool `name`. */
-export function onRequested(turn: Turn, name: string, address: Cidr): void {
+export function onAddressRequested(turn: Turn, name: string, address: Cidr): void {
   const { state, env } = turn;
   const pool = state.pools.get(name);
   if (pool === undefined) return;
@@ -56,17 +56,20 @@ export function onRequested(turn: Turn, name: string, address: Cidr): void {
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(address)));
   const key = blockKey(name, block);
   const owner = env.replica.view.lookup(name, block)?.owner;
-  const known = requests.get(key);
-  const isSame = known !== undefined && known.owner === owner && env.nowMs - known.atMs < liveMs;
-  if (isSame && env.nowMs - known.atMs < retryIntervalMs) return;
-  const request: AddressRequest = isSame
-    ? known
+  const existing = requests.get(key);
+  const isRepeat =
+    existing !== undefined &&
+    existing.owner === owner &&
+    env.nowMs - existing.atMs < requestLifetimeMs;
+  if (isRepeat && env.nowMs - existing.atMs < retryIntervalMs) return;
+  const request: AddressRequest = isRepeat
+    ? existing
     : { pool: name, block, owner, sinceMs: env.nowMs, atMs: env.nowMs };
   request.atMs = env.nowMs;
   requests.set(key, request);
   // Request a sticky address only once from here, because the names module repeats that request.
-  if (!isSame || !isAwaitedHere(state, name, block)) seek(turn, pool, block, true);
-  if (whyNotHere(turn, pool) === undefined) requestFromGuardians(turn, pool, request);
+  if (!isRepeat || !isStickyAwaited(state, name, block)) acquireBlock(turn, pool, block, true);
+  if (localProblem(turn, pool) === undefined) requestFromGuardians(turn, pool, request);
   request.obstacle = obstacleOf(turn, pool, request);
 }
 
@@ -76,15 +79,15 @@ function requestFromGuardians(turn: Turn, pool: Pool, request: AddressRequest): 
   if (owner === undefined || owner === state.member) return;
   if (whyNotAccepting(turn) !== undefined) return;
   const waitedMs = Math.min(env.nowMs - request.sinceMs, silentMs(turn, owner));
-  const limitMs = isAwaitedHere(state, pool.name, block) ? stickyOwnerTimeoutMs : unansweredMs;
+  const limitMs = isStickyAwaited(state, pool.name, block) ? stickyOwnerTimeoutMs : ownerTimeoutMs;
   request.isUnanswered = waitedMs >= limitMs || !seemsAlive(turn, owner);
   if (!request.isUnanswered) return;
-  for (const { member } of guardiansKnown(turn, owner)?.members ?? []) {
+  for (const { member } of knownGuardians(turn, owner)?.members ?? []) {
     if (member === owner) continue;
     if (member !== state.member) send(turn, member, { type: 'handOut', pool: pool.name, block });
     else {
-      const why = handOut(turn, member, pool, block);
-      if (why !== undefined) noteGuardian(request, { ...why, atMs: env.nowMs });
+      const refusal = reclaimBlockFor(turn, member, pool, block);
+      if (refusal !== undefined) recordGuardianRefusal(request, { ...refusal, atMs: env.nowMs });
     }
   }
 }
@@ -93,14 +96,14 @@ function requestFromGuardians(turn: Turn, pool: Pool, request: AddressRequest): 
  * Records a guardian's refusal. `moving` does not replace a recent, more specific cause: a guardian says that when its
  * proposal found no quorum, and another guardian's answer explains why.
  */
-function noteGuardian(
+function recordGuardianRefusal(
   request: AddressRequest,
   answer: NonNullable<AddressRequest['ofGuardian']>,
 ): void {
   const { cause = 'moving', atMs = 0 } = request.ofGuardian ?? {};
-  const isWeaker =
-    answer.cause === 'moving' && cause !== 'moving' && answer.atMs - atMs < liveMs / 2;
-  if (!isWeaker) request.ofGuardian = answer;
+  const isLessSpecific =
+    answer.cause === 'moving' && cause !== 'moving' && answer.atMs - atMs < requestLifetimeMs / 2;
+  if (!isLessSpecific) request.ofGuardian = answer;
 }
 
 /** Records that the block of a requested address was refused, by its owner or by one of the owner's guardians. */
@@ -115,24 +118,24 @@ export function onRequestRefused(
   if (request?.owner === undefined || pool === undefined) return;
   const answer = { cause, message, atMs: env.nowMs };
   if (from === request.owner) Object.assign(request, { ofOwner: answer, isUnanswered: false });
-  else if (guardiansKnown(turn, request.owner)?.members.some(({ member }) => member === from))
-    noteGuardian(request, answer);
+  else if (knownGuardians(turn, request.owner)?.members.some(({ member }) => member === from))
+    recordGuardianRefusal(request, answer);
   request.obstacle = obstacleOf(turn, pool, request);
 }
 
 /** Drops the requests that are served or were not repeated. */
-export function requestsDue({ state, env }: Turn): void {
+export function expireRequests({ state, env }: Turn): void {
   const { requests } = sliceOf(state, 'requests');
   for (const [key, { atMs }] of requests) {
     const isServed = state.blocks.get(key)?.phase === 'open';
-    if (isServed || env.nowMs - atMs >= liveMs) requests.delete(key);
+    if (isServed || env.nowMs - atMs >= requestLifetimeMs) requests.delete(key);
   }
 }
 
 /** Returns the earliest time at which a container's request for a specific address expires. */
 export function requestsWakeMs({ requests }: State): number {
   let wakeMs = Number.POSITIVE_INFINITY;
-  for (const { atMs } of requests.values()) wakeMs = Math.min(wakeMs, atMs + liveMs);
+  for (const { atMs } of requests.values()) wakeMs = Math.min(wakeMs, atMs + requestLifetimeMs);
   return wakeMs;
 }
 
@@ -142,9 +145,9 @@ export function requestsWakeMs({ requests }: State): number {
  * How long a guardian's refusal to reclaim a requested block stays valid, in milliseconds. Refusals must expire,
  * because a guardian just stops repeating its refusal once it starts the reclaim.
  */
-const answerMs = 1_200;
+const refusalLifetimeMs = 1_200;
 
-const disputed = 'its ownership is disputed: see `hedgerow dispute ls`';
+const disputedMessage = 'its ownership is disputed: see `hedgerow dispute ls`';
 
 /** Replaces the owner's message for the causes that it words in terms of the protocol. */
 const ownerRefusals: ReadonlyMap<string | undefined, string> = new Map([
@@ -162,37 +165,37 @@ const ownerRefusals: ReadonlyMap<string | undefined, string> = new Map([
 ]);
 
 /** Returns why this node can open no block of the pool for a requested address, or undefined if it can. */
-function whyNotHere({ state }: Turn, pool: Pool): string | undefined {
+function localProblem({ state }: Turn, pool: Pool): string | undefined {
   if (pool.disabled === true) return 'the pool is disabled';
   if (isOutsideZone(state, pool.name)) return "the pool does not serve this host's zone";
   if (state.isLeaving) return 'this host is leaving the cluster';
-  if (!canTake(state)) return 'this host reaches too few other hosts';
-  if (!mayOpen(state)) return 'this host has not finished starting';
+  if (!hasOwnQuorum(state)) return 'this host reaches too few other hosts';
+  if (!mayOpenBlocks(state)) return 'this host has not finished starting';
   if (state.retryAtMs !== undefined) return 'this host cannot write to its database';
-  if (!isCrumbled(estateOf(state), pool)) return undefined;
+  if (!isTooFragmented(estateOf(state), pool)) return undefined;
   return 'this host has too many widely scattered fixed addresses';
 }
 
 /** Returns the reason why the block of a requested address is not open on this node yet. */
 function obstacleOf(turn: Turn, pool: Pool, request: AddressRequest): Obstacle {
   const { state, env } = turn;
-  const here = whyNotHere(turn, pool);
+  const localReason = localProblem(turn, pool);
   if (request.owner === state.member)
-    return { kind: 'own', detail: here ?? whyOwnIsClosed(turn, request) };
-  const unable = here ?? whyNotAccepting(turn);
-  if (unable !== undefined) return { kind: 'requester', detail: unable };
+    return { kind: 'own', detail: localReason ?? whyOwnIsClosed(turn, request) };
+  const reason = localReason ?? whyNotAccepting(turn);
+  if (reason !== undefined) return { kind: 'requester', detail: reason };
   if (env.replica.view.lookup(pool.name, request.block)?.disputed)
-    return { kind: 'refused', detail: disputed };
-  return obstacleThere(turn, request);
+    return { kind: 'refused', detail: disputedMessage };
+  return remoteObstacle(turn, request);
 }
 
-function obstacleThere(turn: Turn, request: AddressRequest): Obstacle {
+function remoteObstacle(turn: Turn, request: AddressRequest): Obstacle {
   const { env } = turn;
   const { owner = '', ofOwner, ofGuardian, isUnanswered } = request;
-  const isRecent = ofGuardian !== undefined && env.nowMs - ofGuardian.atMs < answerMs;
+  const isRecent = ofGuardian !== undefined && env.nowMs - ofGuardian.atMs < refusalLifetimeMs;
   const isAbsent =
     !seemsAlive(turn, owner) ||
-    (isUnanswered === true && env.nowMs - (ofOwner?.atMs ?? 0) >= answerMs);
+    (isUnanswered === true && env.nowMs - (ofOwner?.atMs ?? 0) >= refusalLifetimeMs);
   if (isAbsent) {
     if (!isRecent) return { kind: 'unreachable' };
     if (ofGuardian.cause === 'hold-down') return { kind: 'hold-down' };
@@ -216,8 +219,8 @@ function whyOwnIsClosed({ state, env }: Turn, { pool, block }: AddressRequest): 
   const use = containing(estate.holdings, pool, prefix)?.use;
   if (use === undefined) return 'it is moving to another host';
   if (use === 'resting') return 'it stays unused in case a forgotten host still has it';
-  if (!containing(estateFor({ state, env }, 'own').holdings, pool, prefix))
-    return `${disputed}, or containers of an earlier member on this machine use it`;
+  if (!containing(usableEstate({ state, env }, 'own').holdings, pool, prefix))
+    return `${disputedMessage}, or containers of an earlier member on this machine use it`;
   const phase = state.blocks.get(blockKey(pool, block))?.phase;
   if (phase === 'withdrawing' || phase === 'closed')
     return 'its block can be used again only when it is empty and its cooldown has ended';

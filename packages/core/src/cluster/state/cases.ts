@@ -6,7 +6,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import type { DecidedCell, ProposerState, Stuck } from '../../register/index.ts';
-import type { CensusAnswer, CensusOf, Piece } from '../contract/index.ts';
+import type { CensusAnswer, CensusScope, Piece } from '../contract/index.ts';
 
 /** A proposer for one register, with its retry timer. */
 export interface Proposing {
@@ -87,7 +87,7 @@ export interface ForwardedRequest {
 }
 
 /** The final counters of accepted grants in a departed member's register, and the proof of its seal. */
-export interface EndedRegister extends Pick<Estate, 'in' | 'generations' | 'floor'> {
+export interface SealedRegister extends Pick<Estate, 'in' | 'generations' | 'floor'> {
   readonly certificate: Uint8Array;
 }
 
@@ -118,9 +118,9 @@ export interface Census {
 }
 
 /** A census of the heir `from` that this node answers. */
-export interface Counting {
+export interface CensusPoll {
   readonly from: MemberId;
-  readonly of: CensusOf;
+  readonly of: CensusScope;
   readonly sinceMs: number;
   readonly isAnswered: boolean;
   /** When to retry storing that this node has stopped voting, in case the write failed. */
@@ -132,7 +132,7 @@ export interface Censuses {
   /** The census that this node runs as the heir. */
   taken: Census | undefined;
   /** The census that this node is answering, or answered last. */
-  answered: Counting | undefined;
+  answered: CensusPoll | undefined;
   /** A hash of the force-forgotten members' remaining space, as of this node's last automatic census. */
   leftovers: string;
   /** The member whose register the last census could not give back, because another member contradicted its state. */
@@ -147,7 +147,7 @@ export function noCensuses(): Censuses {
 // The state of requested addresses, on the requester and on a guardian of the owner. Times are monotonic milliseconds.
 
 /** The last refusal of a block. Agents of release 0.1.2 and earlier send no cause. */
-interface Answer {
+interface BlockRefusal {
   readonly cause: string | undefined;
   readonly message: string;
   readonly atMs: number;
@@ -164,13 +164,13 @@ export interface AddressRequest {
   atMs: number;
   /** True if the block's owner is unreachable or has not answered. This node then asks the owner's guardians too. */
   isUnanswered?: boolean;
-  ofOwner?: Answer;
-  ofGuardian?: Answer;
+  ofOwner?: BlockRefusal;
+  ofGuardian?: BlockRefusal;
   obstacle?: Obstacle;
 }
 
 /** A block that this node, as a guardian, was asked to reclaim. */
-export interface HandOut extends Piece {
+export interface BlockReclaim extends Piece {
   /** When this guardian's turn to reclaim the block begins. `atMs` is the time of the latest request. */
   readonly dueMs: number;
   readonly atMs: number;

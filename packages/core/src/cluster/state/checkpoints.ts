@@ -7,7 +7,7 @@ import type { Carried } from '../../replica/checkpoints.ts';
 import type { Work } from '../../work.ts';
 
 /** Which checkpoint a peer has. Before the first, the generation is 0 and the id is empty. */
-export interface Report {
+export interface CheckpointReport {
   readonly id: string;
   /** The generation of the peer's checkpoint. It is absent if the peer has sent only the checkpoint's id. */
   readonly generation?: number;
@@ -25,7 +25,7 @@ export interface Download {
 }
 
 /** A downloaded checkpoint that this node could not compute itself. */
-export interface Offered {
+export interface OfferedCheckpoint {
   readonly checkpoint: Checkpoint;
   /** The members whose votes the checkpoint carries. */
   readonly voters: readonly MemberId[];
@@ -44,7 +44,7 @@ export interface Offered {
 }
 
 /** A proposal's base, as this node computed it. `isHarmless` is absent until this node has considered supporting it. */
-export interface Computed {
+export interface ComputedBase {
   readonly base: Base;
   isHarmless?: boolean;
 }
@@ -52,9 +52,9 @@ export interface Computed {
 /** A node's in-memory state for proposing, downloading and taking checkpoints. */
 export interface Checkpoints {
   /** The checkpoint that each connected peer reports. */
-  readonly reports: Map<MemberId, Report>;
+  readonly reports: Map<MemberId, CheckpointReport>;
   download?: Download | undefined;
-  offered?: Offered | undefined;
+  offered?: OfferedCheckpoint | undefined;
   /**
    * The checkpoint that this node is adopting. It is being stored, or is stored and waits for another disk write to
    * end.
@@ -74,7 +74,7 @@ export interface Checkpoints {
       }
     | undefined;
   /** The proposed bases that this node has computed, by id. */
-  readonly computed: Map<string, Computed>;
+  readonly computed: Map<string, ComputedBase>;
   /** The voters of every base that was computed in this generation, by its id. */
   readonly voters: Map<string, readonly MemberId[]>;
   /** The ids of the proposed bases that this node has refused to support, so that it does not compute them again. */
@@ -116,12 +116,12 @@ export interface CheckpointWork extends Checkpoints {
   /** True once this start has looked up the feature level of every member that it knew. */
   areLevelsVerified?: boolean;
   /** The ids of the checkpoints that peers report, and that this node refuses because they would undo a census. */
-  readonly undone: Set<string>;
+  readonly refusedIds: Set<string>;
   /** New entries cause no check before this time. */
   pausedUntilMs: number;
   /** The base that this node has computed for one of its turns to propose. */
   draft?:
-    | { readonly turn: Checkpoints['turn']; readonly computed: Computed | undefined }
+    | { readonly turn: Checkpoints['turn']; readonly computed: ComputedBase | undefined }
     | undefined;
   /** The content that continues from the checkpoint that this node is adopting, once it is built. */
   successor?: Successor | undefined;
@@ -135,7 +135,7 @@ export interface CheckpointWork extends Checkpoints {
  * no conclusion from a member's silence.
  */
 export function isSetOutdated(state: {
-  readonly checkpoints?: { readonly offered?: Pick<Offered, 'independent'> | undefined };
+  readonly checkpoints?: { readonly offered?: Pick<OfferedCheckpoint, 'independent'> | undefined };
 }): boolean {
   return (state.checkpoints?.offered?.independent ?? 0) > 1;
 }

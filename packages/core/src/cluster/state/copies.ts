@@ -4,33 +4,38 @@ import type { Ballot } from '../../register/index.ts';
 import type { CloneRecord } from '../contract/index.ts';
 
 /** The state of clone detection. */
-export interface Clones {
+export interface CloneDetection {
   record: CloneRecord;
   /** The starts of this state directory since an operator last adopted it, including the current one. */
-  lineage: readonly string[];
+  ownStarts: readonly string[];
   /** Other starts with this node's key that were reported recently, and whether this node has disowned each. */
-  readonly rivals: Map<string, boolean>;
+  readonly otherStarts: Map<string, boolean>;
   /** When a peer last reported another start with this node's key, which may be an earlier one of this disk. */
-  rivalReportedAtMs?: number;
+  cloneReportedAtMs?: number;
   /** True once a member has sent `hello` to this start. */
-  isGreeted?: boolean;
+  hasReceivedHello?: boolean;
   /** For each connected member without guardians, the start that sent the first `hello`. */
   readonly firstStarts: Map<MemberId, string>;
 }
 
 /** The progress of a start whose state directory is unconfirmed, because it may be a copy. */
-export interface Copied {
+export interface UnconfirmedCopy {
   /** True if the original may still run. Peers cannot rule that out, so only an operator can confirm the directory. */
   readonly needsOperator: boolean;
   /** The members that have sent `hello`, and whether each said that its state directory is a copy too. */
-  readonly greeted: Map<MemberId, boolean>;
+  readonly isCopyBySender: Map<MemberId, boolean>;
   /** True once enough members have sent `hello`. */
-  isGreeted: boolean;
+  hasEnoughHellos: boolean;
   /** The ballot that each acceptor had accepted at the start, by `acceptorKey`. */
   readonly ballots: ReadonlyMap<string, Ballot>;
 }
 
 /** The state of clone detection before the start. */
-export function noClones(): Clones {
-  return { record: { disowned: [] }, lineage: [], rivals: new Map(), firstStarts: new Map() };
+export function noClones(): CloneDetection {
+  return {
+    record: { disowned: [] },
+    ownStarts: [],
+    otherStarts: new Map(),
+    firstStarts: new Map(),
+  };
 }

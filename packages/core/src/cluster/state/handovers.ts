@@ -8,7 +8,7 @@ import type { HandoverTarget } from '../../estate/types.ts';
 import type { Piece } from '../contract/index.ts';
 
 /** A handover request for which this node, which holds the address, has closed the block. */
-interface Lending extends Piece {
+interface ReceivedRequest extends Piece {
   readonly promisedTo: HandoverTarget;
   /** The run directory has answered that a pod of the requesting VM has the address. */
   isChecked: boolean;
@@ -16,7 +16,7 @@ interface Lending extends Piece {
 }
 
 /** A handover that this node, which holds the address, has recorded in its register. */
-export interface Standing extends Piece {
+export interface Earmark extends Piece {
   readonly promisedTo: HandoverTarget;
   remindAtMs: number;
   /** Since when the target is known to be forgotten. */
@@ -27,13 +27,13 @@ export interface Standing extends Piece {
 interface Request extends Piece {
   readonly id: string;
   readonly vm: string;
-  againAtMs: number;
+  retryAtMs: number;
   untilMs: number;
   refusal?: HandoverRefusal;
 }
 
 /** Another node's block that this node, the migration's target, has borrowed into its run directory. */
-interface Loan extends Piece {
+interface IncomingBlock extends Piece {
   /**
    * The holder's earmark, which this node releases when it returns the block. After a restart it is unknown
    * until the holder sends a reminder.
@@ -42,13 +42,13 @@ interface Loan extends Piece {
   /** When this node next checks whether the borrowed block is empty and can be returned. */
   checkAtMs: number;
   /** True while the run directory has not answered the request to withdraw the block. */
-  isReturning?: boolean;
+  isWithdrawing?: boolean;
 }
 
 /** This node's handovers, both as the holder and as the target. */
 export interface Handovers {
-  readonly lendings: Map<string, Lending>;
-  readonly earmarks: Map<string, Standing>;
+  readonly receivedRequests: Map<string, ReceivedRequest>;
+  readonly earmarks: Map<string, Earmark>;
   readonly requests: Map<string, Request>;
-  readonly loans: Map<string, Loan>;
+  readonly incomingBlocks: Map<string, IncomingBlock>;
 }

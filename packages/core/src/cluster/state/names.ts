@@ -8,7 +8,7 @@ import type { PoolsByName } from '../../membership/pools.ts';
 import type { NameBinding, Piece } from '../contract/index.ts';
 
 /** An address that a container on this node waits for. Times are monotonic milliseconds. */
-interface Awaited extends Piece {
+interface AwaitedAddress extends Piece {
   readonly sinceMs: number;
   readonly untilMs: number;
   /** When this node next requests the address's block. */
@@ -32,7 +32,7 @@ export interface VmLookup {
 }
 
 /** The table of sticky names, with its timers. Maps of addresses are keyed by `blockKey`. */
-export interface Names {
+export interface NameState {
   /** The latest binding to a sticky name, for every address that has had one. */
   readonly bindings: Map<string, NameBinding>;
   /** The unexpired bindings, one for each name. Each change replaces the map instead of mutating it. */
@@ -41,7 +41,7 @@ export interface Names {
   seen: { readonly addresses: readonly SeenName[]; readonly atMs: number } | undefined;
   /** The wall-clock time of the last reading of the run directory that `bindings` reflect. */
   seenAtMs: number;
-  readonly awaited: Map<string, Awaited>;
+  readonly awaited: Map<string, AwaitedAddress>;
   /** @internal The lookups of VMs' running pods, by the id of their question. */
   lookups?: ReadonlyMap<string, VmLookup>;
   /** For each sticky address requested as a last resort: when its owner last refused it for a persistent reason. */
@@ -80,6 +80,6 @@ export function isSticky({ names }: HasNames, pool: string, prefix: Cidr): boole
 }
 
 /** True while a container on this node waits for the sticky address of this block. */
-export function isAwaitedHere({ names }: HasNames, pool: string, prefix: Cidr): boolean {
+export function isStickyAwaited({ names }: HasNames, pool: string, prefix: Cidr): boolean {
   return names?.awaited.has(`${pool} ${prefix}`) === true;
 }

@@ -35,28 +35,28 @@ export type Intent =
   | { readonly kind: 'republish'; readonly ids: readonly string[] };
 
 /** A queued intent that was included in a write, with the change that it produced. */
-export interface Applied {
+export interface AppliedIntent {
   readonly intent: Intent;
   /** The change that was applied, if the intent changed the estate. */
   readonly change?: Change;
 }
 
 /** The write in flight. */
-export interface InFlight {
+export interface InFlightWrite {
   readonly write: number;
-  readonly applied: readonly Applied[];
+  readonly applied: readonly AppliedIntent[];
   /** The entries that the write adds to the replicated set. */
   readonly entries: readonly SignedEntry[];
   /** The register writes that this disk write stores, which the guardians have already decided. */
-  readonly decided: readonly Decided[];
+  readonly decided: readonly DecidedWrite[];
   /** True if this persist itself decides a register write, because the node stores its register alone. */
   readonly isSelf: boolean;
   readonly update: Update | undefined;
 }
 
 /** A decided write: the intents to carry out and the entries to publish once this node has stored it. */
-export interface Decided {
-  readonly applied: readonly Applied[];
+export interface DecidedWrite {
+  readonly applied: readonly AppliedIntent[];
   readonly entries: readonly SignedEntry[];
 }
 
@@ -76,9 +76,9 @@ export interface OwnRegister {
    */
   doubt: 'new' | 'read' | undefined;
   /** The queued writes in the proposal that the guardians are voting on. */
-  writing: readonly Applied[] | undefined;
+  writing: readonly AppliedIntent[] | undefined;
   /** The writes that the guardians have decided and this node has not stored yet. */
-  decided: Decided[];
+  decided: DecidedWrite[];
   /** True if another member may have written to the register, so this node must reread it once its proposer is idle. */
   wantsRead: boolean;
   /** When a change of guardians may be tried again. */
@@ -169,7 +169,7 @@ export interface BlockState {
 }
 
 /** This node's offline blocks. */
-export interface Offline {
+export interface OfflineState {
   /** How many offline blocks this node wants in each pool. */
   readonly count: number;
   /** True if `count` is only an upper limit, and the node keeps as many offline blocks as its containers need. */
@@ -213,7 +213,7 @@ export interface PinPoll {
 }
 
 /** One round of asking donors for space in a pool. */
-export interface Round {
+export interface RequestRound {
   readonly length: number;
   /** True if this node needs a block now. False if the round only refills its reserve. */
   readonly needed: boolean;
@@ -235,8 +235,8 @@ interface DonorAnswer {
 }
 
 /** The state of this node's requests for space in one pool. */
-export interface Demand {
-  round: Round | undefined;
+export interface PoolDemand {
+  round: RequestRound | undefined;
   pausedUntilMs: number;
   pauseMs: number;
   /**
@@ -260,7 +260,7 @@ export interface Peer {
   roundTripMs?: number;
   lastHeardMs: number | undefined;
   /**
-   * When the peer's last connection ended. It may have been running until then, so `missedMs` counts only from this
+   * When the peer's last connection ended. It may have been running until then, so `unreachableMs` counts only from this
    * time.
    */
   lostAtMs?: number;
@@ -275,16 +275,16 @@ export interface Peer {
 }
 
 /** An on-demand dial: this node has sent messages to a member that has not connected yet. */
-export interface Call {
+export interface PendingDial {
   /** The time of the first message. It resets after a pause of `longestPause` heartbeats. */
   readonly sinceMs: number;
-  /** When the current attempt to dial the member began. A message after a pause of `callAgainMs` starts a new one. */
+  /** When the current attempt to dial the member began. A message after a pause of `dialRetryMs` starts a new one. */
   readonly triedMs: number;
   readonly lastMs: number;
 }
 
 /** The state for a member that requests space from this node, or exchanges grants with it. */
-export interface Partner {
+export interface GrantPartner {
   /** The tokens left in the bucket that rate-limits this member's requests for space. */
   tokens: number;
   tokensAtMs: number;
@@ -308,7 +308,7 @@ export interface Partner {
 }
 
 /** The search for an address for waiting containers with the same exclusions. Times are monotonic milliseconds. */
-export interface Search {
+export interface AddressSearch {
   readonly pool: string;
   readonly excluded: readonly Cidr[];
   wishedAtMs: number;

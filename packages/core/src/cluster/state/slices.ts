@@ -18,31 +18,31 @@ import type { Update } from '../../replica/types.ts';
 import type { Alarm, Input, Message, Piece } from '../contract/index.ts';
 import type {
   AddressRequest,
+  BlockReclaim,
   Censuses,
-  EndedRegister,
   ForwardedRequest,
-  HandOut,
   RecoveryCase,
+  SealedRegister,
 } from './cases.ts';
 import type { Checkpoints, CheckpointWork } from './checkpoints.ts';
-import type { Clones, Copied } from './copies.ts';
+import type { CloneDetection, UnconfirmedCopy } from './copies.ts';
 import type { Cooldown, Drains } from './drains.ts';
 import type { Handovers } from './handovers.ts';
-import type { Names } from './names.ts';
+import type { NameState } from './names.ts';
 import type {
+  AddressSearch,
   AllocationRate,
   BlockRequest,
   BlockState,
-  Call,
-  Demand,
-  InFlight,
+  GrantPartner,
+  InFlightWrite,
   Intent,
-  Offline,
+  OfflineState,
   OwnRegister,
-  Partner,
   Peer,
+  PendingDial,
   PinPoll,
-  Search,
+  PoolDemand,
 } from './parts.ts';
 
 /**
@@ -50,10 +50,10 @@ import type {
  * them.
  */
 export interface Slices extends PublicSlices {
-  readonly fences: Always<'fences', 'fences'>;
+  readonly fences: WithRequired<'fences', 'fences'>;
   readonly blocks: PublicSlices['blocks'] & {
     /** The causes of extended hold-downs, by `blockKey`. */
-    readonly extended: Map<
+    readonly holdDownExtensions: Map<
       string,
       | { readonly cause: 'contact' }
       | { readonly cause: 'answers'; readonly addresses: readonly string[] }
@@ -84,16 +84,16 @@ export interface Slices extends PublicSlices {
       | undefined;
   };
   readonly register: PublicSlices['register'] & {
-    readonly clones: Clones;
+    readonly clones: CloneDetection;
     /** Present until peers have confirmed a copied state directory. */
-    copied?: Copied | undefined;
+    copied?: UnconfirmedCopy | undefined;
     /** The next read writes the value again, so that every guardian accepts a new ballot. */
     wantsRewrite?: boolean;
   };
   readonly checkpoints: { checkpoints?: CheckpointWork };
-  readonly guarding: Always<'guarding', 'holdDowns'>;
-  readonly exchange: Always<'exchange', 'promised'>;
-  readonly supply: Always<'supply', 'backlogs' | 'searches' | 'small' | 'onDemand'> & {
+  readonly guarding: WithRequired<'guarding', 'holdDowns'>;
+  readonly exchange: WithRequired<'exchange', 'promised'>;
+  readonly supply: WithRequired<'supply', 'backlogs' | 'searches' | 'small' | 'onDemand'> & {
     /** The earliest time of the next unrequested grant to another zone. */
     zoneGrantsAtMs: number;
     /** Present while this node's latest pin statement has blocks that its disk does not pin yet. */
@@ -101,9 +101,9 @@ export interface Slices extends PublicSlices {
   };
   readonly recovery: PublicSlices['recovery'] & {
     /** The blocks that this guardian was asked to reclaim for requested addresses, by `blockKey`. */
-    readonly handOuts: Map<string, HandOut>;
+    readonly blockReclaims: Map<string, BlockReclaim>;
     /** The members that an operator forgets here with `--now`, until that confirmation is published. */
-    readonly confirming: Map<
+    readonly pendingConfirmations: Map<
       MemberId,
       { readonly order: Order | undefined; readonly wasGone: boolean; isForgotten: boolean }
     >;
@@ -119,19 +119,19 @@ export interface Slices extends PublicSlices {
 }
 
 /** A public slice with fields that were released as optional, and that `createNode` always sets. */
-type Always<
+type WithRequired<
   Module extends keyof PublicSlices,
   Field extends keyof PublicSlices[Module],
 > = PublicSlices[Module] & Required<Pick<PublicSlices[Module], Field>>;
 
 /** The fields that were released as part of `NodeState`. Add new fields to `Slices` instead. */
 export interface PublicSlices {
-  /** The alarms and on-demand dials. Only `raise`, `lower`, `send` and `endCall` write them. */
+  /** The alarms and on-demand dials. Only `raise`, `lower`, `send` and `clearDial` write them. */
   readonly state: {
     /** The raised alarms, keyed by code and subject with a space between them. */
     readonly alarms: Map<string, Alarm>;
     /** Members that were dialled on demand and have not connected yet. Empty in a fully connected cluster. */
-    readonly called: Map<MemberId, Call>;
+    readonly called: Map<MemberId, PendingDial>;
   };
   readonly writes: {
     /** The pending writes, in order. */
@@ -281,8 +281,8 @@ export interface PublicSlices {
     arePeersStale: boolean;
   };
   readonly exchange: {
-    readonly demands: Map<string, Demand>;
-    readonly partners: Map<MemberId, Partner>;
+    readonly demands: Map<string, PoolDemand>;
+    readonly partners: Map<MemberId, GrantPartner>;
     /** The donors whose grants this node has deferred. A donor may stay listed after its last grant was accepted. */
     readonly waitingFrom: Set<MemberId>;
     /** True if this node has postponed requesting space or accepting a grant, because it cannot accept space yet. */
@@ -294,7 +294,7 @@ export interface PublicSlices {
   };
   readonly supply: {
     /** The state of the offline blocks. It is absent on a node that neither wants nor has any. */
-    offline?: Offline;
+    offline?: OfflineState;
     /** Pools in which an ADD found no free address, and no block has opened since. */
     readonly wanted: Set<string>;
     /** The exclusions of the latest waiting ADD, by pool. */
@@ -317,7 +317,7 @@ export interface PublicSlices {
     /** By pool: how many more blocks the waiting ADDs needed at their last request, if several. */
     readonly backlogs?: Map<string, { readonly blocks: number; readonly atMs: number }>;
     /** The searches for waiting containers' addresses, by pool and exclusions. */
-    readonly searches?: Map<string, Search>;
+    readonly searches?: Map<string, AddressSearch>;
     /** The small pools, each with the number of free addresses that this node keeps open by default. */
     readonly small?: Map<string, number>;
     /** Pools of which this node needs no block to be ready. */
@@ -332,7 +332,7 @@ export interface PublicSlices {
     readonly errands: Map<MemberId, ForwardedRequest>;
     nextRecovery: number;
     /** The final state of the departed members' registers that this node has had to read. */
-    readonly endedRegisters: Map<MemberId, EndedRegister>;
+    readonly endedRegisters: Map<MemberId, SealedRegister>;
     /** Each silent member's counters of accepted grants, as last read from its register. The counters only grow. */
     readonly accepted: Map<MemberId, Estate['in']>;
     /**
@@ -344,7 +344,7 @@ export interface PublicSlices {
   };
   readonly names: {
     /** The table of sticky names. It is absent unless a pool's addresses follow names between nodes. */
-    names?: Names;
+    names?: NameState;
   };
   readonly checkpoints: {
     /** The state of the work on checkpoints, which is created on first use. */
@@ -362,7 +362,7 @@ export interface PublicSlices {
     hasLeft: boolean;
   };
   readonly commit: {
-    inFlight: InFlight | undefined;
+    inFlight: InFlightWrite | undefined;
     nextWrite: number;
     /** When to propose the queued writes, if they wait for the rest of a batch. */
     proposeAtMs?: number | undefined;
@@ -376,14 +376,14 @@ export interface PublicSlices {
 }
 
 /** The fields of all slices in one object. Inference from a parameter turns their union into an intersection. */
-export type Joined<All> = {
+export type MergedSlices<All> = {
   [Module in keyof All]: (slice: All[Module]) => void;
 }[keyof All] extends (slice: infer Fields) => void
   ? Fields
   : never;
 
 /** A value in which nothing can be changed, at any depth. */
-export type ReadOnly<T> = T extends Value
+export type ReadOnly<T> = T extends LeafValue
   ? T
   : T extends ReadonlyMap<infer Key, infer Each>
     ? ReadonlyMap<Key, ReadOnly<Each>>
@@ -391,7 +391,7 @@ export type ReadOnly<T> = T extends Value
       ? ReadonlySet<Each>
       : { readonly [Key in keyof T]: ReadOnly<T[Key]> };
 
-type Value =
+type LeafValue =
   | string
   | number
   | bigint

@@ -15,11 +15,11 @@ import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
 import { completeTuning, type Piece, type Tuning } from '../contract/index.ts';
 import { noCensuses } from './cases.ts';
 import { noClones } from './copies.ts';
-import type { Demand, OwnRegister } from './parts.ts';
-import type { Joined, PublicSlices, ReadOnly, Slices } from './slices.ts';
+import type { OwnRegister, PoolDemand } from './parts.ts';
+import type { MergedSlices, PublicSlices, ReadOnly, Slices } from './slices.ts';
 
 /** The fields of a node's state that never change while it runs. */
-interface Fixed {
+interface FixedState {
   readonly member: MemberId;
   readonly network: NetworkId;
   readonly genesis: Genesis;
@@ -31,10 +31,10 @@ interface Fixed {
 }
 
 /** A node's state. Any code may read it; only the reducer's modules write it, each its own slice. */
-export interface NodeState extends Fixed, ReadOnly<Joined<PublicSlices>> {}
+export interface NodeState extends FixedState, ReadOnly<MergedSlices<PublicSlices>> {}
 
 /** A `NodeState` with its private fields. No public type may refer to it. */
-export interface State extends Fixed, ReadOnly<Joined<Slices>> {
+export interface State extends FixedState, ReadOnly<MergedSlices<Slices>> {
   /** The node's zone until its first `announce` input. */
   readonly startZone: string;
 }
@@ -43,7 +43,7 @@ export interface State extends Fixed, ReadOnly<Joined<Slices>> {
  * Casts a public `NodeState` to the type with its private fields. This is safe because every `NodeState` comes from
  * `createNode`, which sets them.
  */
-export function stateOf(state: NodeState): State {
+export function internalState(state: NodeState): State {
   return state as State;
 }
 
@@ -90,12 +90,12 @@ export function createNode(options: NodeOptions): NodeState {
     said: tuning ?? {},
     startZone: options.zone ?? '',
     store,
-    register: ownRegister(register),
+    register: initialRegister(register),
     ...initialGuarding(rules),
     recoveries: new Map(),
     errands: new Map(),
-    handOuts: new Map(),
-    confirming: new Map(),
+    blockReclaims: new Map(),
+    pendingConfirmations: new Map(),
     endedRegisters: new Map(),
     accepted: new Map(),
     seen: new Map(),
@@ -117,10 +117,10 @@ export function createNode(options: NodeOptions): NodeState {
     inFlight: undefined,
     nextWrite: 1,
     retryAtMs: undefined,
-    ...noBlocks(),
-    ...nothingTraded(genesis),
-    ...nobodyMet(),
-    ...smallCluster(),
+    ...initialBlocks(),
+    ...initialExchange(genesis),
+    ...initialContacts(),
+    ...initialPeering(),
     alarms: new Map(),
     called: new Map(),
     ...initialSupply(),
@@ -130,12 +130,12 @@ export function createNode(options: NodeOptions): NodeState {
   return state;
 }
 
-function noBlocks(): Slices['blocks'] {
+function initialBlocks(): Slices['blocks'] {
   return {
     blocks: new Map(),
     rests: new Map(),
     pinnedHoldDowns: new Map(),
-    extended: new Map(),
+    holdDownExtensions: new Map(),
     probesHoldDowns: false,
     held: new Map(),
     blockRequests: new Map(),
@@ -146,7 +146,7 @@ function noBlocks(): Slices['blocks'] {
 }
 
 /** Returns the initial state of the exchange module, before any request or grant. */
-function nothingTraded({ pools }: Genesis): Slices['exchange'] {
+function initialExchange({ pools }: Genesis): Slices['exchange'] {
   const demands = new Map(pools.map((pool) => [pool.name, newDemand()]));
   return {
     demands,
@@ -188,12 +188,12 @@ function initialGuarding(rules: Rules<Estate, Change> | undefined): Slices['guar
 }
 
 /** Returns the initial peering state, in which a node stays connected to all members. */
-function smallCluster(): Slices['peering'] {
+function initialPeering(): Slices['peering'] {
   return { stayConnectedTo: undefined, neighbours: [], renewAtMs: 0, arePeersStale: true };
 }
 
 /** The initial state of peers and replication, before any contact. */
-function nobodyMet(): Slices['members'] & Slices['replication'] {
+function initialContacts(): Slices['members'] & Slices['replication'] {
   return {
     announcement: undefined,
     syncAtMs: 0,
@@ -212,7 +212,7 @@ function nobodyMet(): Slices['members'] & Slices['replication'] {
   };
 }
 
-function ownRegister(value: Versioned): OwnRegister {
+function initialRegister(value: Versioned): OwnRegister {
   return {
     value,
     self: openSelf(value),
@@ -237,7 +237,7 @@ function ownRegister(value: Versioned): OwnRegister {
 }
 
 /** The state of a pool before any request for space. */
-export function newDemand(): Demand {
+export function newDemand(): PoolDemand {
   return {
     round: undefined,
     pausedUntilMs: 0,
@@ -249,12 +249,12 @@ export function newDemand(): Demand {
 }
 
 /** How long a count of waiting ADDs stays valid, in milliseconds. The agent repeats the count ten times a second. */
-const backlogMs = 1_000;
+const backlogLifetimeMs = 1_000;
 
 /** How many more blocks of a pool the waiting ADDs need: 1 unless the agent has counted more. */
-export function backlogOf({ backlogs }: State, pool: string, nowMs: number): number {
+export function backlogBlocks({ backlogs }: State, pool: string, nowMs: number): number {
   const backlog = backlogs.get(pool);
-  return backlog !== undefined && nowMs - backlog.atMs < backlogMs ? backlog.blocks : 1;
+  return backlog !== undefined && nowMs - backlog.atMs < backlogLifetimeMs ? backlog.blocks : 1;
 }
 
 /**
@@ -285,7 +285,7 @@ export function isLargeCluster({ stayConnectedTo }: Pick<NodeState, 'stayConnect
  * True while this node is certain what it owns, and so may open blocks of its reserve. That holds even after a wipe,
  * because no container has an address of a reserve block.
  */
-export function mayOpen({ booted, isInDoubt }: NodeState): boolean {
+export function mayOpenBlocks({ booted, isInDoubt }: NodeState): boolean {
   return booted && !isInDoubt;
 }
 
@@ -294,13 +294,14 @@ export function isOutsideZone(state: NodeState, name: string): boolean {
   const pool = state.pools.get(name);
   if (pool?.durable) return true;
   return (
-    pool !== undefined && !servesZone(pool, state.announcement?.zone ?? stateOf(state).startZone)
+    pool !== undefined &&
+    !servesZone(pool, state.announcement?.zone ?? internalState(state).startZone)
   );
 }
 
 /** True if this state directory knows that it is a clone. */
 export function isClone(state: NodeState): boolean {
-  return stateOf(state).clones.record.isClone === true;
+  return internalState(state).clones.record.isClone === true;
 }
 
 /** The estate that the register decided last. */
@@ -309,7 +310,7 @@ export function estateOf(state: NodeState): Estate {
 }
 
 /** The addresses of a pool that a migration keeps this node from allocating. */
-export function fencedIn(state: Pick<NodeState, 'fences'>, pool: string): readonly Prefix[] {
+export function fencedPrefixes(state: Pick<NodeState, 'fences'>, pool: string): readonly Prefix[] {
   return state.fences?.get(pool)?.fenced ?? [];
 }
 
@@ -317,12 +318,14 @@ export function fencedIn(state: Pick<NodeState, 'fences'>, pool: string): readon
  * The addresses of a pool that this node does not allocate although the pool allows them: fenced, or used by other
  * machines.
  */
-export function unusableIn(
+export function unusablePrefixes(
   state: Pick<NodeState, 'fences' | 'withheld'>,
   pool: string,
 ): readonly Prefix[] {
   const withheld = state.withheld?.get(pool);
-  return withheld === undefined ? fencedIn(state, pool) : [...fencedIn(state, pool), ...withheld];
+  return withheld === undefined
+    ? fencedPrefixes(state, pool)
+    : [...fencedPrefixes(state, pool), ...withheld];
 }
 
 /** Returns the offline blocks that are recorded on disk, or whose record is being written. */

@@ -6,7 +6,7 @@ import type { Alarm, BlockUsage, Effect, Env, Message } from '../contract/index.
 import { isClone, isLargeCluster, type NodeState, type State, sliceOf } from './state.ts';
 
 /** A message between this node's own proposers and acceptors, which is delivered before the step ends. */
-export type Local = Extract<Message, { type: 'register' | 'registerAnswer' }>;
+export type LocalMessage = Extract<Message, { type: 'register' | 'registerAnswer' }>;
 
 /**
  * An internal event, by which a module notifies higher layers without knowing them. `reducer/happenings.ts` lists the
@@ -38,14 +38,14 @@ export interface Turn {
   readonly state: State;
   readonly env: Env;
   readonly effects: Effect[];
-  readonly local: Local[];
+  readonly localMessages: LocalMessage[];
   /** Emits an internal event. All its handlers have run when this returns. */
-  readonly happens: (turn: Turn, event: InternalEvent) => void;
+  readonly emit: (turn: Turn, event: InternalEvent) => void;
 }
 
 /** Sends a register message to a member, which may be this node itself. */
-export function deliver(turn: Turn, to: string, message: Local): void {
-  if (to === turn.state.member) turn.local.push(message);
+export function deliver(turn: Turn, to: string, message: LocalMessage): void {
+  if (to === turn.state.member) turn.localMessages.push(message);
   else send(turn, to, message);
 }
 
@@ -55,7 +55,7 @@ export const dialExpiryHeartbeats = 10;
  * After this long without a message, a member that did not connect gets another attempt, since it may be back.
  * Milliseconds.
  */
-const callAgainMs = 30_000;
+const dialRetryMs = 30_000;
 
 /**
  * Emits the effect that sends a message. In a large cluster, a message to an unconnected member opens an on-demand
@@ -66,63 +66,69 @@ export function send(turn: Turn, to: string, message: Message): void {
   if (isClone(state)) return;
   if (isLargeCluster(state) && state.peers.get(to)?.connected !== true) {
     const lastMs = env.nowMs;
-    const before = state.called.get(to) ?? { sinceMs: lastMs, triedMs: lastMs, lastMs };
-    const isOver = lastMs - before.lastMs > dialExpiryHeartbeats * state.tuning.heartbeatMs;
-    const sinceMs = isOver ? lastMs : before.sinceMs;
-    const triedMs = isOver || isCallDue(turn, to) ? lastMs : before.triedMs;
+    const previous = state.called.get(to) ?? { sinceMs: lastMs, triedMs: lastMs, lastMs };
+    const isExpired = lastMs - previous.lastMs > dialExpiryHeartbeats * state.tuning.heartbeatMs;
+    const sinceMs = isExpired ? lastMs : previous.sinceMs;
+    const triedMs = isExpired || isRedialDue(turn, to) ? lastMs : previous.triedMs;
     sliceOf(state, 'state').called.set(to, { sinceMs, triedMs, lastMs });
   }
   const checkpoint = env.replica.checkpoint?.id;
-  const isStamped = checkpoint !== undefined && carriesCheckpointId(message);
+  const needsCheckpointId = checkpoint !== undefined && carriesCheckpointId(message);
   turn.effects.push({
     type: 'send',
     to,
-    message: isStamped ? { ...message, checkpoint: message.checkpoint ?? checkpoint } : message,
+    message: needsCheckpointId
+      ? { ...message, checkpoint: message.checkpoint ?? checkpoint }
+      : message,
   });
 }
 
-const stamped = ['hello', 'syncHash', 'syncVector', 'syncSlice', 'syncIds'] as const;
+const typesWithCheckpointId = ['hello', 'syncHash', 'syncVector', 'syncSlice', 'syncIds'] as const;
 
 /**
  * True for the messages that mean something only between peers with the same checkpoint. `send` adds its id to them.
  */
 export function carriesCheckpointId(
   message: Message,
-): message is Extract<Message, { type: (typeof stamped)[number] }> {
-  return (stamped as readonly string[]).includes(message.type);
+): message is Extract<Message, { type: (typeof typesWithCheckpointId)[number] }> {
+  return (typesWithCheckpointId as readonly string[]).includes(message.type);
 }
 
-/** True if this node has not dialled the member for `callAgainMs`, so the next message starts a new attempt. */
-export function isCallDue({ state, env }: Turn, member: MemberId): boolean {
+/** True if this node has not dialled the member for `dialRetryMs`, so the next message starts a new attempt. */
+export function isRedialDue({ state, env }: Turn, member: MemberId): boolean {
   const lastMs = state.called.get(member)?.lastMs ?? Number.NEGATIVE_INFINITY;
-  return env.nowMs - lastMs >= callAgainMs;
+  return env.nowMs - lastMs >= dialRetryMs;
 }
 
 /** Drops the record of an on-demand dial, because the member has connected or the dial is old. */
-export function endCall({ state }: Turn, member: MemberId): void {
+export function clearDial({ state }: Turn, member: MemberId): void {
   sliceOf(state, 'state').called.delete(member);
 }
 
 /** Raises an alarm, once for each code and subject. */
-export function raise(turn: Turn, subject: string, alarm: Alarm): void {
-  if (alarmOf(turn, alarm.code, subject) !== undefined) return;
+export function raiseAlarm(turn: Turn, subject: string, alarm: Alarm): void {
+  if (findAlarm(turn, alarm.code, subject) !== undefined) return;
   sliceOf(turn.state, 'state').alarms.set(alarmKey(alarm.code, subject), alarm);
   const reported = withLiveCount(turn.state, alarm);
   turn.effects.push({ type: 'event', event: { type: 'alarm', alarm: reported } });
 }
 
 /** The alarm of this code and subject, while it stands. */
-export function alarmOf({ state }: Turn, code: Alarm['code'], subject: string): Alarm | undefined {
+export function findAlarm(
+  { state }: Turn,
+  code: Alarm['code'],
+  subject: string,
+): Alarm | undefined {
   return state.alarms.get(alarmKey(code, subject));
 }
 
 /** Clears an alarm whose cause is gone. */
-export function lower({ state }: Turn, code: Alarm['code'], subject: string): void {
+export function clearAlarm({ state }: Turn, code: Alarm['code'], subject: string): void {
   sliceOf(state, 'state').alarms.delete(alarmKey(code, subject));
 }
 
 /** Clears all alarms of one code. */
-export function lowerAll({ state }: Turn, code: Alarm['code']): void {
+export function clearAlarms({ state }: Turn, code: Alarm['code']): void {
   const { alarms } = sliceOf(state, 'state');
   for (const [key, alarm] of alarms) if (alarm.code === code) alarms.delete(key);
 }
@@ -132,8 +138,8 @@ function alarmKey(code: Alarm['code'], subject: string): string {
 }
 
 /** Throws for a violated invariant, so that the node stops before it does harm. */
-export function broken(what: Refusal): never {
-  throw new Error(`invariant broken: ${what.code}: ${what.message}`);
+export function failInvariant(violation: Refusal): never {
+  throw new Error(`invariant broken: ${violation.code}: ${violation.message}`);
 }
 
 // This section appends the current number of addresses in use to the messages of some alarms.
@@ -148,10 +154,10 @@ export function withLiveCount(state: NodeState, alarm: Alarm): Alarm {
   const blocks = [...state.blocks.values()].filter(
     ({ phase }) => code !== 'strays' || phase === 'lost',
   );
-  const live = stillUsed(blocks, code === 'forgotten' || code === 'strays');
-  if (live === '') return alarm;
+  const inUseText = stillUsed(blocks, code === 'forgotten' || code === 'strays');
+  if (inUseText === '') return alarm;
   const inUse = blocks.reduce((sum, { used }) => sum + used, 0);
-  return { ...alarm, args: { ...alarm.args, inUse }, message: `${alarm.message}. ${live}` };
+  return { ...alarm, args: { ...alarm.args, inUse }, message: `${alarm.message}. ${inUseText}` };
 }
 
 /**
@@ -160,17 +166,19 @@ export function withLiveCount(state: NodeState, alarm: Alarm): Alarm {
  */
 export function stillUsed(blocks: Iterable<Pick<BlockUsage, 'used'>>, areLost: boolean): string {
   const counts = [...blocks].flatMap(({ used }) => (used > 0 ? [used] : []));
-  const live = counts.reduce((sum, each) => sum + each, 0);
-  const where = counts.length === 1 ? '(in 1 block)' : `(in ${counts.length} blocks)`;
-  if (live === 0) return '';
-  const what =
-    live === 1 ? '1 address is still in use here' : `${live} addresses are still in use here`;
-  const stop =
-    live === 1 ? ': stop its container immediately' : ': stop those containers immediately';
-  return `${what}${areLost ? stop : ''} ${where}`;
+  const usedCount = counts.reduce((sum, each) => sum + each, 0);
+  const blocksText = counts.length === 1 ? '(in 1 block)' : `(in ${counts.length} blocks)`;
+  if (usedCount === 0) return '';
+  const countText =
+    usedCount === 1
+      ? '1 address is still in use here'
+      : `${usedCount} addresses are still in use here`;
+  const adviceText =
+    usedCount === 1 ? ': stop its container immediately' : ': stop those containers immediately';
+  return `${countText}${areLost ? adviceText : ''} ${blocksText}`;
 }
 
-/** The brand of `Durable`, by which the compiler checks that a write is stored before its consequences. */
+/** The brand of `StoredProof`, by which the compiler checks that a write is stored before its consequences. */
 
 declare const isOnDisk: unique symbol;
 
@@ -178,6 +186,6 @@ declare const isOnDisk: unique symbol;
  * Proof that a write is on disk. Only the commit module creates one, for each `persisted`. Functions that need a
  * durable write take it as an argument, so no code can send or acknowledge a grant, boot, or open a block too early.
  */
-export interface Durable {
+export interface StoredProof {
   readonly [isOnDisk]: true;
 }

@@ -17,13 +17,13 @@ import {
   type NodeState,
   sliceOf,
   type Turn,
-  unusableIn,
+  unusablePrefixes,
 } from '../state/index.ts';
 import { pinnedBlocksOf } from './offlineUse.ts';
-import { helps } from './wishes.ts';
+import { hasUsableAddress } from './wishes.ts';
 
 /** Replaces the program's choice. A node that started without `chosenBlocks` ignores it. */
-export function onChosen({ state }: Turn, blocks: readonly Piece[]): void {
+export function onBlocksChosen({ state }: Turn, blocks: readonly Piece[]): void {
   const { offline } = sliceOf(state, 'supply');
   if (offline?.chosen !== undefined) offline.chosen = blocks;
 }
@@ -33,13 +33,13 @@ export function onChosen({ state }: Turn, blocks: readonly Piece[]): void {
  * an address that the pool keeps from allocation. The program's own allocator would not know of such an address.
  */
 export function ineligibleBlocks(state: NodeState, pool: Pool): readonly Cidr[] {
-  const book = bookPool(pool);
+  const poolLayout = bookPool(pool);
   const chosen = (state.offline?.chosen ?? []).filter((block) => block.pool === pool.name);
   const prefixes = [
     ...chosen.map(({ prefix }) => prefixOf(prefix)),
-    ...(book.excluded ?? []),
-    ...withheldSpans(book).flatMap(prefixesOf),
-    ...unusableIn(state, pool.name),
+    ...(poolLayout.excluded ?? []),
+    ...withheldSpans(poolLayout).flatMap(prefixesOf),
+    ...unusablePrefixes(state, pool.name),
   ];
   return mergePrefixes(
     prefixes.map((each) => enclosingPrefix(each, Math.min(each.length, pool.blockLength))),
@@ -51,11 +51,11 @@ export function eligibleBlock(state: NodeState, pool: Pool): Piece | undefined {
   const ineligible = ineligibleBlocks(state, pool).map(prefixOf);
   const block = [...state.blocks.values()]
     .filter((each) => each.pool === pool.name && each.phase === 'open')
-    .find(({ prefix }) => helps(pool, prefix, ineligible));
+    .find(({ prefix }) => hasUsableAddress(pool, prefix, ineligible));
   return block && { pool: block.pool, prefix: block.prefix };
 }
 
-const serving: ReadonlySet<BlockPhase | undefined> = new Set([
+const servingPhases: ReadonlySet<BlockPhase | undefined> = new Set([
   'found',
   'opening',
   'late',
@@ -63,8 +63,8 @@ const serving: ReadonlySet<BlockPhase | undefined> = new Set([
 ] as const);
 
 /** The chosen blocks that the program may use: they are pinned, and this start has opened them. */
-export function usableChosen(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
+export function usableChosenBlocks(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
   return pinnedBlocksOf(state, env).filter(({ pool, prefix }) =>
-    serving.has(state.blocks.get(blockKey(pool, prefix))?.phase),
+    servingPhases.has(state.blocks.get(blockKey(pool, prefix))?.phase),
   );
 }

@@ -5,7 +5,7 @@
  * Emits: the effect `persistOffline`.
  * Never: request space that its reserve can supply.
  */
-export { eligibleBlock, ineligibleBlocks, onChosen, usableChosen } from './chosen.ts';
+export { eligibleBlock, ineligibleBlocks, onBlocksChosen, usableChosenBlocks } from './chosen.ts';
 export { offlineCount } from './offlineCount.ts';
 export {
   onOfflineStored,
@@ -16,16 +16,16 @@ export {
   isCutOff,
   isServingOffline,
   offlineBlocksOf,
-  offlineTerm,
-  offlineUseDue,
+  offlineValidity,
   pinnedBlocksOf,
+  updateOfflineUse,
 } from './offlineUse.ts';
 export { usageEveryMs } from './pace.ts';
 export {
-  awaitedByPins,
+  advancePinning,
+  membersBlockingPins,
   onPins,
   onPinsStored,
-  pinsDue,
   pinsWakeMs,
   pollPinsSoon,
 } from './pinning.ts';
@@ -36,16 +36,16 @@ export {
   onSurveyAnswer,
   searchesWakeMs,
 } from './search.ts';
-export { smallPoolsDue } from './small.ts';
-export { isCrumbled, seek } from './sought.ts';
+export { updateSmallPools } from './small.ts';
+export { acquireBlock, isTooFragmented } from './sought.ts';
 export {
-  ensureAll,
+  ensureSupply,
+  onBlockWanted,
   onPublished,
   onUsage,
-  onWanted,
   onWiped,
   onWithdrawn,
-  withdrawDue,
+  withdrawIdleBlocks,
 } from './watermarks.ts';
 export { isCommitting } from './wishes.ts';
-export { zonesDue } from './zones.ts';
+export { shedOutOfZoneSpace } from './zones.ts';

@@ -2,19 +2,23 @@
 import { comparePrefix, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { minBatchSize } from '../exchange/index.ts';
-import type { Search, Survey } from '../state/index.ts';
+import type { AddressSearch, Survey } from '../state/index.ts';
 
 type Offer = Survey['offers'][number];
 
 /**
  * Sorts offers for a node that needs `count` blocks, the best last. Reserve blocks are best, because an unused open block
- * is its owner's supply of free addresses. The offers of `slow` donors are worst.
+ * is its owner's supply of free addresses. The offers of `slowDonors` donors are worst.
  *
  * A burst takes adjacent blocks from few donors, because each donor costs two register writes and each prefix a record.
  * If the reserves cannot cover the burst, it takes those donors' open blocks too.
  */
-export function sortOffers(offers: Offer[], slow: Search['slow'], count: number): void {
-  const cost = ({ donor, rank }: Offer): number => rank + (slow.has(donor) ? 2 : 0);
+export function sortOffers(
+  offers: Offer[],
+  slowDonors: AddressSearch['slow'],
+  count: number,
+): void {
+  const cost = ({ donor, rank }: Offer): number => rank + (slowDonors.has(donor) ? 2 : 0);
   offers.sort((a, b) => cost(b) - cost(a));
   if (count < minBatchSize) return;
   const reserve = offers.filter((each) => cost(each) < 1);

@@ -4,7 +4,7 @@
  * Guarantee: an automatically chosen ("fitted") number is never below the number of offline blocks recorded on disk,
  * apart from those that move for a fixed address. Static blocks do not count.
  */
-import { capacityOf, isStatic, stayingOffline } from '../blocks/index.ts';
+import { capacityOf, isStatic, retainedOfflineBlocks } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
 import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
 
@@ -12,7 +12,7 @@ import { blockKey, type NodeState, sliceOf } from '../state/index.ts';
  * A node automatically keeps at most this share of a pool's blocks as offline blocks, because it never grants them to
  * other nodes.
  */
-const largestShare = 1 / 8;
+const maxPoolShare = 1 / 8;
 /** In a pool with at most this many addresses, a node keeps no offline blocks automatically. */
 const smallPoolAddresses = 256;
 
@@ -26,7 +26,7 @@ export function offlineCount(state: NodeState, name: string): number {
   if (chosen) return chosen.filter((block) => block.pool === name).length;
   const pool = state.pools.get(name);
   if (!isFitted || pool === undefined) return count;
-  const offlineBlocks = stayingOffline(state).filter(
+  const offlineBlocks = retainedOfflineBlocks(state).filter(
     (block) => block.pool === name && !isStatic(state, block),
   );
   const { blocks, addresses } = capacityOf(pool);
@@ -35,7 +35,7 @@ export function offlineCount(state: NodeState, name: string): number {
     addresses <= smallPoolAddresses ||
     addresses <= blocks ||
     sliceOf(state, 'supply').small.has(name);
-  const limit = isSmall ? 0 : Math.min(count, Math.floor(blocks * largestShare));
+  const limit = isSmall ? 0 : Math.min(count, Math.floor(blocks * maxPoolShare));
   if (offlineBlocks.length >= limit) return Math.min(count, offlineBlocks.length);
   let freeAddresses = 0;
   for (const { prefix } of offlineBlocks) {
@@ -50,12 +50,12 @@ export function offlineCount(state: NodeState, name: string): number {
       freeAddresses -= Math.max(block.used, block.previous ?? 0);
   return (
     offlineBlocks.length +
-    (freeAddresses > 0 && !missesContainers(state, name, offlineBlocks) ? 0 : 1)
+    (freeAddresses > 0 && !hasContainerOutside(state, name, offlineBlocks) ? 0 : 1)
   );
 }
 
 /** True if a container runs outside the offline blocks, so that its address would not return after a boot without peers. */
-function missesContainers(
+function hasContainerOutside(
   state: NodeState,
   name: string,
   offlineBlocks: readonly Piece[],

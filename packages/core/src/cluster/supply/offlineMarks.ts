@@ -10,27 +10,33 @@
 import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { estateFor, hasDurable, isStatic, openAgain, stayingOffline } from '../blocks/index.ts';
+import {
+  hasDurableAddress,
+  isStatic,
+  reopenWithdrawn,
+  retainedOfflineBlocks,
+  usableEstate,
+} from '../blocks/index.ts';
 import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
 import { grantEarmarkedBlock } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
-import { isOnlyMoved } from '../register/index.ts';
+import { isOnlyMachineChanged } from '../register/index.ts';
 import {
   blockKey,
+  clearAlarm,
   estateOf,
   isOfflineBlock,
   isOutsideZone,
-  lower,
-  mayOpen,
+  mayOpenBlocks,
   type NodeState,
-  type Offline,
-  raise,
+  type OfflineState,
+  raiseAlarm,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
+import { queueIntent } from '../writes/index.ts';
 import { offlineCount } from './offlineCount.ts';
-import { pinnable } from './pinning.ts';
+import { pinnableBlocks } from './pinning.ts';
 
 /** The most static offline blocks of one pool. It leaves room for other blocks in a pin statement. */
 const maxStaticBlocks = 32;
@@ -39,7 +45,7 @@ const maxStaticBlocks = 32;
  * How often the timestamps in the stored record of offline blocks are renewed: every 5 minutes, or 20 times per
  * hold-down. Milliseconds.
  */
-function renewMs({ tuning }: NodeState): number {
+function renewIntervalMs({ tuning }: NodeState): number {
   return Math.min(300_000, Math.max(1_000, tuning.forgetRestMs / 20));
 }
 
@@ -50,12 +56,18 @@ export function startOffline({ state, env }: Turn, input: Extract<Input, { type:
   const { offlineBlocks: count = 0, offlineMarks: stored } = input;
   if (count === 0 && (stored?.blocks.length ?? 0) === 0) return;
   // Allow some slack, because after a reboot the hardware clock may lag behind the previous boot's system clock.
-  const earliestMs = (stored?.seenAtMs ?? 0) - renewMs(state);
-  const behind = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
-  const fitted = input.fitsOfflineBlocks ? { isFitted: true } : {};
+  const earliestMs = (stored?.seenAtMs ?? 0) - renewIntervalMs(state);
+  const clockFields = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
+  const fittedField = input.fitsOfflineBlocks ? { isFitted: true } : {};
   const chosen = input.chosenBlocks && { chosen: input.chosenBlocks };
-  const options = { ...fitted, ...chosen, ...(input.pinsBlocks && { pins: true }) };
-  sliceOf(state, 'supply').offline = { count, stored, withdrawn: new Map(), ...behind, ...options };
+  const options = { ...fittedField, ...chosen, ...(input.pinsBlocks && { pins: true }) };
+  sliceOf(state, 'supply').offline = {
+    count,
+    stored,
+    withdrawn: new Map(),
+    ...clockFields,
+    ...options,
+  };
 }
 
 /** Stores the record of offline blocks if it changed. Reopens or releases those that have left the run directory. */
@@ -67,8 +79,8 @@ export function updateOfflineRecord(turn: Turn): void {
   settleWithdrawn(turn, offline, next?.blocks ?? []);
   if (offline.writing !== undefined || env.nowMs < (offline.retryAtMs ?? 0)) return;
   offline.retryAtMs = undefined;
-  if (next === undefined || !isNews(state, offline.stored, next))
-    return lower(turn, 'storage', 'offline');
+  if (next === undefined || !needsWrite(state, offline.stored, next))
+    return clearAlarm(turn, 'storage', 'offline');
   offline.writing = next;
   turn.effects.push({ type: 'persistOffline', marks: next });
 }
@@ -81,103 +93,116 @@ export function onOfflineStored(turn: Turn, failure: string | undefined): void {
   if (failure === undefined) offline.stored = offline.writing;
   else {
     offline.retryAtMs = env.nowMs + state.tuning.persistRetryMs;
-    raise(turn, 'offline', alarm('storage', 'write-failed', { detail: failure }));
+    raiseAlarm(turn, 'offline', alarm('storage', 'write-failed', { detail: failure }));
   }
   offline.writing = undefined;
 }
 
 /** Returns a withdrawn block to the reserve, once it is no longer recorded as an offline block. */
-export function release(turn: Turn, block: Piece): void {
+export function releaseBlock(turn: Turn, block: Piece): void {
   // Reopen a block with durable addresses instead. That restores their claims, which the run directory has lost.
   // A leaving node keeps it withdrawn, to pass it on.
-  if (hasDurable(turn.state, block))
-    return turn.state.isLeaving ? undefined : openAgain(turn, block);
+  if (hasDurableAddress(turn.state, block))
+    return turn.state.isLeaving ? undefined : reopenWithdrawn(turn, block);
   const { pool, prefix } = block;
   if (isOfflineBlock(turn.state, pool, prefix))
     sliceOf(turn.state, 'supply').offline?.withdrawn.set(blockKey(pool, prefix), block);
-  else intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
+  else queueIntent(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
 }
 
 /**
  * Reopens or releases the offline blocks that have left the run directory. A block leaves after an operator has
  * accepted its loss in a wipe, if an earlier start had closed it, or to move. A reopened block is empty.
  */
-function settleWithdrawn(turn: Turn, { withdrawn }: Offline, retained: readonly Piece[]): void {
+function settleWithdrawn(
+  turn: Turn,
+  { withdrawn }: OfflineState,
+  retained: readonly Piece[],
+): void {
   const { state } = turn;
-  if (withdrawn.size === 0 || !mayOpen(state) || state.quarantined) return;
+  if (withdrawn.size === 0 || !mayOpenBlocks(state) || state.quarantined) return;
   for (const [key, block] of [...withdrawn]) {
     withdrawn.delete(key);
     if (state.blocks.get(key)?.phase !== 'withdrawn') continue;
     // A leaving node does not reopen the block, because it would withdraw it again at once. While such a node is cut
     // off, `retained` still lists its offline blocks.
-    if (!state.isLeaving && retained.some((each) => isSame(each, block))) openAgain(turn, block);
-    else release(turn, block);
+    if (!state.isLeaving && retained.some((each) => isSameBlock(each, block)))
+      reopenWithdrawn(turn, block);
+    else releaseBlock(turn, block);
     if (!isOfflineBlock(state, block.pool, block.prefix)) grantEarmarkedBlock(turn, block, true);
   }
 }
 
 /** The record of offline blocks that the disk should have now. */
-function nextOfflineRecord(turn: Turn, { stored }: Offline): OfflineMarks | undefined {
+function nextOfflineRecord(turn: Turn, { stored }: OfflineState): OfflineMarks | undefined {
   const { state, env } = turn;
   const { wallMs = 0 } = env;
   // An unconfirmed state directory opens no offline block, so a changed machine id need not void the record.
-  if ((state.isInDoubt && !isOnlyMoved(state)) || state.register.doubt !== undefined) {
+  if ((state.isInDoubt && !isOnlyMachineChanged(state)) || state.register.doubt !== undefined) {
     if (stored === undefined) return undefined;
     // Keep the pins after a suspension, because they hold even if this node was forgotten meanwhile.
     const { blocks, start, seenAtMs, pinned } = stored;
     return { blocks, start, seenAtMs, ...(pinned && !state.isInDoubt && { pinned }) };
   }
   if (!state.booted) return stored && { ...stored, seenAtMs: Math.max(stored.seenAtMs, wallMs) };
-  const blocks = state.isLeaving ? [] : choose(turn, stayingOffline(state));
+  const blocks = state.isLeaving ? [] : chooseOfflineBlocks(turn, retainedOfflineBlocks(state));
   const confirmed = env.wallMs === undefined ? {} : { confirmedAtMs: wallMs };
-  const pinned = pinnable(turn, blocks);
+  const pinned = pinnableBlocks(turn, blocks);
   const pins = pinned.length === 0 ? {} : { pinned };
   return { blocks, start: state.bootNonce, seenAtMs: wallMs, ...confirmed, ...pins };
 }
 
-function isNews(state: NodeState, stored: OfflineMarks | undefined, next: OfflineMarks): boolean {
+function needsWrite(
+  state: NodeState,
+  stored: OfflineMarks | undefined,
+  next: OfflineMarks,
+): boolean {
   const before = stored?.blocks ?? [];
   if (before.length !== next.blocks.length) return true;
   if (stored === undefined || before.length === 0) return false;
-  if (!next.blocks.every((block, at) => isSame(block, before[at]))) return true;
+  if (!next.blocks.every((block, index) => isSameBlock(block, before[index]))) return true;
   if (stored.start !== next.start || stored.pinned?.length !== next.pinned?.length) return true;
   if ((stored.confirmedAtMs === undefined) !== (next.confirmedAtMs === undefined)) return true;
-  return next.seenAtMs < stored.seenAtMs || next.seenAtMs - stored.seenAtMs >= renewMs(state);
+  return (
+    next.seenAtMs < stored.seenAtMs || next.seenAtMs - stored.seenAtMs >= renewIntervalMs(state)
+  );
 }
 
 /** Chooses the offline blocks of each pool: the current ones that still qualify, then other open blocks, those with containers first. */
-function choose(turn: Turn, recorded: readonly Piece[]): readonly Piece[] {
+function chooseOfflineBlocks(turn: Turn, recorded: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
   const estate = estateOf(state);
   const holdings = estate.holdings.filter(({ use }) => use === 'committed');
-  const owned = estateFor(turn, 'own', { ...estate, holdings });
+  const owned = usableEstate(turn, 'own', { ...estate, holdings });
   if (state.offline?.chosen)
     return state.offline.chosen.filter(
-      (block) => isOpenIn(owned, block) && isMarkable(turn, block),
+      (block) => isOpenIn(owned, block) && mayBeOfflineBlock(turn, block),
     );
   const retained = recorded.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
-  const ordinary = [...state.pools.keys()].flatMap((name) => {
+  const nonStaticBlocks = [...state.pools.keys()].flatMap((name) => {
     if (isOutsideZone(state, name)) return [];
     const count = offlineCount(state, name);
-    const ofPool = retained.filter((block) => block.pool === name && !isStatic(state, block));
-    if (ofPool.length >= count || isDraining(state)) return ofPool.slice(0, count);
+    const poolBlocks = retained.filter((block) => block.pool === name && !isStatic(state, block));
+    if (poolBlocks.length >= count || isDraining(state)) return poolBlocks.slice(0, count);
     const others = [...state.blocks.values()]
       .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
-      .filter((block) => isOpenIn(owned, block) && !ofPool.some((each) => isSame(each, block)))
+      .filter(
+        (block) => isOpenIn(owned, block) && !poolBlocks.some((each) => isSameBlock(each, block)),
+      )
       .sort(
         (a, b) => Math.sign(b.used) - Math.sign(a.used) || (b.previous ?? 0) - (a.previous ?? 0),
       )
       .map(({ pool, prefix }) => ({ pool, prefix }));
-    return [...ofPool, ...others].slice(0, count);
+    return [...poolBlocks, ...others].slice(0, count);
   });
-  const chosen = [...ordinary, ...chooseStatic(turn, recorded)];
+  const chosen = [...nonStaticBlocks, ...chooseStatic(turn, recorded)];
   if (!isDraining(state)) return chosen;
   // A draining node keeps only the offline blocks that containers still use.
   return chosen.filter(({ pool, prefix }) => state.blocks.get(blockKey(pool, prefix))?.used !== 0);
 }
 
 /** True if a block that the program has chosen may become an offline block, or stay one. */
-function isMarkable(turn: Turn, block: Piece): boolean {
+function mayBeOfflineBlock(turn: Turn, block: Piece): boolean {
   const { state } = turn;
   if (isOfflineBlock(state, block.pool, block.prefix)) return !isYielded(turn, block);
   return state.blocks.get(blockKey(block.pool, block.prefix))?.phase === 'open';
@@ -190,11 +215,11 @@ function chooseStatic(turn: Turn, recorded: readonly Piece[]): readonly Piece[] 
   if (count === 0 || !(isFitted || pins)) return [];
   const inUse = [...state.blocks.values()]
     .filter(({ phase, used, usable }) => phase === 'open' && used > 0 && usable === 0)
-    .filter((block) => !recorded.some((each) => isSame(each, block)))
+    .filter((block) => !recorded.some((each) => isSameBlock(each, block)))
     .map(({ pool, prefix }) => ({ pool, prefix }));
   const blocks = [...recorded, ...inUse]
     .filter((block) => isStatic(state, block) && !isYielded(turn, block))
-    .filter((block) => isOpenIn(estateFor(turn, 'openNamed'), block));
+    .filter((block) => isOpenIn(usableEstate(turn, 'openNamed'), block));
   // Skip sticky pools, because a VM's address must be able to move while it is in use.
   return [...state.pools.values()]
     .filter(({ name, disabled, stickyMs }) => !disabled && !stickyMs && !isOutsideZone(state, name))
@@ -215,7 +240,7 @@ function isYielded({ state, env }: Turn, { pool, prefix }: Piece): boolean {
 
 /** True if the estate lists this block as open. */
 export function isOpenIn({ holdings }: Estate, block: Piece): boolean {
-  return holdings.some((each) => each.use === 'committed' && isSame(each, block));
+  return holdings.some((each) => each.use === 'committed' && isSameBlock(each, block));
 }
 
 /** True while the pool has too few blocks that are, or can become, offline blocks. */
@@ -231,6 +256,6 @@ export function lacksOffline(state: NodeState, { name }: Pool): boolean {
 }
 
 /** True if both name the same block. */
-export function isSame(one: Piece, other: Piece | undefined): boolean {
+export function isSameBlock(one: Piece, other: Piece | undefined): boolean {
   return one.pool === other?.pool && one.prefix === other.prefix;
 }

@@ -6,12 +6,12 @@
  * confirmation never extends that time. Pinned blocks are exempt from the time limit, and need no clock.
  * A node that has pins opens no other block, so it may boot even after it was forgotten.
  */
-import { estateFor, isStatic, openUnconfirmed } from '../blocks/index.ts';
+import { isStatic, openUnconfirmed, usableEstate } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
 import {
   awaitsConfirmation,
   guardiansOf,
-  hasRival,
+  hasRecentCloneReport,
   isIsolated,
   isUnconfirmedCopy,
   storesRegisterAlone,
@@ -25,7 +25,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isOpenIn, isSame } from './offlineMarks.ts';
+import { isOpenIn, isSameBlock } from './offlineMarks.ts';
 
 /**
  * A start tries to reach its guardians for this long before it uses offline blocks. A forgotten node or a clone that
@@ -36,14 +36,17 @@ const offlineDelayMs = 5_000;
 const connectedOfflineDelayMs = 15_000;
 
 /** The end of offline allocation by the wall clock, or why there is none. */
-export type OfflineTerm =
+export type OfflineValidity =
   | { readonly state: 'valid' | 'expired'; readonly untilMs: number }
   /** The wall clock went back, so the node cannot tell how long ago its guardians last confirmed what it owns. */
   | { readonly state: 'clock-behind'; readonly seenAtMs: number }
   | { readonly state: 'unconfirmed' };
 
 /** Returns until when the stored record of offline blocks allows allocation, or why it allows none. */
-export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>): OfflineTerm {
+export function offlineValidity(
+  state: NodeState,
+  env: Pick<Env, 'wallMs' | 'nowMs'>,
+): OfflineValidity {
   if (isUnconfirmedCopy(state)) return { state: 'unconfirmed' };
   const { wallMs, nowMs } = env;
   const { confirmedAtMs, seenAtMs = 0, start } = state.offline?.stored ?? {};
@@ -57,8 +60,8 @@ export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>
   // Judge the wall clock by the startup time that it implies. A clock that was unset at boot must be corrected, and
   // must not gain trust just by running long enough.
   const startMs = wallMs - (nowMs - state.startedAtMs);
-  const isUnset = !state.booted && startMs < (state.offline?.earliestStartMs ?? startMs);
-  if (wallMs < seenAtMs || isUnset) return { state: 'clock-behind', seenAtMs };
+  const isClockUnset = !state.booted && startMs < (state.offline?.earliestStartMs ?? startMs);
+  if (wallMs < seenAtMs || isClockUnset) return { state: 'clock-behind', seenAtMs };
   const untilMs = confirmedAtMs + state.tuning.forgetRestMs / 2;
   return { state: wallMs < untilMs ? 'valid' : 'expired', untilMs };
 }
@@ -67,14 +70,14 @@ export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>
 export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
   const { stored, chosen, count = 0 } = state.offline ?? {};
   if (stored === undefined || count === 0 || state.isLeaving) return [];
-  const owned = estateFor({ state, env }, 'own');
+  const owned = usableEstate({ state, env }, 'own');
   const blocks = stored.blocks.filter((block) => isOpenIn(owned, block));
-  if (chosen) return blocks.filter((block) => chosen.some((each) => isSame(each, block)));
-  const served = [...state.pools.keys()].filter((name) => !isOutsideZone(state, name));
-  return served.flatMap((name) => {
-    const ofPool = blocks.filter(({ pool }) => pool === name);
-    const ordinary = ofPool.filter((block) => !isStatic(state, block)).slice(0, count);
-    return [...ordinary, ...ofPool.filter((block) => isStatic(state, block))];
+  if (chosen) return blocks.filter((block) => chosen.some((each) => isSameBlock(each, block)));
+  const servedPools = [...state.pools.keys()].filter((name) => !isOutsideZone(state, name));
+  return servedPools.flatMap((name) => {
+    const poolBlocks = blocks.filter(({ pool }) => pool === name);
+    const nonStaticBlocks = poolBlocks.filter((block) => !isStatic(state, block)).slice(0, count);
+    return [...nonStaticBlocks, ...poolBlocks.filter((block) => isStatic(state, block))];
   });
 }
 
@@ -87,11 +90,13 @@ export function pinnedBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): rea
   const { pinned } = stored ?? {};
   if (!pins || pinned === undefined) return [];
   if (state.isInDoubt || isIsolated(state) || isUnconfirmedCopy(state)) return [];
-  return offlineBlocksOf(state, env).filter((block) => pinned.some((each) => isSame(each, block)));
+  return offlineBlocksOf(state, env).filter((block) =>
+    pinned.some((each) => isSameBlock(each, block)),
+  );
 }
 
 /** Opens the offline blocks, and decides until when plugins may use them. */
-export function offlineUseDue(turn: Turn): void {
+export function updateOfflineUse(turn: Turn): void {
   const { state, env } = turn;
   const { offline } = sliceOf(state, 'supply');
   if (offline === undefined) return;
@@ -102,11 +107,11 @@ export function offlineUseDue(turn: Turn): void {
     if (offline.hasOpenedPins) offline.hasOpenedPins = false;
     return;
   }
-  const term = offlineTerm(state, env);
+  const validity = offlineValidity(state, env);
   const waitMs = isCutOff(state) ? offlineDelayMs : connectedOfflineDelayMs;
   const hasWaited = env.nowMs - (offline.cutOffSinceMs ?? env.nowMs) >= waitMs;
-  if (hasWaited && term.state === 'valid' && openOfflineBlocks(turn))
-    offline.untilMs = term.untilMs;
+  if (hasWaited && validity.state === 'valid' && openOfflineBlocks(turn))
+    offline.untilMs = validity.untilMs;
   else if (offline.untilMs !== undefined) offline.untilMs = 0;
   if (offline.pins && (hasWaited || offline.hasOpenedPins))
     offline.hasOpenedPins = openPinned(turn);
@@ -128,7 +133,7 @@ function openPinned(turn: Turn): boolean {
  */
 function isContested(turn: Turn): boolean {
   const { state } = turn;
-  if (state.clones.isGreeted !== true || hasRival(turn)) return true;
+  if (state.clones.hasReceivedHello !== true || hasRecentCloneReport(turn)) return true;
   return state.register.doubtedBy.size > 0 || awaitsConfirmation(state) || isSetOutdated(state);
 }
 
@@ -150,14 +155,14 @@ function openOfflineBlocks(turn: Turn): boolean {
   const { state, env } = turn;
   const { pinned } = state.offline?.stored ?? {};
   const blocks = offlineBlocksOf(state, env).filter(
-    (block) => pinned === undefined || pinned.some((each) => isSame(each, block)),
+    (block) => pinned === undefined || pinned.some((each) => isSameBlock(each, block)),
   );
   const keys = new Set(blocks.map(({ pool, prefix }) => blockKey(pool, prefix)));
-  const found = (): readonly string[] =>
+  const foundKeys = (): readonly string[] =>
     [...state.blocks].flatMap(([key, { phase }]) => (phase === 'found' ? [key] : []));
-  if (!found().every((key) => keys.has(key))) return false;
+  if (!foundKeys().every((key) => keys.has(key))) return false;
   if (!state.quarantined) for (const block of blocks) openUnconfirmed(turn, block);
-  return found().length > 0;
+  return foundKeys().length > 0;
 }
 
 /** True while plugins allocate from offline blocks without a confirmation. */

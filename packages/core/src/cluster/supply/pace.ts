@@ -1,7 +1,7 @@
 /**
  * Estimates a pool's allocation rate on this node, and how many free addresses it calls for.
  *
- * Invariant: `level` is about the number of allocations within the last `leadMs`; `headroom` is the highest level so
+ * Invariant: `level` is about the number of allocations within the last `leadTimeMs`; `headroom` is the highest level so
  * far, halved every `halfLifeMs`. So a steady r allocations a second call for r times the lead time, and a burst of n
  * calls for another n, for some minutes.
  */
@@ -14,29 +14,29 @@ export const halfLifeMs = 300_000;
 export const usageEveryMs = 1_000;
 
 /** How long a killed or upgraded agent is usually down. Plugins must allocate from open blocks meanwhile. */
-const backAfterMs = 30_000;
+const agentDowntimeMs = 30_000;
 
 /**
  * Returns how long the free addresses in open blocks must last at the current allocation rate. They must outlast an
  * agent restart. They must also last until a new block arrives, even if the usage report is stale and two donors time
  * out.
  */
-export function leadMs({ requestTimeoutMs }: Pick<Tuning, 'requestTimeoutMs'>): number {
-  return Math.max(backAfterMs, usageEveryMs + 2 * requestTimeoutMs);
+export function leadTimeMs({ requestTimeoutMs }: Pick<Tuning, 'requestTimeoutMs'>): number {
+  return Math.max(agentDowntimeMs, usageEveryMs + 2 * requestTimeoutMs);
 }
 
 /**
- * Adds `taken` new allocations to the estimate of the allocation rate. Earlier allocations decay exponentially, with a
- * time constant of `lead` milliseconds.
+ * Adds `allocations` new allocations to the estimate of the allocation rate. Earlier allocations decay exponentially, with a
+ * time constant of `decayMs` milliseconds.
  */
-export function quicken(
+export function addAllocations(
   rate: AllocationRate,
-  taken: number,
+  allocations: number,
   nowMs: number,
-  lead: number,
+  decayMs: number,
 ): AllocationRate {
-  const passedMs = Math.max(0, nowMs - rate.atMs);
-  const level = rate.level * Math.exp(-passedMs / lead) + taken;
+  const elapsedMs = Math.max(0, nowMs - rate.atMs);
+  const level = rate.level * Math.exp(-elapsedMs / decayMs) + allocations;
   return { level, headroom: Math.max(headroomAt(rate, nowMs), level), atMs: nowMs };
 }
 

@@ -10,20 +10,20 @@ import type { MemberId } from '../../crypto/types.ts';
 import { pinLevel } from '../../membership/levels.ts';
 import { isPinStatement, maxPins, signPins } from '../../membership/pins.ts';
 import type { Message, Piece } from '../contract/index.ts';
-import { isInReach, type Knowledge } from '../members/index.ts';
+import { mayBeReachable, type NodeContext } from '../members/index.ts';
 import { guardiansOf } from '../register/index.ts';
 import { requestDiff } from '../replication/index.ts';
 import {
   blockKey,
+  internalState,
   isLargeCluster,
-  mayOpen,
+  mayOpenBlocks,
   type NodeState,
   send,
   sliceOf,
-  stateOf,
   type Turn,
 } from '../state/index.ts';
-import { intend, isEntryOnItsWay } from '../writes/index.ts';
+import { isEntryPending, queueIntent } from '../writes/index.ts';
 
 /** The first pause between two rounds of the poll. It doubles up to one heartbeat. Milliseconds. */
 const firstPauseMs = 250;
@@ -33,7 +33,7 @@ const maxConcurrentPolls = 16;
 const keyOf = ({ pool, prefix }: Piece): string => blockKey(pool, prefix);
 
 /** The members that could become an heir. That includes one that has not announced itself, because it may have synced. */
-function possibleHeirs({ env }: Knowledge): readonly MemberId[] {
+function possibleHeirs({ env }: NodeContext): readonly MemberId[] {
   const { admissions, registers } = env.replica;
   return admissions.members().filter((member) => !registers.isGone(member));
 }
@@ -43,7 +43,7 @@ function hashOf(members: readonly MemberId[]): string {
 }
 
 /** The other members whose agents would not keep a pinned block unused. */
-function tooOld(node: Knowledge): readonly MemberId[] {
+function membersWithoutPinSupport(node: NodeContext): readonly MemberId[] {
   const { levels, members } = node.env.replica;
   // Chosen blocks wait for no single member, so not for the level of one that has never started either.
   const heirs = possibleHeirs(node).filter(
@@ -53,46 +53,46 @@ function tooOld(node: Knowledge): readonly MemberId[] {
 }
 
 /** The blocks that this node's statement should list: first those that its disk pins, then its other offline blocks. */
-function blocksToState({ offline }: NodeState): readonly Piece[] {
+function blocksToPin({ offline }: NodeState): readonly Piece[] {
   const { stored, writing, pins } = offline ?? {};
   const wanted = pins ? (stored?.blocks ?? []) : [];
   const all = [...(stored?.pinned ?? []), ...(writing?.pinned ?? []), ...wanted];
   return [...new Map(all.map((block) => [keyOf(block), block])).values()].slice(0, maxPins);
 }
 
-function isWithin(some: readonly Piece[], all: readonly Piece[]): boolean {
+function isSubset(subset: readonly Piece[], all: readonly Piece[]): boolean {
   const keys = new Set(all.map(keyOf));
-  return some.every((block) => keys.has(keyOf(block)));
+  return subset.every((block) => keys.has(keyOf(block)));
 }
 
-function isStating(state: NodeState): boolean {
-  return isEntryOnItsWay(state, (entry) => entry.type === 'register' && isPinStatement(entry));
+function isPublishingPins(state: NodeState): boolean {
+  return isEntryPending(state, (entry) => entry.type === 'register' && isPinStatement(entry));
 }
 
 /** Publishes this node's pin statement if it is outdated, and otherwise continues the poll. Called in every step. */
-export function pinsDue(turn: Turn): void {
+export function advancePinning(turn: Turn): void {
   const { state, env } = turn;
-  const own = sliceOf(state, 'supply');
+  const slice = sliceOf(state, 'supply');
   const latest = env.replica.pins?.of(state.member);
-  const stated = latest?.blocks ?? [];
-  if (!state.offline?.pins && stated.length === 0) return;
-  const before = own.pinPoll;
-  own.pinPoll = undefined;
-  if (!mayOpen(state) || isStating(state)) return;
-  const blocks = blocksToState(state);
-  if (!isWithin(stated, blocks) || !isWithin(blocks, stated)) {
-    if (latest === undefined && tooOld(turn).length > 0) return;
-    intend(turn, {
+  const publishedPins = latest?.blocks ?? [];
+  if (!state.offline?.pins && publishedPins.length === 0) return;
+  const previousPoll = slice.pinPoll;
+  slice.pinPoll = undefined;
+  if (!mayOpenBlocks(state) || isPublishingPins(state)) return;
+  const blocks = blocksToPin(state);
+  if (!isSubset(publishedPins, blocks) || !isSubset(blocks, publishedPins)) {
+    if (latest === undefined && membersWithoutPinSupport(turn).length > 0) return;
+    queueIntent(turn, {
       kind: 'publish',
       entries: [signPins(env.signer, state.network, latest, blocks)],
     });
     return;
   }
-  if (latest === undefined || isWithin(stated, state.offline?.stored?.pinned ?? [])) return;
+  if (latest === undefined || isSubset(publishedPins, state.offline?.stored?.pinned ?? [])) return;
   const { id } = latest;
-  own.pinPoll =
-    before?.id === id
-      ? before
+  slice.pinPoll =
+    previousPoll?.id === id
+      ? previousPoll
       : { id, storedBy: new Set(), isComplete: false, askAtMs: env.nowMs, pauseMs: firstPauseMs };
   pollIfDue(turn);
 }
@@ -101,22 +101,22 @@ function pollIfDue(turn: Turn): void {
   const { state, env } = turn;
   const poll = sliceOf(state, 'supply').pinPoll;
   if (poll === undefined || poll.isComplete || env.nowMs < poll.askAtMs) return;
-  const awaited = awaitedByPins(turn);
+  const awaited = membersBlockingPins(turn);
   poll.isComplete = awaited.length === 0;
   poll.askAtMs = env.nowMs + poll.pauseMs;
   poll.pauseMs = Math.min(2 * poll.pauseMs, state.tuning.heartbeatMs);
   const question = { type: 'pins', id: poll.id, members: hashOf(possibleHeirs(turn)) } as const;
-  const reachable = awaited.filter((member) => isInReach(turn, member));
+  const reachable = awaited.filter((member) => mayBeReachable(turn, member));
   for (const member of isLargeCluster(state) ? reachable.slice(0, maxConcurrentPolls) : reachable)
     send(turn, member, question);
 }
 
 /** The members that keep this node from pinning its offline blocks: they have not stored the pins, or are too old. */
-export function awaitedByPins(node: Knowledge): readonly MemberId[] {
-  const { member, pinPoll, offline } = stateOf(node.state);
-  if (!offline?.pins || blocksToState(node.state).length === 0) return [];
+export function membersBlockingPins(node: NodeContext): readonly MemberId[] {
+  const { member, pinPoll, offline } = internalState(node.state);
+  if (!offline?.pins || blocksToPin(node.state).length === 0) return [];
   if (node.env.replica.pins?.of(member) === undefined)
-    return tooOld(node).filter((each) => each !== member);
+    return membersWithoutPinSupport(node).filter((each) => each !== member);
   if (pinPoll === undefined || pinPoll.isComplete) return [];
   if (offline.chosen && isGuardianQuorum(node.state, pinPoll.storedBy)) return [];
   return possibleHeirs(node).filter((each) => each !== member && !pinPoll.storedBy.has(each));
@@ -139,7 +139,7 @@ export function pollPinsSoon({ state, env }: Turn): void {
 
 /** When the poll next has work to do, in monotonic milliseconds. */
 export function pinsWakeMs(state: NodeState): number {
-  const { pinPoll } = stateOf(state);
+  const { pinPoll } = internalState(state);
   return pinPoll?.isComplete === false ? pinPoll.askAtMs : Number.POSITIVE_INFINITY;
 }
 
@@ -160,14 +160,18 @@ export function onPinsStored(turn: Turn, from: MemberId, id: string): void {
   const poll = sliceOf(turn.state, 'supply').pinPoll;
   if (poll?.id !== id || poll.storedBy.has(from)) return;
   poll.storedBy.add(from);
-  poll.isComplete ||= awaitedByPins(turn).length === 0;
+  poll.isComplete ||= membersBlockingPins(turn).length === 0;
   pollPinsSoon(turn);
 }
 
-/** Those of `blocks` that the disk may record as pinned. Call it after `pinsDue`. */
-export function pinnable({ state, env }: Turn, blocks: readonly Piece[]): readonly Piece[] {
+/** Those of `blocks` that the disk may record as pinned. Call it after `advancePinning`. */
+export function pinnableBlocks({ state, env }: Turn, blocks: readonly Piece[]): readonly Piece[] {
   if (!state.offline?.pins) return [];
-  const stated = state.pinPoll?.isComplete ? env.replica.pins?.of(state.member)?.blocks : undefined;
-  const keys = new Set([...(state.offline.stored?.pinned ?? []), ...(stated ?? [])].map(keyOf));
+  const publishedPins = state.pinPoll?.isComplete
+    ? env.replica.pins?.of(state.member)?.blocks
+    : undefined;
+  const keys = new Set(
+    [...(state.offline.stored?.pinned ?? []), ...(publishedPins ?? [])].map(keyOf),
+  );
   return blocks.filter((block) => keys.has(keyOf(block)));
 }

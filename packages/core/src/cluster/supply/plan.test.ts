@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../../address/index.ts';
 import type { Fence } from '../../fence/index.ts';
 import { pool } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
+import { bootedNode } from '../reducer/testNode.ts';
 import type { State } from '../state/index.ts';
 import { planSupply } from './plan.ts';
 
-const node = running({ tuning: { reserveBlocks: 1 } });
+const node = bootedNode({ tuning: { reserveBlocks: 1 } });
 const { nowMs } = node.clock;
 
 /** The plan of a node with one empty open block, this reserve, and these changes to its state. */
@@ -63,8 +63,8 @@ describe('the supply plan', () => {
     const parts: Partial<Fence> = { state: 'open', fenced: [prefixOf(fourBlocks)] };
     const fence = parts as Fence;
     const state = { ...waiting, fences: ofPool(fence) };
-    const named = { kind: 'unfenced', fence };
-    expect(plan([block], state)).toEqual({ open: [], named, request: 'none' });
+    const specificRequest = { kind: 'unfenced', fence };
+    expect(plan([block], state)).toEqual({ open: [], specificRequest, request: 'none' });
     expect(plan([block], { ...state, blocks: new Map() }).open).toEqual([block]);
   });
 
@@ -85,8 +85,12 @@ describe('the supply plan', () => {
   });
 
   it('6: a node whose reserve is excluded requests a specific block, and other space too unless it owns half of the pool', () => {
-    const named = { kind: 'confined', hasReserve: true };
-    expect(plan([block], waiting, [block])).toEqual({ open: [], named, request: 'urgent' });
-    expect(plan([half], waiting, [half])).toEqual({ open: [], named, request: 'none' });
+    const specificRequest = { kind: 'confined', hasReserve: true };
+    expect(plan([block], waiting, [block])).toEqual({
+      open: [],
+      specificRequest,
+      request: 'urgent',
+    });
+    expect(plan([half], waiting, [half])).toEqual({ open: [], specificRequest, request: 'none' });
   });
 });

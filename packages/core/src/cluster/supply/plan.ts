@@ -18,17 +18,24 @@ import type { Cidr, Prefix } from '../../address/types.ts';
 import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
 import type { Fence } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { freeCommitted, hasOpen } from '../blocks/index.ts';
-import { blocksFor, isOutOfReserve } from '../exchange/index.ts';
+import { countFreeAddresses, hasOpenOrOpening } from '../blocks/index.ts';
+import { isOutOfReserve, pickReserveBlocks } from '../exchange/index.ts';
 import { isDraining } from '../members/index.ts';
-import { fencedIn, idleRate, type State, watermarksOf } from '../state/index.ts';
+import { fencedPrefixes, idleRate, type State, watermarksOf } from '../state/index.ts';
 import { lacksOffline } from './offlineMarks.ts';
 import { lowWatermark } from './pace.ts';
 import { isSearching } from './search.ts';
-import { batchOf, blocksWith, hasPlenty, isConfined, maxBlocksAtOnce, pickFor } from './wishes.ts';
+import {
+  batchSize,
+  blocksNeeded,
+  excludesMostBlocks,
+  hasHalfPoolInReserve,
+  maxBlocksAtOnce,
+  pickUsableBlock,
+} from './wishes.ts';
 
 /** The inputs from which `planSupply` decides whether to open blocks or request space. */
-export interface Supply {
+export interface SupplyContext {
   readonly state: State;
   readonly pool: Pool;
   readonly nowMs: number;
@@ -42,7 +49,7 @@ export interface Supply {
 interface Plan {
   readonly open: readonly Cidr[];
   /** If set, the node requests one specific block. See `sought.ts`. */
-  readonly named?:
+  readonly specificRequest?:
     | { readonly kind: 'unfenced'; readonly fence: Fence }
     | { readonly kind: 'confined'; readonly hasReserve: boolean };
   /**
@@ -53,23 +60,23 @@ interface Plan {
 }
 
 /** How much the node needs another block. */
-interface Need {
+interface BlockNeed {
   /** An ADD waits, no block is open, or the free addresses are below `lowFree` while the pool has reserve. */
   readonly isShort: boolean;
   /** A block should be opened if the reserve has one. */
-  readonly isDue: boolean;
+  readonly shouldOpen: boolean;
   /** How many more free addresses the node needs to reach `lowWatermark`. */
-  readonly lacking: number;
+  readonly shortfall: number;
   readonly hasFewFree: boolean;
   readonly needsOffline: boolean;
 }
 
 /** Decides which blocks of one pool this node should open, and what space it should request from other members. */
-export function planSupply(supply: Supply): Plan {
+export function planSupply(supply: SupplyContext): Plan {
   const { state, pool, spare, excluded } = supply;
-  const need = needOf(supply);
+  const need = assessNeed(supply);
   const first = nextBlock(supply, need);
-  const open = first === undefined ? [] : batchFrom(supply, need, first);
+  const open = first === undefined ? [] : blocksToOpen(supply, need, first);
   if (state.quarantined) return { open, request: 'wait' };
 
   const reserve = reserveBlocks(spare.holdings, pool.name, pool.blockLength);
@@ -77,93 +84,101 @@ export function planSupply(supply: Supply): Plan {
   if (!need.isShort || open.length > 0) return { open, request };
 
   const fence = state.fences.get(pool.name);
-  if (fence?.state === 'open' && hasOpen(state, pool))
-    return { open, named: { kind: 'unfenced', fence }, request };
+  if (fence?.state === 'open' && hasOpenOrOpening(state, pool))
+    return { open, specificRequest: { kind: 'unfenced', fence }, request };
 
   const hasReserve = reserve > 0;
-  if (isLeftToSurvey(supply, hasReserve)) return { open, request };
+  if (reliesOnSurvey(supply, hasReserve)) return { open, request };
   if (excluded.length === 0) return { open, request: 'urgent' };
 
-  const named = { kind: 'confined', hasReserve } as const;
-  return { open, named, request: hasPlenty(spare, pool) ? request : 'urgent' };
+  const specificRequest = { kind: 'confined', hasReserve } as const;
+  return { open, specificRequest, request: hasHalfPoolInReserve(spare, pool) ? request : 'urgent' };
 }
 
 /**
  * Determines how much the node needs another block. While the pool is out of reserve, a node opens no block ahead of
  * need.
  */
-function needOf({ state, pool, nowMs }: Supply): Need {
-  const free = freeCommitted(state, pool);
+function assessNeed({ state, pool, nowMs }: SupplyContext): BlockNeed {
+  const free = countFreeAddresses(state, pool);
   const watermarks = watermarksOf(state, pool);
   const mayOpenAhead = !isOutOfReserve(state, pool.name, nowMs) && !isDraining(state);
   const hasFewFree = free < watermarks.lowFree;
-  const isNeeded = state.wanted.has(pool.name) || !hasOpen(state, pool);
+  const isNeeded = state.wanted.has(pool.name) || !hasOpenOrOpening(state, pool);
   const isShort = isNeeded || (mayOpenAhead && hasFewFree);
   const threshold = lowWatermark(state.paces.get(pool.name) ?? idleRate, watermarks, nowMs);
-  const lacking = mayOpenAhead ? threshold - free : 0;
+  const shortfall = mayOpenAhead ? threshold - free : 0;
   const needsOffline = mayOpenAhead && lacksOffline(state, pool);
   return {
     isShort,
-    isDue: isShort || lacking > 0 || needsOffline,
-    lacking,
+    shouldOpen: isShort || shortfall > 0 || needsOffline,
+    shortfall,
     hasFewFree,
     needsOffline,
   };
 }
 
 /** The block to open next, if any. */
-function nextBlock({ state, pool, spare, excluded }: Supply, need: Need): Cidr | undefined {
-  const fenced = fencedIn(state, pool.name);
-  let block = need.isDue ? pickFor(spare, pool, [...excluded, ...fenced]) : undefined;
+function nextBlock(
+  { state, pool, spare, excluded }: SupplyContext,
+  need: BlockNeed,
+): Cidr | undefined {
+  const fenced = fencedPrefixes(state, pool.name);
+  let block = need.shouldOpen ? pickUsableBlock(spare, pool, [...excluded, ...fenced]) : undefined;
   // If few addresses are free, open even a block that the waiting ADD cannot use, because it serves other containers.
-  if (excluded.length > 0 && need.hasFewFree) block ??= pickFor(spare, pool, fenced);
-  if (block !== undefined || fenced.length === 0 || hasOpen(state, pool)) return block;
+  if (excluded.length > 0 && need.hasFewFree) block ??= pickUsableBlock(spare, pool, fenced);
+  if (block !== undefined || fenced.length === 0 || hasOpenOrOpening(state, pool)) return block;
   // Open a fenced block, because a node without any block is not ready. Prefer a block that no other node needs.
   const { othersOwn = [] } = state.fences.get(pool.name) ?? {};
-  return pickFor(spare, pool, othersOwn) ?? pickCommit(spare, pool);
+  return pickUsableBlock(spare, pool, othersOwn) ?? pickCommit(spare, pool);
 }
 
 /**
  * Picks the blocks to open in one register write. If no address is free, it picks enough for the waiting ADDs.
  * Otherwise it picks enough to restore the wanted number of free addresses.
  */
-function batchFrom(
-  { state, pool, nowMs, spare, excluded }: Supply,
-  need: Need,
+function blocksToOpen(
+  { state, pool, nowMs, spare, excluded }: SupplyContext,
+  need: BlockNeed,
   first: Cidr,
 ): readonly Cidr[] {
-  const isExhausted = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
+  const isExhausted = state.wanted.has(pool.name) || countFreeAddresses(state, pool) === 0;
   // In a small pool, open one spare block at a time, because the wanted number of free addresses falls as this node
   // learns of more members.
   const maxBlocks = state.small.has(pool.name) ? 1 : maxBlocksAtOnce;
   const count = isExhausted
-    ? batchOf(state, pool, nowMs)
-    : Math.min(maxBlocks, blocksWith(pool, need.lacking));
+    ? batchSize(state, pool, nowMs)
+    : Math.min(maxBlocks, blocksNeeded(pool, need.shortfall));
   if (count <= 1) return [first];
-  const unusable = [...excluded, ...fencedIn(state, pool.name)];
-  return [...new Set([first, ...blocksFor(spare, pool, unusable, count)])];
+  const unusable = [...excluded, ...fencedPrefixes(state, pool.name)];
+  return [...new Set([first, ...pickReserveBlocks(spare, pool, unusable, count)])];
 }
 
 /**
  * True if the node should request space for its reserve. `reserve` counts the spare blocks, of which `opened` are about
  * to be opened.
  */
-function needsRefill(supply: Supply, need: Need, reserve: number, opened: number): boolean {
+function needsRefill(
+  supply: SupplyContext,
+  need: BlockNeed,
+  reserve: number,
+  opened: number,
+): boolean {
   const { state, pool, nowMs } = supply;
   if (isOutOfReserve(state, pool.name, nowMs) || isDraining(state)) return false;
   if (reserve - opened < watermarksOf(state, pool).reserveBlocks) return true;
   if (reserve > 0) return false;
-  if (opened === 0 && !hasOpen(state, pool)) return true;
+  if (opened === 0 && !hasOpenOrOpening(state, pool)) return true;
   // Request no space for offline blocks during a migration, because the granted space may be fenced too.
-  return need.needsOffline && fencedIn(state, pool.name).length === 0;
+  return need.needsOffline && fencedPrefixes(state, pool.name).length === 0;
 }
 
 /**
  * True if the node relies on a survey of the pool's owners instead of an urgent request for space. `hasReserve` means
  * that the node has reserve blocks, but none that the waiting ADD can use.
  */
-function isLeftToSurvey({ state, pool, excluded }: Supply, hasReserve: boolean): boolean {
+function reliesOnSurvey({ state, pool, excluded }: SupplyContext, hasReserve: boolean): boolean {
   if (state.small.has(pool.name))
     return !state.wanted.has(pool.name) || isSearching(state, pool.name);
-  return isSearching(state, pool.name) && (hasReserve || isConfined(pool, excluded));
+  return isSearching(state, pool.name) && (hasReserve || excludesMostBlocks(pool, excluded));
 }

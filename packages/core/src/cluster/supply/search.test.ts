@@ -3,8 +3,8 @@ import { waiting } from '../../diagnostics/index.ts';
 import { isClosable } from '../blocks/index.ts';
 import type { Message, SurveyAnswer } from '../contract/index.ts';
 import { buildSurveyAnswer } from '../exchange/index.ts';
-import { founder, granted, pool, root } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { founder, grantRecord, pool, root } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import { sliceOf } from '../state/index.ts';
 
 const block = { pool: pool.name, prefix: '10.0.0.0/26' } as const;
@@ -20,10 +20,10 @@ describe('a donor whose last block is requested for a waiting container', () => 
     isWaiting: true,
   };
   function donor(): TestNode {
-    const record = running().estate.holdings[0]?.record ?? '';
+    const record = bootedNode().estate.holdings[0]?.record ?? '';
     const holdings = [{ ...block, version: root.version, record, use: 'committed' } as const];
-    const node = running({ past: { holdings } });
-    node.meets('b');
+    const node = bootedNode({ past: { holdings } });
+    node.connect('b');
     return node;
   }
 
@@ -33,15 +33,15 @@ describe('a donor whose last block is requested for a waiting container', () => 
 
   it('closes it, and grants it without another request', () => {
     const node = donor();
-    node.waits(1_000);
+    node.advance(1_000);
     expect(node.receive('b', request)).toEqual([`withdrawBlock ${block.prefix}`]);
-    expect(node.does({ type: 'withdrawn', ...block })).toContain(`b: grant 1 of ${block.prefix}`);
+    expect(node.apply({ type: 'withdrawn', ...block })).toContain(`b: grant 1 of ${block.prefix}`);
   });
 
   /** A donor at which a container has got a block of the pool `other`, 1 s after the requested block opened. */
   function donorAwaiting(other: string): TestNode {
     const node = donor();
-    node.waits(1_000);
+    node.advance(1_000);
     const { blocks } = sliceOf(node.turn().state, 'blocks');
     for (const each of [...blocks.values()])
       blocks.set(other, { ...each, pool: other, isAwaited: true, openedAtMs: node.clock.nowMs });
@@ -56,10 +56,10 @@ describe('a donor whose last block is requested for a waiting container', () => 
 
   it('refuses if a container took an address first', () => {
     const node = donor();
-    node.waits(1_000);
+    node.advance(1_000);
     node.receive('b', request);
-    expect(node.does({ type: 'published', ...block })).toContain('b: refusal no-reserve');
-    expect(node.holds).toEqual([`${block.prefix} committed`]);
+    expect(node.apply({ type: 'published', ...block })).toContain('b: refusal no-reserve');
+    expect(node.holdings).toEqual([`${block.prefix} committed`]);
   });
 });
 
@@ -73,7 +73,7 @@ it('a survey reply counts reserve whose record is not in the set yet as soon ava
       use: 'reserve',
     } as const,
   ];
-  const turn = running({ past: { holdings } }).turn();
+  const turn = bootedNode({ past: { holdings } }).turn();
   // It has begun to open the first block.
   expect(buildSurveyAnswer(turn, pool, [])).toMatchObject({ reserve: [], moving: 62 + 64 });
 });
@@ -82,10 +82,10 @@ const none = { reserve: [], idle: [], moving: 0, cooling: 0, cooldownMs: 0, stra
 
 /** Lets a container wait until the node surveys the owners, and returns the survey's id. */
 function beginSurvey(node: TestNode): number {
-  node.does({ type: 'wanted', pool: pool.name });
+  node.apply({ type: 'wanted', pool: pool.name });
   node.clock.nowMs += 100;
   const [id = -1] = node
-    .take({ type: 'tick' })
+    .applyRaw({ type: 'tick' })
     .flatMap((each) =>
       each.type === 'send' && each.message.type === 'survey' ? [each.message.id] : [],
     );
@@ -99,17 +99,17 @@ it.each<[string, Partial<SurveyAnswer>, string]>([
   ['has a partly used block', { stranded: 3 }, 'stranded'],
   ['has a block in cooldown', { stranded: 3, cooling: 1, cooldownMs: 9_000 }, 'cooldown'],
 ])('if the only owner %s, the node reports %j as %s', (_, stock, cause) => {
-  const node = running({ member: 'new' });
-  node.meets(founder);
+  const node = bootedNode({ member: 'new' });
+  node.connect(founder);
   const id = beginSurvey(node);
   node.receive(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
   expect(node.waiting.find(({ code }) => code === 'space')?.cause).toBe(cause);
 });
 
 it('a node skips an offered block that another node has taken meanwhile', () => {
-  const node = running({ member: 'new' });
-  node.meets(founder);
-  node.meets('b');
+  const node = bootedNode({ member: 'new' });
+  node.connect(founder);
+  node.connect('b');
   const id = beginSurvey(node);
   const [first, taken, last] = ['10.0.1.0/26', '10.0.2.0/26', '10.0.3.0/26'] as const;
   const stock = { ...none, owned: 65_536, reserve: [first], idle: [taken, last] };
@@ -117,7 +117,7 @@ it('a node skips an offered block that another node has taken meanwhile', () => 
   const requested = () => [...node.turn().state.sought.values()].map((each) => each.block);
   expect(requested()).toEqual([first]);
 
-  node.learns(granted(taken, 'b'));
+  node.receiveGossip(grantRecord(taken, 'b'));
   const why = { reason: 'no-reserve', message: '', hint: { left: 0, better: [] } } as const;
   const refusal = { type: 'refusal', pool: pool.name, ...why } as const;
   node.receive(founder, { ...refusal, block: first });
@@ -133,15 +133,15 @@ it.each([
   'withheld and excluded addresses add up: with %i in use, a survey starts: %s',
   (used, isFull) => {
     const prefix = '10.0.0.64/26';
-    const node = running({ member: 'b' });
-    node.meets(founder);
-    node.receive(founder, { type: 'grant', counter: 1, record: granted(prefix, 'b') });
-    node.does({ type: 'withheld', pool: pool.name, prefixes: ['10.0.0.66/31'] });
-    node.does({ type: 'usage', blocks: [{ pool: pool.name, prefix, used }] });
-    node.waits(2_000);
-    node.does({ type: 'wanted', pool: pool.name, excluded: ['10.0.0.127/32'] });
+    const node = bootedNode({ member: 'b' });
+    node.connect(founder);
+    node.receive(founder, { type: 'grant', counter: 1, record: grantRecord(prefix, 'b') });
+    node.apply({ type: 'withheld', pool: pool.name, prefixes: ['10.0.0.66/31'] });
+    node.apply({ type: 'usage', blocks: [{ pool: pool.name, prefix, used }] });
+    node.advance(2_000);
+    node.apply({ type: 'wanted', pool: pool.name, excluded: ['10.0.0.127/32'] });
     node.clock.nowMs += 100;
-    const effects = node.take({ type: 'tick' });
+    const effects = node.applyRaw({ type: 'tick' });
     expect(effects.some((each) => each.type === 'send' && each.message.type === 'survey')).toBe(
       isFull,
     );
@@ -149,7 +149,7 @@ it.each([
 );
 
 it('an heir whose only free addresses are in hold-down says when that ends', () => {
-  const record = running().estate.holdings[0]?.record ?? '';
+  const record = bootedNode().estate.holdings[0]?.record ?? '';
   const holdings = [
     {
       pool: pool.name,
@@ -159,9 +159,9 @@ it('an heir whose only free addresses are in hold-down says when that ends', () 
       use: 'resting',
     } as const,
   ];
-  const node = running({ past: { holdings } });
-  node.does({ type: 'wanted', pool: pool.name });
-  node.waits(1_000);
+  const node = bootedNode({ past: { holdings } });
+  node.apply({ type: 'wanted', pool: pool.name });
+  node.advance(1_000);
   expect(node.waiting.find(({ code }) => code === 'space')).toMatchObject({
     cause: 'hold-down',
     message: expect.stringContaining('stay unused for another 24 h'),

@@ -2,7 +2,7 @@
  * The search for an address while a container waits and this node has none for it, open or in reserve.
  *
  * The node surveys the owners of the blocks that the container could use, and requests one of the blocks that they
- * offer. If none offers any, their answers say why (`shortageOf`).
+ * offer. If none offers any, their answers say why (`explainShortage`).
  *
  * Guarantee: an open block changes owner this way only for a container that waits, so blocks do not circulate in a full
  * pool.
@@ -13,48 +13,55 @@ import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, estateFor, sharesIn } from '../blocks/index.ts';
+import { capacityOf, sharesWithin, usableEstate } from '../blocks/index.ts';
 import { type Message, maxSurveyExcluded, type SurveyAnswer } from '../contract/index.ts';
 import {
-  bounded,
   buildSurveyAnswer,
-  deferIfUnable,
+  deferIfNotAccepting,
   minBatchSize,
   requestSpecificBlock,
-  resetPause,
+  resetBackoff,
+  toSafeNumber,
 } from '../exchange/index.ts';
-import { answerMs, isInReach, isReachable } from '../members/index.ts';
+import { answerTimeoutMs, isReachable, mayBeReachable } from '../members/index.ts';
 import {
+  type AddressSearch,
   blockKey,
-  fencedIn,
+  fencedPrefixes,
   isOutsideZone,
-  mayOpen,
-  type Search,
+  mayOpenBlocks,
   type Shortage,
   type State,
   type Survey,
   send,
   sliceOf,
   type Turn,
-  unusableIn,
+  unusablePrefixes,
 } from '../state/index.ts';
 import { sortOffers } from './offers.ts';
-import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor } from './wishes.ts';
+import {
+  batchSize,
+  countFreeOutside,
+  excludesMostBlocks,
+  hasUsableAddress,
+  isCommitting,
+  pickUsableBlock,
+} from './wishes.ts';
 
 /** A waiting plugin repeats its request within this time. Milliseconds. */
-const liveMs = 1_000;
+const requestRepeatMs = 1_000;
 /** `status` shows the result of a search for this long after the plugin's last request. */
-const keepMs = 30_000;
+const resultRetentionMs = 30_000;
 /**
  * The longest time for which a search collects owners' offers before it chooses one. An ordinary request for space gets
  * the same time as a head start.
  */
-const gatherMs = 100;
+const offerWaitMs = 100;
 /**
  * If an owner has not answered a survey within this time, this node also sends ordinary requests for space. The owner
  * may run a release without surveys.
  */
-const silentMs = 250;
+const ownerTimeoutMs = 250;
 /** The most `survey` messages that may be unanswered at a time. In a large cluster, each needs a connection. */
 const maxOutstanding = 16;
 /** The most owners that one survey asks for spare blocks. */
@@ -66,19 +73,20 @@ export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly
   // Do not survey owners while a migration fence is open. This node then picks a block itself: see `sought.ts`.
   if (state.fences.get(pool.name)?.state === 'open' || capacityOf(pool).blocks === 0) return;
   const key = [pool.name, ...excluded].join(' ');
-  const known = searches.get(key);
-  if (known !== undefined) {
-    known.wishedAtMs = env.nowMs;
-    known.isRepeated = true;
+  const existing = searches.get(key);
+  if (existing !== undefined) {
+    existing.wishedAtMs = env.nowMs;
+    existing.isRepeated = true;
     return;
   }
-  const isFirst = state.small.has(pool.name) || isConfined(pool, excluded.map(prefixOf));
+  const startsAtOnce =
+    state.small.has(pool.name) || excludesMostBlocks(pool, excluded.map(prefixOf));
   searches.set(key, {
     pool: pool.name,
     excluded,
     wishedAtMs: env.nowMs,
     isRepeated: true,
-    nextAtMs: env.nowMs + (isFirst ? 0 : gatherMs),
+    nextAtMs: env.nowMs + (startsAtOnce ? 0 : offerWaitMs),
     hasSilent: false,
     slow: new Map(),
   });
@@ -109,24 +117,29 @@ export function hasOnlyStickyLeft(
  * request in this search.
  */
 export function isOfferPending({ searches, sought }: State, name: string): boolean {
-  const own = [...searches.values()].filter(({ pool }) => pool === name);
+  const poolSearches = [...searches.values()].filter(({ pool }) => pool === name);
   return [...sought.values()].some(
     ({ pool, donor }) =>
-      pool.name === name && donor !== undefined && own.some(({ slow }) => !slow.has(donor)),
+      pool.name === name &&
+      donor !== undefined &&
+      poolSearches.some(({ slow }) => !slow.has(donor)),
   );
 }
 
 /** Advances every search for an address. Ends a search once it has succeeded, or its ADD has stopped asking. */
-export function searchesDue(turn: Turn): void {
+export function advanceSearches(turn: Turn): void {
   const { state, env } = turn;
   const { searches, wanted } = sliceOf(state, 'supply');
   for (const [key, search] of searches) {
     const pool = state.pools.get(search.pool);
     const excluded = search.excluded.map(prefixOf);
-    const isOver = !mayOpen(state) || state.isLeaving || env.nowMs - search.wishedAtMs >= keepMs;
+    const isExpired =
+      !mayOpenBlocks(state) ||
+      state.isLeaving ||
+      env.nowMs - search.wishedAtMs >= resultRetentionMs;
     const isServed = pool !== undefined && !isOutsideZone(state, pool.name);
-    if (isServed && !isOver && freeFor(state, pool, excluded) === 0) {
-      advance(turn, pool, search, [...excluded, ...unusableIn(state, pool.name)]);
+    if (isServed && !isExpired && countFreeOutside(state, pool, excluded) === 0) {
+      advanceSearch(turn, pool, search, [...excluded, ...unusablePrefixes(state, pool.name)]);
       continue;
     }
     searches.delete(key);
@@ -139,22 +152,27 @@ export function searchesDue(turn: Turn): void {
 export function searchesWakeMs({ searches }: State, nowMs: number): number {
   let atMs = Number.POSITIVE_INFINITY;
   for (const { survey, wishedAtMs, nextAtMs } of searches.values()) {
-    const isLive = nextAtMs > nowMs && nextAtMs - wishedAtMs < liveMs;
-    if (survey !== undefined) atMs = Math.min(atMs, nowMs + gatherMs / 2);
-    else atMs = Math.min(atMs, isLive ? nextAtMs : wishedAtMs + keepMs);
+    const isLive = nextAtMs > nowMs && nextAtMs - wishedAtMs < requestRepeatMs;
+    if (survey !== undefined) atMs = Math.min(atMs, nowMs + offerWaitMs / 2);
+    else atMs = Math.min(atMs, isLive ? nextAtMs : wishedAtMs + resultRetentionMs);
   }
   return atMs;
 }
 
-function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Prefix[]): void {
+function advanceSearch(
+  turn: Turn,
+  pool: Pool,
+  search: AddressSearch,
+  excluded: readonly Prefix[],
+): void {
   const { state, env } = turn;
-  const isLive = env.nowMs - search.wishedAtMs < liveMs;
+  const isLive = env.nowMs - search.wishedAtMs < requestRepeatMs;
   const isDue = isLive && env.nowMs >= search.nextAtMs && search.isRepeated;
   if (search.survey === undefined && !isDue) return;
-  const isComing =
+  const isBlockPending =
     isCommitting(state, pool.name) ||
-    pickFor(estateFor(turn, 'open'), pool, excluded) !== undefined;
-  if (isComing || deferIfUnable(turn)) {
+    pickUsableBlock(usableEstate(turn, 'open'), pool, excluded) !== undefined;
+  if (isBlockPending || deferIfNotAccepting(turn)) {
     search.survey = undefined;
     search.shortage = undefined;
     return;
@@ -162,13 +180,13 @@ function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Pref
   search.survey ??= newSurvey(turn, pool, search, excluded);
   const { survey } = search;
   if (survey.offers.length > 0) search.shortage = undefined;
-  const unanswered = watchSilence(turn, search, survey);
-  const isGathered = unanswered === 0 || env.nowMs - survey.startedMs >= gatherMs;
-  const isRequesting = isGathered && request(turn, pool, search, survey, excluded);
+  const unanswered = checkUnanswered(turn, search, survey);
+  const areOffersIn = unanswered === 0 || env.nowMs - survey.startedMs >= offerWaitMs;
+  const isRequesting = areOffersIn && requestOfferedBlocks(turn, pool, search, survey, excluded);
   if (isRequesting || survey.offers.length > 0) return;
   if (queryMoreOwners(turn, pool, survey, maxOutstanding - unanswered) || unanswered > 0) return;
   search.survey = undefined;
-  search.shortage = shortageOf(turn, pool, survey, excluded);
+  search.shortage = explainShortage(turn, pool, survey, excluded);
   if (
     search.shortage &&
     search.shortage.kind !== 'cooldown' &&
@@ -178,27 +196,32 @@ function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Pref
     search.onlyKeptAtMs = survey.startedMs;
   }
   search.isRepeated ||= search.shortage === undefined;
-  search.nextAtMs = env.nowMs + pauseAfter(search, survey);
+  search.nextAtMs = env.nowMs + surveyDelayMs(search, survey);
 }
 
 /**
  * Returns the pause before the next survey of owners. It is longer if many owners were asked, or if no block can be
  * granted until a cooldown ends.
  */
-function pauseAfter({ shortage }: Search, { asked }: Survey): number {
-  const minDelayMs = gatherMs + 5 * asked.size;
-  return Math.max(minDelayMs, Math.min(shortage?.cooldownMs ?? 0, liveMs / 2));
+function surveyDelayMs({ shortage }: AddressSearch, { asked }: Survey): number {
+  const minDelayMs = offerWaitMs + 5 * asked.size;
+  return Math.max(minDelayMs, Math.min(shortage?.cooldownMs ?? 0, requestRepeatMs / 2));
 }
 
-function newSurvey(turn: Turn, pool: Pool, search: Search, excluded: readonly Prefix[]): Survey {
+function newSurvey(
+  turn: Turn,
+  pool: Pool,
+  search: AddressSearch,
+  excluded: readonly Prefix[],
+): Survey {
   const { state, env } = turn;
   const area = usableBlocks(bookPool(pool), excluded);
-  const owners = [...sharesIn(env.replica.view, pool, area).keys()].filter(
+  const owners = [...sharesWithin(env.replica.view, pool, area).keys()].filter(
     (member) => member !== state.member,
   );
   // Ask connected owners first, and otherwise in random order.
-  const unasked = owners
-    .filter((member) => isInReach(turn, member))
+  const unqueriedOwners = owners
+    .filter((member) => mayBeReachable(turn, member))
     .map((member) => ({ member, rank: env.random() - Number(isReachable(state, member)) }))
     .sort((a, b) => a.rank - b.rank)
     .slice(0, maxSurveyed)
@@ -209,7 +232,7 @@ function newSurvey(turn: Turn, pool: Pool, search: Search, excluded: readonly Pr
     startedMs: env.nowMs,
     startedWallMs: env.wallMs ?? 0,
     excluded: mergePrefixes(excluded).slice(0, maxSurveyExcluded).map(formatPrefix),
-    unasked,
+    unasked: unqueriedOwners,
     asked: new Map(),
     answers: new Map(),
     offers: [],
@@ -217,15 +240,16 @@ function newSurvey(turn: Turn, pool: Pool, search: Search, excluded: readonly Pr
 }
 
 /** Notes whether an owner is late in answering the survey, and returns how many owners may still answer. */
-function watchSilence(turn: Turn, search: Search, { asked, answers }: Survey): number {
+function checkUnanswered(turn: Turn, search: AddressSearch, { asked, answers }: Survey): number {
   const { state, env } = turn;
-  const open = [...asked].filter(([member]) => !answers.has(member));
-  if (!search.hasSilent && open.some(([, atMs]) => env.nowMs - atMs >= silentMs)) {
+  const pending = [...asked].filter(([member]) => !answers.has(member));
+  if (!search.hasSilent && pending.some(([, atMs]) => env.nowMs - atMs >= ownerTimeoutMs)) {
     search.hasSilent = true;
-    resetPause(turn, search.pool);
+    resetBackoff(turn, search.pool);
   }
-  return open.filter(([member, atMs]) => env.nowMs - atMs < answerMs(state, member, 'stock'))
-    .length;
+  return pending.filter(
+    ([member, atMs]) => env.nowMs - atMs < answerTimeoutMs(state, member, 'stock'),
+  ).length;
 }
 
 function queryMoreOwners(turn: Turn, { name: pool }: Pool, survey: Survey, limit: number): boolean {
@@ -241,22 +265,23 @@ function queryMoreOwners(turn: Turn, { name: pool }: Pool, survey: Survey, limit
  * Requests the blocks that owners offered, until enough requests are pending. Returns true while any request is
  * pending.
  */
-function request(
+function requestOfferedBlocks(
   turn: Turn,
   pool: Pool,
-  { slow }: Search,
+  { slow }: AddressSearch,
   survey: Survey,
   excluded: readonly Prefix[],
 ): boolean {
   const { state, env } = turn;
   const { sought } = sliceOf(state, 'supply');
-  let coming = 0;
+  let pendingCount = 0;
   for (const { pool: other, block, donor, atMs } of sought.values()) {
-    if (other.name !== pool.name || donor === undefined || !helps(pool, block, excluded)) continue;
-    if (env.nowMs - atMs < answerMs(state, donor, 'grant')) coming += 1;
+    if (other.name !== pool.name || donor === undefined || !hasUsableAddress(pool, block, excluded))
+      continue;
+    if (env.nowMs - atMs < answerTimeoutMs(state, donor, 'grant')) pendingCount += 1;
     else slow.set(donor, 'no answer');
   }
-  const count = batchOf(state, pool, env.nowMs) - coming;
+  const count = batchSize(state, pool, env.nowMs) - pendingCount;
   const isBatched = count >= minBatchSize;
   // Drop the offers of blocks that another node has taken meanwhile. A request would go to that node, and the search
   // would wait for the donor's answer until it times out.
@@ -270,7 +295,7 @@ function request(
     if (offer === undefined) break;
     const { donor, block } = offer;
     const key = blockKey(pool.name, block);
-    if (sought.has(key) || !helps(pool, block, excluded)) continue;
+    if (sought.has(key) || !hasUsableAddress(pool, block, excluded)) continue;
     sought.set(key, { pool, block, donor, atMs: env.nowMs, isBatched });
     chosen.push(offer);
   }
@@ -279,7 +304,7 @@ function request(
     const position = lastBlocks.get(donor) === block ? 'last' : 'more';
     requestSpecificBlock(turn, pool, block, true, false, isBatched ? position : undefined);
   }
-  return coming + chosen.length > 0;
+  return pendingCount + chosen.length > 0;
 }
 
 /** Records an owner's answer about the blocks that it can spare. */
@@ -299,7 +324,7 @@ export function onSurveyAnswer(
         survey.offers.push({ donor: from, block, rank: rank + env.random() });
     }
   }
-  searchesDue(turn);
+  advanceSearches(turn);
 }
 
 /**
@@ -328,7 +353,7 @@ export function onOfferRefused(
     survey.offers = survey.offers.filter(({ donor }) => donor !== from);
     slow.set(from, message);
   }
-  searchesDue(turn);
+  advanceSearches(turn);
 }
 
 // Explains why a poll of a pool's owners (a "survey") found no spare block.
@@ -341,7 +366,7 @@ export function onOfferRefused(
  * Returns why a finished poll of the pool's owners found no spare block. Undefined if a block may still come, or if an
  * owner in reach did not answer.
  */
-function shortageOf(
+function explainShortage(
   turn: Turn,
   pool: Pool,
   survey: Survey,
@@ -349,12 +374,15 @@ function shortageOf(
 ): Shortage | undefined {
   const { state, env } = turn;
   const { view } = env.replica;
-  const stocks = new Map(survey.answers).set(state.member, buildSurveyAnswer(turn, pool, excluded));
-  const all = [...stocks.values()];
+  const answers = new Map(survey.answers).set(
+    state.member,
+    buildSurveyAnswer(turn, pool, excluded),
+  );
+  const all = [...answers.values()];
   const sum = (key: 'cooling' | 'stranded' | 'held' | 'moving'): number =>
     all.reduce((total, answer) => total + answer[key], 0);
-  const having = (has: (answer: SurveyAnswer) => boolean): readonly MemberId[] =>
-    [...stocks].flatMap(([member, answer]) => (has(answer) ? [member] : [])).sort();
+  const membersWhere = (predicate: (answer: SurveyAnswer) => boolean): readonly MemberId[] =>
+    [...answers].flatMap(([member, answer]) => (predicate(answer) ? [member] : [])).sort();
   if (sum('moving') > 0 || all.some(({ reserve, idle }) => reserve.length + idle.length > 0))
     return undefined;
   const facts = {
@@ -365,27 +393,29 @@ function shortageOf(
     held: sum('held'),
   };
   if (facts.cooling > 0) {
-    const ends = all.flatMap(({ cooling, cooldownMs }) => (cooling > 0 ? [cooldownMs] : []));
-    const members = having(({ cooling }) => cooling > 0);
-    return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...ends), members };
+    const cooldownsMs = all.flatMap(({ cooling, cooldownMs }) => (cooling > 0 ? [cooldownMs] : []));
+    const members = membersWhere(({ cooling }) => cooling > 0);
+    return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...cooldownsMs), members };
   }
-  const owners = [...sharesIn(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
-  const missing = owners.filter((member) => !stocks.has(member)).sort();
-  if (missing.some((member) => isInReach(turn, member))) return undefined;
+  const owners = [...sharesWithin(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
+  const missing = owners.filter((member) => !answers.has(member)).sort();
+  if (missing.some((member) => mayBeReachable(turn, member))) return undefined;
   if (missing.length > 0) return { ...facts, kind: 'unreachable', members: missing };
   const shares = view.shares(pool.name);
-  if ([...stocks].some(([member, { owned }]) => owned !== bounded(shares.get(member) ?? 0n)))
+  if ([...answers].some(([member, { owned }]) => owned !== toSafeNumber(shares.get(member) ?? 0n)))
     return undefined;
-  const members = having(({ stranded, held }) => stranded + held > 0);
+  const members = membersWhere(({ stranded, held }) => stranded + held > 0);
   if (members.length > 0) return { ...facts, kind: 'stranded', members };
   // Do not report a pool with a fence as full. The survey skipped the fenced addresses, which may be free.
-  return fencedIn(state, pool.name).length > 0 ? undefined : { ...facts, kind: 'full', members };
+  return fencedPrefixes(state, pool.name).length > 0
+    ? undefined
+    : { ...facts, kind: 'full', members };
 }
 
 /**
  * An ADD counts as waiting for this long after its last request, which it repeats at least once a second. Milliseconds.
  */
-const waitingMs = 2_000;
+const waitingExpiryMs = 2_000;
 
 /**
  * True if a waiting container could get another name's sticky address as a last resort. An address that is already
@@ -394,10 +424,14 @@ const waitingMs = 2_000;
 function hasLastResort({ state, env }: Turn, pool: Pool, excluded: readonly Prefix[]): boolean {
   const { names } = state;
   const requestedAtMs = names?.shortages.get(pool.name)?.lastMs;
-  if (names === undefined || requestedAtMs === undefined || env.nowMs - requestedAtMs > waitingMs)
+  if (
+    names === undefined ||
+    requestedAtMs === undefined ||
+    env.nowMs - requestedAtMs > waitingExpiryMs
+  )
     return false;
   return [
     ...[...names.kept.values()].filter(({ releasedAtMs }) => releasedAtMs !== undefined),
     ...[...names.awaited.values()].filter(({ isLastResort }) => isLastResort),
-  ].some((each) => each.pool === pool.name && helps(pool, each.prefix, excluded));
+  ].some((each) => each.pool === pool.name && hasUsableAddress(pool, each.prefix, excluded));
 }

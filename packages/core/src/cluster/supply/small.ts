@@ -16,17 +16,17 @@ import { isOutsideZone, sliceOf, type Turn } from '../state/index.ts';
 const spareShare = 1 / 4;
 
 /** Decides which pools are small for the number of members that they serve. */
-export function smallPoolsDue({ state, env }: Turn): void {
+export function updateSmallPools({ state, env }: Turn): void {
   const { present, zones } = env.replica;
   const { small } = sliceOf(state, 'supply');
   const active = present.size - (state.drains?.deleted.size ?? 0);
   for (const pool of state.pools.values()) {
     const members = Math.max(1, pool.zone ? countInZones(pool.zone, zones) : active);
     const { blocks, addresses } = capacityOf(pool);
-    const spares = Math.max(1, Math.floor((addresses * spareShare) / members));
+    const sparePerMember = Math.max(1, Math.floor((addresses * spareShare) / members));
     const isDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
-    if (blocks < members || (isDefault && spares < state.tuning.lowFree))
-      small.set(pool.name, spares);
+    if (blocks < members || (isDefault && sparePerMember < state.tuning.lowFree))
+      small.set(pool.name, sparePerMember);
     else small.delete(pool.name);
   }
 }
@@ -36,7 +36,7 @@ export function smallPoolsDue({ state, env }: Turn): void {
  * while it drains, a node gets a block only for a waiting container. It must then count as ready, because Kubernetes
  * would otherwise start no container on it. A joining node first makes one round of requests for space.
  */
-export function onDemandDue({ state, env }: Turn, pool: Pool): void {
+export function updateOnDemand({ state, env }: Turn, pool: Pool): void {
   const { onDemand } = sliceOf(state, 'supply');
   if (isOutsideZone(state, pool.name) || isDraining(state)) return void onDemand.add(pool.name);
   const { round, answers = [] } = state.demands.get(pool.name) ?? {};
@@ -44,14 +44,14 @@ export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   if (capacityOf(pool).blocks === 0 || isOutOfReserve(state, pool.name, env.nowMs))
     onDemand.add(pool.name);
   else if (!state.small.has(pool.name)) onDemand.delete(pool.name);
-  else if (wasRefused || hasOpened(state, pool)) onDemand.add(pool.name);
+  else if (wasRefused || hasOpenBlock(state, pool)) onDemand.add(pool.name);
 }
 
 /**
  * True if this node has an open block of the pool. A block that is still opening does not count, because plugins cannot
  * use it yet.
  */
-function hasOpened({ blocks }: Turn['state'], { name }: Pool): boolean {
+function hasOpenBlock({ blocks }: Turn['state'], { name }: Pool): boolean {
   for (const { pool, phase } of blocks.values()) if (pool === name && phase === 'open') return true;
   return false;
 }

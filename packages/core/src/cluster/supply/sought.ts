@@ -8,25 +8,25 @@ import { blockOf, bookPool } from '../../book/index.ts';
 import { type Estate, reservedBlock } from '../../estate/index.ts';
 import { type Fence, minus, within } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, estateFor } from '../blocks/index.ts';
+import { capacityOf, usableEstate } from '../blocks/index.ts';
 import { maxHoldings } from '../contract/index.ts';
 import { requestSpecificBlock } from '../exchange/index.ts';
 import {
   blockKey,
   estateOf,
-  fencedIn,
+  fencedPrefixes,
   isOutsideZone,
-  mayOpen,
+  mayOpenBlocks,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { intend, isChangeOnItsWay } from '../writes/index.ts';
-import { helps, isConfined } from './wishes.ts';
+import { isChangePending, queueIntent } from '../writes/index.ts';
+import { excludesMostBlocks, hasUsableAddress } from './wishes.ts';
 
 /**
  * A request for a specific block expires after this time, since a waiting ADD repeats it once a second. Milliseconds.
  */
-const soughtMs = 2_000;
+const requestLifetimeMs = 2_000;
 
 /**
  * An estate with more holdings than this opens no more blocks for requested addresses. Each such block leaves one
@@ -36,7 +36,7 @@ const soughtMs = 2_000;
 const maxPieces = (maxHoldings * 3) / 4;
 
 /** True if opening another block for a requested address might leave the estate too fragmented. */
-export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boolean {
+export function isTooFragmented(estate: Estate, { prefix, blockLength }: Pool): boolean {
   return estate.holdings.length + blockLength - prefixOf(prefix).length > maxPieces;
 }
 
@@ -44,7 +44,7 @@ export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boole
  * Opens the block of the address `requested` from the reserve, or requests it from its owner. `isRequested` means that
  * a container waits for exactly that address.
  */
-export function seek(
+export function acquireBlock(
   turn: Turn,
   pool: Pool,
   requested: Cidr,
@@ -52,32 +52,33 @@ export function seek(
   isWaiting: boolean = isRequested,
 ): void {
   const { state, env } = turn;
-  if (!mayOpen(state) || state.isLeaving || isCrumbled(estateOf(state), pool)) return;
+  if (!mayOpenBlocks(state) || state.isLeaving || isTooFragmented(estateOf(state), pool)) return;
   if (pool.disabled === true || isOutsideZone(state, pool.name)) return;
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
-  if (openThis(turn, pool, block) || state.quarantined) return;
+  if (openFromReserve(turn, pool, block) || state.quarantined) return;
   sliceOf(state, 'supply').sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
   requestSpecificBlock(turn, pool, block, isWaiting, isRequested);
 }
 
 /** Opens the requested blocks that have arrived, and drops expired requests. */
-export function soughtDue(turn: Turn): void {
+export function openArrivedBlocks(turn: Turn): void {
   const { sought } = sliceOf(turn.state, 'supply');
-  if (!mayOpen(turn.state) || turn.state.isLeaving) return sought.clear();
+  if (!mayOpenBlocks(turn.state) || turn.state.isLeaving) return sought.clear();
   for (const [key, { pool, block, atMs }] of sought) {
-    if (openThis(turn, pool, block) || turn.env.nowMs - atMs >= soughtMs) sought.delete(key);
+    if (openFromReserve(turn, pool, block) || turn.env.nowMs - atMs >= requestLifetimeMs)
+      sought.delete(key);
   }
 }
 
 /** Queues the opening of a block from this node's reserve. False if it is not available there. */
-function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
+function openFromReserve(turn: Turn, pool: Pool, block: Cidr): boolean {
   const { state } = turn;
   if (isOutsideZone(state, pool.name)) return false;
-  const usable = estateFor(turn, 'openNamed');
+  const usable = usableEstate(turn, 'openNamed');
   if (reservedBlock(usable, pool, prefixOf(block)) === undefined) return false;
   // After a reboot many containers may ask at once, each for the address that it had: one write opens all these blocks.
-  if (!isChangeOnItsWay(state, 'commit', (each) => each.pool === pool.name && each.block === block))
-    intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
+  if (!isChangePending(state, 'commit', (each) => each.pool === pool.name && each.block === block))
+    queueIntent(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
   return true;
 }
 
@@ -85,7 +86,7 @@ function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
 // requester, so the requester names a block, as it does for a requested address.
 
 /** The least time between two requests for a randomly chosen block. Milliseconds. */
-const pauseMs = 200;
+const requestIntervalMs = 200;
 const maxDraws = 32;
 /**
  * A random block is chosen among this many at the start of a prefix. Blocks far apart would fragment a large prefix.
@@ -97,28 +98,28 @@ const maxSpread = 256;
  * ahead of need. Others are requested only for a waiting ADD, or two nodes would take an empty block from each other
  * without end.
  */
-export function seekUnfenced(
+export function acquireUnfencedBlock(
   turn: Turn,
   pool: Pool,
   fence: Fence,
   excluded: readonly Prefix[],
 ): void {
   const { state } = turn;
-  if (isPausing(turn, pool)) return;
-  const whole = prefixOf(pool.prefix);
+  if (hasRecentRequest(turn, pool)) return;
+  const poolPrefix = prefixOf(pool.prefix);
   const unusable = [
     ...excluded,
     ...(pool.exclude ?? []).map(prefixOf),
     ...capacityOf(pool).unusable,
   ];
   const isWanted = state.wanted.has(pool.name);
-  const own = within(whole, fence.own).filter(
+  const ownRanges = within(poolPrefix, fence.own).filter(
     ({ length }) => isWanted || length <= pool.blockLength,
   );
-  const areas = [own, isWanted ? minus([whole], fence.range) : []];
+  const areas = [ownRanges, isWanted ? minus([poolPrefix], fence.range) : []];
   for (const area of areas) {
-    const block = draw(turn, pool, minus(area, unusable), [...fence.fenced, ...excluded]);
-    if (block !== undefined) return seek(turn, pool, block);
+    const block = drawBlock(turn, pool, minus(area, unusable), [...fence.fenced, ...excluded]);
+    if (block !== undefined) return acquireBlock(turn, pool, block);
   }
 }
 
@@ -127,28 +128,28 @@ export function seekUnfenced(
  * surveys. An ordinary request would bring a usable block only by chance. `hasReserve` means that the network excludes
  * all of this node's reserve blocks. The node then requests a specific block however much of the pool the network uses.
  */
-export function seekConfined(
+export function acquireAllowedBlock(
   turn: Turn,
   pool: Pool,
   excluded: readonly Prefix[],
   hasReserve: boolean,
 ): void {
-  if (isPausing(turn, pool)) return;
-  if (!isConfined(pool, excluded) && !hasReserve) return;
+  if (hasRecentRequest(turn, pool)) return;
+  if (!excludesMostBlocks(pool, excluded) && !hasReserve) return;
   const allowed = minus([prefixOf(pool.prefix)], excluded);
-  const unusable = [...excluded, ...fencedIn(turn.state, pool.name)];
-  const block = draw(turn, pool, minus(allowed, capacityOf(pool).unusable), unusable);
-  if (block !== undefined) seek(turn, pool, block);
+  const unusable = [...excluded, ...fencedPrefixes(turn.state, pool.name)];
+  const block = drawBlock(turn, pool, minus(allowed, capacityOf(pool).unusable), unusable);
+  if (block !== undefined) acquireBlock(turn, pool, block);
 }
 
-function isPausing({ state, env }: Turn, pool: Pool): boolean {
+function hasRecentRequest({ state, env }: Turn, pool: Pool): boolean {
   return [...state.sought.values()].some(
-    (each) => each.pool.name === pool.name && env.nowMs - each.atMs < pauseMs,
+    (each) => each.pool.name === pool.name && env.nowMs - each.atMs < requestIntervalMs,
   );
 }
 
 /** A block of another node that overlaps `area` and has an address outside `unusable`. */
-function draw(
+function drawBlock(
   { state, env }: Turn,
   pool: Pool,
   area: readonly Prefix[],
@@ -162,7 +163,8 @@ function draw(
     const first = ((value >> shift) + BigInt(index)) << shift;
     const block = formatPrefix({ family, value: first, length: pool.blockLength });
     const owner = env.replica.view.lookup(pool.name, block)?.owner;
-    if (owner !== undefined && owner !== state.member && helps(pool, block, unusable)) return block;
+    if (owner !== undefined && owner !== state.member && hasUsableAddress(pool, block, unusable))
+      return block;
   }
   return undefined;
 }

@@ -17,20 +17,20 @@ import {
   beginCooldown,
   capacityOf,
   closeBlock,
-  closeUnlisted,
-  estateFor,
-  freeCommitted,
+  closeUnlistedBlocks,
+  countFreeAddresses,
   isStatic,
   noteOpened,
-  noteUse,
   noteWiped,
   noteWithdrawn,
   quarantine,
+  recordUsage,
+  usableEstate,
 } from '../blocks/index.ts';
 import type { Input } from '../contract/index.ts';
 import {
-  endPause,
-  forgetAnswers,
+  clearDonorAnswers,
+  endBackoff,
   grantEarmarkedBlock,
   minBatchSize,
   postponeRefill,
@@ -39,37 +39,37 @@ import {
 import { isDraining } from '../members/index.ts';
 import {
   type AllocationRate,
-  backlogOf,
+  backlogBlocks,
   blockKey,
   idleRate,
   isOfflineBlock,
   isOutsideZone,
   isSticky,
-  mayOpen,
+  mayOpenBlocks,
   type NodeState,
   sliceOf,
   type Turn,
   watermarksOf,
 } from '../state/index.ts';
-import { intend } from '../writes/index.ts';
-import { release } from './offlineMarks.ts';
-import { leadMs, lowWatermark, quicken } from './pace.ts';
+import { queueIntent } from '../writes/index.ts';
+import { releaseBlock } from './offlineMarks.ts';
+import { addAllocations, leadTimeMs, lowWatermark } from './pace.ts';
 import { planSupply } from './plan.ts';
-import { beginSearch, searchesDue } from './search.ts';
-import { onDemandDue, smallPoolsDue } from './small.ts';
-import { seekConfined, seekUnfenced, soughtDue } from './sought.ts';
+import { advanceSearches, beginSearch } from './search.ts';
+import { updateOnDemand, updateSmallPools } from './small.ts';
+import { acquireAllowedBlock, acquireUnfencedBlock, openArrivedBlocks } from './sought.ts';
 import {
-  excludedOf,
-  freeFor,
-  helps,
+  countFreeOutside,
+  hasUsableAddress,
   isCommitting,
   noteBacklog,
   recordBlockRequest,
+  requestExclusions,
 } from './wishes.ts';
-import { zonesDue } from './zones.ts';
+import { shedOutOfZoneSpace } from './zones.ts';
 
 /** A plugin's request that arrives this soon after a block opened is assumed to predate that block. */
-const freshMs = 1_000;
+const justOpenedMs = 1_000;
 
 /**
  * Opens blocks and requests space as `planSupply` decides for one pool, unless the node cannot open a block or is
@@ -77,27 +77,35 @@ const freshMs = 1_000;
  */
 function ensureSpace(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
-  if (!mayOpen(state) || state.isLeaving) return;
-  // Skip a pool whose zones have just changed. `poolsDue` applies them later in this step, and then plans again.
+  if (!mayOpenBlocks(state) || state.isLeaving) return;
+  // Skip a pool whose zones have just changed. `applyPools` applies them later in this step, and then plans again.
   if (env.replica.pools.current.get(pool.name)?.zone?.join() !== pool.zone?.join()) return;
-  onDemandDue(turn, pool);
+  updateOnDemand(turn, pool);
   if (isOutsideZone(state, pool.name)) {
     sliceOf(state, 'supply').wanted.delete(pool.name);
-    return forgetAnswers(turn, pool.name);
+    return clearDonorAnswers(turn, pool.name);
   }
-  if (capacityOf(pool).blocks === 0) return forgetAnswers(turn, pool.name);
+  if (capacityOf(pool).blocks === 0) return clearDonorAnswers(turn, pool.name);
   // A draining node gets a block only for a waiting container.
-  if (isDraining(state) && !state.wanted.has(pool.name)) return forgetAnswers(turn, pool.name);
+  if (isDraining(state) && !state.wanted.has(pool.name)) return clearDonorAnswers(turn, pool.name);
   if (isCommitting(state, pool.name)) return;
-  const spare = estateFor(turn, 'open');
-  const excluded = excludedOf(state, pool.name, env.nowMs);
-  const { open, named, request } = planSupply({ state, pool, nowMs: env.nowMs, spare, excluded });
+  const openableEstate = usableEstate(turn, 'open');
+  const excluded = requestExclusions(state, pool.name, env.nowMs);
+  const { open, specificRequest, request } = planSupply({
+    state,
+    pool,
+    nowMs: env.nowMs,
+    spare: openableEstate,
+    excluded,
+  });
   for (const block of open)
-    intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
-  if (named?.kind === 'unfenced') seekUnfenced(turn, pool, named.fence, excluded);
-  if (named?.kind === 'confined') seekConfined(turn, pool, excluded, named.hasReserve);
+    queueIntent(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
+  if (specificRequest?.kind === 'unfenced')
+    acquireUnfencedBlock(turn, pool, specificRequest.fence, excluded);
+  if (specificRequest?.kind === 'confined')
+    acquireAllowedBlock(turn, pool, excluded, specificRequest.hasReserve);
   if (request === 'wait') return;
-  if (request === 'none') return forgetAnswers(turn, pool.name);
+  if (request === 'none') return clearDonorAnswers(turn, pool.name);
   const needed = request === 'urgent';
   requestSpace(turn, pool, { needed, isChoosy: needed && excluded.length > 0 });
 }
@@ -106,16 +114,16 @@ function ensureSpace(turn: Turn, pool: Pool): void {
  * Runs all supply work: `ensureSpace` for every pool, requests for specific blocks, searches, and grants to other
  * zones.
  */
-export function ensureAll(turn: Turn): void {
-  smallPoolsDue(turn);
-  soughtDue(turn);
-  searchesDue(turn);
+export function ensureSupply(turn: Turn): void {
+  updateSmallPools(turn);
+  openArrivedBlocks(turn);
+  advanceSearches(turn);
   for (const pool of turn.state.pools.values()) ensureSpace(turn, pool);
-  zonesDue(turn);
+  shedOutOfZoneSpace(turn);
 }
 
 /** Handles a plugin's request for a block, made because its ADD found no free address. */
-export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
+export function onBlockWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
   const { state, env } = turn;
   const pool = state.pools.get(input.pool);
   if (pool === undefined || isOutsideZone(state, pool.name)) return;
@@ -123,11 +131,11 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   if (capacityOf(pool).blocks === 0) return;
   const prefixes = excluded.map(prefixOf);
   noteBacklog(turn, pool, prefixes, count);
-  if (freeFor(state, pool, prefixes, env.nowMs - freshMs) >= count) return;
-  if (!state.wanted.has(pool.name)) endPause(turn, pool.name);
+  if (countFreeOutside(state, pool, prefixes, env.nowMs - justOpenedMs) >= count) return;
+  if (!state.wanted.has(pool.name)) endBackoff(turn, pool.name);
   sliceOf(state, 'supply').wanted.add(pool.name);
   recordBlockRequest(state, pool.name, excluded, env.nowMs);
-  const isBurst = backlogOf(state, pool.name, env.nowMs) >= minBatchSize;
+  const isBurst = backlogBlocks(state, pool.name, env.nowMs) >= minBatchSize;
   if (isBurst && state.small.has(pool.name)) postponeRefill(turn, pool.name);
   beginSearch(turn, pool, excluded);
   ensureSpace(turn, pool);
@@ -137,9 +145,12 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
 export function onUsage(turn: Turn, input: Extract<Input, { type: 'usage' }>): void {
   const { state, env } = turn;
   const { paces } = sliceOf(state, 'supply');
-  closeUnlisted(turn, input.blocks);
-  for (const [pool, count] of noteUse(turn, input.blocks)) {
-    paces.set(pool, quicken(allocationRate(state, pool), count, env.nowMs, leadMs(state.tuning)));
+  closeUnlistedBlocks(turn, input.blocks);
+  for (const [pool, count] of recordUsage(turn, input.blocks)) {
+    paces.set(
+      pool,
+      addAllocations(allocationRate(state, pool), count, env.nowMs, leadTimeMs(state.tuning)),
+    );
   }
 }
 
@@ -157,7 +168,11 @@ export function onPublished(turn: Turn, input: Extract<Input, { type: 'published
   grantEarmarkedBlock(turn, input, false);
   if (!noteOpened(turn, name, prefix)) return;
   const pool = state.pools.get(name);
-  if (pool !== undefined && !helps(pool, prefix, excludedOf(state, name, env.nowMs))) return;
+  if (
+    pool !== undefined &&
+    !hasUsableAddress(pool, prefix, requestExclusions(state, name, env.nowMs))
+  )
+    return;
   const { wanted, wishes, backlogs } = sliceOf(state, 'supply');
   backlogs.delete(name);
   wanted.delete(name);
@@ -168,11 +183,11 @@ export function onPublished(turn: Turn, input: Extract<Input, { type: 'published
  * Withdraws blocks that have been empty for long, while enough free addresses remain. A quarantined node withdraws
  * none: it cannot return them to the reserve, so opening replacements would use the reserve up.
  */
-export function withdrawDue(turn: Turn): void {
+export function withdrawIdleBlocks(turn: Turn): void {
   const { state, env } = turn;
   if (state.quarantined) return;
   for (const pool of state.pools.values()) {
-    let free = freeCommitted(state, pool);
+    let free = countFreeAddresses(state, pool);
     const watermarks = watermarksOf(state, pool);
     const threshold = lowWatermark(allocationRate(state, pool.name), watermarks, env.nowMs);
     const minFree = Math.max(watermarks.highFree, threshold);
@@ -185,7 +200,7 @@ export function withdrawDue(turn: Turn): void {
       if (isSticky(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const freeAfter = free - block.usable;
-      if (freeAfter < minFree && helps(pool, block.prefix, [])) continue;
+      if (freeAfter < minFree && hasUsableAddress(pool, block.prefix, [])) continue;
       free = freeAfter;
       closeBlock(turn, 'spare', pool.name, block.prefix);
     }
@@ -198,7 +213,7 @@ export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn
   // An address that is kept for a name needs no cooldown.
   const { cooldownMs = 0 } = isSticky(turn.state, input.pool, input.prefix) ? {} : input;
   if (isOwn && cooldownMs > 0 && turn.state.drains) beginCooldown(turn, input, cooldownMs);
-  if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
+  if (isOwn) releaseBlock(turn, { pool: input.pool, prefix: input.prefix });
   // An offline block is granted only once the disk no longer lists it: see `settleWithdrawn`.
   if (isOwn && isOfflineBlock(turn.state, input.pool, input.prefix)) return;
   grantEarmarkedBlock(turn, input, isOwn);

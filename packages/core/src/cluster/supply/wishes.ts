@@ -13,14 +13,14 @@ import type { Pool } from '../../pool/types.ts';
 import { capacityOf } from '../blocks/index.ts';
 import {
   type BlockRequest,
-  backlogOf,
+  backlogBlocks,
   isSticky,
   type State,
   sliceOf,
   type Turn,
-  unusableIn,
+  unusablePrefixes,
 } from '../state/index.ts';
-import { isChangeOnItsWay } from '../writes/index.ts';
+import { isChangePending } from '../writes/index.ts';
 
 /** A plugin's request expires if it is not repeated for this long. A waiting plugin repeats it once a second. */
 const requestLifetimeMs = 10_000;
@@ -36,7 +36,7 @@ export function recordBlockRequest(
 }
 
 /** The exclusions of the pool's waiting ADD. Drops its request if that has expired. */
-export function excludedOf(state: State, pool: string, nowMs: number): readonly Prefix[] {
+export function requestExclusions(state: State, pool: string, nowMs: number): readonly Prefix[] {
   const request: BlockRequest | undefined = state.wishes.get(pool);
   if (request === undefined) return [];
   if (nowMs - request.atMs < requestLifetimeMs) return request.excluded;
@@ -49,22 +49,31 @@ export function excludedOf(state: State, pool: string, nowMs: number): readonly 
 }
 
 /** True when a block has an address outside of these prefixes, whether or not it is free. */
-export function helps(pool: Pool, block: Cidr, excluded: readonly Prefix[]): boolean {
+export function hasUsableAddress(pool: Pool, block: Cidr, excluded: readonly Prefix[]): boolean {
   return usableCount(bookPool(pool), prefixOf(block), excluded) > 0;
 }
 
 /** The next reserve block to open that has an address outside `excluded`. */
-export function pickFor(estate: Estate, pool: Pool, excluded: readonly Prefix[]): Cidr | undefined {
+export function pickUsableBlock(
+  estate: Estate,
+  pool: Pool,
+  excluded: readonly Prefix[],
+): Cidr | undefined {
   if (excluded.length === 0) return pickCommit(estate, pool);
-  const book = bookPool(pool);
-  return pickOutside(estate, pool, excluded, (block) => usableCount(book, block, excluded) > 0);
+  const poolLayout = bookPool(pool);
+  return pickOutside(
+    estate,
+    pool,
+    excluded,
+    (block) => usableCount(poolLayout, block, excluded) > 0,
+  );
 }
 
 /**
  * True if the node has half of the pool in reserve. It then makes no urgent request even if none of that suits a
  * waiting ADD, because other nodes need the rest.
  */
-export function hasPlenty(estate: Estate, pool: Pool): boolean {
+export function hasHalfPoolInReserve(estate: Estate, pool: Pool): boolean {
   const { blocks } = capacityOf(pool);
   return reserveBlocks(estate.holdings, pool.name, pool.blockLength) >= blocks / 2;
 }
@@ -73,41 +82,44 @@ export function hasPlenty(estate: Estate, pool: Pool): boolean {
  * True if the exclusions leave less than half of the pool's usable blocks. An ordinary request then helps only by
  * chance.
  */
-export function isConfined(pool: Pool, excluded: readonly Prefix[]): boolean {
+export function excludesMostBlocks(pool: Pool, excluded: readonly Prefix[]): boolean {
   if (excluded.length === 0) return false;
-  const left = usableBlocks(bookPool(pool), excluded).reduce(
+  const blocksLeft = usableBlocks(bookPool(pool), excluded).reduce(
     (sum, { length }) => sum + 2 ** (pool.blockLength - length),
     0,
   );
-  return 2 * left < capacityOf(pool).blocks;
+  return 2 * blocksLeft < capacityOf(pool).blocks;
 }
 
 /**
  * Returns a lower bound on the free addresses outside `excluded`. It counts only blocks that are open or opening, and
  * were opened after `sinceMs`.
  */
-export function freeFor(
+export function countFreeOutside(
   state: State,
   pool: Pool,
   excluded: readonly Prefix[],
   sinceMs: number = Number.NEGATIVE_INFINITY,
 ): number {
-  const book = bookPool(pool);
+  const poolLayout = bookPool(pool);
   // Count the usable addresses again if the network excludes some. A block's `usable` leaves out fenced and withheld
   // addresses, but not the network's exclusions.
-  const unusable = excluded.length > 0 ? [...excluded, ...unusableIn(state, pool.name)] : [];
+  const unusable = excluded.length > 0 ? [...excluded, ...unusablePrefixes(state, pool.name)] : [];
   let free = 0;
   for (const { pool: name, prefix, phase, usable, used, openedAtMs } of state.blocks.values()) {
     if (name !== pool.name || (phase !== 'open' && phase !== 'opening')) continue;
     if (usable <= used || openedAtMs <= sinceMs || isSticky(state, name, prefix)) continue;
-    free += Math.max(0, Math.min(usable, usableCount(book, prefixOf(prefix), unusable)) - used);
+    free += Math.max(
+      0,
+      Math.min(usable, usableCount(poolLayout, prefixOf(prefix), unusable)) - used,
+    );
   }
   return free;
 }
 
 /** True while a block of the pool is being committed or opened. */
 export function isCommitting(state: State, pool: string): boolean {
-  if (isChangeOnItsWay(state, 'commit', (change) => change.pool === pool)) return true;
+  if (isChangePending(state, 'commit', (change) => change.pool === pool)) return true;
   for (const block of state.blocks.values()) {
     if (block.phase === 'opening' && block.pool === pool) return true;
   }
@@ -122,14 +134,14 @@ export function noteBacklog(
   count: number,
 ): void {
   const { backlogs } = sliceOf(state, 'supply');
-  const lacking = count > 1 ? count - freeFor(state, pool, excluded) : 0;
-  const needed = blocksWith(pool, lacking);
+  const shortfall = count > 1 ? count - countFreeOutside(state, pool, excluded) : 0;
+  const needed = blocksNeeded(pool, shortfall);
   if (needed > 1) backlogs.set(pool.name, { blocks: needed, atMs: env.nowMs });
   else backlogs.delete(pool.name);
 }
 
 /** Returns how many of the pool's blocks are needed, on average, for `count` usable addresses. */
-export function blocksWith(pool: Pool, count: number): number {
+export function blocksNeeded(pool: Pool, count: number): number {
   const { blocks, addresses } = capacityOf(pool);
   return Math.ceil(count / Math.max(1, Math.round(addresses / blocks)));
 }
@@ -137,20 +149,21 @@ export function blocksWith(pool: Pool, count: number): number {
 /** One write opens at most this many blocks, which bounds the time of a step. */
 export const maxBlocksAtOnce = 64;
 /** Without a count of the waiting ADDs, blocks are opened or requested together only up to this many addresses. */
-const maxBatch = 16;
+const maxBatchAddresses = 16;
 /** Blocks that were opened this recently and are in use show how many containers are starting. Milliseconds. */
-const burstMs = 1_000;
+const burstWindowMs = 1_000;
 
 /**
  * Returns how many blocks to open or request at once, which is enough for all waiting ADDs. The count of waiting ADDs
  * misses plugins of older releases, and a burst may continue. So if blocks are small, the node gets at least as many as
  * just came into use. With single-address blocks that number doubles while a burst lasts.
  */
-export function batchOf(state: State, pool: Pool, nowMs: number): number {
-  const maxBlocks = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
-  let taken = 0;
+export function batchSize(state: State, pool: Pool, nowMs: number): number {
+  const maxBlocks =
+    maxBatchAddresses / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
+  let recentlyUsed = 0;
   for (const { pool: name, used, openedAtMs } of state.blocks.values())
-    if (name === pool.name && used > 0 && nowMs - openedAtMs < burstMs) taken += 1;
-  const backlog = Math.min(maxBlocksAtOnce, backlogOf(state, pool.name, nowMs));
-  return Math.max(backlog, Math.min(maxBlocks, taken));
+    if (name === pool.name && used > 0 && nowMs - openedAtMs < burstWindowMs) recentlyUsed += 1;
+  const backlog = Math.min(maxBlocksAtOnce, backlogBlocks(state, pool.name, nowMs));
+  return Math.max(backlog, Math.min(maxBlocks, recentlyUsed));
 }

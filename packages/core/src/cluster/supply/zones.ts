@@ -10,44 +10,44 @@ import { mayTrade, ofUse, wholeReserve } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { countInZones, servesZone } from '../../pool/zones.ts';
 import { isHalfFull } from '../../replica/limits.ts';
-import { closeBlock, estateFor } from '../blocks/index.ts';
+import { closeBlock, usableEstate } from '../blocks/index.ts';
 import { whyNotReady } from '../exchange/index.ts';
-import { contactWith, isInReach, isReachable } from '../members/index.ts';
-import { canTake } from '../register/index.ts';
+import { isReachable, mayBeReachable, probeContact } from '../members/index.ts';
+import { hasOwnQuorum } from '../register/index.ts';
 import {
   estateOf,
-  isCallDue,
   isLargeCluster,
   isOfflineBlock,
   isOutsideZone,
+  isRedialDue,
   isSticky,
-  mayOpen,
+  mayOpenBlocks,
   send,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
+import { hasOutstandingGrant, isIntentPending, queueIntent } from '../writes/index.ts';
 
 /**
  * The pause between attempts to grant a pool's reserve to a member in the pool's zones, in milliseconds. It also slows
  * two nodes that disagree about the zones, and would pass the space back and forth.
  */
-const pauseMs = 500;
+const grantIntervalMs = 500;
 /** The most grants to one recipient in one register write. */
 const maxBatch = 16;
 /** Once this many changes are queued, the grants of further pools wait. This bounds the duration of a reducer step. */
 const maxQueued = 64;
 
 /** Closes the empty blocks and grants the reserve of each pool whose zones do not include this node. */
-export function zonesDue(turn: Turn): void {
+export function shedOutOfZoneSpace(turn: Turn): void {
   const { state, env } = turn;
-  if (!mayOpen(state) || state.quarantined || state.isLeaving) return;
+  if (!mayOpenBlocks(state) || state.quarantined || state.isLeaving) return;
   const pools = [...state.pools.values()].filter(({ name }) => isOutsideZone(state, name));
   if (pools.length === 0) return;
   closeEmpty(turn);
-  if (env.nowMs < state.zoneGrantsAtMs || !canTake(state)) return;
+  if (env.nowMs < state.zoneGrantsAtMs || !hasOwnQuorum(state)) return;
   if (isHalfFull(env.replica.published(state.member))) return;
-  if (isOnItsWay(state, ({ kind }) => kind === 'grant')) return;
+  if (isIntentPending(state, ({ kind }) => kind === 'grant')) return;
   for (const pool of pools) {
     if (state.queue.length >= maxQueued) return;
     grantReserve(turn, pool);
@@ -68,18 +68,18 @@ function grantReserve(turn: Turn, pool: Pool): void {
   const { name, zone = [] } = pool;
   if (countInZones(zone, env.replica.zones) === 0) return;
   if (ofUse(estateOf(state).holdings, name, 'reserve').length === 0) return;
-  const prefixes = wholeReserve(estateFor(turn, 'transfer'), name);
+  const prefixes = wholeReserve(usableEstate(turn, 'transfer'), name);
   if (prefixes.length === 0) return;
   const recipients = recipientsOf(turn, pool);
   // A grant cannot be cancelled, so it goes only to a member that answers now.
-  const to = recipients.find((member) => contactWith(turn, member) !== 'absent');
+  const to = recipients.find((member) => probeContact(turn, member) !== 'absent');
   if (to === undefined) return connectToOne(turn, recipients);
-  sliceOf(state, 'supply').zoneGrantsAtMs = env.nowMs + pauseMs;
-  if (contactWith(turn, to) === 'probing') return;
+  sliceOf(state, 'supply').zoneGrantsAtMs = env.nowMs + grantIntervalMs;
+  if (probeContact(turn, to) === 'probing') return;
   const queued = state.queue.filter((intent) => intent.kind === 'grant' && intent.to === to);
   for (const prefix of prefixes.slice(0, maxBatch - queued.length)) {
     const { length } = prefixOf(prefix);
-    intend(turn, { kind: 'grant', to, pool: name, length, minLeft: 0, prefix });
+    queueIntent(turn, { kind: 'grant', to, pool: name, length, minLeft: 0, prefix });
   }
 }
 
@@ -93,7 +93,8 @@ function recipientsOf(turn: Turn, pool: Pool): readonly MemberId[] {
     .map(({ member }) => member)
     .filter((member) => admissions.isAdmitted(member) && !state.peers.get(member)?.isLeaving)
     .filter(
-      (member) => mayTrade(estateOf(state), member) && !isOutstanding(state, member, pool.name),
+      (member) =>
+        mayTrade(estateOf(state), member) && !hasOutstandingGrant(state, member, pool.name),
     )
     .filter((member) => whyNotReady(turn, member, pool.name) === undefined)
     .sort((one, other) => Number((shares.get(other) ?? 0n) - (shares.get(one) ?? 0n)));
@@ -104,7 +105,7 @@ function connectToOne(turn: Turn, members: readonly MemberId[]): void {
   const { state, env } = turn;
   if (!isLargeCluster(state)) return;
   const member = members.find(
-    (each) => !isReachable(state, each) && isInReach(turn, each) && isCallDue(turn, each),
+    (each) => !isReachable(state, each) && mayBeReachable(turn, each) && isRedialDue(turn, each),
   );
   if (member !== undefined) send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
 }

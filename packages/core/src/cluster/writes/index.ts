@@ -4,18 +4,18 @@
  * Never: perform a write: only commit does.
  */
 export {
-  acceptedFrom,
+  dequeueIntents,
   dropQueue,
-  intend,
+  hasOutstandingGrant,
   isAccepting,
   isAcknowledging,
-  isChangeOnItsWay,
-  isEntryOnItsWay,
-  isOnItsWay,
-  isOutstanding,
+  isChangePending,
+  isEntryPending,
+  isIntentPending,
   isPublishingRecord,
   isYielding,
-  lastAccepting,
-  putBack,
-  takeOut,
+  lastPendingAccept,
+  queueIntent,
+  requeueIntents,
+  storedAcceptCounter,
 } from './queue.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { running } from '../reducer/testNode.ts';
-import { intend } from './queue.ts';
+import { bootedNode } from '../reducer/testNode.ts';
+import { queueIntent } from './queue.ts';
 
 const commit = {
   kind: 'change',
@@ -8,16 +8,16 @@ const commit = {
 } as const;
 
 it('intents wait in the order in which they came, equal ones too', () => {
-  const node = running();
+  const node = bootedNode();
   const publish = { kind: 'publish', entries: [] } as const;
-  for (const intent of [commit, publish, commit]) intend(node.turn(), intent);
+  for (const intent of [commit, publish, commit]) queueIntent(node.turn(), intent);
   expect(node.queue).toEqual([commit, publish, commit]);
 });
 
 it('queued republish intents merge into one, without duplicate entries', () => {
-  const node = running();
-  intend(node.turn(), { kind: 'republish', ids: ['1', '2'] });
-  intend(node.turn(), commit);
-  intend(node.turn(), { kind: 'republish', ids: ['2', '3'] });
+  const node = bootedNode();
+  queueIntent(node.turn(), { kind: 'republish', ids: ['1', '2'] });
+  queueIntent(node.turn(), commit);
+  queueIntent(node.turn(), { kind: 'republish', ids: ['2', '3'] });
   expect(node.queue).toEqual([{ kind: 'republish', ids: ['1', '2', '3'] }, commit]);
 });

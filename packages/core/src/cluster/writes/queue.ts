@@ -10,7 +10,7 @@ import { entryId } from '../../entries/names.ts';
 import type { SignedEntry, SignedRecord } from '../../entries/types.ts';
 import type { Change } from '../../estate/index.ts';
 import {
-  type Applied,
+  type AppliedIntent,
   estateOf,
   type Intent,
   type NodeState,
@@ -19,22 +19,23 @@ import {
 } from '../state/index.ts';
 
 /** Queues a pending write; `flush` at the end of the step starts the write. */
-export function intend(turn: Turn, intent: Intent): void {
+export function queueIntent(turn: Turn, intent: Intent): void {
   const { queue } = sliceOf(turn.state, 'writes');
-  const at = intent.kind === 'republish' ? queue.findIndex(({ kind }) => kind === intent.kind) : -1;
-  const other = queue[at];
+  const index =
+    intent.kind === 'republish' ? queue.findIndex(({ kind }) => kind === intent.kind) : -1;
+  const other = queue[index];
   if (intent.kind !== 'republish' || other?.kind !== 'republish') queue.push(intent);
-  else queue[at] = { kind: 'republish', ids: [...new Set([...other.ids, ...intent.ids])] };
+  else queue[index] = { kind: 'republish', ids: [...new Set([...other.ids, ...intent.ids])] };
 }
 
 /** Removes pending writes from the queue, as they are about to be proposed or stored. */
-export function takeOut({ state }: Turn, intents: readonly Intent[]): void {
-  const taken = new Set(intents);
-  sliceOf(state, 'writes').queue = state.queue.filter((each) => !taken.has(each));
+export function dequeueIntents({ state }: Turn, intents: readonly Intent[]): void {
+  const removed = new Set(intents);
+  sliceOf(state, 'writes').queue = state.queue.filter((each) => !removed.has(each));
 }
 
 /** Returns the intents of a failed write to the front of the queue, so that they keep their original order. */
-export function putBack({ state }: Turn, intents: readonly Intent[]): void {
+export function requeueIntents({ state }: Turn, intents: readonly Intent[]): void {
   sliceOf(state, 'writes').queue = [...intents, ...state.queue];
 }
 
@@ -44,45 +45,50 @@ export function dropQueue({ state }: Turn): void {
 }
 
 /** True if a matching write is queued, proposed, or being stored. */
-export function isOnItsWay(state: NodeState, matches: (intent: Intent) => boolean): boolean {
+export function isIntentPending(state: NodeState, matches: (intent: Intent) => boolean): boolean {
   const { decided, writing } = state.register;
   const isIdle = state.queue.length === 0 && decided.length === 0 && writing === undefined;
   if (isIdle && state.inFlight === undefined) return false;
-  const among = (applied: readonly Applied[]): boolean =>
+  const anyMatches = (applied: readonly AppliedIntent[]): boolean =>
     applied.some(({ intent }) => matches(intent));
-  if (state.queue.some(matches) || decided.some(({ applied }) => among(applied))) return true;
-  if (writing !== undefined && among(writing)) return true;
-  return state.inFlight !== undefined && among(state.inFlight.applied);
+  if (state.queue.some(matches) || decided.some(({ applied }) => anyMatches(applied))) return true;
+  if (writing !== undefined && anyMatches(writing)) return true;
+  return state.inFlight !== undefined && anyMatches(state.inFlight.applied);
 }
 
 /** True if a matching change of the estate is queued, proposed, or being stored. */
-export function isChangeOnItsWay<Kind extends Change['kind']>(
+export function isChangePending<Kind extends Change['kind']>(
   state: NodeState,
   kind: Kind,
   matches: (change: Change & { readonly kind: Kind }) => boolean = () => true,
 ): boolean {
   const hasKind = (change: Change): change is Change & { kind: Kind } => change.kind === kind;
-  return isOnItsWay(
+  return isIntentPending(
     state,
     (each) => each.kind === 'change' && hasKind(each.change) && matches(each.change),
   );
 }
 
 /** True if a matching entry is queued for publishing or being stored. */
-export function isEntryOnItsWay(
+export function isEntryPending(
   state: NodeState,
   matches: (entry: SignedEntry) => boolean,
 ): boolean {
-  return isOnItsWay(state, (each) => each.kind === 'publish' && each.entries.some(matches));
+  return isIntentPending(state, (each) => each.kind === 'publish' && each.entries.some(matches));
 }
 
 /** True while a grant of this pool to `to` is on its way and not acknowledged. Ignores counters up to `after`. */
-export function isOutstanding(state: NodeState, to: MemberId, pool: string, after = 0): boolean {
+export function hasOutstandingGrant(
+  state: NodeState,
+  to: MemberId,
+  pool: string,
+  after = 0,
+): boolean {
   return (
     estateOf(state).outbox.some(
       (entry) => entry.to === to && entry.counter > after && entry.record.body.pool === pool,
     ) ||
-    isOnItsWay(
+    isIntentPending(
       state,
       (intent) => intent.kind === 'grant' && intent.to === to && intent.pool === pool,
     )
@@ -91,7 +97,7 @@ export function isOutstanding(state: NodeState, to: MemberId, pool: string, afte
 
 /** True if a pending write removes from the outbox all grants to the member `to`, at least up to `counter`. */
 export function isAcknowledging(state: NodeState, to: MemberId, counter: number): boolean {
-  return isChangeOnItsWay(
+  return isChangePending(
     state,
     'acknowledged',
     (change) => change.to === to && change.counter >= counter,
@@ -100,7 +106,7 @@ export function isAcknowledging(state: NodeState, to: MemberId, counter: number)
 
 /** True while a pending write yields some of these addresses because of a dispute resolution. */
 export function isYielding(state: NodeState, pool: string, prefix: Cidr): boolean {
-  return isChangeOnItsWay(
+  return isChangePending(
     state,
     'yield',
     (change) => change.pool === pool && overlaps(prefixOf(change.prefix), prefixOf(prefix)),
@@ -110,15 +116,15 @@ export function isYielding(state: NodeState, pool: string, prefix: Cidr): boolea
 /** True while exactly this record is waiting to be published in the replicated set. */
 export function isPublishingRecord(state: NodeState, record: SignedRecord): boolean {
   const id = entryId(record);
-  return isEntryOnItsWay(state, (entry) => entryId(entry) === id);
+  return isEntryPending(state, (entry) => entryId(entry) === id);
 }
 
 /** The last counter of a grant from a member whose acceptance is on its way to the register; 0 when there is none. */
-export function lastAccepting(state: NodeState, from: MemberId): number {
+export function lastPendingAccept(state: NodeState, from: MemberId): number {
   let last = 0;
-  isOnItsWay(state, (intent) => {
-    const isOne = intent.kind === 'change' && intent.change.kind === 'accept';
-    if (isOne && intent.change.from === from) last = Math.max(last, intent.change.counter);
+  isIntentPending(state, (intent) => {
+    const isAccept = intent.kind === 'change' && intent.change.kind === 'accept';
+    if (isAccept && intent.change.from === from) last = Math.max(last, intent.change.counter);
     return false;
   });
   return last;
@@ -130,11 +136,11 @@ export function lastAccepting(state: NodeState, from: MemberId): number {
  * its outbox. If this node then died and its guardians were force-forgotten, no member would know who owns the
  * addresses.
  */
-export function acceptedFrom(state: NodeState, from: MemberId): number {
+export function storedAcceptCounter(state: NodeState, from: MemberId): number {
   let accepted = estateOf(state).in[from] ?? 0;
-  isOnItsWay(state, (intent) => {
-    const isOne = intent.kind === 'change' && intent.change.kind === 'accept';
-    if (isOne && intent.change.from === from)
+  isIntentPending(state, (intent) => {
+    const isAccept = intent.kind === 'change' && intent.change.kind === 'accept';
+    if (isAccept && intent.change.from === from)
       accepted = Math.min(accepted, intent.change.counter - 1);
     return false;
   });
@@ -143,7 +149,7 @@ export function acceptedFrom(state: NodeState, from: MemberId): number {
 
 /** True when a grant's acceptance is already on its way to the register. */
 export function isAccepting(state: NodeState, record: SignedRecord, from: MemberId): boolean {
-  return isChangeOnItsWay(
+  return isChangePending(
     state,
     'accept',
     (change) => change.from === from && change.record.body.prefix === record.body.prefix,

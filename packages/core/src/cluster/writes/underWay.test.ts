@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { granted, pool } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { grantRecord, pool } from '../reducer/testEntries.ts';
+import { bootedNode, type TestNode } from '../reducer/testNode.ts';
 import {
-  intend,
+  hasOutstandingGrant,
   isAccepting,
   isAcknowledging,
-  isChangeOnItsWay,
-  isOutstanding,
+  isChangePending,
   isPublishingRecord,
+  queueIntent,
 } from './queue.ts';
 
 const block = '10.0.0.64/26';
@@ -23,22 +23,22 @@ const request: Message = {
 };
 
 function isCommitting(node: TestNode): boolean {
-  return isChangeOnItsWay(node.turn().state, 'commit');
+  return isChangePending(node.turn().state, 'commit');
 }
 
 describe('a write counts as in progress', () => {
   it('while it is queued', () => {
-    const node = running();
+    const node = bootedNode();
     expect(isCommitting(node)).toBe(false);
-    intend(node.turn(), commit);
+    queueIntent(node.turn(), commit);
     expect(isCommitting(node)).toBe(true);
   });
 
   it('until it is stored on disk', () => {
-    const node = running();
+    const node = bootedNode();
     node.isDiskSlow = true;
-    intend(node.turn(), commit);
-    node.waits(1);
+    queueIntent(node.turn(), commit);
+    node.advance(1);
     expect([node.queue, isCommitting(node)]).toEqual([[], true]);
     node.store();
     expect(isCommitting(node)).toBe(false);
@@ -46,16 +46,16 @@ describe('a write counts as in progress', () => {
 
   it('until the guardians have decided it and it is stored locally', () => {
     const cluster = new TestCluster(['a', 'b', 'c']);
-    const node = cluster.of('a');
+    const node = cluster.node('a');
     node.isDiskSlow = true;
     cluster.down('b', 'c');
-    intend(node.turn(), commit);
-    cluster.does('a', { type: 'tick' });
+    queueIntent(node.turn(), commit);
+    cluster.apply('a', { type: 'tick' });
     expect([node.queue, isCommitting(node)]).toEqual([[], true]);
     cluster.up('b');
     cluster.up('c');
-    cluster.pass(30_000);
-    expect(node.holds).toContain(`${block} committed`);
+    cluster.advance(30_000);
+    expect(node.holdings).toContain(`${block} committed`);
     expect(isCommitting(node)).toBe(true);
     node.store();
     expect(isCommitting(node)).toBe(false);
@@ -63,8 +63,8 @@ describe('a write counts as in progress', () => {
 });
 
 it('a grant is outstanding from the request on until it is acknowledged', () => {
-  const node = running();
-  const is = (to = 'b'): boolean => isOutstanding(node.turn().state, to, pool.name);
+  const node = bootedNode();
+  const is = (to = 'b'): boolean => hasOutstandingGrant(node.turn().state, to, pool.name);
   expect(is()).toBe(false);
   node.isDiskSlow = true;
   node.receive('b', request);
@@ -77,21 +77,21 @@ it('a grant is outstanding from the request on until it is acknowledged', () => 
 });
 
 it('an acknowledgement of a later grant covers the earlier ones', () => {
-  const node = running();
+  const node = bootedNode();
   const change = { kind: 'acknowledged', to: 'b', counter: 2 } as const;
-  intend(node.turn(), { kind: 'change', change });
+  queueIntent(node.turn(), { kind: 'change', change });
   const covers = [1, 2, 3].map((counter) => isAcknowledging(node.turn().state, 'b', counter));
   expect(covers).toEqual([true, true, false]);
 });
 
 it('isPublishingRecord and isAccepting match only the record that is queued', () => {
-  const node = running({ member: 'b' });
-  const [one, other] = [granted('10.0.1.0/26', 'b'), granted('10.0.2.0/26', 'b')];
+  const node = bootedNode({ member: 'b' });
+  const [one, other] = [grantRecord('10.0.1.0/26', 'b'), grantRecord('10.0.2.0/26', 'b')];
   const { state } = node.turn();
-  intend(node.turn(), { kind: 'publish', entries: [one] });
+  queueIntent(node.turn(), { kind: 'publish', entries: [one] });
   expect([one, other].map((record) => isPublishingRecord(state, record))).toEqual([true, false]);
   const change = { kind: 'accept', from: 'a', counter: 1, record: one } as const;
-  intend(node.turn(), { kind: 'change', change });
+  queueIntent(node.turn(), { kind: 'change', change });
   expect([one, other].map((record) => isAccepting(state, record, 'a'))).toEqual([true, false]);
   expect(isAccepting(state, one, 'c')).toBe(false);
 });

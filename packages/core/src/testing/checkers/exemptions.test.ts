@@ -1,7 +1,7 @@
 // Each exemption of a checker, beside the nearest case that the checker must still report.
 import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../../address/index.ts';
-import { atGeneration } from '../../cluster/reducer/testSets.ts';
+import { moveToGeneration } from '../../cluster/reducer/testSets.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { PlainReplica } from '../../replica/plainReplica.ts';
 import type { Machine } from '../contract/index.ts';
@@ -285,7 +285,7 @@ it.each([
     other.start();
     cluster.runUntil(cluster.nowMs + 60_000);
   }
-  atGeneration({ one, other }[ahead].replica as PlainReplica, 1);
+  moveToGeneration({ one, other }[ahead].replica as PlainReplica, 1);
   expect(convergence().settled?.(cluster)?.includes('different sets') === true).toBe(isReported);
 });
 

@@ -1,6 +1,6 @@
 /** S22: the second pod of a migrating VM gets the address that the VM already has. */
-import { isReachable, livingMembers } from '../../cluster/members/index.ts';
-import { isFollowing } from '../../cluster/names/index.ts';
+import { currentMembers, isReachable } from '../../cluster/members/index.ts';
+import { isClusterSticky } from '../../cluster/names/index.ts';
 import type { VmLookup } from '../../cluster/state/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { isVm } from './handedOver.ts';
@@ -56,7 +56,7 @@ export function guestAddress(): Checker {
       if (!isVm(name)) return undefined;
       const { nowMs, space } = node.cluster;
       const pool = space.all.find((each) => each.name === space.poolOf(address >> 8));
-      if (pool === undefined || !isFollowing(pool) || !node.run.seenNames) return undefined;
+      if (pool === undefined || !isClusterSticky(pool) || !node.run.seenNames) return undefined;
       const others = pods.filter((pod) => pod.name === name && pod.pool === pool.name);
       const isFormer = former.has(`${name} ${address}`);
       former.add(`${name} ${address}`);
@@ -85,7 +85,7 @@ function needsContact({ state, replica }: Machine, { sinceMs }: VmLookup): boole
   const hasContact = [...state.peers.values()].some(
     ({ lastHeardMs }) => lastHeardMs !== undefined && lastHeardMs >= sinceMs,
   );
-  return !hasContact && livingMembers({ state, env: { replica } }).length > 2;
+  return !hasContact && currentMembers({ state, env: { replica } }).length > 2;
 }
 
 /**
@@ -93,7 +93,7 @@ function needsContact({ state, replica }: Machine, { sinceMs }: VmLookup): boole
  */
 function connectedMembers({ state, replica }: Machine): readonly string[] {
   if (state === undefined || replica === undefined || state.stayConnectedTo) return [];
-  return livingMembers({ state, env: { replica } }).filter((each) => isReachable(state, each));
+  return currentMembers({ state, env: { replica } }).filter((each) => isReachable(state, each));
 }
 
 function isUnreliable({ cluster, member, containers }: Machine): boolean {

@@ -1,5 +1,5 @@
 /** L9: every node learns which sticky name each address is bound to, and whether its container runs. */
-import { bindingsOf, isFollowing } from '../../cluster/names/index.ts';
+import { bindingsOf, isClusterSticky } from '../../cluster/names/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { knownPool } from './poolRules.ts';
 
@@ -39,7 +39,7 @@ function mistakeOf(node: Machine): string | undefined {
   const { space } = cluster;
   const running = containers.running
     .flatMap((each) => (each.name === undefined ? [] : each.addresses))
-    .filter((address) => isFollowing(knownPool(node, address)))
+    .filter((address) => isClusterSticky(knownPool(node, address)))
     .map((address) => space.prefixOf(address >> 8));
   const used = bindingsOf(state)
     .filter(({ releasedAtMs, isHeldDown }) => releasedAtMs === undefined && !isHeldDown)

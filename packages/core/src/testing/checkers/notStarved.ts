@@ -3,7 +3,7 @@ import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
-import { allowedFor, sizeIn } from '../../cluster/blocks/index.ts';
+import { allowedEstate, overlapSize } from '../../cluster/blocks/index.ts';
 import { estateOf, isOfflineBlock, isSticky, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -114,8 +114,8 @@ function reserveOf(
 ): readonly Spare[] {
   if (state === undefined) return [];
   const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
-  return ofUse(allowedFor('requested', state, estateOf(state)).holdings, pool.name, 'reserve')
-    .filter(({ prefix }) => sizeIn(prefixOf(prefix), area) > 0n)
+  return ofUse(allowedEstate('requested', state, estateOf(state)).holdings, pool.name, 'reserve')
+    .filter(({ prefix }) => overlapSize(prefixOf(prefix), area) > 0n)
     .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
     .map(({ prefix }) => ({ prefix, description: `${name} has ${prefix} in reserve` }));
 }

@@ -1,6 +1,6 @@
 // The invariants of offline blocks.
 
-import { allowedFor, isStatic } from '../../cluster/blocks/index.ts';
+import { allowedEstate, isStatic } from '../../cluster/blocks/index.ts';
 import { areBlocksConfirmed, phaseOf } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
@@ -144,7 +144,7 @@ function lackOf(node: Machine): string | undefined {
   const { blocks = [], confirmedAtMs = 0 } = disk.offline ?? {};
   if (blocks.length > 0 && wallMsOf(node) - confirmedAtMs > 600_000)
     return `${name} has not renewed the confirmation of its offline blocks`;
-  const { holdings } = allowedFor('automatic', state, disk.register.estate);
+  const { holdings } = allowedEstate('automatic', state, disk.register.estate);
   for (const pool of state.pools.keys()) {
     const count = blocks.filter((block) => block.pool === pool && !isStatic(state, block)).length;
     const configured = state.offline.isFitted ? offlineCount(state, pool) : offlineBlocks;

@@ -4,7 +4,7 @@
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
-import { allowedFor, isMovable } from '../../cluster/blocks/index.ts';
+import { allowedEstate, isMovable } from '../../cluster/blocks/index.ts';
 import { blockKey, estateOf, isOfflineBlock } from '../../cluster/state/index.ts';
 import { containing, type Estate } from '../../estate/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
@@ -66,7 +66,7 @@ function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
       if (estate && useIn(estate) === 'reserve' && hasGuardiansUp(owner))
         return `${name} is down and has it in reserve`;
     } else if (isHealthy(owner) && !givesWhatIsThere(cluster, member, node.member)) {
-      const use = useIn(allowedFor('requested', state, estateOf(state)));
+      const use = useIn(allowedEstate('requested', state, estateOf(state)));
       if (use === 'reserve') return `${name} has it in reserve`;
       if (use === 'committed' && isIdle(owner, pool, block))
         return `${name} has it open and unused`;

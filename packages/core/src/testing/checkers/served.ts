@@ -1,9 +1,9 @@
 /** L2: a request for space succeeds if any reachable member has reserve. */
 import { covers, prefixOf, sizeOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
-import { allowedFor } from '../../cluster/blocks/index.ts';
+import { allowedEstate } from '../../cluster/blocks/index.ts';
 import { awaitsConfirmation } from '../../cluster/register/index.ts';
-import { blockKey, fencedIn, type NodeState } from '../../cluster/state/index.ts';
+import { blockKey, fencedPrefixes, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, World } from '../contract/index.ts';
@@ -82,7 +82,9 @@ function reserveSomewhere(cluster: World, pool: string, requester: NodeState): s
     // keeps waiting for an address.
     const reserve = cluster.registers
       .of(member)
-      .flatMap((estate) => ofUse(allowedFor('automatic', state, estate).holdings, pool, 'reserve'))
+      .flatMap((estate) =>
+        ofUse(allowedEstate('automatic', state, estate).holdings, pool, 'reserve'),
+      )
       .filter(
         ({ prefix }) => !isAllSticky(state, pool, prefix) && !isFenced(requester, pool, prefix),
       )
@@ -109,7 +111,7 @@ function isAllSticky({ names }: NodeState, pool: string, prefix: Cidr): boolean 
 
 /** True if the node must not allocate any address of the prefix, because an ended migration still holds them. */
 function isFenced(state: NodeState, pool: string, prefix: Cidr): boolean {
-  return fencedIn(state, pool).some((fenced) => covers(fenced, prefixOf(prefix)));
+  return fencedPrefixes(state, pool).some((fenced) => covers(fenced, prefixOf(prefix)));
 }
 
 /** True if containers of an earlier membership on this machine hold the whole prefix: see the alarm `strays`. */

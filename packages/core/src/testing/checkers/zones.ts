@@ -1,8 +1,8 @@
 // The invariants of pools by zone.
 
 import { overlaps, prefixOf } from '../../address/index.ts';
-import { blockKey, estateOf, stateOf } from '../../cluster/state/index.ts';
-import { isChangeOnItsWay } from '../../cluster/writes/index.ts';
+import { blockKey, estateOf, internalState } from '../../cluster/state/index.ts';
+import { isChangePending } from '../../cluster/writes/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
 import { isSecondPod } from './handedOver.ts';
@@ -28,7 +28,7 @@ export function withinZone(): Checker {
     },
     stepped(node) {
       if (node.state === undefined) return undefined;
-      const state = stateOf(node.state);
+      const state = internalState(node.state);
       const beginsOutside = (work: object | undefined, pool: string): boolean => {
         if (work === undefined || begun.has(work)) return false;
         begun.add(work);
@@ -40,7 +40,7 @@ export function withinZone(): Checker {
       for (const each of state.sought.values())
         if (beginsOutside(each, each.pool.name))
           return `${node.name} requests ${each.block} outside its zones`;
-      const opens = isChangeOnItsWay(
+      const opens = isChangePending(
         state,
         'commit',
         (change) =>

@@ -1,5 +1,5 @@
 /** Machines that fail permanently or leave, what operators do about them, and machines that run although they should be off. */
-import { endangeredDurable } from '../../cluster/guarding/index.ts';
+import { countDurableAtRisk } from '../../cluster/guarding/index.ts';
 import { isDurableInheritable } from '../../cluster/members/index.ts';
 import { durableCount } from '../../estate/durable.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
@@ -82,7 +82,7 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
   if (first === undefined) return;
   for (const member of lost) givenUp.members.add(member);
   const { state, replica } = heir;
-  const releaseDurable = state && replica ? endangeredDurable(state, { replica }, lost) : 0;
+  const releaseDurable = state && replica ? countDurableAtRisk(state, { replica }, lost) : 0;
   heir.take({ type: 'giveUp', orders: [first, ...others], now, releaseDurable });
 }
 

@@ -3,7 +3,7 @@
  * old allocator's containers run.
  */
 import { bitsOf, enclosingPrefix, type Prefix, parseAddress } from '../../address/index.ts';
-import { isStating, positionOf } from '../../cluster/fences/index.ts';
+import { isFencePending, migrationState } from '../../cluster/fences/index.ts';
 import { awaited, coversAll, type FenceStep, minus, type Position } from '../../fence/index.ts';
 import { must } from '../../result.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
@@ -72,9 +72,10 @@ function appear(cluster: World, isShared: boolean): OldAllocator {
 
 /** The agent's view of the migration. Undefined while it cannot take a step. */
 function positionAt({ node: { state, replica, late }, old }: Scene): Position | undefined {
-  const isIdle = state?.booted === true && !state.isInDoubt && !isStating(state) && late.size === 0;
+  const isIdle =
+    state?.booted === true && !state.isInDoubt && !isFencePending(state) && late.size === 0;
   return isIdle && replica !== undefined
-    ? positionOf(state, { replica }, old.pool.name)
+    ? migrationState(state, { replica }, old.pool.name)
     : undefined;
 }
 

@@ -12,7 +12,7 @@ import {
   type NodeState,
   step,
 } from '../../cluster/index.ts';
-import { dueForProbe } from '../../cluster/reducer/index.ts';
+import { holdingsToProbe } from '../../cluster/reducer/index.ts';
 import { isUnconfirmedCopy } from '../../cluster/register/index.ts';
 import type { Signer } from '../../crypto/types.ts';
 import type { Replica } from '../../replica/types.ts';
@@ -52,7 +52,7 @@ function probeHoldDowns(node: Machine, clock: Clock): void {
     probeHoldDowns(node, clock);
     if (state.rests.size === 0 || node.pausedUntilMs > cluster.nowMs) return;
     const reached = node.index % 4 !== 3 && cluster.healedAtMs === undefined ? cluster.nodes : [];
-    for (const { pool, prefix } of dueForProbe(state, clock.localMs(cluster.nowMs))) {
+    for (const { pool, prefix } of holdingsToProbe(state, clock.localMs(cluster.nowMs))) {
       const { from, to } = space.numbersOf(pool, prefix);
       const answered = reached
         .flatMap(({ containers }) => containers.running.flatMap(({ addresses }) => addresses))

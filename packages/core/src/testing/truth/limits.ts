@@ -3,7 +3,7 @@
  * does not always issue, so they are not violations. Each is counted in `excused` for the report.
  */
 import { covers, prefixOf } from '../../address/index.ts';
-import { guardedFrom } from '../../cluster/register/index.ts';
+import { minGuardedMembers } from '../../cluster/register/index.ts';
 import type { RecordBody } from '../../entries/types.ts';
 import { isShut, overlapping } from '../../estate/index.ts';
 import type { OutboxEntry } from '../../estate/types.ts';
@@ -80,7 +80,7 @@ export function hearsTooFew(cluster: World): boolean {
 export function hasNoGuardians(cluster: World, member: string): boolean {
   const { unforgotten } = known(cluster);
   const isAlone = cluster.registers.setsOf(member).every(({ members }) => members.length === 1);
-  if (!isAlone || unforgotten < guardedFrom) return false;
+  if (!isAlone || unforgotten < minGuardedMembers) return false;
   return isFenced(cluster, member) && counted(cluster, barredMemberLimit);
 }
 
@@ -154,7 +154,7 @@ export function isKeptByLeavers(cluster: World, member: string): boolean {
   const up = cluster.nodes.filter(({ state }) => state !== undefined && !state.quarantined);
   const staying = up.filter(({ disk }) => disk.register.estate.sealed !== true);
   const isSo =
-    staying.length < guardedFrom &&
+    staying.length < minGuardedMembers &&
     !staying.some((node) => keepers.some((keeper) => keeper.member === node.member));
   return isSo && counted(cluster, 'a register that only leaving members keep');
 }

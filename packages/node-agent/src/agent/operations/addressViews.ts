@@ -18,7 +18,7 @@ import {
 import { blockOf, bookPool, explainReserved } from '@hedgerow/core/book';
 import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { containing } from '@hedgerow/core/estate';
-import { isFollowing, stickyBindingAt } from '@hedgerow/core/internal/names';
+import { isClusterSticky, stickyBindingAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs, isHeldForPin, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, BlockAddress, BlockReport } from '../../contract/addresses.ts';
@@ -123,7 +123,7 @@ function explain(pool: Pool, unavailable: Unavailable): string | undefined {
  * table of names has the answer; otherwise the run directory does.
  */
 export function stickyRemainingMs(parts: ViewSources, pool: Pool, address: Address): number {
-  if (!isFollowing(pool)) return keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
+  if (!isClusterSticky(pool)) return keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
   const block = formatPrefix(placeIn(pool, address).block);
   const releasedAtMs = stickyBindingAt(parts.shell.state, pool.name, block)?.releasedAtMs;
   return releasedAtMs === undefined ? 0 : releasedAtMs + (pool.stickyMs ?? 0) - Date.now();

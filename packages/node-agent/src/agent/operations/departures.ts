@@ -15,8 +15,8 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import {
   isDurableInheritable,
   isReleaseConfirmed,
-  knownDurable,
-  knowsDurable,
+  knownDurableCount,
+  mayChangeDurable,
 } from '@hedgerow/core/internal/durable';
 import { previewForget } from '@hedgerow/core/internal/recovery';
 import type {
@@ -180,7 +180,7 @@ function forgetReport(parts: DepartureNeeds, member: MemberId): ForgetReport {
   const waits = waitingOf(shell.state, env).find(
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );
-  const durable = knownDurable(shell.state, env, member);
+  const durable = knownDurableCount(shell.state, env, member);
   const pins = env.replica.pins?.inForce().find((each) => each.member === member);
   const outcome =
     end?.outcome === 'done' && isBeingReplaced(parts, member) ? 'running' : end?.outcome;
@@ -252,7 +252,7 @@ export function leave(
   // cluster, which would lose those addresses without a confirmation.
   if (isAlone(parts)) return refusal('alone', 'leave', {});
   if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
-  if (releases && (pending.size > 0 || !knowsDurable(shell.state)))
+  if (releases && (pending.size > 0 || !mayChangeDurable(shell.state)))
     return refuse(
       'durable',
       'The durable addresses of this host are changing or unconfirmed. Nothing was changed; try again.',
@@ -443,7 +443,7 @@ async function orderLeave(
     );
   }
   const name = env.replica.members.get(member)?.name ?? '';
-  const count = knownDurable(parts.shell.state, env, member);
+  const count = knownDurableCount(parts.shell.state, env, member);
   if (count > 0 && !isDurableInheritable(env))
     return wouldRelease(name || member, count, ' on that host');
   const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);

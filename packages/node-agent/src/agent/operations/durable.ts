@@ -7,9 +7,9 @@ import {
   type DurableBinding,
   durableKey,
   isDurableInheritable,
-  knowsDurable,
   maxDurable,
   maxHoldings,
+  mayChangeDurable,
   weightOf,
 } from '@hedgerow/core/internal/durable';
 import {
@@ -160,7 +160,7 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
     if (request.adopt) forgetMachines(call, slots);
     if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
-    if (bindings.length < ids.length || !knowsDurable(shell.state))
+    if (bindings.length < ids.length || !mayChangeDurable(shell.state))
       return refuse('unconfirmed', unconfirmed);
     // Check the requested addresses again. While this call waited, the node may have inherited a different address for
     // the same name from a departed member.
@@ -192,7 +192,7 @@ async function exclusively(
   const isBusy = (): boolean =>
     ids.some((id) => durable.claiming.has(id) || durable.pending.has(id));
   const enter = (): boolean => {
-    if (!knowsDurable(shell.state) || isBusy() || !isPossible()) return false;
+    if (!mayChangeDurable(shell.state) || isBusy() || !isPossible()) return false;
     for (const id of ids) durable.claiming.add(id);
     return true;
   };
@@ -327,7 +327,8 @@ async function release(call: Call, { name, pools: named, address }: DurableSelec
   if (parsed?.ok === false) return refuse('bad-request', parsed.error.message);
   const slots = slotsOf(parts, { name: name ?? 'any', pools });
   if (!slots.ok) return slots;
-  if (!(await call.until(() => knowsDurable(shell.state)))) return refuse('not-ready', notReady);
+  if (!(await call.until(() => mayChangeDurable(shell.state))))
+    return refuse('not-ready', notReady);
   const text = parsed && formatAddress(parsed.value);
   const matches = (each: DurableBinding): boolean =>
     pools.includes(each.pool) && (text === undefined || addressOf(each) === text);
@@ -349,7 +350,7 @@ async function release(call: Call, { name, pools: named, address }: DurableSelec
 
 /** Lists all allocations, or those of one name. */
 async function list({ parts, until }: Call, name?: string): Outcome {
-  const isKnown = (): boolean => knowsDurable(parts.shell.state) && !parts.durable.isRecovering;
+  const isKnown = (): boolean => mayChangeDurable(parts.shell.state) && !parts.durable.isRecovering;
   if (!(await until(isKnown))) return refuse('not-ready', notReady);
   const all: DurableAllocation[] = [];
   const { bound, names } = parts.durable;

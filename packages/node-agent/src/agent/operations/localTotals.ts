@@ -4,7 +4,7 @@ import { bookPool } from '@hedgerow/core/book';
 import { namesIn, poolsPath, restLeft } from '@hedgerow/core/claims';
 import { shownHoldings } from '@hedgerow/core/cluster';
 import { locateBinding } from '@hedgerow/core/internal/durableClaims';
-import { isFollowing } from '@hedgerow/core/internal/names';
+import { isClusterSticky } from '@hedgerow/core/internal/names';
 import { countAllocatable } from '@hedgerow/core/internal/pool';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Pool } from '@hedgerow/core/pool';
@@ -72,7 +72,7 @@ export function* localTotals(parts: Sources): Steps<readonly (Counts & { pool: s
 export function* poolCounts(parts: Sources): Steps<readonly PoolCounts[]> {
   const capped = (count: bigint): number => Math.min(Number(count), Number.MAX_SAFE_INTEGER);
   return (yield* inventories(parts)).map(({ pool, owned, inUse, kept }) => {
-    const stickyBlocks = isFollowing(pool) ? kept.open : 0n;
+    const stickyBlocks = isClusterSticky(pool) ? kept.open : 0n;
     return {
       pool: pool.name,
       used: capped(Object.values(inUse).reduce((sum, count) => sum + count)),

@@ -7,8 +7,8 @@ import {
   afterStep,
   coversAll,
   hasConfirmed,
+  migrationState,
   type Position,
-  positionOf,
   stageOf,
 } from '@hedgerow/core/internal/fence';
 import { encode } from 'cborg';
@@ -176,7 +176,7 @@ export async function checkEnd(
   request: Extract<MigrationStep, { step: 'end' }>,
 ): Promise<Result<void>> {
   const { pool, abandon = false, ignoreBlind = false } = request;
-  const position = positionOf(parts.shell.state, parts.env, pool);
+  const position = migrationState(parts.shell.state, parts.env, pool);
   const { fence } = position;
   // Skip this check for a step that is invalid anyway. Taking the step reports the reason.
   if (fence?.state !== 'open' || !afterStep(position, request).ok) return ok(undefined);

@@ -19,9 +19,9 @@ import {
   awaited,
   coversAll,
   type FenceStep,
-  isStating,
+  isFencePending,
+  migrationState,
   type Position,
-  positionOf,
   within,
 } from '@hedgerow/core/internal/fence';
 import { refuseFence } from '@hedgerow/core/internal/pool';
@@ -140,7 +140,7 @@ async function untilSpread(parts: Parts, pool: string, until: Until): Promise<vo
 }
 
 function positionIn({ shell, env }: Parts, pool: string): Position {
-  return positionOf(shell.state, env, pool);
+  return migrationState(shell.state, env, pool);
 }
 
 /** Takes a migration step, and waits until its fence statement is stored and plugins have the new fence. */
@@ -152,7 +152,7 @@ async function state(
 ): Promise<Result<void>> {
   const node = parts.shell.state;
   const isIdle = (): boolean =>
-    node.booted && !node.isInDoubt && !isStating(node) && parts.poolFiles.isFencePublished();
+    node.booted && !node.isInDoubt && !isFencePending(node) && parts.poolFiles.isFencePublished();
   // Check in a loop, because another call may take a migration step just after the wait ends.
   while (!isIdle()) if (!(await until(isIdle))) return notReady();
   const next = afterStep(positionIn(parts, pool), step);

@@ -5,7 +5,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { contains, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { type FenceStep, isStating, minus, stageOf } from '@hedgerow/core/internal/fence';
+import { type FenceStep, isFencePending, minus, stageOf } from '@hedgerow/core/internal/fence';
 import { addressesSeen } from '../../host/leaks/index.ts';
 import { single } from '../../support/addresses.ts';
 import { placeIn } from '../runtime/assemble.ts';
@@ -127,5 +127,5 @@ async function take(
 
 async function untilStored({ shell }: Needs): Promise<void> {
   const untilMs = performance.now() + storeTimeoutMs;
-  while (isStating(shell.state) && performance.now() < untilMs) await sleep(20);
+  while (isFencePending(shell.state) && performance.now() < untilMs) await sleep(20);
 }

@@ -6,7 +6,7 @@ import type { Address } from '@hedgerow/core/address';
 import { blockOf, bookPool } from '@hedgerow/core/book';
 import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { createNode, type Env, type Input } from '@hedgerow/core/cluster';
-import { hasEnded, isDurableInheritable } from '@hedgerow/core/internal/durable';
+import { hasSelfDeparted, isDurableInheritable } from '@hedgerow/core/internal/durable';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
@@ -191,7 +191,7 @@ function durableOf(node: StoredNode, journal: () => Parts['journal']): DurableAd
     isInheritable: () => isDurableInheritable(env),
     nowMs: () => performance.now(),
     log: (fields, message) => node.log.info(fields, message),
-    hasEnded: () => hasEnded(shell.state, env),
+    hasEnded: () => hasSelfDeparted(shell.state, env),
   });
 }
 

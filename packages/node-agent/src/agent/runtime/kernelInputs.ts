@@ -1,7 +1,7 @@
 /** Collects the inputs of the kernel's desired state that come from the cluster. */
 import { isDraining } from '@hedgerow/core/internal/drains';
 import { isInForce } from '@hedgerow/core/internal/fence';
-import { stateOf } from '@hedgerow/core/internal/state';
+import { internalState } from '@hedgerow/core/internal/state';
 import { isTakeover, type KernelInputs } from '../../host/network/index.ts';
 import type { StoredNode } from './parts.ts';
 
@@ -31,7 +31,7 @@ export function clusterInputs(
     members,
     isAdmitted: (member) => admissions.isAdmitted(member),
     isGone: (member) => registers.isGone(member),
-    draining: [...(stateOf(node.shell.state).drains?.listed ?? [])].filter((member) =>
+    draining: [...(internalState(node.shell.state).drains?.listed ?? [])].filter((member) =>
       isDraining(node.shell.state, member),
     ),
     holdings: confirmedHoldings(node),

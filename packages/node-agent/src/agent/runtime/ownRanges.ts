@@ -5,7 +5,7 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, Input } from '@hedgerow/core/cluster';
-import { type Piece, usableChosen } from '@hedgerow/core/internal/offline';
+import { type Piece, usableChosenBlocks } from '@hedgerow/core/internal/offline';
 import * as z from 'zod';
 import type { Agent, AgentOptions } from '../../contract/agent.ts';
 import { absentRunDirectory, type RunDirectory } from '../../rundir/index.ts';
@@ -116,13 +116,13 @@ export class OwnRanges {
 
   /** The stored ranges that the program may use now. */
   get usable(): readonly Piece[] {
-    const blocks = usableChosen(this.node.shell.state, this.node.env);
+    const blocks = usableChosenBlocks(this.node.shell.state, this.node.env);
     return blocks.filter((block) => includes(this.stored, block));
   }
 
   /** True if all these blocks are pinned, and this start has no reason to doubt them. */
   areUsable(blocks: readonly Piece[]): boolean {
-    const usable = usableChosen(this.node.shell.state, this.node.env);
+    const usable = usableChosenBlocks(this.node.shell.state, this.node.env);
     return blocks.every((block) => includes(usable, block));
   }
 

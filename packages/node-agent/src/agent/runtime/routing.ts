@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { encryptionLevel, levelOfPool } from '@hedgerow/core/internal/levels';
 import { seemsAlive } from '@hedgerow/core/internal/recovery';
-import { stateOf } from '@hedgerow/core/internal/state';
+import { internalState } from '@hedgerow/core/internal/state';
 import type { Pool } from '@hedgerow/core/pool';
 import { defaultTunnelPort } from '../../contract/routing.ts';
 import { hostAddresses } from '../../host/machine/host.ts';
@@ -287,7 +287,7 @@ export function followOwnSpace({
   return () => {
     const { register, booted, isLeaving, quarantined, fences } = shell.state;
     const copy = copyStateOf(shell.state);
-    const drain = [stateOf(shell.state).drains?.listed, usedInDrain(shell)];
+    const drain = [internalState(shell.state).drains?.listed, usedInDrain(shell)];
     const now = [
       register.value.estate.holdings,
       booted,

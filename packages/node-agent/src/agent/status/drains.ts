@@ -1,7 +1,7 @@
 /** Reports the drain order that this node follows. Changes nothing. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { isDraining } from '@hedgerow/core/internal/drains';
-import { stateOf } from '@hedgerow/core/internal/state';
+import { internalState } from '@hedgerow/core/internal/state';
 import type { DrainedMember, DrainReport } from '../../contract/drains.ts';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
@@ -18,7 +18,7 @@ export function drainStatus(parts: Needs): Pick<Status, 'drains'> {
 
 /** What each member that the order names still guards and owns. */
 export function drainReport(parts: Needs): DrainReport {
-  const { drains } = stateOf(parts.shell.state);
+  const { drains } = internalState(parts.shell.state);
   const all = [...(drains?.listed ?? [])].map((member) => progressOf(parts, member));
   return {
     draining: all.filter(({ member }) => !drains?.deleted.has(member)),
@@ -32,7 +32,7 @@ function progressOf({ env, shell }: Needs, member: MemberId): DrainedMember {
   return {
     ...namedIn(env, member),
     isConnected: member === shell.state.member || shell.state.peers.get(member)?.connected === true,
-    ...(stateOf(shell.state).drains?.cordoned.has(member) && { isCordoned: true }),
+    ...(internalState(shell.state).drains?.cordoned.has(member) && { isCordoned: true }),
     guards: registers.keptBy({ member, store: members.get(member)?.store ?? '' }),
     owned: Math.min(Number(owned), Number.MAX_SAFE_INTEGER),
   };

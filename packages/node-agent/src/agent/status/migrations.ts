@@ -11,7 +11,7 @@ import {
   type Fence,
   hasConfirmed,
   isInForce,
-  positionOf,
+  migrationState,
   stageOf,
   within,
 } from '@hedgerow/core/internal/fence';
@@ -40,7 +40,7 @@ export function migrationsInForce(parts: Known): { migrations?: readonly Migrati
 
 /** Reports a pool's latest migration. Returns undefined if the pool has had none. */
 export function migrationOf({ env, shell }: Known, pool: string): MigrationReport | undefined {
-  const { fence, prefix, members, hasDeparted } = positionOf(shell.state, env, pool);
+  const { fence, prefix, members, hasDeparted } = migrationState(shell.state, env, pool);
   if (fence === undefined || fence.state === 'none') return undefined;
   // Ignore an unknown pool unless an operator or this node fenced it, because any member can invent a pool name.
   if (prefix === undefined && fence.ordered.length === 0) return undefined;

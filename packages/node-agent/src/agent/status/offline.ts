@@ -3,13 +3,13 @@ import type { Waiting } from '@hedgerow/core/cluster';
 import { endPinsCommand, waiting } from '@hedgerow/core/internal/diagnostics';
 import { isDraining } from '@hedgerow/core/internal/drains';
 import {
-  awaitedByPins,
   departedPins,
   isServingOffline,
   isStatic,
+  membersBlockingPins,
   offlineBlocksOf,
   offlineCount,
-  offlineTerm,
+  offlineValidity,
   pinnedBlocksOf,
 } from '@hedgerow/core/internal/offline';
 import type { OfflineStatus, Status } from '../../contract/status.ts';
@@ -33,7 +33,8 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
   const wanted = Math.max(0, ...[...state.pools.keys()].map(wantedOf));
   if (wanted === 0) return {};
   const pinned = pinnedBlocksOf(state, env);
-  const term = blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineTerm(state, env);
+  const term =
+    blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineValidity(state, env);
   const expires = 'untilMs' in term && pinned.length === 0;
   const usable = isServingOffline(state) ? 'in-use' : 'standby';
   return {
@@ -49,7 +50,7 @@ export function offlineStatus(sources: Sources): Pick<Status, 'offline'> {
 }
 
 function awaited({ shell: { state }, env }: Sources): Pick<OfflineStatus, 'pinAwaits'> {
-  const members = awaitedByPins({ state, env });
+  const members = membersBlockingPins({ state, env });
   const pinAwaits = members.map((member) => commandLineName(env.replica.members, member));
   return pinAwaits.length === 0 ? {} : { pinAwaits };
 }
@@ -84,7 +85,7 @@ export function isPinning({ replica }: Sources['env'], text: string): boolean {
 export function waitingForOffline({ shell: { state }, env }: Sources): readonly Waiting[] {
   if (state.booted || offlineBlocksOf(state, env).length === 0) return [];
   if (pinnedBlocksOf(state, env).length > 0) return [];
-  const term = offlineTerm(state, env);
+  const term = offlineValidity(state, env);
   if (term.state === 'expired')
     return [waiting('start', 'offline-expired', { time: isoTime(term.untilMs) })];
   if (term.state !== 'clock-behind') return [];

@@ -2,7 +2,11 @@
 import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
 import { freeOf, shownHoldings } from '@hedgerow/core/cluster';
 import { durableCount } from '@hedgerow/core/internal/durable';
-import { heldDownFor, holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
+import {
+  holdDownFormerOwners,
+  holdDownLeftMs,
+  isHoldDownExtended,
+} from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { PoolStatus } from '../../contract/status.ts';
 import { isBlockClosed, type PoolSources, unavailableHere } from '../runtime/poolsHere.ts';
@@ -37,7 +41,7 @@ export function poolStatus(sources: PoolSources, pool: Pool): PoolStatus {
     .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))
     .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
   const heldMs = holdDownLeftMs(shell.state, name, env.nowMs);
-  const holdDownCommands = heldDownFor(shell.state, env, name).map((member) =>
+  const holdDownCommands = holdDownFormerOwners(shell.state, env, name).map((member) =>
     reuseCommand(sources, member),
   );
   const { estate } = shell.state.register.value;

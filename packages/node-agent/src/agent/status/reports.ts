@@ -16,7 +16,7 @@ import {
   type WaitingArguments,
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
-import { knownDurable } from '@hedgerow/core/internal/durable';
+import { knownDurableCount } from '@hedgerow/core/internal/durable';
 import { waitingForHoldDowns } from '@hedgerow/core/internal/recovery';
 import type {
   Counts,
@@ -208,7 +208,7 @@ function peersOf(parts: StatusSources, among?: ReadonlySet<MemberId>): readonly 
     const lastHeardMs = silentFor(parts, member);
     const apart = !connected && isApart(parts, member);
     const revoked = !isDeparted && admissions.isRevoked(member);
-    const durable = knownDurable(parts.shell.state, parts.env, member);
+    const durable = knownDurableCount(parts.shell.state, parts.env, member);
     const more = {
       ...(durable > 0 && { durable }),
       ...(isDeparted ? { gone: isDeparted } : {}),

@@ -5,7 +5,7 @@ import type { Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { awaitsOperator } from '@hedgerow/core/internal/copies';
 import { type Condition, warning } from '@hedgerow/core/internal/diagnostics';
-import { isFollowing } from '@hedgerow/core/internal/names';
+import { isClusterSticky } from '@hedgerow/core/internal/names';
 import { isVmLauncher, stickyNameOf } from '@hedgerow/core/internal/podNames';
 import { hasSynchronized } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
@@ -96,11 +96,11 @@ export function vmWarnings(
   return pools.flatMap((pool) => {
     const pods = launchers
       .flatMap(({ pool: name, pod = '' }) => (name === pool.name ? [pod] : []))
-      .filter((pod) => !isFollowing(pool) || stickyNameOf(pod) === undefined);
+      .filter((pod) => !isClusterSticky(pool) || stickyNameOf(pod) === undefined);
     const [first, ...others] = [...new Set(pods)].sort();
     if (first === undefined) return [];
     const args = { pool: pool.name, pod: first, others: others.length };
-    if (isFollowing(pool)) return [warning('vm-migration', 'long-name', args)];
+    if (isClusterSticky(pool)) return [warning('vm-migration', 'long-name', args)];
     const bits = bitsOf(prefixOf(pool.prefix).family);
     if (pool.blockLength === bits) return [warning('vm-migration', 'not-sticky', args)];
     return [warning('vm-migration', 'large-blocks', { ...args, bits })];

@@ -8,9 +8,9 @@ import type { Result } from '@hedgerow/core';
 import type { CloneRecord } from '@hedgerow/core/cluster';
 import {
   awaitedByCopy,
+  currentMembers,
   isClone,
   isUnconfirmedCopy,
-  livingMembers,
 } from '@hedgerow/core/internal/copies';
 import { warning, warningText } from '@hedgerow/core/internal/diagnostics';
 import { renewMarker, storeClones, storeOverrides } from '../../store/index.ts';
@@ -46,7 +46,7 @@ class Copies {
   start(): void {
     const { isCopied, shell, env, reports, log } = this.#parts;
     if (isUnconfirmedCopy(shell.state) && !shell.state.isInDoubt) this.#isConfirmed = false;
-    if (isCopied && livingMembers({ state: shell.state, env }).length === 1) {
+    if (isCopied && currentMembers({ state: shell.state, env }).length === 1) {
       const alone = warning('state-copied', 'no-peers', {});
       reports.copyWarnings = [alone];
       log.warn({}, warningText(alone));

@@ -10,7 +10,12 @@ import {
   writeNames,
   writeVmReport,
 } from '@hedgerow/core/internal/nameFiles';
-import { bindingsOf, isFollowing, nameListsOf, vmReportsOf } from '@hedgerow/core/internal/names';
+import {
+  bindingsOf,
+  isClusterSticky,
+  nameListsOf,
+  vmReportsOf,
+} from '@hedgerow/core/internal/names';
 import { nodeFiles, watchReleases } from '../../rundir/index.ts';
 import { oncePerTurn } from '../../support/turns.ts';
 import { placeOf } from '../runtime/assemble.ts';
@@ -45,7 +50,7 @@ export function watchNames(parts: Parts): Tasks['names'] {
   function check(): void {
     if (isStopped || shell.state.names === undefined) return watch([]);
     const atMs = Date.now();
-    const pools = parts.pools.filter(isFollowing);
+    const pools = parts.pools.filter(isClusterSticky);
     const addresses = pools.flatMap(({ name }) => listObservedNames(nodeFiles, place, name));
     const seen = { addresses, questions: readVmQueries(nodeFiles, place, atMs) };
     if (shell.state.names.seen === undefined || !isDeepStrictEqual(seen, last)) {

@@ -9,7 +9,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import { shellSafeName } from '@hedgerow/core/internal/diagnostics';
 import { departedPins } from '@hedgerow/core/internal/offline';
-import { stateOf } from '@hedgerow/core/internal/state';
+import { internalState } from '@hedgerow/core/internal/state';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -109,7 +109,7 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
   let timer: NodeJS.Timeout | undefined;
   let lastReported = '';
   let isStopped = false;
-  const requests = () => [...stateOf(shell.state).requests.values()];
+  const requests = () => [...internalState(shell.state).requests.values()];
   function compare(): void {
     timer = undefined;
     const now = requests()
@@ -120,7 +120,7 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
   }
   return {
     check() {
-      const isIdle = lastReported === '' && stateOf(shell.state).requests.size === 0;
+      const isIdle = lastReported === '' && internalState(shell.state).requests.size === 0;
       if (!isIdle && !isStopped) timer ??= setTimeout(compare, checkDelayMs);
     },
     hints: (name) =>

@@ -26,7 +26,7 @@ import type { Holding } from '@hedgerow/core/estate';
 import { bindingsOf } from '@hedgerow/core/internal/durable';
 import { addressOf } from '@hedgerow/core/internal/durableClaims';
 import { Pools } from '@hedgerow/core/internal/pool';
-import { dueForProbe, wantedForProbe } from '@hedgerow/core/internal/recovery';
+import { holdingsToProbe, prefixesToProbeFirst } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import { decodeProof } from '@hedgerow/core/register';
 import type { Replica } from '@hedgerow/core/replica';
@@ -115,7 +115,7 @@ export function probeHoldDowns(parts: Needs): Task {
     const hosts = writesRoutes ? formerHosts() : {};
     pruneExemptions(parts);
     if (shell.state.rests.size === 0) return results.clear();
-    const due = running === undefined ? dueForProbe(shell.state, env.nowMs) : [];
+    const due = running === undefined ? holdingsToProbe(shell.state, env.nowMs) : [];
     // Pools take turns, so that one whose addresses keep answering delays no other.
     const byPool = [...Map.groupBy(due, ({ pool }) => pool)].sort(
       ([one], [other]) => (lastRoundMs.get(one) ?? never) - (lastRoundMs.get(other) ?? never),
@@ -175,7 +175,7 @@ function subjectsOf(
   const [withoutHosts] = withoutHostsHere(parts, [{ ...pool, exclude: [] }]);
   const hosts = (withoutHosts?.exclude ?? []).map(prefixOf);
   const exclusions = (pool.exclude ?? []).map(prefixOf);
-  const wanted = wantedForProbe(shell.state, pool);
+  const wanted = prefixesToProbeFirst(shell.state, pool);
   const batches = due.flatMap((holding) => {
     const whole = prefixOf(holding.prefix);
     // The hold-down of a block with durable addresses ends only as a whole.

@@ -2,7 +2,7 @@
 
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { settleMs } from '@hedgerow/core/internal/recovery';
+import { minSilenceMs } from '@hedgerow/core/internal/recovery';
 import { callAgent } from '../../api/index.ts';
 import type { RemovalReport } from '../../contract/departures.ts';
 import type { Nodes } from '../kubernetes/index.ts';
@@ -40,7 +40,7 @@ export function silentIn({ status, members }: Observation): ReadonlySet<MemberId
   const answering = answeringIn(status);
   const lastContactMs = new Map(status.peers.map((peer) => [peer.member, peer.lastHeardMs]));
   const isSilent = (member: MemberId): boolean =>
-    !answering.has(member) && (lastContactMs.get(member) ?? status.upMs) >= settleMs;
+    !answering.has(member) && (lastContactMs.get(member) ?? status.upMs) >= minSilenceMs;
   return new Set(members.map(({ member }) => member).filter(isSilent));
 }
 

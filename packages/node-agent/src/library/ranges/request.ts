@@ -6,7 +6,7 @@ import {
   maxPins,
   type Piece,
 } from '@hedgerow/core/internal/offline';
-import { stateOf } from '@hedgerow/core/internal/state';
+import { internalState } from '@hedgerow/core/internal/state';
 import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import type { RangeRequest } from '../../contract/ranges.ts';
@@ -68,7 +68,7 @@ function servedPools(peer: Peer, names: readonly string[] | undefined): Result<r
 function isFull({ ranges }: Peer, { name }: Pool, sinceMs: number): boolean {
   const { shell, env } = ranges.node;
   const sinceWallMs = (env.wallMs ?? 0) - (env.nowMs - sinceMs);
-  return [...stateOf(shell.state).searches.values()].some(({ pool, shortage }) => {
+  return [...internalState(shell.state).searches.values()].some(({ pool, shortage }) => {
     if (pool !== name || shortage === undefined) return false;
     return ['full', 'stranded'].includes(shortage.kind) && shortage.checkedWallMs >= sinceWallMs;
   });
