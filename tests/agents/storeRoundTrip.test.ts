@@ -3,7 +3,11 @@ import { must } from '@hedgerow/core';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import * as legal from '../../packages/core/src/codec/estates.fixture.ts';
-import { head, justification, proof } from '../../packages/core/src/codec/messages.fixture.ts';
+import {
+  headFields,
+  justification,
+  proof,
+} from '../../packages/core/src/codec/messages.fixture.ts';
 import {
   createStore,
   type NewStore,
@@ -39,7 +43,7 @@ const acceptor = fc.record(
     ready: fc.boolean(),
     promised: legal.ballot,
     accepted: fc.record(
-      { ...head, cell: legal.cell, grounds: justification },
+      { ...headFields, cell: legal.cell, grounds: justification },
       { requiredKeys: ['ballot', 'digest', 'signature', 'cell'] },
     ),
     abstains: legal.text,

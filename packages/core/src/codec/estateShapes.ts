@@ -39,7 +39,7 @@ const target: z.ZodType<HandoverTarget> = z.strictObject({ member, id: nonce });
 export const promisedTo: z.ZodExactOptional<z.ZodType<HandoverTarget>> = z.exactOptional(target);
 
 /** The durable addresses of a block. */
-export const bound: Record<keyof Bound, z.ZodExactOptional<z.ZodString>> = {
+export const durableFields: Record<keyof Bound, z.ZodExactOptional<z.ZodString>> = {
   durableKeys: z.exactOptional(
     z.string().regex(/^(?:[0-9a-v]{12}(?:-\d{1,5})?:[0-9a-f]{1,32}(?: (?!$)|$))+$/),
   ),
@@ -52,20 +52,20 @@ const holding: z.ZodType<Holding> = z.strictObject({
   version: counter,
   record: hash,
   use: z.enum(['reserve', 'committed', 'resting']),
-  ...bound,
+  ...durableFields,
   promisedTo,
 });
 
-const numbered = { to: member, counter, record };
+const grantFields = { to: member, counter, record };
 const holdDownFlag = z.exactOptional(z.literal(true));
 /** The checkpoint generation of a grant or a floor. 0 is encoded by omitting the field. */
 export const generation: z.ZodExactOptional<z.ZodType<number>> = z.exactOptional(z.int().min(1));
 const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({
-  ...numbered,
+  ...grantFields,
   rest: holdDownFlag,
   generation,
   promisedTo,
-  ...bound,
+  ...durableFields,
 });
 const counters = z.record(member, counter);
 
@@ -89,23 +89,23 @@ export const estate: z.ZodType<Estate> = z.strictObject({
 /** An operator's signed order to forget a member. */
 export const order: z.ZodType<Order> = z.strictObject({ by: member, signature });
 
-const onward: z.ZodType<Numbered & Stamped> = z.strictObject({ ...numbered, generation });
-const heir = { to: member, counter, records: z.array(record), generation };
-const block = { pool, block: prefix };
+const onwardGrant: z.ZodType<Numbered & Stamped> = z.strictObject({ ...grantFields, generation });
+const heirFields = { to: member, counter, records: z.array(record), generation };
+const blockFields = { pool, block: prefix };
 
 /** One change of an estate. `applyChange` checks whether it is allowed. */
 export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('boot'), bootNonce: nonce }),
-  z.strictObject({ kind: z.literal('commit'), ...block }),
-  z.strictObject({ kind: z.literal('release'), ...block }),
+  z.strictObject({ kind: z.literal('commit'), ...blockFields }),
+  z.strictObject({ kind: z.literal('release'), ...blockFields }),
   z.strictObject({ kind: z.literal('yield'), pool, prefix }),
   z.strictObject({
     kind: z.literal('grant'),
-    ...numbered,
+    ...grantFields,
     rest: holdDownFlag,
     generation,
     promisedTo,
-    ...bound,
+    ...durableFields,
   }),
   z.strictObject({
     kind: z.literal('accept'),
@@ -115,17 +115,17 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
     rest: holdDownFlag,
     generation,
     promisedTo,
-    ...bound,
+    ...durableFields,
   }),
   z.strictObject({
     kind: z.enum(['promise', 'cancelPromise']),
-    ...block,
+    ...blockFields,
     promisedTo: target,
     rest: holdDownFlag,
   }),
   z.strictObject({
     kind: z.enum(['bindDurable', 'unbindDurable', 'nameDurable']),
-    ...block,
+    ...blockFields,
     key: z.string().regex(/^[0-9a-v]{12}(?:-\d{1,5})?$/),
     durableName: z.exactOptional(z.string().regex(/^[^ ]{1,768}$/)),
     offset: z.string().regex(/^(?:0|[1-9a-f][0-9a-f]{0,31})$/),
@@ -135,18 +135,22 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('coalesce'), record }),
   z.strictObject({
     kind: z.literal('reclaim'),
-    ...heir,
+    ...heirFields,
     isPartial: z.exactOptional(z.literal(true)),
   }),
   z.strictObject({
     kind: z.literal('seal'),
-    ...heir,
+    ...heirFields,
     now: z.exactOptional(z.literal(true)),
     order: z.exactOptional(order),
     releaseDurable: z.exactOptional(counter),
     keepsDurable: z.exactOptional(z.literal(true)),
   }),
-  z.strictObject({ kind: z.literal('takeBack'), ...numbered, onward: z.exactOptional(onward) }),
+  z.strictObject({
+    kind: z.literal('takeBack'),
+    ...grantFields,
+    onward: z.exactOptional(onwardGrant),
+  }),
   z.strictObject({ kind: z.literal('rested'), pool, prefix }),
   z.strictObject({ kind: z.literal('prune'), member }),
   z.strictObject({ kind: z.literal('dropCounter'), member }),

@@ -17,7 +17,7 @@ export const hash = fc.oneof(
   fc.uint8Array({ minLength: 32, maxLength: 32 }).map(toHex),
   fc.bigInt(0n, 10n ** 64n - 1n).map((number) => String(number).padStart(64, '0')),
 );
-const syntax = fc.constantFrom(
+const syntaxFragment = fc.constantFrom(
   ...`:,[]{}"'\\%_ \n\0\ufeff`,
   '1e3',
   '007',
@@ -26,7 +26,7 @@ const syntax = fc.constantFrom(
   '{"base64":""}',
 );
 /** Any valid Unicode, and often text that looks like JSON, SQL or a number. */
-export const text = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: syntax }));
+export const text = fc.oneof(fc.string({ unit: 'binary' }), fc.string({ unit: syntaxFragment }));
 export const signature = fc.uint8Array({ minLength: 64, maxLength: 64 });
 export const counter = fc.maxSafeNat();
 const version = fc.integer({ min: 1, max: 2 ** 48 });
@@ -48,7 +48,7 @@ export const ballot = fc.oneof(
   }),
 );
 
-function recordOf(...kinds: readonly RecordKind[]): fc.Arbitrary<SignedRecord> {
+function recordOfKind(...kinds: readonly RecordKind[]): fc.Arbitrary<SignedRecord> {
   return fc.record(
     {
       type: fc.constant('ownership' as const),
@@ -69,7 +69,7 @@ function recordOf(...kinds: readonly RecordKind[]): fc.Arbitrary<SignedRecord> {
   );
 }
 
-const numbered = { to: member, counter, record: recordOf('grant', 'reclaim', 'take-back') };
+const grantFields = { to: member, counter, record: recordOfKind('grant', 'reclaim', 'take-back') };
 const promisedTo = fc.record({ member, id: hash });
 const holding: fc.Arbitrary<Holding> = fc.record(
   {
@@ -88,11 +88,11 @@ const holding: fc.Arbitrary<Holding> = fc.record(
   { requiredKeys: ['pool', 'prefix', 'version', 'record', 'use'] },
 );
 const outboxEntry: fc.Arbitrary<OutboxEntry> = fc.record(
-  { ...numbered, rest: isTrue, generation, promisedTo },
+  { ...grantFields, rest: isTrue, generation, promisedTo },
   { requiredKeys: ['to', 'counter', 'record'] },
 );
-const adding = fc
-  .tuple(recordOf('pool'), hash)
+const poolAdditionRecord = fc
+  .tuple(recordOfKind('pool'), hash)
   .map(([record, adds]): SignedRecord => ({ ...record, body: { ...record.body, adds } }));
 /** Generates estates with their keys in any order, because the hash of an estate must not depend on it. */
 export const estate: fc.Arbitrary<Estate> = fc.record(
@@ -105,7 +105,10 @@ export const estate: fc.Arbitrary<Estate> = fc.record(
       noNullPrototype: true,
     }),
     shut: fc.array(member, { minLength: 1, maxLength: 2 }),
-    unpublished: fc.array(fc.oneof(recordOf('reclaim'), adding), { minLength: 1, maxLength: 2 }),
+    unpublished: fc.array(fc.oneof(recordOfKind('reclaim'), poolAdditionRecord), {
+      minLength: 1,
+      maxLength: 2,
+    }),
     bootNonce: fc.oneof(hash, fc.constant('')),
     guardians: guardianSet,
     outbox: fc.array(outboxEntry, { maxLength: 3 }),
@@ -153,7 +156,7 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
   unbindDurable: fc.record({ kind: fc.constant('unbindDurable'), ...binding }),
   yield: fc.record({ kind: fc.constant('yield'), pool, prefix }),
   grant: fc.record(
-    { kind: fc.constant('grant'), ...numbered, generation, promisedTo },
+    { kind: fc.constant('grant'), ...grantFields, generation, promisedTo },
     { requiredKeys: ['kind', 'to', 'counter', 'record'] },
   ),
   accept: fc.record(
@@ -161,7 +164,7 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
       kind: fc.constant('accept'),
       from: member,
       counter,
-      record: recordOf('grant'),
+      record: recordOfKind('grant'),
       rest: isTrue,
       generation,
       promisedTo,
@@ -169,12 +172,16 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
     { requiredKeys: ['kind', 'from', 'counter', 'record'] },
   ),
   acknowledged: fc.record({ kind: fc.constant('acknowledged'), to: member, counter }),
-  addPool: fc.record({ kind: fc.constant('addPool'), record: adding }),
-  coalesce: fc.record({ kind: fc.constant('coalesce'), record: recordOf('coalesce') }),
-  reclaim: heirOf('reclaim'),
-  seal: heirOf('seal'),
+  addPool: fc.record({ kind: fc.constant('addPool'), record: poolAdditionRecord }),
+  coalesce: fc.record({ kind: fc.constant('coalesce'), record: recordOfKind('coalesce') }),
+  reclaim: heirChange('reclaim'),
+  seal: heirChange('seal'),
   takeBack: fc.record(
-    { kind: fc.constant('takeBack'), ...numbered, onward: fc.record({ ...numbered, generation }) },
+    {
+      kind: fc.constant('takeBack'),
+      ...grantFields,
+      onward: fc.record({ ...grantFields, generation }),
+    },
     { requiredKeys: ['kind', 'to', 'counter', 'record'] },
   ),
   rested: fc.record({ kind: fc.constant('rested'), pool, prefix }),
@@ -186,7 +193,7 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
       kind: fc.constant('inherit'),
       from: member,
       counter,
-      records: fc.array(recordOf('reclaim'), { minLength: 1, maxLength: 2 }),
+      records: fc.array(recordOfKind('reclaim'), { minLength: 1, maxLength: 2 }),
       rest: isTrue,
     },
     { requiredKeys: ['kind', 'from', 'counter', 'records'] },
@@ -198,8 +205,8 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
 };
 export const change = fc.oneof(...Object.values(changes));
 
-function heirOf(kind: 'reclaim' | 'seal'): fc.Arbitrary<Change> {
-  const records = fc.array(recordOf('reclaim'), { maxLength: 2 });
+function heirChange(kind: 'reclaim' | 'seal'): fc.Arbitrary<Change> {
+  const records = fc.array(recordOfKind('reclaim'), { maxLength: 2 });
   return fc.record(
     { kind: fc.constant(kind), to: member, counter, records, generation },
     { requiredKeys: ['kind', 'to', 'counter', 'records'] },

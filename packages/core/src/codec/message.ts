@@ -20,7 +20,7 @@ export class TooLongError extends Error {}
 
 /** Encodes a message as one frame, truncating human-readable text. Throws `TooLongError` if it still does not fit. */
 export function encodeMessage(message: Message): Uint8Array {
-  const bytes = encode(plainOf(message), { ignoreUndefinedProperties: true });
+  const bytes = encode(toWireValue(message), { ignoreUndefinedProperties: true });
   if (bytes.length <= maxFrameBytes) return bytes;
   throw new TooLongError(
     `a ${message.type} message of ${bytes.length} bytes is over ${maxFrameBytes}`,
@@ -35,17 +35,18 @@ export function decodeMessage(bytes: Uint8Array): Result<Message, Refusal<Messag
       `a message of ${bytes.length} bytes, over the limit of ${maxFrameBytes}`,
     );
   }
-  let plain: unknown;
+  let decoded: unknown;
   try {
-    plain = decode(bytes, strictCbor);
+    decoded = decode(bytes, strictCbor);
   } catch (error) {
     return refuse('message-malformed', `a message that is not CBOR: ${(error as Error).message}`);
   }
-  const parsed = messageShape.safeParse(plain);
+  const parsed = messageShape.safeParse(decoded);
   if (parsed.success) return ok(parsed.data);
   const issue = parsed.error.issues[0];
-  const where = issue === undefined || issue.path.length === 0 ? 'message' : issue.path.join('.');
-  return refuse('message-malformed', `a malformed message, at ${where}: ${issue?.message}`);
+  const fieldPath =
+    issue === undefined || issue.path.length === 0 ? 'message' : issue.path.join('.');
+  return refuse('message-malformed', `a malformed message, at ${fieldPath}: ${issue?.message}`);
 }
 
 /** Returns an update or state vector as bytes. Throws for those of the plain replica, which is for simulations only. */
@@ -55,7 +56,7 @@ export function bytesOf(data: Update | Vector): Uint8Array {
 }
 
 /** Prepares a message for CBOR: records become their encoded bytes, and lists of ids one byte string. */
-function plainOf(message: Message): unknown {
+function toWireValue(message: Message): unknown {
   switch (message.type) {
     case 'hello':
       return message.proof === undefined ? message : { ...message, proof: bytesOf(message.proof) };
@@ -79,10 +80,13 @@ function plainOf(message: Message): unknown {
       return { ...message, additions };
     }
     case 'refusal':
-      return { ...message, message: cut(message.message) };
+      return { ...message, message: truncateText(message.message) };
     case 'errandDone':
       return 'message' in message.result
-        ? { ...message, result: { ...message.result, message: cut(message.result.message) } }
+        ? {
+            ...message,
+            result: { ...message.result, message: truncateText(message.result.message) },
+          }
         : message;
     case 'syncIds':
       return { ...message, ids: concat(...message.ids.map(hashBytes)) };
@@ -91,7 +95,7 @@ function plainOf(message: Message): unknown {
   }
 }
 
-function cut(text: string): string {
+function truncateText(text: string): string {
   return text.slice(0, maxTextLength);
 }
 

@@ -22,13 +22,13 @@ const step = fc.record(
   { changes: fc.array(change, { maxLength: 3 }), mark, next: guardianSet },
   { requiredKeys: ['changes', 'mark'] },
 );
-export const head = {
+export const headFields = {
   ballot,
   digest: hash,
   signature: fc.oneof(signature, fc.constant(new Uint8Array(0))),
 };
 const accepted = fc.record(
-  { ...head, from: ballot },
+  { ...headFields, from: ballot },
   { requiredKeys: ['ballot', 'digest', 'signature'] },
 );
 const readings = fc.array(fc.record({ guardian, accepted, signature }));
@@ -64,17 +64,17 @@ export const proof: fc.Arbitrary<Equivocation> = fc.record({
   digests: fc.tuple(hash, hash),
   signatures: fc.tuple(signature, fc.oneof(signature, fc.constant(new Uint8Array(0)))),
 });
-const about = { owner: member, epoch: counter };
+const registerFields = { owner: member, epoch: counter };
 const requests: Record<Ask<Estate, Change>['type'], fc.Arbitrary<Ask<Estate, Change>>> = {
   prepare: fc.record({
     type: fc.constant('prepare'),
-    ...about,
+    ...registerFields,
     ballot,
     has: fc.oneof(hash, fc.constant('')),
   }),
   accept: fc.record({
     type: fc.constant('accept'),
-    ...about,
+    ...registerFields,
     ballot,
     digest: hash,
     signature,
@@ -82,13 +82,13 @@ const requests: Record<Ask<Estate, Change>['type'], fc.Arbitrary<Ask<Estate, Cha
   }),
   enlist: fc.record({
     type: fc.constant('enlist'),
-    ...about,
+    ...registerFields,
     set: guardianSet,
     previous: guardianSet,
   }),
   seed: fc.record({
     type: fc.constant('seed'),
-    ...about,
+    ...registerFields,
     seed: fc.record({
       from: guardianSet,
       stop: cell,
@@ -96,17 +96,17 @@ const requests: Record<Ask<Estate, Change>['type'], fc.Arbitrary<Ask<Estate, Cha
       votes: fc.array(fc.record({ guardian, signature }), { maxLength: 4 }),
     }),
   }),
-  freeze: fc.record({ type: fc.constant('freeze'), ...about, proof }),
+  freeze: fc.record({ type: fc.constant('freeze'), ...registerFields, proof }),
 };
-const from = { ...about, guardian };
+const answerFields = { ...registerFields, guardian };
 const answers: Record<Answer<Estate>['type'], fc.Arbitrary<Answer<Estate>>> = {
   promise: fc.record(
     {
       type: fc.constant('promise' as const),
-      ...from,
+      ...answerFields,
       ballot,
       accepted: fc.record(
-        { ...head, from: ballot, cell, grounds: justification },
+        { ...headFields, from: ballot, cell, grounds: justification },
         { requiredKeys: ['ballot', 'digest', 'signature'] },
       ),
       signature,
@@ -118,14 +118,14 @@ const answers: Record<Answer<Estate>['type'], fc.Arbitrary<Answer<Estate>>> = {
   ),
   accepted: fc.record({
     type: fc.constant('accepted'),
-    ...from,
+    ...answerFields,
     ballot,
     digest: hash,
     signature,
   }),
   refused: fc.record({
     type: fc.constant('refused'),
-    ...from,
+    ...answerFields,
     of: fc.constantFrom('prepare', 'accept', 'enlist', 'seed'),
     ballot,
     because: fc.constantFrom(
@@ -139,9 +139,9 @@ const answers: Record<Answer<Estate>['type'], fc.Arbitrary<Answer<Estate>>> = {
     ),
     promised: ballot,
   }),
-  ready: fc.record({ type: fc.constant('ready'), ...from }),
-  seeded: fc.record({ type: fc.constant('seeded'), ...from }),
-  frozen: fc.record({ type: fc.constant('frozen'), ...from, proof }),
+  ready: fc.record({ type: fc.constant('ready'), ...answerFields }),
+  seeded: fc.record({ type: fc.constant('seeded'), ...answerFields }),
+  frozen: fc.record({ type: fc.constant('frozen'), ...answerFields, proof }),
 };
 const forwardedRequests: Record<Errand['want'], fc.Arbitrary<Errand>> = {
   read: fc.record({ want: fc.constant('read'), accepted: counter }),
@@ -175,12 +175,15 @@ export const messages: readonly (readonly [string, fc.Arbitrary<Message>])[] = [
   ...Object.entries(requests).map(
     ([type, each]) => [`request ${type}`, requestMessage(each)] as const,
   ),
-  ...Object.entries(answers).map(([type, each]) => [`answer ${type}`, answered(each)] as const),
+  ...Object.entries(answers).map(
+    ([type, each]) => [`answer ${type}`, answerMessage(each)] as const,
+  ),
   ...Object.entries(forwardedRequests).map(
     ([want, each]) => [`forwarded request ${want}`, forwardedMessage(each)] as const,
   ),
   ...Object.entries(results).map(
-    ([name, each]) => [`result ${name} of a forwarded request`, doneOf(each)] as const,
+    ([name, each]) =>
+      [`result ${name} of a forwarded request`, forwardedResultMessage(each)] as const,
   ),
 ];
 export const message = fc.oneof(...messages.map(([, each]) => each));
@@ -189,7 +192,7 @@ function requestMessage(each: fc.Arbitrary<Ask<Estate, Change>>): fc.Arbitrary<M
   return each.map((ask) => ({ type: 'register', ask }));
 }
 
-function answered(each: fc.Arbitrary<Answer<Estate>>): fc.Arbitrary<Message> {
+function answerMessage(each: fc.Arbitrary<Answer<Estate>>): fc.Arbitrary<Message> {
   return each.map((answer) => ({ type: 'registerAnswer', answer }));
 }
 
@@ -197,6 +200,6 @@ function forwardedMessage(each: fc.Arbitrary<Errand>): fc.Arbitrary<Message> {
   return fc.record({ type: fc.constant('errand'), owner: member, errand: each });
 }
 
-function doneOf(each: fc.Arbitrary<ErrandResult>): fc.Arbitrary<Message> {
+function forwardedResultMessage(each: fc.Arbitrary<ErrandResult>): fc.Arbitrary<Message> {
   return fc.record({ type: fc.constant('errandDone'), owner: member, result: each });
 }

@@ -16,7 +16,7 @@ import {
   member,
 } from './estates.fixture.ts';
 import { checkAcceptorRecord, checkVersioned, decodeMessage, encodeMessage } from './index.ts';
-import { head, justification, message, messages, proof } from './messages.fixture.ts';
+import { headFields, justification, message, messages, proof } from './messages.fixture.ts';
 
 function sentAsWhole(sent: Cell<Estate>): Cell<Estate> {
   const ask: Ask<Estate, Change> = {
@@ -106,7 +106,7 @@ describe('a message about a register', () => {
 
 describe('a stored register', () => {
   const accepted: fc.Arbitrary<Accepted<Estate>> = fc.record(
-    { ...head, cell, grounds: justification },
+    { ...headFields, cell, grounds: justification },
     { requiredKeys: ['ballot', 'digest', 'signature', 'cell'] },
   );
   const stored = fc.record(

@@ -25,78 +25,78 @@ import type { Ballot, Proof, Versioned, Vote } from '../register/types.ts';
 import { change, estate, guardian, guardianSet } from './estateShapes.ts';
 import { counter, hash, lastNonce, maxGuardians, member, proposer, signature } from './fields.ts';
 
-const named = { proposer, bootNonce: lastNonce };
+const proposerFields = { proposer, bootNonce: lastNonce };
 export const ballot: z.ZodType<Ballot> = z.strictObject({
   counter: z
     .int()
     .min(0)
     .max(counterLimit - 1),
-  ...named,
+  ...proposerFields,
 });
 /** The schema of a promised ballot. It can be one above an accepted ballot, so its upper limit is one higher. */
 const promisedBallot: z.ZodType<Ballot> = z.strictObject({
   counter: z.int().min(0).max(counterLimit),
-  ...named,
+  ...proposerFields,
 });
 
 /** A proposer's signature. Empty for the initial value of an epoch, which no proposer signs. */
-const proposed: z.ZodType<Uint8Array> = z
+const proposerSignature: z.ZodType<Uint8Array> = z
   .instanceof(Uint8Array)
   .refine((bytes) => [0, signatureLength].includes(bytes.length), `${signatureLength} bytes`);
 
 const mark = z.string().regex(/^[!-~]{0,128}$/, 'up to 128 characters');
-const next = z.exactOptional(guardianSet);
+const nextGuardians = z.exactOptional(guardianSet);
 
 const cell: z.ZodType<Cell<Estate>> = z.strictObject({
   version: counter,
   mark,
   value: estate,
-  next,
+  next: nextGuardians,
 });
 const step: z.ZodType<Step<Change>> = z.strictObject({
   changes: z.array(change).max(maxChanges),
   mark,
-  next,
+  next: nextGuardians,
 });
 
 const vote: z.ZodType<Vote> = z.strictObject({ guardian, signature });
 const votes = z.array(vote).max(maxGuardians);
-const head = {
+const headFields = {
   ballot,
   digest: hash,
-  signature: proposed,
+  signature: proposerSignature,
   from: z.exactOptional(ballot),
 };
-const reading: z.ZodType<Reading> = z.strictObject({
+const signedPromise: z.ZodType<Reading> = z.strictObject({
   guardian,
-  accepted: z.strictObject(head),
+  accepted: z.strictObject(headFields),
   signature,
 });
-const proven: z.ZodType<Proof> = z.strictObject({
+const decisionProof: z.ZodType<Proof> = z.strictObject({
   ballot,
   digest: hash,
   votes,
 });
-const shown: z.ZodType<Shown> = z.strictObject({
+const earlierPromises: z.ZodType<Shown> = z.strictObject({
   ballot,
-  readings: z.array(reading).max(maxGuardians),
+  readings: z.array(signedPromise).max(maxGuardians),
 });
 const basis: z.ZodType<Basis> = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('promises'),
-    readings: z.array(reading).max(maxGuardians),
-    proven: z.exactOptional(proven),
-    shown: z.exactOptional(shown),
+    readings: z.array(signedPromise).max(maxGuardians),
+    proven: z.exactOptional(decisionProof),
+    shown: z.exactOptional(earlierPromises),
   }),
   z.strictObject({ kind: z.literal('votes'), votes }),
 ]);
-const founded = { basis: z.exactOptional(basis) };
+const basisField = { basis: z.exactOptional(basis) };
 
 const body: z.ZodType<Body<Estate, Change>> = z.discriminatedUnion('kind', [
-  z.strictObject({ ...founded, kind: z.literal('keep') }),
-  z.strictObject({ ...founded, kind: z.literal('step'), parent: hash, step }),
+  z.strictObject({ ...basisField, kind: z.literal('keep') }),
+  z.strictObject({ ...basisField, kind: z.literal('step'), parent: hash, step }),
   z.strictObject({
-    ...founded,
+    ...basisField,
     kind: z.literal('whole'),
     cell,
     step: z.exactOptional(step),
@@ -107,7 +107,7 @@ const justification: z.ZodType<Grounds<Estate>> = z.strictObject({
   basis,
   made: z.exactOptional(z.strictObject({ of: cell, step })),
 });
-const acceptedFields = { ...head, grounds: z.exactOptional(justification) };
+const acceptedFields = { ...headFields, grounds: z.exactOptional(justification) };
 const report: z.ZodType<Report<Estate>> = z.strictObject({
   ...acceptedFields,
   cell: z.exactOptional(cell),
@@ -124,11 +124,11 @@ const seed: z.ZodType<Seed<Estate>> = z.strictObject({
 const equivocation: z.ZodType<Equivocation> = z.strictObject({
   ballot,
   digests: z.tuple([hash, hash]),
-  signatures: z.tuple([proposed, proposed]),
+  signatures: z.tuple([proposerSignature, proposerSignature]),
 });
 
 /** The schema of a register's decided cell, with the votes for it. */
-export const decided: z.ZodType<Extract<ErrandResult, { outcome: 'read' }>> = z.strictObject({
+export const decidedCell: z.ZodType<Extract<ErrandResult, { outcome: 'read' }>> = z.strictObject({
   outcome: z.literal('read'),
   epoch: counter,
   ballot,
@@ -136,42 +136,49 @@ export const decided: z.ZodType<Extract<ErrandResult, { outcome: 'read' }>> = z.
   votes,
 });
 
-const about = { owner: member, epoch: counter };
+const registerFields = { owner: member, epoch: counter };
 
 /** The schema of a proposer's request to a guardian. */
 export const registerRequest: z.ZodType<Ask<Estate, Change>> = z.discriminatedUnion('type', [
   z.strictObject({
-    ...about,
+    ...registerFields,
     type: z.literal('prepare'),
     ballot,
     has: z.string().regex(/^([0-9a-f]{64})?$/, '64 hex digits, or nothing'),
   }),
-  z.strictObject({ ...about, type: z.literal('accept'), ballot, digest: hash, signature, body }),
   z.strictObject({
-    ...about,
+    ...registerFields,
+    type: z.literal('accept'),
+    ballot,
+    digest: hash,
+    signature,
+    body,
+  }),
+  z.strictObject({
+    ...registerFields,
     type: z.literal('enlist'),
     set: guardianSet,
     previous: guardianSet,
   }),
-  z.strictObject({ ...about, type: z.literal('seed'), seed }),
-  z.strictObject({ ...about, type: z.literal('freeze'), proof: equivocation }),
+  z.strictObject({ ...registerFields, type: z.literal('seed'), seed }),
+  z.strictObject({ ...registerFields, type: z.literal('freeze'), proof: equivocation }),
 ]);
 
-const from = { ...about, guardian };
+const answerFields = { ...registerFields, guardian };
 
 /** The schema of a guardian's answer to a proposer. */
-export const answer: z.ZodType<Answer<Estate>> = z.discriminatedUnion('type', [
+export const registerAnswer: z.ZodType<Answer<Estate>> = z.discriminatedUnion('type', [
   z.strictObject({
-    ...from,
+    ...answerFields,
     type: z.literal('promise'),
     ballot,
     accepted: report,
     signature,
     heard: z.exactOptional(z.enum(['yes', 'unsure'])),
   }),
-  z.strictObject({ ...from, type: z.literal('accepted'), ballot, digest: hash, signature }),
+  z.strictObject({ ...answerFields, type: z.literal('accepted'), ballot, digest: hash, signature }),
   z.strictObject({
-    ...from,
+    ...answerFields,
     type: z.literal('refused'),
     of: z.enum(['prepare', 'accept', 'enlist', 'seed']),
     ballot,
@@ -179,13 +186,13 @@ export const answer: z.ZodType<Answer<Estate>> = z.discriminatedUnion('type', [
     promised: promisedBallot,
     heard: z.exactOptional(z.enum(['yes', 'unsure'])),
   }),
-  z.strictObject({ ...from, type: z.literal('ready') }),
-  z.strictObject({ ...from, type: z.literal('seeded') }),
-  z.strictObject({ ...from, type: z.literal('frozen'), proof: equivocation }),
+  z.strictObject({ ...answerFields, type: z.literal('ready') }),
+  z.strictObject({ ...answerFields, type: z.literal('seeded') }),
+  z.strictObject({ ...answerFields, type: z.literal('frozen'), proof: equivocation }),
 ]);
 
 /** The stored form of a register that has no guardians, and is kept by its owner alone. */
-export const versioned: z.ZodType<Versioned> = z.strictObject({ ballot, estate });
+export const versionedEstate: z.ZodType<Versioned> = z.strictObject({ ballot, estate });
 
 /** A guardian's stored state for one register and epoch. */
 export const acceptorRecord: z.ZodType<AcceptorRecord<Estate>> = z.strictObject({

@@ -25,7 +25,7 @@ import { maxDrained } from '../entries/drainOrder.ts';
 import type { MembershipEntry } from '../entries/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
-import { bound, generation, order, promisedTo } from './estateShapes.ts';
+import { durableFields, generation, order, promisedTo } from './estateShapes.ts';
 import {
   counter,
   hash,
@@ -37,7 +37,7 @@ import {
   prefix,
   signature,
 } from './fields.ts';
-import { answer, ballot, decided, registerRequest } from './registerShapes.ts';
+import { ballot, decidedCell, registerAnswer, registerRequest } from './registerShapes.ts';
 
 /** Most ids in one `syncIds` message. */
 export const maxSyncIds: number = Math.floor(maxPayloadBytes / digestLength);
@@ -54,11 +54,11 @@ const reasons = [
   'not-ready',
 ] as const satisfies readonly RefusalReason[];
 
-const disowned = z
+const disownedStarts = z
   .array(z.strictObject({ member, start: nonce, signature: z.string().regex(/^[0-9a-f]{128}$/) }))
   .max(2 * maxDisowned);
 const network = z.string().regex(/^sha256:[0-9a-f]{64}$/, 'a network id');
-const slice = z.string().regex(/^[0-9a-f]{0,64}$/, 'up to 64 hex digits');
+const hexPrefix = z.string().regex(/^[0-9a-f]{0,64}$/, 'up to 64 hex digits');
 const hint = z.strictObject({ left: counter, better: z.array(member).max(3) });
 
 const record = payload.transform((bytes, context): SignedRecord => {
@@ -87,13 +87,13 @@ const ids = payload
 
 /** The most members that one census force-forgets, and the most whose registers it restores. */
 const maxOwners = 256;
-const stuck = z.strictObject({ member, epoch: counter, store: nonce, signature });
+const stuckRegister = z.strictObject({ member, epoch: counter, store: nonce, signature });
 const forceForgetOrder = z.strictObject({ member, heir: member, by: member, signature });
-const censusOf = {
+const censusFields = {
   owners: z.array(member).max(maxOwners),
-  stuck: z.array(stuck).max(maxOwners),
+  stuck: z.array(stuckRegister).max(maxOwners),
 };
-const piece = { pool, prefix };
+const prefixFields = { pool, prefix };
 
 const forwardedRequest: z.ZodType<Errand> = z.discriminatedUnion('want', [
   z.strictObject({ want: z.literal('read'), accepted: counter }),
@@ -107,7 +107,7 @@ const forwardedRequest: z.ZodType<Errand> = z.discriminatedUnion('want', [
 ]);
 const messageText = z.string().max(maxTextLength);
 const result: z.ZodType<ErrandResult> = z.union([
-  decided,
+  decidedCell,
   z.strictObject({ outcome: z.literal('forgotten'), heir: z.exactOptional(member) }),
   z.strictObject({
     outcome: z.literal('refused'),
@@ -119,13 +119,13 @@ const result: z.ZodType<ErrandResult> = z.union([
 
 const nameKey = z.string().regex(/^[0-9a-f]{0,8}$/, 'up to 8 hex digits');
 const vmText = z.string().max(maxVmChars);
-const vmAddress = z.strictObject({ ...piece, network: vmText, ifname: vmText });
+const vmAddress = z.strictObject({ ...prefixFields, network: vmText, ifname: vmText });
 
 /** The schema of a list of sticky name bindings: a node's whole table, or a part of it. */
 export const bindingsShape: z.ZodType<readonly NameBinding[]> = z
   .array(
     z.strictObject({
-      ...piece,
+      ...prefixFields,
       version: z.int().min(1),
       key: nameKey,
       sinceMs: counter,
@@ -153,7 +153,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     asks: z.exactOptional(z.literal(true)),
     isCopied: z.exactOptional(z.literal(true)),
     awaitsOperator: z.exactOptional(z.literal(true)),
-    disowned: z.exactOptional(disowned),
+    disowned: z.exactOptional(disownedStarts),
     checkpoint: z.exactOptional(hash),
   }),
   z.strictObject({
@@ -195,7 +195,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     counter,
     generation,
     promisedTo,
-    ...bound,
+    ...durableFields,
     rest: z.literal(true).exactOptional(),
     isLeaving: z.literal(true).exactOptional(),
   }),
@@ -227,13 +227,13 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('syncUpdate'), update: payload, more: z.boolean() }),
   z.strictObject({
     type: z.literal('syncSlice'),
-    slice,
+    slice: hexPrefix,
     hashes: z.array(z.string().max(64)).length(16),
     checkpoint: z.exactOptional(hash),
   }),
   z.strictObject({
     type: z.literal('syncIds'),
-    slice,
+    slice: hexPrefix,
     ids,
     reply: z.boolean(),
     checkpoint: z.exactOptional(hash),
@@ -253,13 +253,13 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     bytes: payload,
   }),
   z.strictObject({ type: z.literal('register'), ask: registerRequest }),
-  z.strictObject({ type: z.literal('registerAnswer'), answer }),
+  z.strictObject({ type: z.literal('registerAnswer'), answer: registerAnswer }),
   z.strictObject({ type: z.literal('heartbeat'), bootNonce: nonce, isLast: z.boolean() }),
   z.strictObject({ type: z.literal('heartbeatReply'), bootNonce: nonce }),
-  z.strictObject({ type: z.literal('disowned'), disowned }),
+  z.strictObject({ type: z.literal('disowned'), disowned: disownedStarts }),
   z.strictObject({ type: z.literal('collect'), owner: member }),
   z.strictObject({ type: z.literal('stillHeard'), owner: member }),
-  z.strictObject({ type: z.literal('stillUsed'), ...piece }),
+  z.strictObject({ type: z.literal('stillUsed'), ...prefixFields }),
   z.strictObject({
     type: z.literal('holdDown'),
     owner: member,
@@ -288,17 +288,17 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('errandDone'), owner: member, result }),
   z.strictObject({
     type: z.literal('census'),
-    ...censusOf,
+    ...censusFields,
     orders: z.array(forceForgetOrder).max(maxOwners),
   }),
   z.strictObject({
     type: z.literal('censusAnswer'),
-    ...censusOf,
+    ...censusFields,
     isShut: z.boolean(),
-    own: z.exactOptional(stuck),
+    own: z.exactOptional(stuckRegister),
     consent: z.exactOptional(signature),
-    held: z.array(z.strictObject(piece)).max(maxCensusItems),
-    leaving: z.array(z.strictObject({ ...piece, to: member })).max(maxCensusItems),
+    held: z.array(z.strictObject(prefixFields)).max(maxCensusItems),
+    leaving: z.array(z.strictObject({ ...prefixFields, to: member })).max(maxCensusItems),
     additions: z.array(z.strictObject({ record, epoch: counter, ballot })).max(maxOwners),
     dealings: z
       .array(z.strictObject({ member, out: counter, given: counter, taken: counter }))
@@ -311,16 +311,16 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     bindings: bindingsShape,
     hash: z.exactOptional(hash),
   }),
-  z.strictObject({ type: z.literal('findVm'), id: slice, key: nameKey, vm: vmText }),
+  z.strictObject({ type: z.literal('findVm'), id: hexPrefix, key: nameKey, vm: vmText }),
   z.strictObject({
     type: z.literal('vmFound'),
-    id: slice,
+    id: hexPrefix,
     addresses: z.array(vmAddress).max(maxVmAddresses),
     bindings: bindingsShape,
   }),
   z.strictObject({
     type: z.literal('handover'),
-    ...piece,
+    ...prefixFields,
     id: nonce,
     step: z.discriminatedUnion('kind', [
       z.strictObject({ kind: z.literal('request'), vm: z.string().min(1).max(maxVmChars) }),

@@ -4,13 +4,13 @@ import type { Estate } from '../estate/types.ts';
 import type { AcceptorRecord } from '../register/judgement.ts';
 import type { Versioned } from '../register/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
-import { acceptorRecord, versioned } from './registerShapes.ts';
+import { acceptorRecord, versionedEstate } from './registerShapes.ts';
 
 type Checked<T> = Result<T, Refusal<'register-malformed'>>;
 
 /** Validates a register that its owner keeps alone. The refusal `register-malformed` names the bad field. */
 export function checkVersioned(plain: unknown): Checked<Versioned> {
-  return check(versioned, plain);
+  return check(versionedEstate, plain);
 }
 
 /** Validates a guardian's state for one register and epoch. The refusal `register-malformed` names the bad field. */
