@@ -53,8 +53,8 @@ export function concat(...parts: readonly Uint8Array[]): Uint8Array {
 
 /** Lexicographic order of bytes, shorter first among equals: negative, zero or positive. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
-  const shared = Math.min(a.length, b.length);
-  for (let i = 0; i < shared; i += 1) {
+  const commonLength = Math.min(a.length, b.length);
+  for (let i = 0; i < commonLength; i += 1) {
     const difference = (a[i] as number) - (b[i] as number);
     if (difference !== 0) return difference;
   }
