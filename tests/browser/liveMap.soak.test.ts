@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { alarms, waits } from '@hedgerow/core/internal/diagnostics';
+import { alarms, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import { type Agent, type JoinOptions, joinCluster } from '@hedgerow/node-agent';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -188,7 +188,9 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       await last.stop();
       await page.locator('.unheard', { hasText: 'elm' }).waitFor();
       await page.locator('.members tr', { hasText: 'elm' }).getByText('unreachable').waitFor();
-      expect(await page.locator('.unheard').textContent()).toContain(waits.connection.runbook);
+      expect(await page.locator('.unheard').textContent()).toContain(
+        waitingCatalogue.connection.runbook,
+      );
       await page.locator('.members tr', { hasText: 'elm' }).getByText('unknown').waitFor();
       await page.locator('.totals p', { hasText: 'elm did not reply' }).waitFor();
       await page.keyboard.press('Escape');

@@ -3,7 +3,7 @@ import {
   type Advice,
   alarms,
   refusals,
-  waits,
+  waitingCatalogue,
   warnings,
 } from '@hedgerow/core/internal/diagnostics';
 
@@ -40,7 +40,7 @@ const rules: readonly Rule[] = [
     alert: 'HedgerowNotReady',
     expr: 'hedgerow_state{state=~"joining|quarantined"} == 1',
     for: '5m',
-    advice: waits.start,
+    advice: waitingCatalogue.start,
     severity: 'critical',
     summary: `${instance} has been {{ $labels.state }} for five minutes.`,
   },
@@ -48,7 +48,7 @@ const rules: readonly Rule[] = [
     alert: 'HedgerowNoAddress',
     // increase() misses refusals that precede the first scrape of an agent's process.
     expr: `increase(${refused}[10m]) > 0 or (${refused} > 0 and ignoring (outcome) time() - process_start_time_seconds < 600)`,
-    advice: waits.space,
+    advice: waitingCatalogue.space,
     severity: 'critical',
     summary: `Containers on ${instance} did not get an address.`,
   },
@@ -57,26 +57,26 @@ const rules: readonly Rule[] = [
     // A pool without capacity, such as a disabled one, yields NaN and never fires.
     expr: '1 - sum by (pool) (hedgerow_pool_addresses{use=~"free|reserve"}) / sum by (pool) (hedgerow_pool_capacity_addresses) > 0.9',
     for: '15m',
-    advice: waits.space,
+    advice: waitingCatalogue.space,
     summary: 'Pool {{ $labels.pool }} is over 90% full, not counting hosts that are down.',
   },
   {
     alert: 'HedgerowGuardiansOutOfReach',
     expr: 'hedgerow_guardians{reachable="yes"} <= on (instance) (hedgerow_guardians{reachable="no"} > 0)',
     for: '5m',
-    advice: waits.quorum,
+    advice: waitingCatalogue.quorum,
   },
   {
     alert: 'HedgerowHoldDownExtended',
     expr: 'hedgerow_waiting{code="hold-down"} > 0',
     for: '15m',
-    advice: waits['hold-down'],
+    advice: waitingCatalogue['hold-down'],
   },
   ...(['route', 'route-refused'] as const).map((code) => ({
     alert: 'HedgerowRoutesFail',
     expr: `hedgerow_waiting{code="${code}"} > 0`,
     for: '5m',
-    advice: waits[code],
+    advice: waitingCatalogue[code],
     code,
   })),
   {

@@ -10,7 +10,7 @@ import {
   recoveryActions,
   refusals,
   type Wording,
-  waits,
+  waitingCatalogue,
   warnings,
 } from '@hedgerow/core/internal/diagnostics';
 import { inFlags } from '../../packages/node-agent/src/cli/inFlags.ts';
@@ -69,7 +69,7 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
     heading: 'Waiting codes',
     intro:
       'A waiting code says what a host cannot do yet. Short waits are normal; the agent logs those that last 30 s.',
-    entries: rendered(waits, waitingExamples),
+    entries: rendered(waitingCatalogue, waitingExamples),
   },
   {
     heading: 'Warnings and advice',

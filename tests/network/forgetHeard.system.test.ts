@@ -1,6 +1,6 @@
 // Five agents, each on a host of its own. Only the cable between the operator's node and another one is cut.
 
-import { notForgotten } from '@hedgerow/core/internal/diagnostics';
+import { forgetRefusalText } from '@hedgerow/core/internal/diagnostics';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
@@ -49,7 +49,7 @@ describe.skipIf(blocked)("a member that only the operator's node cannot reach", 
       expect(code).toBe(1);
       const seenBy = stderr.split('not forgotten: ')[1]?.match(/\bn[^4\D]\b/g) ?? [];
       expect(seenBy).not.toEqual([]);
-      expect(stderr).toContain(notForgotten('still-running', { member: victim.name, seenBy }));
+      expect(stderr).toContain(forgetRefusalText('still-running', { member: victim.name, seenBy }));
       expect(stderr).toContain('Nothing was changed.');
     }
   });

@@ -1,6 +1,6 @@
 // Scripted cases in which an operator forgets a member that still runs, or that has blocks in hold-down.
 
-import { notForgotten } from '@hedgerow/core/internal/diagnostics';
+import { forgetRefusalText } from '@hedgerow/core/internal/diagnostics';
 import type { SimNode } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import {
@@ -39,7 +39,7 @@ describe("a member that the operator's node cannot reach", () => {
       .filter((member) => member !== victim.member && message.includes(member));
     expect(hearing.length).toBeGreaterThan(0);
     expect(message).toBe(
-      notForgotten('still-running', { member: victim.member, seenBy: hearing.sort() }),
+      forgetRefusalText('still-running', { member: victim.member, seenBy: hearing.sort() }),
     );
     // No guardian has accepted a seal that the owner's next write could complete.
     write(victim);

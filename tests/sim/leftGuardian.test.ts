@@ -1,6 +1,6 @@
 // A member that has left stays a guardian until other guardians have taken over its registers.
 
-import { notForgotten } from '@hedgerow/core/internal/diagnostics';
+import { forgetRefusalText } from '@hedgerow/core/internal/diagnostics';
 import type { SimNode } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { at, clusterOf, die, forget, isSealed, minute, reclaimMs } from './forgets.ts';
@@ -39,7 +39,7 @@ describe('a node that has left and stays as guardian', () => {
     forget(leaver, dead, false);
     leaver.cluster.runUntil(leaver.cluster.nowMs + minute);
     expect(leaver.forgotten).toMatchObject([{ outcome: 'refused' }]);
-    expect(leaver.forgotten[0]?.message).toBe(notForgotten('ended', {}));
+    expect(leaver.forgotten[0]?.message).toBe(forgetRefusalText('ended', {}));
     expect(isSealed(dead)).toBe(false);
   });
 });

@@ -2,7 +2,7 @@
 // snapshot of the wording: after a change, run this file with `-u` and read the diff.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { alarms, waits } from '@hedgerow/core/internal/diagnostics';
+import { alarms, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import { alertRules } from '../generators/alertRules.ts';
 import { diagnosticsPage, messagesPage, sections } from '../generators/diagnosticsPage.ts';
@@ -48,7 +48,7 @@ it('a section of the troubleshooting page names the codes that link to it', () =
 
 it('the index of the runbooks lists each under the codes that point to it', () => {
   const rows = read('docs/runbooks/README.md').split('\n');
-  const unlisted = [...Object.entries(alarms), ...Object.entries(waits)].filter(
+  const unlisted = [...Object.entries(alarms), ...Object.entries(waitingCatalogue)].filter(
     ([code, { runbook }]) => {
       const page = /^docs\/runbooks\/([^#]+)/.exec(runbook)?.[1];
       const isListed = (row: string) => row.includes(`(${page})`) && row.includes(`\`${code}\``);

@@ -1,5 +1,5 @@
 // The diagnostics that a replica of `openIpam` can report advise calls, and no commands.
-import { alarms, waits } from '@hedgerow/core/internal/diagnostics';
+import { alarms, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import { inCalls } from '../../packages/node-agent/src/wording/inCalls.ts';
 import { alarmExamples, waitingExamples } from '../generators/diagnosticExamples.ts';
@@ -24,7 +24,7 @@ it.each([
 
 it.each(['start', 'storage', 'quorum', 'names', 'guardians', 'connection', 'forget'] as const)(
   "the library's waiting code %s advises no CLI command",
-  (code) => expectCalls(waits[code].messages, waitingExamples[code]),
+  (code) => expectCalls(waitingCatalogue[code].messages, waitingExamples[code]),
 );
 
 it.each([

@@ -6,7 +6,7 @@ import {
   type RecoveryAction,
   recoveryActions,
   recoveryStep,
-  waits,
+  waitingCatalogue,
 } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import { alarmExamples, type Examples, waitingExamples } from '../generators/diagnosticExamples.ts';
@@ -31,7 +31,7 @@ function textsOf<Codes>(catalogue: Catalogue<Codes>, examples: Examples<Codes>):
 }
 
 it('no alarm or waiting entry advises a command beneath up', () => {
-  const texts = [...textsOf(alarms, alarmExamples), ...textsOf(waits, waitingExamples)];
+  const texts = [...textsOf(alarms, alarmExamples), ...textsOf(waitingCatalogue, waitingExamples)];
   expect(texts.join()).toContain('hedgerow down --force');
   expect(texts.filter(isForOtherHosts)).toEqual([]);
 });

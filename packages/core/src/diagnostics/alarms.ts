@@ -1,12 +1,12 @@
 /** Alarms: conditions that need an operator. Each stays raised until its cause is gone. */
 
 import { durationText } from '../pool/index.ts';
-import { counted, forceForget, joinAnew, names } from './phrases.ts';
+import { forceForgetCommand, joinAsNewAdvice, joinNames, pluralize } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Catalogue, None } from './types.ts';
 
 type Block = { readonly pool: string; readonly prefix: string };
-type Offer = { readonly id: string; readonly generation: number };
+type CheckpointOffer = { readonly id: string; readonly generation: number };
 type Duplicate = { readonly address: string; readonly pool: string; readonly container: string };
 type Peer = { readonly member: string };
 
@@ -72,31 +72,31 @@ export interface AlarmArguments {
       readonly quorum: number;
       readonly unreachable: readonly string[];
     };
-    unconfirmed: Offer;
-    conflict: Offer;
+    unconfirmed: CheckpointOffer;
+    conflict: CheckpointOffer;
     undone: { readonly member: string };
     'space-lost': Block & { readonly blocks: number };
     'grant-too-old': Block & { readonly member: string };
   };
 }
 
-const checkPeer = (member: string): string =>
+const checkPeerAdvice = (member: string): string =>
   `Check whether ${member} was cloned or restored from a snapshot. If it cannot be trusted, run \`hedgerow member revoke ${member} --authority-key FILE\``;
 
-const rolledBack = (evidence: string): string =>
-  `this host's state was rolled back: ${evidence}. It allocates no new addresses. Stop its containers and agent, ${joinAnew}; then force-forget its old id on another host`;
+const rolledBackMessage = (evidence: string): string =>
+  `this host's state was rolled back: ${evidence}. It allocates no new addresses. Stop its containers and agent, ${joinAsNewAdvice}; then force-forget its old id on another host`;
 
-const replaceRestored = `Stop the restored host's containers and agent, ${joinAnew}`;
+const replaceRestoredAdvice = `Stop the restored host's containers and agent, ${joinAsNewAdvice}`;
 
-const acceptLoss =
+const acceptLossAdvice =
   'The block is closed; new containers get addresses only while this host has other blocks. Stop all containers on this host, then run `hedgerow run-dir accept-loss` or reboot';
 
-const stopCopy = `Stop the copy, ${joinAnew}`;
+const stopCopyAdvice = `Stop the copy, ${joinAsNewAdvice}`;
 
-const rejoin =
+const rejoinAdvice =
   'other hosts now own its address space, and it allocates no new addresses. Stop its containers and agent, then run `hedgerow rejoin TOKEN` to add the machine as a new member';
 
-const usedTwice = ({ address, container }: Duplicate, other: string): string =>
+const duplicateMessage = ({ address, container }: Duplicate, other: string): string =>
   `${address} is in use twice: by the container ${container} of this host, and by ${other}. Packets may reach either. Remove and recreate the container to give it another address`;
 
 /** All alarms. */
@@ -112,8 +112,9 @@ export const alarms: Catalogue<AlarmArguments> = {
     ],
     runbook: 'docs/runbooks/duplicate-address.md',
     messages: {
-      'other-machine': (args) => usedTwice(args, `another machine (${args.mac} on ${args.device})`),
-      'member-host': (args) => usedTwice(args, `the host ${args.member}`),
+      'other-machine': (args) =>
+        duplicateMessage(args, `another machine (${args.mac} on ${args.device})`),
+      'member-host': (args) => duplicateMessage(args, `the host ${args.member}`),
       'two-nodes': ({ address, container, node, other, otherNode }) =>
         `${address} is in use twice: by ${other} on ${otherNode}, and by ${container} on ${node}. Packets may reach either. Stop ${container} on ${node}`,
     },
@@ -152,9 +153,9 @@ export const alarms: Catalogue<AlarmArguments> = {
       'granted-twice': ({ member, pool, prefix }) =>
         `${member} granted ${prefix} of pool ${pool} twice. No host allocates from these addresses; running containers keep theirs. Run \`hedgerow dispute ls\`, then \`hedgerow dispute end --authority-key FILE\``,
       'invalid-grant': ({ member, pool, prefix }) =>
-        `${member} granted ${prefix} of pool ${pool}, which it does not own or has already granted. This host rejected the grant. ${checkPeer(member)}`,
+        `${member} granted ${prefix} of pool ${pool}, which it does not own or has already granted. This host rejected the grant. ${checkPeerAdvice(member)}`,
       'invalid-recovered-grant': ({ member, pool, prefix }) =>
-        `${member} recorded a grant of ${prefix} of pool ${pool}, which ${member} did not own. This host rejected the grant. ${checkPeer(member)}`,
+        `${member} recorded a grant of ${prefix} of pool ${pool}, which ${member} did not own. This host rejected the grant. ${checkPeerAdvice(member)}`,
     },
   },
   'rolled-back': {
@@ -164,29 +165,29 @@ export const alarms: Catalogue<AlarmArguments> = {
       'The restored host may use addresses that it has since granted to others. It stops allocating once it detects this, and the two hosts transfer no space.',
     steps: [
       'Find the host whose state directory was restored from a snapshot or backup: this one, or the host that the message names.',
-      `${replaceRestored}.`,
-      `On another host, remove its old id: ${forceForget}.`,
+      `${replaceRestoredAdvice}.`,
+      `On another host, remove its old id: ${forceForgetCommand}.`,
     ],
     risk: risks.forceForget,
     runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
     messages: {
       'own-grant-lost': ({ member, pool, prefix }) =>
-        rolledBack(
+        rolledBackMessage(
           `it granted ${prefix} of pool ${pool} to ${member}, but its database still lists it as its own`,
         ),
-      'own-pool-lost': () => rolledBack('it added a pool that its database does not have'),
+      'own-pool-lost': () => rolledBackMessage('it added a pool that its database does not have'),
       'own-transfers-lost': ({ member }) =>
-        rolledBack(
+        rolledBackMessage(
           `${member} has records of transfers or durable addresses that this host's database lacks`,
         ),
       'peer-ahead': ({ member, accepted, granted }) =>
-        `${member} reports ${accepted} grants accepted from this host, which has made only ${granted}: the state of one of the two was rolled back. This host grants it no more space. ${replaceRestored}`,
+        `${member} reports ${accepted} grants accepted from this host, which has made only ${granted}: the state of one of the two was rolled back. This host grants it no more space. ${replaceRestoredAdvice}`,
       'peer-behind': ({ member, accepted, acknowledged }) =>
-        `the state of ${member} was rolled back: it acknowledged ${acknowledged} grants from this host and now knows of ${accepted}. This host grants it no more space. ${replaceRestored}`,
+        `the state of ${member} was rolled back: it acknowledged ${acknowledged} grants from this host and now knows of ${accepted}. This host grants it no more space. ${replaceRestoredAdvice}`,
       'counter-reused': ({ member, prefix }) =>
-        `the state of ${member} was rolled back: it reused the number of an earlier grant for ${prefix}. This host rejected the grant. ${replaceRestored}`,
+        `the state of ${member} was rolled back: it reused the number of an earlier grant for ${prefix}. This host rejected the grant. ${replaceRestoredAdvice}`,
       'donor-refuses': ({ member, detail }) =>
-        `${member} refuses to grant space to this host (${detail}): the state of one of the two was rolled back. ${replaceRestored}`,
+        `${member} refuses to grant space to this host (${detail}): the state of one of the two was rolled back. ${replaceRestoredAdvice}`,
     },
   },
   'names-forked': {
@@ -202,11 +203,11 @@ export const alarms: Catalogue<AlarmArguments> = {
     runbook: 'docs/runbooks/name-log.md#alarm-names-forked',
     messages: {
       unsettled: ({ members }) =>
-        `this host's history of durable names contradicts that of ${names(members)}, because a state directory was restored or copied. Only a majority of the hosts serves calls. Start all hosts that \`hedgerow status\` lists as unreachable`,
+        `this host's history of durable names contradicts that of ${joinNames(members)}, because a state directory was restored or copied. Only a majority of the hosts serves calls. Start all hosts that \`hedgerow status\` lists as unreachable`,
       discarded: ({ count }) =>
-        `this host replaced its history of durable names with that of the other hosts, and discarded ${counted(count, 'name')} that devices may still use. Run \`hedgerow addr export --discarded\` on this host to read them`,
+        `this host replaced its history of durable names with that of the other hosts, and discarded ${pluralize(count, 'name')} that devices may still use. Run \`hedgerow addr export --discarded\` on this host to read them`,
       archived: ({ count }) =>
-        `this host was forgotten and has joined anew, and its old state has ${counted(count, 'name')} that the cluster lacks. Devices may still use those addresses. Run \`hedgerow addr export --discarded\` on this host to read them. Then run \`hedgerow addr import FILE --complete\` here with all names that are in use`,
+        `this host was forgotten and has joined anew, and its old state has ${pluralize(count, 'name')} that the cluster lacks. Devices may still use those addresses. Run \`hedgerow addr export --discarded\` on this host to read them. Then run \`hedgerow addr import FILE --complete\` here with all names that are in use`,
     },
   },
   'names-invalid': {
@@ -238,11 +239,11 @@ export const alarms: Catalogue<AlarmArguments> = {
     runbook: 'docs/runbooks/lost-run-directory.md',
     messages: {
       block: ({ pool, prefix }) =>
-        `block ${prefix} of pool ${pool} was deleted from the run directory, and containers may still use its addresses. ${acceptLoss}`,
+        `block ${prefix} of pool ${pool} was deleted from the run directory, and containers may still use its addresses. ${acceptLossAdvice}`,
       entries: ({ pool, prefix }) =>
-        `allocation records of block ${prefix} of pool ${pool} were deleted from the run directory, so addresses in use may look free. ${acceptLoss}`,
+        `allocation records of block ${prefix} of pool ${pool} were deleted from the run directory, so addresses in use may look free. ${acceptLossAdvice}`,
       notes: ({ pool, prefix }) =>
-        `the run directory was removed or replaced since boot, and containers may still use addresses of block ${prefix} of pool ${pool}. ${acceptLoss}`,
+        `the run directory was removed or replaced since boot, and containers may still use addresses of block ${prefix} of pool ${pool}. ${acceptLossAdvice}`,
     },
   },
   storage: {
@@ -270,7 +271,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'Two agents with one key could allocate the same addresses, so the later or suspect one allocates none.',
     steps: [
       'Find the other machine with this state directory, such as a cloned VM or a copied disk.',
-      `${stopCopy}.`,
+      `${stopCopyAdvice}.`,
       'Restart the agent of the original to clear the alarm.',
       'If the other machine is permanently off, run `hedgerow confirm-disk` instead.',
     ],
@@ -278,15 +279,15 @@ export const alarms: Catalogue<AlarmArguments> = {
     runbook: 'docs/runbooks/clone.md#alarm-clone',
     messages: {
       'seen-by-guardian': ({ member, start }) =>
-        `${member} was in contact with another agent that uses this host's key (start ${start}). That agent may have allocated the same addresses. Stop the copy, ${joinAnew}`,
+        `${member} was in contact with another agent that uses this host's key (start ${start}). That agent may have allocated the same addresses. Stop the copy, ${joinAsNewAdvice}`,
       'register-written': ({ start, ownStart }) =>
-        `another agent with this host's key changed the record of what it owns (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. Stop the copy, ${joinAnew}`,
+        `another agent with this host's key changed the record of what it owns (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. Stop the copy, ${joinAsNewAdvice}`,
       disowned: () =>
-        `another agent was running with this host's key, so this state directory counts as a clone. It allocates nothing, does not vote, and stays disconnected. If the other machine is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
+        `another agent was running with this host's key, so this state directory counts as a clone. It allocates nothing, does not vote, and stays disconnected. If the other machine is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAsNewAdvice}`,
       'no-hello': () =>
-        `a connected host ignores this agent, probably because it is talking to another agent with this host's key. This agent cannot become ready. Stop the copy, ${joinAnew}. Do not start it with \`alone\`: that would duplicate addresses`,
+        `a connected host ignores this agent, probably because it is talking to another agent with this host's key. This agent cannot become ready. Stop the copy, ${joinAsNewAdvice}. Do not start it with \`alone\`: that would duplicate addresses`,
       'machine-changed': ({ detail }) =>
-        `${detail}: this may be a copy of a running host, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
+        `${detail}: this may be a copy of a running host, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAsNewAdvice}`,
     },
   },
   frozen: {
@@ -295,14 +296,14 @@ export const alarms: Catalogue<AlarmArguments> = {
     impact: 'The record accepts no more writes, and the host allocates no new addresses.',
     steps: [
       "Find both agents that use the proposer's key. Stop them, and the containers and agent of this host.",
-      `On another host, remove this host: \`hedgerow forget NAME\`, and when that is refused, ${forceForget}.`,
-      `On this machine, ${joinAnew}.`,
+      `On another host, remove this host: \`hedgerow forget NAME\`, and when that is refused, ${forceForgetCommand}.`,
+      `On this machine, ${joinAsNewAdvice}.`,
     ],
     risk: risks.forceForget,
     runbook: 'docs/runbooks/clone.md#alarm-frozen',
     messages: {
       'conflicting-writes': ({ proposer }) =>
-        `${proposer} signed two conflicting changes of what this host owns, so two agents probably share its key. This host allocates no new addresses. Stop the copy; then stop this host, ${joinAnew}`,
+        `${proposer} signed two conflicting changes of what this host owns, so two agents probably share its key. This host allocates no new addresses. Stop the copy; then stop this host, ${joinAsNewAdvice}`,
     },
   },
   forgotten: {
@@ -318,8 +319,8 @@ export const alarms: Catalogue<AlarmArguments> = {
     risk: risks.rejoin,
     runbook: 'docs/runbooks/returning-node.md',
     messages: {
-      forgotten: () => `this host was forgotten: ${rejoin}`,
-      'force-forgotten': () => `this host was force-forgotten by an operator: ${rejoin}`,
+      forgotten: () => `this host was forgotten: ${rejoinAdvice}`,
+      'force-forgotten': () => `this host was force-forgotten by an operator: ${rejoinAdvice}`,
     },
   },
   isolated: {
@@ -388,18 +389,18 @@ export const alarms: Catalogue<AlarmArguments> = {
     messages: {
       overdue: ({ members, voters, quorum, unreachable }) =>
         members.length > 0
-          ? `the first checkpoint is overdue, so the replicated set keeps growing. It waits for ${names(members)}: upgrade the agent there, or forget a host that is permanently off`
-          : `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} hosts, and no open dispute. ${unreachable.length > 0 ? `This host does not reach ${names(unreachable)}: start or reconnect each, or forget it if it is permanently off. Also run` : 'Run'} \`hedgerow dispute ls\``,
+          ? `the first checkpoint is overdue, so the replicated set keeps growing. It waits for ${joinNames(members)}: upgrade the agent there, or forget a host that is permanently off`
+          : `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} hosts, and no open dispute. ${unreachable.length > 0 ? `This host does not reach ${joinNames(unreachable)}: start or reconnect each, or forget it if it is permanently off. Also run` : 'Run'} \`hedgerow dispute ls\``,
       unconfirmed: ({ id, generation }) =>
         `this host is behind the cluster, and too few hosts that it knows confirm checkpoint ${generation}. Check that \`hedgerow status\` shows this id on two other hosts, then run \`hedgerow checkpoint take ${id}\``,
       conflict: ({ id, generation }) =>
         `another host has checkpoint ${generation}, which does not follow from this host's. Compare \`hedgerow status\` on all hosts. If most show this id, run \`hedgerow checkpoint take ${id}\``,
       undone: ({ member }) =>
-        `${member} has a checkpoint that a force-forget undid, so this host refuses it. Power off the force-forgotten machines. Stop the containers and agent of ${member}, and run \`hedgerow forget ${member}\` here. Then, on ${member}, ${joinAnew}`,
+        `${member} has a checkpoint that a force-forget undid, so this host refuses it. Power off the force-forgotten machines. Stop the containers and agent of ${member}, and run \`hedgerow forget ${member}\` here. Then, on ${member}, ${joinAsNewAdvice}`,
       'grant-too-old': ({ member, pool, prefix }) =>
         `${member} granted ${prefix} of pool ${pool} so many checkpoints ago that this host cannot tell whether it accepted the grant. It accepts no grants from ${member}, and these addresses are unusable. To recover them, stop ${member} and its containers, then run \`hedgerow forget ${member}\` and \`hedgerow forget --unsafe ${member}\``,
       'space-lost': ({ pool, prefix, blocks }) =>
-        `the last checkpoint gives ${counted(blocks, 'open block')} of this host to another host (first: ${prefix} of pool ${pool}), so addresses may be duplicated. This host allocates no new addresses there. Stop its containers, forget it on another host, and run \`hedgerow rejoin TOKEN\``,
+        `the last checkpoint gives ${pluralize(blocks, 'open block')} of this host to another host (first: ${prefix} of pool ${pool}), so addresses may be duplicated. This host allocates no new addresses there. Stop its containers, forget it on another host, and run \`hedgerow rejoin TOKEN\``,
     },
   },
   revoked: {
@@ -410,13 +411,13 @@ export const alarms: Catalogue<AlarmArguments> = {
     steps: [
       'Stop the containers of this host, then its agent.',
       'On an operator host, run `hedgerow forget NAME` to reclaim its address space.',
-      `If the machine can be trusted again, ${joinAnew} with a new token.`,
+      `If the machine can be trusted again, ${joinAsNewAdvice} with a new token.`,
     ],
     risk: risks.forget,
     runbook: 'docs/runbooks/compromised-node-or-key.md#a-compromised-node',
     messages: {
       revoked: () =>
-        `an authority revoked this host's membership. Running containers keep their addresses; it allocates no new ones. Stop its containers and agent. To add the machine again, ${joinAnew} with a new token`,
+        `an authority revoked this host's membership. Running containers keep their addresses; it allocates no new ones. Stop its containers and agent. To add the machine again, ${joinAsNewAdvice} with a new token`,
     },
   },
 };

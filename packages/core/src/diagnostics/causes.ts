@@ -12,15 +12,15 @@ interface Conditions<Entry> {
 }
 
 /** The queries by which a rule finds out which other alarms and waiting codes the node reports. */
-interface Present {
-  alarm(code: keyof AlarmArguments): boolean;
-  waiting(code: keyof WaitingArguments): boolean;
+interface ActiveConditions {
+  hasAlarm(code: keyof AlarmArguments): boolean;
+  hasWaiting(code: keyof WaitingArguments): boolean;
   /** True if the node reports the waiting code `connection` for each of these members. */
   areUnreachable(members: unknown): boolean;
 }
 
 /** The waiting codes that never clear on a node that is no longer a member. */
-const afterRemoval: ReadonlySet<string> = new Set<keyof WaitingArguments>([
+const codesCausedByRemoval: ReadonlySet<string> = new Set<keyof WaitingArguments>([
   'start',
   'quorum',
   'guardians',
@@ -30,37 +30,40 @@ const afterRemoval: ReadonlySet<string> = new Set<keyof WaitingArguments>([
   'names',
 ]);
 
-function isEffect({ code, cause, args = {} }: Reported, present: Present): boolean {
-  if (afterRemoval.has(code) && (present.alarm('forgotten') || present.alarm('revoked')))
+function isEffect({ code, cause, args = {} }: Reported, active: ActiveConditions): boolean {
+  if (
+    codesCausedByRemoval.has(code) &&
+    (active.hasAlarm('forgotten') || active.hasAlarm('revoked'))
+  )
     return true;
   switch (`${code}/${cause}`) {
     case 'storage/retrying':
     case 'space/storage':
-      return present.alarm('storage');
+      return active.hasAlarm('storage');
     case 'start/no-hello':
     case 'words/no-announcement':
-      return present.alarm('clone');
+      return active.hasAlarm('clone');
     case 'start/behind':
-      return present.alarm('checkpoint');
+      return active.hasAlarm('checkpoint');
     case 'start/no-quorum':
     case 'space/no-quorum':
     case 'forget/no-own-quorum':
-      return present.waiting('quorum') || present.waiting('guardians');
+      return active.hasWaiting('quorum') || active.hasWaiting('guardians');
     case 'quorum/unreachable':
     case 'start/confirmation':
     case 'start/offline':
     case 'start/offline-expired':
     case 'leaving/no-recipient':
-      return present.waiting('connection');
+      return active.hasWaiting('connection');
     case 'guardians/unreachable':
     case 'space/stranded':
     case 'space/owners-unreachable':
-      return present.areUnreachable(args['members']);
+      return active.areUnreachable(args['members']);
     case 'acknowledgement/grant':
     case 'acknowledgement/several':
-      return present.areUnreachable([args['member']]);
+      return active.areUnreachable([args['member']]);
     case 'space/requesting':
-      return args['donors'] === 'unreachable' && present.waiting('connection');
+      return args['donors'] === 'unreachable' && active.hasWaiting('connection');
     default:
       return false;
   }
@@ -73,17 +76,17 @@ export function causesAndEffects<Entry extends Reported>({
 }: Conditions<Entry>): Record<'causes' | 'effects', readonly Entry[]> {
   const alarmCodes = new Set(alarms.map(({ code }) => code));
   const waitingCodes = new Set(waiting.map(({ code }) => code));
-  const failed = waiting.filter(({ code }) => code === 'connection');
-  const targets = new Set(failed.map(({ args }) => args?.['target']));
-  const present: Present = {
-    alarm: (code) => alarmCodes.has(code),
-    waiting: (code) => waitingCodes.has(code),
+  const failedConnections = waiting.filter(({ code }) => code === 'connection');
+  const targets = new Set(failedConnections.map(({ args }) => args?.['target']));
+  const active: ActiveConditions = {
+    hasAlarm: (code) => alarmCodes.has(code),
+    hasWaiting: (code) => waitingCodes.has(code),
     areUnreachable: (members) =>
       Array.isArray(members) && members.length > 0 && members.every((each) => targets.has(each)),
   };
   return {
-    causes: waiting.filter((each) => !isEffect(each, present)),
-    effects: waiting.filter((each) => isEffect(each, present)),
+    causes: waiting.filter((each) => !isEffect(each, active)),
+    effects: waiting.filter((each) => isEffect(each, active)),
   };
 }
 

@@ -2,8 +2,8 @@
 import type { Catalogue, None, Wording } from './types.ts';
 
 type Network = { readonly network: string };
-type Named = { readonly name: string };
-type Remedied = { readonly remedy: string };
+type WithName = { readonly name: string };
+type WithRemedy = { readonly remedy: string };
 
 /**
  * The arguments of each finding about containers. `name` is that of a member in `packet-path`, and that of a runtime in
@@ -11,19 +11,19 @@ type Remedied = { readonly remedy: string };
  */
 export interface ContainerFindingArguments {
   'packet-path': {
-    attach: Network & Remedied & { readonly detail: string };
+    attach: Network & WithRemedy & { readonly detail: string };
     'no-default-route': Network & { readonly destination: string };
-    'not-forwarded': Network & Named & Remedied & { readonly device: string };
-    'containers-silent': Network & Named & { readonly addresses: readonly string[] };
-    mtu: Network & Named & Remedied & { readonly fullSize: number; readonly mtu: number };
+    'not-forwarded': Network & WithName & WithRemedy & { readonly device: string };
+    'containers-silent': Network & WithName & { readonly addresses: readonly string[] };
+    mtu: Network & WithName & WithRemedy & { readonly fullSize: number; readonly mtu: number };
     'gateway-blocked': Network & { readonly gateway: string; readonly chain: string };
-    'no-way-out': Network & Remedied & { readonly gateway: string; readonly device: string };
+    'no-way-out': Network & WithRemedy & { readonly gateway: string; readonly device: string };
   };
   runtime: {
-    'network-removed': Named;
-    'no-network': Named & { readonly id: string };
+    'network-removed': WithName;
+    'no-network': WithName & { readonly id: string };
     /** `isSetUp` is true if the runtime got its network from `up`, and only fails to answer. */
-    unusable: Named & { readonly detail: string; readonly isSetUp?: boolean };
+    unusable: WithName & { readonly detail: string; readonly isSetUp?: boolean };
     'docker-chains': { readonly command: string };
     'forward-policy': None;
     'disconnected-containers': { readonly containers: readonly string[] };
@@ -43,11 +43,11 @@ export interface ContainerFindingArguments {
     apparmor: { readonly directory: string };
     'strict-forward-ports': None;
     unnamed: { readonly address: string };
-    stale: Named & { readonly detail: string };
-    internal: Named & { readonly server?: string };
-    'name-server': Named & { readonly detail: string; readonly servers: readonly string[] };
+    stale: WithName & { readonly detail: string };
+    internal: WithName & { readonly server?: string };
+    'name-server': WithName & { readonly detail: string; readonly servers: readonly string[] };
   };
-  'kernel-module': { missing: Remedied & { readonly module: string } };
+  'kernel-module': { missing: WithRemedy & { readonly module: string } };
 }
 
 const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];

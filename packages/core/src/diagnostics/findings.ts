@@ -1,36 +1,39 @@
 /** Faults that only `hedgerow doctor` finds, because it inspects the host and works without an agent. */
 
 import { type ContainerFindingArguments, containerFindings } from './containerFindings.ts';
-import { counted, replaceHost } from './phrases.ts';
+import { pluralize, replaceHostAdvice } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Catalogue, None, Wording } from './types.ts';
 
 type Detail = { readonly detail: string };
-type Planned = { readonly hasPlan: boolean };
+type WithRecoveryPlan = { readonly hasPlan: boolean };
 type DiskSpace = { readonly what: string; readonly path: string; readonly left: string };
 /** `canAllocate` is true if the plugin allocates from open blocks without the agent. */
-type Down = { readonly hasRunDirectory: boolean; readonly canAllocate: boolean };
+type AgentDownArgs = { readonly hasRunDirectory: boolean; readonly canAllocate: boolean };
 type Versions = { readonly version: string; readonly ownVersion: string };
 /** `reloads` is true if the command reloads firewalld. */
 type Remedy = { readonly command: string; readonly reloads?: boolean };
-type Dropped = Remedy & { readonly chain: string; readonly pool: string };
+type FirewallDropArgs = Remedy & { readonly chain: string; readonly pool: string };
 type Bridge = { readonly bridge: string; readonly command: string };
 type File = { readonly path: string };
-type Places = { readonly directories: readonly string[] };
+type SearchedDirectories = { readonly directories: readonly string[] };
 
 /** The arguments of each cause of each finding. `name` is the name of a member. */
 export interface FindingArguments extends ContainerFindingArguments {
   'agent-down': {
-    'no-answer': Detail & Down;
-    stopped: Down & { readonly command: string };
+    'no-answer': Detail & AgentDownArgs;
+    stopped: AgentDownArgs & { readonly command: string };
   };
   'no-allocation': {
-    unconfirmed: Planned;
-    'no-block': Planned;
-    'no-address': Planned & { readonly pool: string };
+    unconfirmed: WithRecoveryPlan;
+    'no-block': WithRecoveryPlan;
+    'no-address': WithRecoveryPlan & { readonly pool: string };
   };
   'space-unreachable': {
-    held: Planned & { readonly count: number; readonly pools: Readonly<Record<string, number>> };
+    held: WithRecoveryPlan & {
+      readonly count: number;
+      readonly pools: Readonly<Record<string, number>>;
+    };
   };
   version: { agent: Versions; plugin: Versions & File };
   'pool-disabled': { disabled: { readonly pool: string } };
@@ -53,9 +56,9 @@ export interface FindingArguments extends ContainerFindingArguments {
   };
   'forwarding-off': { sysctl: { readonly family: number; readonly setting: string } };
   firewall: {
-    drops: Dropped;
-    'may-drop': Dropped;
-    'rule-drops': Dropped & { readonly rule: string };
+    drops: FirewallDropArgs;
+    'may-drop': FirewallDropArgs;
+    'rule-drops': FirewallDropArgs & { readonly rule: string };
   };
   'not-routed': {
     /** `reset` is the command that sets the count of `packets` to zero. */
@@ -107,9 +110,9 @@ export interface FindingArguments extends ContainerFindingArguments {
     'slow-proxy': Bridge;
     ipv6: { readonly bridge: string; readonly pool: string };
   };
-  plugin: { missing: Places; broken: File & Detail };
+  plugin: { missing: SearchedDirectories; broken: File & Detail };
   network: {
-    none: Places;
+    none: SearchedDirectories;
     unreadable: File & Detail;
     'plugins-missing': File & {
       readonly plugins: readonly string[];
@@ -125,23 +128,23 @@ export interface FindingArguments extends ContainerFindingArguments {
 }
 
 const steps = ['Apply the remedy that `hedgerow doctor` prints, and run it again.'];
-const reinstall = 'reinstall it with "hedgerow install --bin-dir DIRECTORY"';
-const noContainer = 'no container can start on this host';
-const noTraffic = 'Containers get addresses, but may not reach those of other hosts.';
+const reinstallAdvice = 'reinstall it with "hedgerow install --bin-dir DIRECTORY"';
+const noContainerMessage = 'no container can start on this host';
+const noTrafficImpact = 'Containers get addresses, but may not reach those of other hosts.';
 
-function recover({ hasPlan }: Planned): string {
+function recoveryAdvice({ hasPlan }: WithRecoveryPlan): string {
   return hasPlan
     ? 'follow the recovery steps below'
     : 'run "hedgerow status" for the cause and the next command';
 }
 
-function withoutAgent({ canAllocate }: Down): string {
+function agentDownImpact({ canAllocate }: AgentDownArgs): string {
   return canAllocate
     ? 'Containers can still start while this host has usable addresses left'
     : 'Containers cannot start until the agent runs';
 }
 
-function clocksDiffer(offsets: readonly string[]): string {
+function clockSkewMessage(offsets: readonly string[]): string {
   return `join tokens may be rejected, or accepted after they expire: ${offsets.join(', ')}`;
 }
 
@@ -152,13 +155,13 @@ function lowDiskSpaceWording({ what, path, left }: DiskSpace): Wording {
   };
 }
 
-function runToAdmit({ command, reloads }: Remedy): string {
+function firewallAdvice({ command, reloads }: Remedy): string {
   return reloads
     ? `run this once (the reload drops firewalld's runtime-only rules, such as bans): ${command}`
     : `run this now and at each boot: ${command}`;
 }
 
-function install(plugin: string, advice = 'install them'): string {
+function installAdvice(plugin: string, advice = 'install them'): string {
   return plugin === 'hedgerow-ipam'
     ? 'run "hedgerow install --bin-dir DIRECTORY"'
     : `for the standard plugins, ${advice}`;
@@ -174,10 +177,10 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/how-to/troubleshooting.md#a-container-does-not-start',
     messages: {
       'no-answer': ({ detail, ...down }) => ({
-        message: down.hasRunDirectory ? `${detail} ${withoutAgent(down)}.` : detail,
+        message: down.hasRunDirectory ? `${detail} ${agentDownImpact(down)}.` : detail,
       }),
       stopped: ({ command, ...down }) => ({
-        message: `this host is a member, but its agent is not running${down.hasRunDirectory ? `. ${withoutAgent(down)}` : ''}`,
+        message: `this host is a member, but its agent is not running${down.hasRunDirectory ? `. ${agentDownImpact(down)}` : ''}`,
         remedy: `start it with "${command}", or name its run directory with --run`,
       }),
     },
@@ -190,16 +193,16 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/runbooks/node-not-ready.md',
     messages: {
       unconfirmed: (args) => ({
-        message: `${noContainer}: the agent has not confirmed which addresses it owns`,
-        remedy: recover(args),
+        message: `${noContainerMessage}: the agent has not confirmed which addresses it owns`,
+        remedy: recoveryAdvice(args),
       }),
       'no-block': (args) => ({
-        message: `${noContainer}: it has no usable address and cannot get one`,
-        remedy: recover(args),
+        message: `${noContainerMessage}: it has no usable address and cannot get one`,
+        remedy: recoveryAdvice(args),
       }),
       'no-address': (args) => ({
         message: `no container can get an address of pool ${args.pool} on this host`,
-        remedy: recover(args),
+        remedy: recoveryAdvice(args),
       }),
     },
   },
@@ -213,8 +216,8 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       held: (args) => {
         const amounts = Object.entries(args.pools).map(([pool, sum]) => `${sum} of pool ${pool}`);
         return {
-          message: `addresses are owned by ${counted(args.count, 'unreachable host')}: ${amounts.join(', ')}`,
-          remedy: recover(args),
+          message: `addresses are owned by ${pluralize(args.count, 'unreachable host')}: ${amounts.join(', ')}`,
+          remedy: recoveryAdvice(args),
         };
       },
     },
@@ -232,7 +235,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       }),
       plugin: ({ path, version, ownVersion }) => ({
         message: `${path} has version ${version}, and this program is ${ownVersion}`,
-        remedy: reinstall,
+        remedy: reinstallAdvice,
       }),
     },
   },
@@ -329,7 +332,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       isolated: () => ({
         message:
           'this host is isolated: it allocates its free addresses, but may be unable to get more',
-        remedy: `start the other hosts, or repair the network to them. ${replaceHost}`,
+        remedy: `start the other hosts, or repair the network to them. ${replaceHostAdvice}`,
       }),
       unreachable: ({ target, detail }) => ({
         message: `${target} is unreachable: ${detail}`,
@@ -350,11 +353,11 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/how-to/troubleshooting.md#a-host-cannot-join-or-connect',
     messages: {
       skewed: ({ offsets, isOwn }) => ({
-        message: clocksDiffer(offsets),
+        message: clockSkewMessage(offsets),
         remedy: `set the clock ${isOwn ? 'of this host' : 'there'}, and keep it synchronized with chrony or systemd-timesyncd`,
       }),
       undecided: ({ offsets }) => ({
-        message: clocksDiffer(offsets),
+        message: clockSkewMessage(offsets),
         remedy:
           'run "date" on each host to see which clock is wrong. Correct that one, and keep it synchronized with chrony or systemd-timesyncd',
       }),
@@ -363,7 +366,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
   'forwarding-off': {
     title: 'This host does not forward packets',
     severity: 'critical',
-    impact: noTraffic,
+    impact: noTrafficImpact,
     steps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
@@ -376,13 +379,13 @@ export const findings: Catalogue<FindingArguments, Wording> = {
   firewall: {
     title: 'The firewall drops packets of a pool',
     severity: 'critical',
-    impact: noTraffic,
+    impact: noTrafficImpact,
     steps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
       drops: ({ chain, pool, ...remedy }) => ({
         message: `the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other hosts`,
-        remedy: runToAdmit(remedy),
+        remedy: firewallAdvice(remedy),
       }),
       'rule-drops': ({ chain, rule, pool, command }) => ({
         message: `the rule "${rule}" in the chain ${chain} drops packets of pool ${pool}: its containers cannot reach those of other hosts`,
@@ -390,7 +393,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       }),
       'may-drop': ({ chain, pool, ...remedy }) => ({
         message: `the chain ${chain} drops packets of pool ${pool} unless a rule for certain interfaces, ports or addresses accepts them`,
-        remedy: `if containers cannot reach other hosts, ${runToAdmit(remedy)}`,
+        remedy: `if containers cannot reach other hosts, ${firewallAdvice(remedy)}`,
         severity: 'warning',
       }),
     },
@@ -403,8 +406,8 @@ export const findings: Catalogue<FindingArguments, Wording> = {
     runbook: 'docs/reference/host-networking.md#routing-for-other-machines',
     messages: {
       dropped: ({ packets, device, destination, command, reset }) => ({
-        message: `the agent has dropped ${counted(packets, 'packet')} that machines on ${device ?? 'another interface'} sent through this host${destination ? ` to ${destination}` : ''}`,
-        remedy: `if that is right, "${reset}" clears this warning. To route for all those machines, ${runToAdmit({ command })}`,
+        message: `the agent has dropped ${pluralize(packets, 'packet')} that machines on ${device ?? 'another interface'} sent through this host${destination ? ` to ${destination}` : ''}`,
+        remedy: `if that is right, "${reset}" clears this warning. To route for all those machines, ${firewallAdvice({ command })}`,
       }),
     },
   },
@@ -457,7 +460,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
   routing: {
     title: 'Packets do not reach the containers of other hosts',
     severity: 'critical',
-    impact: noTraffic,
+    impact: noTrafficImpact,
     steps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
@@ -503,7 +506,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
   bridge: {
     title: 'A bridge does not answer for the containers of other hosts',
     severity: 'critical',
-    impact: noTraffic,
+    impact: noTrafficImpact,
     steps,
     runbook: 'docs/how-to/troubleshooting.md#no-traffic-between-hosts',
     messages: {
@@ -537,7 +540,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       }),
       broken: ({ path, detail }) => ({
         message: `${path} does not run: ${detail}`,
-        remedy: reinstall,
+        remedy: reinstallAdvice,
       }),
     },
   },
@@ -557,7 +560,7 @@ export const findings: Catalogue<FindingArguments, Wording> = {
       unreadable: ({ path, detail }) => ({ message: `${path} cannot be read: ${detail}` }),
       'plugins-missing': ({ path, plugins, advice }) => ({
         message: `${path} needs plugins that are not installed: ${plugins.join(', ')}`,
-        remedy: [...new Set(plugins.map((plugin) => install(plugin, advice)))].join(', and '),
+        remedy: [...new Set(plugins.map((plugin) => installAdvice(plugin, advice)))].join(', and '),
       }),
       'other-run-directory': ({ path, runDir, agentRunDir }) => ({
         message: `${path} uses the run directory ${runDir}, but the agent uses ${agentRunDir}`,

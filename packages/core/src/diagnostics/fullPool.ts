@@ -9,7 +9,7 @@ interface FullPool {
 }
 
 /** Names the command that adds addresses. A wider prefix adds nothing to a pool with ranges. */
-export function addAddresses({ pool, hasRanges }: FullPool): string {
+export function addAddressesAdvice({ pool, hasRanges }: FullPool): string {
   const command = hasRanges === true ? `set ${pool} range+=FIRST-LAST` : `grow ${pool} CIDR`;
   return `add addresses with \`hedgerow pool ${command}\``;
 }

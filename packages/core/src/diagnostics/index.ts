@@ -8,26 +8,26 @@ export { type AlarmArguments, alarms } from './alarms.ts';
 export { causesAndEffects, effectText } from './causes.ts';
 export { type FindingArguments, findings } from './findings.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
-export { aloneIfCurrent, endPinsCommand, replaceHost, shellSafeName } from './phrases.ts';
+export { endPinsCommand, replaceHostAdvice, shellSafeName, startAloneAdvice } from './phrases.ts';
 export {
   forgetCommand,
-  formerNamesake,
   type RecoveryAction,
   type RecoveryContext,
   type RecoveryStep,
   type Remedy,
   recoveryActions,
   recoveryStep,
+  reusedNameAdvice,
 } from './recoverySteps.ts';
 export { type RefusalArguments, refusals } from './refusals.ts';
 export {
   adviceFor,
   alarm,
+  diagnosticKey,
   finding,
+  forgetRefusalText,
   grantRefusal,
-  identityOf,
   nextCommand,
-  notForgotten,
   refusal,
   riskOf,
   waiting,
@@ -35,6 +35,6 @@ export {
   warningText,
 } from './render.ts';
 export type { Advice, Catalogue, Condition, Diagnostic, Wording } from './types.ts';
-export { adviceForUp, replaceWithUp } from './upAdvice.ts';
-export { type Allocation, type WaitingArguments, waits } from './waiting.ts';
+export { adviceForUp, replaceThisHostAdvice } from './upAdvice.ts';
+export { type Allocation, type WaitingArguments, waitingCatalogue } from './waiting.ts';
 export { membershipCodes, promotionCommand, type WarningArguments, warnings } from './warnings.ts';

@@ -2,40 +2,44 @@
 import { durationText } from '../pool/index.ts';
 
 /** The most members that one message names. */
-const maxNamed = 8;
+const maxListedNames = 8;
 
 /** Joins member names for a message: "a, b", or "a, b, ... and 3 more". */
-export function names(members: readonly string[]): string {
-  const more = members.length - maxNamed;
-  return members.slice(0, maxNamed).join(', ') + (more > 0 ? ` and ${more} more` : '');
+export function joinNames(members: readonly string[]): string {
+  const omittedCount = members.length - maxListedNames;
+  return (
+    members.slice(0, maxListedNames).join(', ') +
+    (omittedCount > 0 ? ` and ${omittedCount} more` : '')
+  );
 }
 
 /** Formats a count with its noun: "1 block", "2 blocks". */
-export function counted(count: number, noun: string): string {
+export function pluralize(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 /** How a machine becomes a new member when its state cannot be used any more. */
-export const joinAnew: string = 'move its state directory away and run `hedgerow join TOKEN`';
+export const joinAsNewAdvice: string =
+  'move its state directory away and run `hedgerow join TOKEN`';
 
 /** How a user of `up` learns the steps that replace a host. */
-export const replaceHost: string =
+export const replaceHostAdvice: string =
   'To replace a dead host that "up" set up, run "hedgerow up" here: it prints the steps';
 
 /** The command that removes members whose registers have lost their quorum. */
-export const forceForget: string = '`hedgerow forget NAME --unsafe --authority-key FILE`';
+export const forceForgetCommand: string = '`hedgerow forget NAME --unsafe --authority-key FILE`';
 
 /**
  * Explains why a member that guardians can still reach is not forgotten. `waitMs` is the duration of three heartbeats,
  * if the caller knows it.
  */
-export function stillRunning(
+export function stillRunningMessage(
   member: string,
   guardians: readonly string[],
   waitMs?: number,
 ): string {
   const wait = waitMs === undefined ? '3 minutes by default' : durationText(waitMs);
-  return `${member} is still running, or has only just stopped: it recently answered ${names(guardians)}. If it is off, wait (${wait}) and run \`hedgerow forget ${member}\` again. If it runs, run \`hedgerow leave\` on it`;
+  return `${member} is still running, or has only just stopped: it recently answered ${joinNames(guardians)}. If it is off, wait (${wait}) and run \`hedgerow forget ${member}\` again. If it runs, run \`hedgerow leave\` on it`;
 }
 
 /**
@@ -47,13 +51,13 @@ export function shellSafeName(name: string | undefined, id: string): string {
 }
 
 /** The override for a copied state directory that its peers cannot confirm. */
-export const aloneIfCurrent =
+export const startAloneAdvice =
   'Only if they are permanently off and this is the latest and only copy, start the agent once with `alone`; otherwise that can duplicate addresses';
 
 /** The step for other members whose machine ids changed. */
-export function confirmDiskOn(members: readonly string[]): string {
+export function confirmDiskAdvice(members: readonly string[]): string {
   const disk = members.length === 1 ? 'its disk' : 'any of their disks';
-  return `Run \`hedgerow confirm-disk\` on ${names(members)}, but only if no other machine runs with a copy of ${disk}`;
+  return `Run \`hedgerow confirm-disk\` on ${joinNames(members)}, but only if no other machine runs with a copy of ${disk}`;
 }
 
 /** The command that ends a forgotten member's pins and its hold-down. */

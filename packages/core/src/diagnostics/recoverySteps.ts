@@ -1,7 +1,7 @@
 /** The steps of a recovery plan: what an operator does, the exact commands, and what can go wrong. */
 import { durationText } from '../pool/index.ts';
-import { endPinsCommand, names } from './phrases.ts';
-import { recoveryForUp, upWithToken } from './upAdvice.ts';
+import { endPinsCommand, joinNames } from './phrases.ts';
+import { recoveryForUp, upWithTokenAdvice } from './upAdvice.ts';
 
 /** One action of an operator. Programs read this; `recoveryStep` words it for people. */
 export interface Remedy {
@@ -59,7 +59,7 @@ type Wording = (
   context: Omit<RecoveryContext, 'nameOf'> & Pick<Remedy, 'mustWait'>,
 ) => Omit<RecoveryStep, keyof Remedy>;
 
-const holdDown = (addresses: string, ms: number): string =>
+const holdDownText = (addresses: string, ms: number): string =>
   `${addresses} stay in hold-down for ${durationText(ms)}, and their pinned blocks stay unused. \`hedgerow status\` then says how to get those back.`;
 
 /** The command that forgets these members. Every screen prints this one. */
@@ -71,9 +71,9 @@ export function forgetCommand(
   return ['hedgerow forget', ...members, ...flags.filter(Boolean)].join(' ');
 }
 
-/** Says how to confirm the end of the departed members `former`, whose name now means another member. */
-export function formerNamesake(name: string, former: readonly string[]): string {
-  const commands = former.map((member) => `\`${endPinsCommand(member)}\``).join(' or ');
+/** Says how to confirm the end of the departed members `formerIds`, whose name now means another member. */
+export function reusedNameAdvice(name: string, formerIds: readonly string[]): string {
+  const commands = formerIds.map((member) => `\`${endPinsCommand(member)}\``).join(' or ');
   return `A former member also had the name ${name}. If you mean that one, and its disk will never boot again, run ${commands}.`;
 }
 
@@ -81,42 +81,42 @@ export function formerNamesake(name: string, former: readonly string[]): string 
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   'repair-connection': (members, { reasons = [] }) => ({
     summary: [
-      `These hosts answer, so do not forget them while they run: ${names(members)}.`,
+      `These hosts answer, so do not forget them while they run: ${joinNames(members)}.`,
       ...reasons.map((reason) => `Cause: ${reason.replace(/\.?$/, '.')}`),
       'If another agent has taken over the address of a host that is permanently off, stop that agent until the host is forgotten.',
     ].join(' '),
     commands: [],
   }),
   'check-others': (members, { hasUp }) => ({
-    summary: `Check from another machine whether these hosts still run: ${names(members)}. This host cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this host as forgotten, stop the containers here, and join again once the network is repaired. If this host was off for long, the cluster may have replaced them all: ${hasUp ? upWithToken : 'restart its agent with `--peer` and the address of a current host'}.`,
+    summary: `Check from another machine whether these hosts still run: ${joinNames(members)}. This host cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this host as forgotten, stop the containers here, and join again once the network is repaired. If this host was off for long, the cluster may have replaced them all: ${hasUp ? upWithTokenAdvice : 'restart its agent with `--peer` and the address of a current host'}.`,
     commands: [],
     risk: 'If they run, they may have forgotten this host. They then allocate the addresses of its containers again after the hold-down.',
   }),
   reconnect: (members) => ({
-    summary: `Start ${names(members)} or repair the network, if you can. Then check \`hedgerow status\` again before you take any other step.`,
+    summary: `Start ${joinNames(members)} or repair the network, if you can. Then check \`hedgerow status\` again before you take any other step.`,
     commands: [],
   }),
   synchronize: (members) => ({
-    summary: `This host has never synchronized with the cluster, so it does not know the other hosts and cannot forget any. Start ${names(members)} or repair the network. Otherwise restart this agent with \`--peer\` and the address of any running host, or move its state directory away and join with a token of such a host. Only if all other hosts are permanently off, found a new cluster: move the state directory away and run \`hedgerow init\`.`,
+    summary: `This host has never synchronized with the cluster, so it does not know the other hosts and cannot forget any. Start ${joinNames(members)} or repair the network. Otherwise restart this agent with \`--peer\` and the address of any running host, or move its state directory away and join with a token of such a host. Only if all other hosts are permanently off, found a new cluster: move the state directory away and run \`hedgerow init\`.`,
     commands: [],
     risk: 'If a host still runs, a new cluster with the same pools allocates its addresses again.',
   }),
   'catch-up': (members) => ({
-    summary: `The cluster has running hosts that this host does not know yet: ${names(members)}. Repair the network to them. Until then it removes no host, because that could split the cluster.`,
+    summary: `The cluster has running hosts that this host does not know yet: ${joinNames(members)}. Repair the network to them. Until then it removes no host, because that could split the cluster.`,
     commands: [],
   }),
   'power-off': (members) => ({
-    summary: `Power off ${names(members)}: they may still run, and the force-forget must name them. They are no longer members, or an unfinished force-forget has barred grants to and from them.`,
+    summary: `Power off ${joinNames(members)}: they may still run, and the force-forget must name them. They are no longer members, or an unfinished force-forget has barred grants to and from them.`,
     commands: [],
     risk: 'Their containers stop. The machines can return only as new members.',
   }),
   forget: (members, { isOperator, holdDownMs, mustWait = false }) => ({
-    summary: `Forget each of these hosts that is permanently off, to reclaim its address space: ${names(members)}. ${holdDown('Addresses that may have been in use', holdDownMs)}`,
+    summary: `Forget each of these hosts that is permanently off, to reclaim its address space: ${joinNames(members)}. ${holdDownText('Addresses that may have been in use', holdDownMs)}`,
     commands: members.map((each) => forgetCommand([each], { mustWait, needsKey: !isOperator })),
     risk: 'If the host still runs containers, their addresses are allocated again after the hold-down. Power it off first.',
   }),
   'force-forget': (members, { holdDownMs, isKeyStored, mustWait = false }) => ({
-    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these hosts are permanently off, force-forget them together: ${names(members)}. Run this on one host only. If it fails, wait a minute before you repeat it. ${holdDown('All their addresses', holdDownMs)}`,
+    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these hosts are permanently off, force-forget them together: ${joinNames(members)}. Run this on one host only. If it fails, wait a minute before you repeat it. ${holdDownText('All their addresses', holdDownMs)}`,
     commands: [forgetCommand(members, { isForced: true, mustWait, needsKey: !isKeyStored })],
     risk: 'This cannot be undone. If one of them still runs beyond a network partition, or a host that joined them since, the cluster splits in two and both parts allocate the same addresses.',
   }),
@@ -156,7 +156,7 @@ export function recoveryStep(
   { action, members, mustWait = false }: Remedy,
   context: RecoveryContext,
 ): RecoveryStep {
-  const named = members.map(context.nameOf);
-  const wording = recoveryActions[action](named, { ...context, mustWait });
-  return { action, members, ...wording, ...(context.hasUp && recoveryForUp(action, named)) };
+  const memberNames = members.map(context.nameOf);
+  const wording = recoveryActions[action](memberNames, { ...context, mustWait });
+  return { action, members, ...wording, ...(context.hasUp && recoveryForUp(action, memberNames)) };
 }

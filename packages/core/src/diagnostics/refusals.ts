@@ -2,8 +2,8 @@
  * Refusals of operator commands that the state of the node or the cluster causes. A refusal of bad input is worded by the parser
  * that finds it.
  */
-import { forceForget, joinAnew, names, stillRunning } from './phrases.ts';
-import { formerNamesake } from './recoverySteps.ts';
+import { forceForgetCommand, joinAsNewAdvice, joinNames, stillRunningMessage } from './phrases.ts';
+import { reusedNameAdvice } from './recoverySteps.ts';
 import type { Catalogue, None } from './types.ts';
 
 type Peer = { readonly member: string };
@@ -49,9 +49,9 @@ export interface RefusalArguments {
   alone: { leave: None };
   'cannot-leave': {
     'no-recipient': Members;
-    guardians: Members & Leaver;
-    needed: Members & Leaver;
-    migration: Leaver & { readonly addresses: readonly string[] };
+    guardians: Members & LeavingNode;
+    needed: Members & LeavingNode;
+    migration: LeavingNode & { readonly addresses: readonly string[] };
     'hold-down': { readonly time: string };
     'hold-down-extended': None;
     'not-ready': { readonly state: string };
@@ -71,16 +71,16 @@ export interface RefusalArguments {
 }
 
 /** `node` names the member that would leave, unless it is this node. */
-type Leaver = { readonly node?: string };
+type LeavingNode = { readonly node?: string };
 
-function needsHosts({ members, node = 'This host' }: Members & Leaver): string {
-  const cause = `${node} cannot leave without an answer from ${names(members)}`;
+function cannotLeaveMessage({ members, node = 'This host' }: Members & LeavingNode): string {
+  const cause = `${node} cannot leave without an answer from ${joinNames(members)}`;
   if (members.length > 1)
     return `${cause}. Start them. If they run or are permanently off, run \`hedgerow doctor\`.`;
   return `${cause}. Start it or repair the network. If it is permanently off, first forget it as \`hedgerow doctor\` says.`;
 }
 
-const orOtherDirectory = 'name its run directory with --run';
+const runDirHint = 'name its run directory with --run';
 
 /**
  * All refusals of operator commands. Messages of `refused` are embedded in a sentence; the others are whole sentences.
@@ -102,13 +102,13 @@ export const refusals: Catalogue<RefusalArguments> = {
       quarantined: () => 'this host is in quarantine: run the command on another host',
       connected: ({ member }) =>
         `${member} is connected right now: if it runs, run \`hedgerow leave\` on it; if it has just lost power, try again in a minute`,
-      'still-running': ({ member, seenBy }) => stillRunning(member, seenBy),
+      'still-running': ({ member, seenBy }) => stillRunningMessage(member, seenBy),
       'no-heir': ({ member, heir, quorum, guardians, reachable }) =>
         `${heir} cannot take over the addresses of ${member}: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. Forget the other permanently stopped hosts first, or all of them at once with \`unsafe\``,
       'not-operator': ({ operators }) =>
         `only an operator or an authority may forget a host: ${operators.length === 0 ? '' : `run it on ${operators.join(' or ')}, or `}pass an authority key with \`authorityKey\``,
       frozen: ({ member }) =>
-        `the record of the addresses of ${member} is frozen, because two conflicting versions were signed: run ${forceForget}`,
+        `the record of the addresses of ${member} is frozen, because two conflicting versions were signed: run ${forceForgetCommand}`,
       'never-started': ({ member }) =>
         `${member} was admitted but has never started, as far as this host knows, so it owns nothing: remove it with \`hedgerow member revoke\``,
       'no-guardians': ({ member }) =>
@@ -122,7 +122,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       'never-synchronized': () =>
         'this host has never synchronized with the cluster, so it does not know the other hosts or their space: run the command on another host, or restart this agent with `--peer` and the address of one. If no other host is left, move the state directory away and run `hedgerow init`',
       durable: ({ members, count }) =>
-        `durable addresses would be released: ${count} on ${names(members)}. Once their holders no longer use them, repeat the command with \`releaseDurable\` ${count}`,
+        `durable addresses would be released: ${count} on ${joinNames(members)}. Once their holders no longer use them, repeat the command with \`releaseDurable\` ${count}`,
       'heir-full': ({ member, heir, count }) =>
         `the durable addresses of ${member} (${count}) do not fit on ${heir}. Run the command on a host that has fewer, or release them with \`releaseDurable\` ${count}`,
       'census-running': () => 'another force-forget is running on this host: wait until it ends',
@@ -131,7 +131,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       'quorum-reachable': ({ member }) =>
         `enough hosts answer to remove ${member} normally: forget it without \`unsafe\` first`,
       'census-incomplete': ({ members }) =>
-        `${names(members)} ${members.length > 1 ? 'are' : 'is'} unreachable, and every remaining host must answer. Start them. If they are permanently off, run \`hedgerow doctor\``,
+        `${joinNames(members)} ${members.length > 1 ? 'are' : 'is'} unreachable, and every remaining host must answer. Start them. If they are permanently off, run \`hedgerow doctor\``,
     },
   },
   connected: {
@@ -146,7 +146,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       forget: ({ member }) =>
         `${member} is still connected to this host; nothing was changed. If it runs, run \`hedgerow leave\` on it. If it has just lost power, try again in a minute, when its connection has timed out.`,
       successor: ({ member, former }) =>
-        `${member} is a current member, and is connected; nothing was changed. ${formerNamesake(member, former)}`,
+        `${member} is a current member, and is connected; nothing was changed. ${reusedNameAdvice(member, former)}`,
     },
   },
   timeout: {
@@ -184,11 +184,11 @@ export const refusals: Catalogue<RefusalArguments> = {
     ],
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
-      'no-recipient': needsHosts,
-      guardians: needsHosts,
-      needed: needsHosts,
+      'no-recipient': cannotLeaveMessage,
+      guardians: cannotLeaveMessage,
+      needed: cannotLeaveMessage,
       migration: ({ addresses, node = 'This host' }) =>
-        `${node} cannot leave while addresses of the old allocator are in use on it: ${names(addresses)}. Remove the containers or interfaces that have them. \`hedgerow migration status\` lists them all.`,
+        `${node} cannot leave while addresses of the old allocator are in use on it: ${joinNames(addresses)}. Remove the containers or interfaces that have them. \`hedgerow migration status\` lists them all.`,
       'hold-down': ({ time }) =>
         `This host cannot leave until the addresses of a forgotten host can be reused, in ${time}. Repeat the command then.`,
       'hold-down-extended': () =>
@@ -245,11 +245,11 @@ export const refusals: Catalogue<RefusalArguments> = {
     title: 'A rolled-back host cannot rejoin',
     severity: 'warning',
     impact: 'Nothing was changed. The old member still owns its address space.',
-    steps: [`Stop the agent, ${joinAnew}.`, `On another host, run ${forceForget}.`],
+    steps: [`Stop the agent, ${joinAsNewAdvice}.`, `On another host, run ${forceForgetCommand}.`],
     runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
     messages: {
       rejoin: ({ member }) =>
-        `This host's state was rolled back, and the host has not been forgotten yet. Stop its agent, ${joinAnew}. Then run \`hedgerow forget ${member} --unsafe --authority-key FILE\` on another host.`,
+        `This host's state was rolled back, and the host has not been forgotten yet. Stop its agent, ${joinAsNewAdvice}. Then run \`hedgerow forget ${member} --unsafe --authority-key FILE\` on another host.`,
     },
   },
   'agent-down': {
@@ -264,9 +264,9 @@ export const refusals: Catalogue<RefusalArguments> = {
     runbook: 'docs/runbooks/node-not-ready.md#the-agent-is-down',
     messages: {
       'not-running': ({ socket }) =>
-        `No agent runs here: nothing answers on ${socket}. On a new host, run "hedgerow up". Otherwise start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${orOtherDirectory}.`,
+        `No agent runs here: nothing answers on ${socket}. On a new host, run "hedgerow up". Otherwise start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${runDirHint}.`,
       failed: ({ socket, detail }) =>
-        `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} Resolve that and start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${orOtherDirectory}.`,
+        `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} Resolve that and start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${runDirHint}.`,
       left: ({ detail }) =>
         `No agent runs here. The last agent reported: ${detail} Get the token from \`hedgerow token create\` on an operator host, and start the agent after the rejoin.`,
       'no-permission': ({ socket }) =>

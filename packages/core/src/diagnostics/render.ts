@@ -6,61 +6,61 @@ import { type FindingArguments, findings } from './findings.ts';
 import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 import { type RefusalArguments, refusals } from './refusals.ts';
 import type { Advice, Catalogue, Condition, Diagnostic, Reported, Wording } from './types.ts';
-import { cooldownAdvice, type WaitingArguments, waits } from './waiting.ts';
+import { cooldownAdvice, type WaitingArguments, waitingCatalogue } from './waiting.ts';
 import { type WarningArguments, warnings } from './warnings.ts';
 
 /**
  * A function that renders a diagnostic. Its type accepts only a cause of the given code, and that cause's arguments.
  */
-type Render<Codes, More = unknown> = <
+type Render<Codes, ExtraFields = unknown> = <
   Code extends keyof Codes & string,
   Cause extends keyof Codes[Code] & string,
 >(
   code: Code,
   cause: Cause,
   args: Codes[Code][Cause],
-) => Diagnostic<Code> & More;
+) => Diagnostic<Code> & ExtraFields;
 
 /**
- * Creates the render function of a catalogue. The arguments named in `lifted` also become top-level fields of the
+ * Creates the render function of a catalogue. The arguments named in `topLevelArgs` also become top-level fields of the
  * result.
  */
-function renderer<Codes, More>(
+function renderer<Codes, ExtraFields>(
   catalogue: Catalogue<Codes>,
-  lifted: readonly (keyof More & string)[] = [],
-): Render<Codes, More> {
-  return (code, cause, typed) => {
-    const args = typed as Diagnostic['args'];
-    const message = catalogue[code].messages[cause](typed);
-    const fields = lifted.flatMap((name) => (name in args ? [[name, args[name]]] : []));
-    return { code, cause, args, message, ...(Object.fromEntries(fields) as More) };
+  topLevelArgs: readonly (keyof ExtraFields & string)[] = [],
+): Render<Codes, ExtraFields> {
+  return (code, cause, typedArgs) => {
+    const args = typedArgs as Diagnostic['args'];
+    const message = catalogue[code].messages[cause](typedArgs);
+    const fields = topLevelArgs.flatMap((name) => (name in args ? [[name, args[name]]] : []));
+    return { code, cause, args, message, ...(Object.fromEntries(fields) as ExtraFields) };
   };
 }
 
 /** An entry of any catalogue, without its messages. */
 type Entry = Advice & { readonly riskyCauses?: readonly PropertyKey[]; readonly next?: string };
 
-function entryOf(kind: 'alarm' | 'waiting', code: string): Entry | undefined {
-  const entries: Readonly<Record<string, Entry>> = kind === 'alarm' ? alarms : waits;
+function findEntry(kind: 'alarm' | 'waiting', code: string): Entry | undefined {
+  const entries: Readonly<Record<string, Entry>> = kind === 'alarm' ? alarms : waitingCatalogue;
   return Object.hasOwn(entries, code) ? entries[code] : undefined;
 }
 
-function riskIn({ risk, riskyCauses }: Entry, cause = ''): string | undefined {
+function riskForCause({ risk, riskyCauses }: Entry, cause = ''): string | undefined {
   return riskyCauses?.includes(cause) === false ? undefined : risk;
 }
 
 function conditionRenderer<Codes>(catalogue: Catalogue<Codes, Wording>): Render<Codes, Condition> {
-  return (code, cause, typed) => {
+  return (code, cause, typedArgs) => {
     const { severity, runbook, messages } = catalogue[code];
-    const args = typed as Diagnostic['args'];
-    const risk = riskIn(catalogue[code], cause);
+    const args = typedArgs as Diagnostic['args'];
+    const risk = riskForCause(catalogue[code], cause);
     return {
       code,
       cause,
       args,
       severity,
       runbook,
-      ...messages[cause](typed),
+      ...messages[cause](typedArgs),
       ...(risk && { risk }),
     };
   };
@@ -87,7 +87,7 @@ export const alarm: Render<
 export const waiting: Render<
   WaitingArguments,
   { readonly member?: string; readonly pool?: string }
-> = renderer(waits, ['member', 'pool']);
+> = renderer(waitingCatalogue, ['member', 'pool']);
 
 /** A donor's answer to a request that it does not serve. */
 export const grantRefusal: Render<GrantRefusalArguments> = renderer(grantRefusals);
@@ -108,7 +108,7 @@ export function refusal<
  * Explains why a member is not forgotten. Nodes send this text to each other, and the operator sees it in the refusal
  * `refused`.
  */
-export function notForgotten<Cause extends keyof RefusalArguments['refused']>(
+export function forgetRefusalText<Cause extends keyof RefusalArguments['refused']>(
   cause: Cause,
   args: RefusalArguments['refused'][Cause],
 ): string {
@@ -122,7 +122,7 @@ export function adviceFor(
   cause?: string,
 ): Advice | undefined {
   if (code === 'run-directory' && cause === 'cooldown') return cooldownAdvice;
-  const entry = entryOf(kind, code);
+  const entry = findEntry(kind, code);
   if (entry === undefined) return undefined;
   const { title, severity, impact, steps, risk, runbook } = entry;
   return { title, severity, impact, steps, runbook, ...(risk && { risk }) };
@@ -135,18 +135,18 @@ export function riskOf(
 ): string | undefined {
   // There is no risk to print, because no message suggests forgetting a connected member.
   if (args?.['isConnected'] === true) return undefined;
-  const entry = entryOf(kind, code);
-  return entry && riskIn(entry, cause);
+  const entry = findEntry(kind, code);
+  return entry && riskForCause(entry, cause);
 }
 
 /** A harmless command that shows more about a waiting entry. Undefined if its message says all. */
 export function nextCommand({ code, cause }: Reported): string | undefined {
   if (code === 'quorum' && cause === 'unconfirmed') return undefined;
-  return entryOf('waiting', code)?.next;
+  return findEntry('waiting', code)?.next;
 }
 
 /** Arguments that say what a diagnostic is about. The others are measurements, which change while it lasts. */
-const subjects = [
+const identifyingArgs = [
   'member',
   'pool',
   'prefix',
@@ -164,9 +164,9 @@ const subjects = [
  * A key that stays the same for as long as one condition lasts. A diagnostic without a cause, as agents of earlier releases report
  * them, has nothing but its message to tell it from others.
  */
-export function identityOf(
+export function diagnosticKey(
   diagnostic: Pick<Diagnostic, 'code' | 'message'> & Partial<Diagnostic>,
 ): string {
   const { code, message, cause = message, args = {} } = diagnostic;
-  return JSON.stringify([code, cause, ...subjects.map((name) => args[name])]);
+  return JSON.stringify([code, cause, ...identifyingArgs.map((name) => args[name])]);
 }

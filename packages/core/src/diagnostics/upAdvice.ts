@@ -1,123 +1,125 @@
 /** The advice that differs on a host that `hedgerow up` has set up. Its user knows `up` and `down`, and not the agent's flags. */
 import type { AlarmArguments } from './alarms.ts';
-import { counted, names } from './phrases.ts';
+import { joinNames, pluralize } from './phrases.ts';
 import type { Catalogue, Reported } from './types.ts';
 import type { WaitingArguments } from './waiting.ts';
 
 /** How such a host finds the cluster's current members. */
-export const upWithToken: string =
+export const upWithTokenAdvice: string =
   'run `hedgerow up TOKEN` here, with a token from `hedgerow token create` on a running host';
 
 /** For a member that has ended. `down` then has nothing to leave. */
-const joinAgain = `Remove this host's containers and run \`hedgerow down\`. Then ${upWithToken}`;
+const rejoinAdvice = `Remove this host's containers and run \`hedgerow down\`. Then ${upWithTokenAdvice}`;
 
 /** For a member whose state cannot be trusted. It cannot leave, and a copy must not leave in the original's name. */
-const startOver =
+const resetHostAdvice =
   'remove the containers, run `hedgerow down --force`, and then `hedgerow up TOKEN` with a token from another host';
 
-const forgetOld = '`hedgerow up` on another host then says how to forget the old member';
-const replaceCopy = `On the copy, ${startOver}. Do not forget the member, because the original keeps it`;
-const replaceRestored = `On the restored host, ${startOver}. ${forgetOld}`;
+const forgetOldAdvice = '`hedgerow up` on another host then says how to forget the old member';
+const replaceCopyAdvice = `On the copy, ${resetHostAdvice}. Do not forget the member, because the original keeps it`;
+const replaceRestoredAdvice = `On the restored host, ${resetHostAdvice}. ${forgetOldAdvice}`;
 
 /** How such a host becomes a new member when its state cannot be used any more. */
-export const replaceWithUp: string = `On this host, ${startOver}. ${forgetOld}`;
+export const replaceThisHostAdvice: string = `On this host, ${resetHostAdvice}. ${forgetOldAdvice}`;
 
-const rolledBack = (evidence: string): string =>
-  `this host's state was rolled back: ${evidence}. It allocates no new addresses. ${replaceWithUp}`;
+const rolledBackMessage = (evidence: string): string =>
+  `this host's state was rolled back: ${evidence}. It allocates no new addresses. ${replaceThisHostAdvice}`;
 
-const removed = (how: string): string =>
-  `this host was ${how}, and allocates no new addresses. ${joinAgain}`;
+const removedMessage = (removalKind: string): string =>
+  `this host was ${removalKind}, and allocates no new addresses. ${rejoinAdvice}`;
 
 /** The steps and messages that differ from those of a catalogue. */
-type Replacements<Codes> = {
+type AdviceOverrides<Codes> = {
   readonly [Code in keyof Codes]?: {
     readonly steps?: readonly string[];
     readonly messages: Partial<Catalogue<Codes>[Code]['messages']>;
   };
 };
 
-const replacements: Replacements<AlarmArguments & Pick<WaitingArguments, 'connection'>> = {
+const adviceOverrides: AdviceOverrides<AlarmArguments & Pick<WaitingArguments, 'connection'>> = {
   connection: {
     messages: {
       'all-moved': () =>
-        `no host answers at its known address: check that the other hosts are on. If the hosts have new addresses, ${upWithToken}`,
+        `no host answers at its known address: check that the other hosts are on. If the hosts have new addresses, ${upWithTokenAdvice}`,
     },
   },
   forgotten: {
-    steps: [`${joinAgain}.`],
+    steps: [`${rejoinAdvice}.`],
     messages: {
-      forgotten: () => removed('forgotten'),
-      'force-forgotten': () => removed('force-forgotten'),
+      forgotten: () => removedMessage('forgotten'),
+      'force-forgotten': () => removedMessage('force-forgotten'),
     },
   },
   revoked: {
     steps: [
       "Remove this host's containers and run `hedgerow down`.",
       'On an operator host, run `hedgerow forget NAME` to reclaim its address space.',
-      `If the machine can be trusted again, ${upWithToken}.`,
+      `If the machine can be trusted again, ${upWithTokenAdvice}.`,
     ],
     messages: {
       revoked: () =>
-        `an authority revoked this host's membership, so it allocates no new addresses. Remove its containers and run \`hedgerow down\`. To add the machine again, ${upWithToken}`,
+        `an authority revoked this host's membership, so it allocates no new addresses. Remove its containers and run \`hedgerow down\`. To add the machine again, ${upWithTokenAdvice}`,
     },
   },
   'rolled-back': {
     steps: [
       'Find the host that was restored from a snapshot or backup: this one, or the host that the message names.',
-      `${replaceRestored}.`,
+      `${replaceRestoredAdvice}.`,
     ],
     messages: {
       'own-grant-lost': ({ member, pool, prefix }) =>
-        rolledBack(`its database lacks its grant of ${prefix} of pool ${pool} to ${member}`),
-      'own-pool-lost': () => rolledBack('it added a pool that its database does not have'),
+        rolledBackMessage(`its database lacks its grant of ${prefix} of pool ${pool} to ${member}`),
+      'own-pool-lost': () => rolledBackMessage('it added a pool that its database does not have'),
       'own-transfers-lost': ({ member }) =>
-        rolledBack(`its database lacks transfers or durable addresses that ${member} knows of`),
+        rolledBackMessage(
+          `its database lacks transfers or durable addresses that ${member} knows of`,
+        ),
       'peer-ahead': ({ member, accepted, granted }) =>
-        `${member} reports ${accepted} grants from this host, which has made only ${granted}: the state of one of the two was rolled back. ${replaceRestored}`,
+        `${member} reports ${accepted} grants from this host, which has made only ${granted}: the state of one of the two was rolled back. ${replaceRestoredAdvice}`,
       'peer-behind': ({ member, accepted, acknowledged }) =>
-        `the state of ${member} was rolled back: it acknowledged ${acknowledged} grants from this host and now knows of ${accepted}. ${replaceRestored}`,
+        `the state of ${member} was rolled back: it acknowledged ${acknowledged} grants from this host and now knows of ${accepted}. ${replaceRestoredAdvice}`,
       'counter-reused': ({ member, prefix }) =>
-        `the state of ${member} was rolled back: it reused the number of an earlier grant for ${prefix}. ${replaceRestored}`,
+        `the state of ${member} was rolled back: it reused the number of an earlier grant for ${prefix}. ${replaceRestoredAdvice}`,
       'donor-refuses': ({ member, detail }) =>
-        `${member} refuses to grant space to this host (${detail}): the state of one of the two was rolled back. ${replaceRestored}`,
+        `${member} refuses to grant space to this host (${detail}): the state of one of the two was rolled back. ${replaceRestoredAdvice}`,
     },
   },
   clone: {
     steps: [
       'Find the other machine with this state directory, such as a cloned VM or a copied disk.',
-      `${replaceCopy}.`,
+      `${replaceCopyAdvice}.`,
       'Restart the agent of the original to clear the alarm.',
       'If the other machine is permanently off, run `hedgerow confirm-disk` instead.',
     ],
     messages: {
       'seen-by-guardian': ({ member }) =>
-        `${member} was in contact with another machine that uses this host's key, and may have allocated the same addresses. ${replaceCopy}`,
+        `${member} was in contact with another machine that uses this host's key, and may have allocated the same addresses. ${replaceCopyAdvice}`,
       'register-written': () =>
-        `another machine with this host's key changed the record of what it owns. This host allocates no new addresses. ${replaceCopy}`,
+        `another machine with this host's key changed the record of what it owns. This host allocates no new addresses. ${replaceCopyAdvice}`,
       'no-hello': () =>
-        `a connected host ignores this host, probably because another machine uses its key. ${replaceCopy}. Do not confirm the copy's disk: that would duplicate addresses`,
+        `a connected host ignores this host, probably because another machine uses its key. ${replaceCopyAdvice}. Do not confirm the copy's disk: that would duplicate addresses`,
       disowned: () =>
-        `another machine was running with this host's key, so this one counts as a clone and allocates nothing. If the other machine is permanently off, run \`hedgerow confirm-disk\`. Otherwise ${startOver}`,
+        `another machine was running with this host's key, so this one counts as a clone and allocates nothing. If the other machine is permanently off, run \`hedgerow confirm-disk\`. Otherwise ${resetHostAdvice}`,
       'machine-changed': ({ detail }) =>
-        `${detail}: this may be a copy of a running host, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, run \`hedgerow confirm-disk\`. Otherwise ${startOver}`,
+        `${detail}: this may be a copy of a running host, so it allocates no new addresses and does not vote. If no other machine runs with this state directory, run \`hedgerow confirm-disk\`. Otherwise ${resetHostAdvice}`,
     },
   },
   frozen: {
     steps: [
       "Find both machines that use the proposer's key, and stop the copy.",
-      `${replaceWithUp}.`,
+      `${replaceThisHostAdvice}.`,
     ],
     messages: {
       'conflicting-writes': ({ proposer }) =>
-        `${proposer} signed two conflicting changes of what this host owns, so two machines probably share its key. This host allocates no new addresses. Stop the copy. ${replaceWithUp}`,
+        `${proposer} signed two conflicting changes of what this host owns, so two machines probably share its key. This host allocates no new addresses. Stop the copy. ${replaceThisHostAdvice}`,
     },
   },
   checkpoint: {
     messages: {
       undone: ({ member }) =>
-        `${member} has a checkpoint that a force-forget undid, so this host refuses it. Power off the force-forgotten machines. On ${member}, ${startOver}. ${forgetOld}`,
+        `${member} has a checkpoint that a force-forget undid, so this host refuses it. Power off the force-forgotten machines. On ${member}, ${resetHostAdvice}. ${forgetOldAdvice}`,
       'space-lost': ({ pool, prefix, blocks }) =>
-        `the last checkpoint gives ${counted(blocks, 'open block')} of this host to another host (first: ${prefix} of pool ${pool}), so addresses may be duplicated. ${replaceWithUp}`,
+        `the last checkpoint gives ${pluralize(blocks, 'open block')} of this host to another host (first: ${prefix} of pool ${pool}), so addresses may be duplicated. ${replaceThisHostAdvice}`,
     },
   },
 };
@@ -128,11 +130,12 @@ export function adviceForUp({ code, cause = '', args = {} }: Reported): {
   readonly steps?: readonly string[];
 } {
   // A diagnostic has the arguments of its cause, although its type does not say so.
-  const entry = (replacements as Replacements<Record<string, Record<string, never>>>)[code];
+  const entry = (adviceOverrides as AdviceOverrides<Record<string, Record<string, never>>>)[code];
   const message = entry?.messages[cause]?.(args as never);
   if (message === undefined) return {};
-  const live = args['inUse'] === undefined ? '' : `. Addresses still in use here: ${args['inUse']}`;
-  return { message: message + live, ...(entry?.steps && { steps: entry.steps }) };
+  const inUseSuffix =
+    args['inUse'] === undefined ? '' : `. Addresses still in use here: ${args['inUse']}`;
+  return { message: message + inUseSuffix, ...(entry?.steps && { steps: entry.steps }) };
 }
 
 /** The fields that replace those of a recovery step, if any. */
@@ -140,23 +143,23 @@ export function recoveryForUp(
   action: string,
   members: readonly string[],
 ): { readonly summary?: string; readonly commands?: readonly string[] } {
-  const prepare =
+  const preparationText =
     "Remove this host's containers, and get a token from `hedgerow token create` on another host.";
   switch (action) {
     case 'rejoin':
-      return { summary: prepare, commands: ['hedgerow down', 'hedgerow up TOKEN'] };
+      return { summary: preparationText, commands: ['hedgerow down', 'hedgerow up TOKEN'] };
     case 'replace':
       return {
-        summary: `${prepare} After these commands, \`hedgerow up\` on another host says how to forget the old member.`,
+        summary: `${preparationText} After these commands, \`hedgerow up\` on another host says how to forget the old member.`,
         commands: ['hedgerow down --force', 'hedgerow up TOKEN'],
       };
     case 'adopt':
       return {
-        summary: `Confirm this disk, but only if no other machine runs with it: the machine id was changed, or the original machine is permanently off. If this machine is a copy, ${startOver}.`,
+        summary: `Confirm this disk, but only if no other machine runs with it: the machine id was changed, or the original machine is permanently off. If this machine is a copy, ${resetHostAdvice}.`,
       };
     case 'synchronize':
       return {
-        summary: `This host has never synchronized with the cluster. Start ${names(members)} or repair the network. Otherwise ${upWithToken}. Only if all other hosts are permanently off, found a new cluster with \`hedgerow down --force\` and \`hedgerow up\`.`,
+        summary: `This host has never synchronized with the cluster. Start ${joinNames(members)} or repair the network. Otherwise ${upWithTokenAdvice}. Only if all other hosts are permanently off, found a new cluster with \`hedgerow down --force\` and \`hedgerow up\`.`,
       };
     default:
       return {};

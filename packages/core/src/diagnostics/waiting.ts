@@ -1,15 +1,15 @@
 /** Waiting codes: what a node cannot do yet, and why. Most clear without an operator. */
 
 import { durationText } from '../pool/index.ts';
-import { addAddresses } from './fullPool.ts';
+import { addAddressesAdvice } from './fullPool.ts';
 import {
-  aloneIfCurrent,
-  confirmDiskOn,
-  counted,
+  confirmDiskAdvice,
   endPinsCommand,
-  forceForget,
-  names,
-  stillRunning,
+  forceForgetCommand,
+  joinNames,
+  pluralize,
+  startAloneAdvice,
+  stillRunningMessage,
 } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Advice, Catalogue, None } from './types.ts';
@@ -45,7 +45,7 @@ type Request = Shortage & {
  * What the pool's owners reported about their free addresses. `isRestricted`: the container's network excludes
  * addresses, which were not counted.
  */
-type Surveyed = Shortage & { readonly isRestricted: boolean };
+type SurveyedShortage = Shortage & { readonly isRestricted: boolean };
 
 type RouteArguments = {
   prefix: Detail & { readonly prefix: string };
@@ -62,7 +62,7 @@ export interface WaitingArguments {
     'write-refused': None;
     'guardians-lost': Members & Omit<Quorum, 'reachable'>;
     doubted: Members;
-    confirmation: Members & Removable;
+    confirmation: Members & WithRemovalAdvice;
     copied: Members;
     'no-hello': None;
     behind: None;
@@ -96,19 +96,19 @@ export interface WaitingArguments {
     'no-quorum': Shortage;
     storage: Shortage;
     migration: Shortage;
-    full: Surveyed;
-    stranded: Surveyed & Members & { readonly stranded: number; readonly held: number };
+    full: SurveyedShortage;
+    stranded: SurveyedShortage & Members & { readonly stranded: number; readonly held: number };
     /** `minutes`: until the first block on this node leaves its hold-down. `heldFor`: the forgotten member. */
-    'hold-down': Surveyed &
-      KeyNeed & {
+    'hold-down': SurveyedShortage &
+      KeyRequirement & {
         readonly minutes: number;
         readonly isExtended?: boolean;
         readonly heldFor?: string;
       };
     /** The forgotten member `pinnedBy` pins this many blocks of the pool. */
-    pinned: Shortage & KeyNeed & { readonly pinnedBy: string; readonly blocks: number };
-    cooldown: Surveyed & Members & { readonly cooling: number; readonly seconds: number };
-    'owners-unreachable': Surveyed & Members & Removable;
+    pinned: Shortage & KeyRequirement & { readonly pinnedBy: string; readonly blocks: number };
+    cooldown: SurveyedShortage & Members & { readonly cooling: number; readonly seconds: number };
+    'owners-unreachable': SurveyedShortage & Members & WithRemovalAdvice;
   };
   'hold-down': {
     contact: { readonly pool: string };
@@ -172,18 +172,19 @@ export interface WaitingArguments {
   forwarding: { off: { readonly setting: string } };
 }
 
-const aloneIfLast =
+const lastMemberAdvice =
   'Only if all other hosts are permanently off and no copy of this host runs, start the agent once with `alone`; otherwise that can duplicate addresses';
 
 /** `removal` is the sentence with the command of the removal plan, which the agent adds. */
-type Removable = { readonly removal?: string };
+type WithRemovalAdvice = { readonly removal?: string };
 
 /** The agent adds `needsKey` if its node is not an operator. */
-type KeyNeed = { readonly needsKey?: boolean };
+type KeyRequirement = { readonly needsKey?: boolean };
 
-const ifOff = 'If a host is permanently off, run `hedgerow forget` as `hedgerow doctor` advises';
+const forgetIfOffAdvice =
+  'If a host is permanently off, run `hedgerow forget` as `hedgerow doctor` advises';
 
-const allocations: Readonly<Record<Allocation, (limit: string) => string>> = {
+const allocationTexts: Readonly<Record<Allocation, (limit: string) => string>> = {
   continues: () => ' It still allocates from its open blocks.',
   expires: (limit) =>
     ` It allocates from its open blocks for at most ${limit} (half the hold-down) after it last confirmed them.`,
@@ -196,21 +197,21 @@ const allocations: Readonly<Record<Allocation, (limit: string) => string>> = {
   quarantined: () => '',
 };
 
-function shortage({ free }: Shortage): string {
+function shortageText({ free }: Shortage): string {
   return free === 0 ? 'no free address on this host' : 'few free addresses on this host';
 }
 
-function request(args: Request): string {
+function requestText(args: Request): string {
   const { asking, donors, partnerLimit, answers } = args;
   const facts = [
-    shortage(args),
+    shortageText(args),
     ...(asking === undefined ? [] : [`requesting space from ${asking}`]),
     ...(donors === 'unreachable' ? ['no other host is reachable'] : []),
     ...(donors === 'none' ? ['this host owns the whole pool'] : []),
     ...answers.map(({ member, freeBlocks, detail }) =>
       freeBlocks === undefined
         ? `${member}: ${detail}`
-        : `${member} has ${counted(freeBlocks, 'block')} free: ${detail}`,
+        : `${member} has ${pluralize(freeBlocks, 'block')} free: ${detail}`,
     ),
   ].join('; ');
   if (partnerLimit !== undefined) {
@@ -221,38 +222,38 @@ function request(args: Request): string {
   const isUsedUp = answers.length > 0 && answers.every(({ freeBlocks = 0 }) => freeBlocks === 0);
   if (donors === 'reachable' && !isUsedUp)
     return `${facts}. If this lasts, check the pool's free addresses with \`hedgerow pool ls\``;
-  return `${facts}. If this lasts, stop containers or ${addAddresses(args)}`;
+  return `${facts}. If this lasts, stop containers or ${addAddressesAdvice(args)}`;
 }
 
-function addresses(count: number): string {
+function freeAddressesText(count: number): string {
   return count === 1 ? '1 free address is' : `${count} free addresses are`;
 }
 
 function strandedText(args: WaitingArguments['space']['stranded']): string {
   const { members, stranded, held } = args;
-  const first = stranded > 0 ? 'Start the container there' : 'Stop containers here';
-  return `${addresses(stranded + held)} on ${names(members)}, and cannot move to this host. ${first}, or ${addAddresses(args)}`;
+  const firstRemedy = stranded > 0 ? 'Start the container there' : 'Stop containers here';
+  return `${freeAddressesText(stranded + held)} on ${joinNames(members)}, and cannot move to this host. ${firstRemedy}, or ${addAddressesAdvice(args)}`;
 }
 
-function ownersText({ members, removal = ifOff }: Members & Removable): string {
-  const cause = `the rest of the pool belongs to ${names(members)}, which this host cannot reach`;
+function ownersText({ members, removal = forgetIfOffAdvice }: Members & WithRemovalAdvice): string {
+  const cause = `the rest of the pool belongs to ${joinNames(members)}, which this host cannot reach`;
   return `${cause}. Start ${members.length > 1 ? 'them' : members[0]}. ${removal}`;
 }
 
 function holdDownText(args: WaitingArguments['space']['hold-down']): string {
   const { minutes, isExtended, heldFor, needsKey } = args;
   if (isExtended)
-    return `this host's free addresses came from a forgotten host, and stay unused while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddresses(args)}`;
-  const left = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
-  const cause = `this host's free addresses came from a forgotten host, and stay unused for another ${left}. Stop containers, or ${addAddresses(args)}`;
+    return `this host's free addresses came from a forgotten host, and stay unused while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddressesAdvice(args)}`;
+  const timeLeft = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
+  const cause = `this host's free addresses came from a forgotten host, and stay unused for another ${timeLeft}. Stop containers, or ${addAddressesAdvice(args)}`;
   if (heldFor === undefined) return cause;
   return `${cause}. If that host will never boot again, run \`${endPinsCommand(heldFor, needsKey)}\`; a later boot would duplicate addresses`;
 }
 
-function unacknowledged(member: string, isConnected: boolean): string {
+function unacknowledgedAdvice(member: string, isConnected: boolean): string {
   return isConnected
     ? `If this lasts, run \`hedgerow doctor\` on ${member}`
-    : `${member} is unreachable: start it. ${ifOff}`;
+    : `${member} is unreachable: start it. ${forgetIfOffAdvice}`;
 }
 
 const routeMessages: Omit<Catalogue<WaitingArguments>['route']['messages'], 'encryption'> = {
@@ -270,7 +271,7 @@ export const cooldownAdvice: Advice = {
 };
 
 /** All waiting codes. */
-export const waits: Catalogue<WaitingArguments> = {
+export const waitingCatalogue: Catalogue<WaitingArguments> = {
   start: {
     title: 'The host is not ready',
     severity: 'warning',
@@ -294,13 +295,13 @@ export const waits: Catalogue<WaitingArguments> = {
       'write-refused': () =>
         "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this host's key, stop the copy",
       'guardians-lost': ({ members, quorum, guardians }) =>
-        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and ${names(members)} can no longer vote for it. Run \`hedgerow doctor\` for the recovery steps`,
+        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and ${joinNames(members)} can no longer vote for it. Run \`hedgerow doctor\` for the recovery steps`,
       doubted: ({ members }) =>
-        `the agent cannot finish starting: more grants are known to ${names(members)} than to this host, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
-      confirmation: ({ members, removal = aloneIfLast }) =>
-        `the agent cannot finish starting until another host confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${names(members) || 'another host'} or repair the network. ${removal}`,
+        `the agent cannot finish starting: more grants are known to ${joinNames(members)} than to this host, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
+      confirmation: ({ members, removal = lastMemberAdvice }) =>
+        `the agent cannot finish starting until another host confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${joinNames(members) || 'another host'} or repair the network. ${removal}`,
       copied: ({ members }) =>
-        `the state directory was copied, moved or restored, so this host neither votes nor opens blocks until other hosts confirm it. Start ${names(members)} or repair the network. ${aloneIfCurrent}`,
+        `the state directory was copied, moved or restored, so this host neither votes nor opens blocks until other hosts confirm it. Start ${joinNames(members)} or repair the network. ${startAloneAdvice}`,
       behind: () =>
         "the agent cannot finish starting until it has the cluster's latest checkpoint. It takes that once hosts that it knows confirm it; otherwise the alarm `checkpoint` follows within three heartbeats",
       'no-hello': () =>
@@ -312,7 +313,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'offline-clock': ({ time }) =>
         `the offline blocks stay closed, because the clock is unset or was set back: it has already shown ${time}. Set the clock, or start the other hosts`,
       suspended: () =>
-        `this host was suspended and may have been forgotten. It allocates no new addresses until other hosts confirm its blocks. ${aloneIfLast}`,
+        `this host was suspended and may have been forgotten. It allocates no new addresses until other hosts confirm its blocks. ${lastMemberAdvice}`,
     },
   },
   storage: {
@@ -343,9 +344,9 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
       unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
-        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as unreachable`,
+        `no quorum: this host reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocationTexts[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status --verbose\` lists as unreachable`,
       unconfirmed: ({ members }) =>
-        `no quorum: the machine id of ${names(members)} changed, and a guardian does not vote until an operator confirms its disk. ${confirmDiskOn(members)}`,
+        `no quorum: the machine id of ${joinNames(members)} changed, and a guardian does not vote until an operator confirms its disk. ${confirmDiskAdvice(members)}`,
     },
   },
   names: {
@@ -360,9 +361,9 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/lost-quorum.md#names-of-durable-pools',
     messages: {
       'no-quorum': ({ members }) =>
-        `the durable=only pools have no quorum, so this host refuses changes and its list is stale${toStart(members)}`,
+        `the durable=only pools have no quorum, so this host refuses changes and its list is stale${startMembersAdvice(members)}`,
       census: ({ members }) =>
-        `the table of the durable=only pools is being created or recovered, which needs every host${toStart(members)}`,
+        `the table of the durable=only pools is being created or recovered, which needs every host${startMembersAdvice(members)}`,
       lost: () =>
         'most hosts that stored the names of the durable=only pools are lost: run `hedgerow addr import FILE` with the latest export to recover them',
       unverified: () =>
@@ -387,9 +388,9 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
     messages: {
       unreachable: ({ members }) =>
-        `this host has no connection to ${names(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. This ends once it reaches two other hosts. ${ifOff}`,
+        `this host has no connection to ${joinNames(members)}, so only its own disk records which addresses it owns. Do not restore that disk from a backup. This ends once it reaches two other hosts. ${forgetIfOffAdvice}`,
       connecting: ({ members }) =>
-        `this host is connecting to ${names(members)}, because two other hosts must record which addresses it owns. This normally takes seconds`,
+        `this host is connecting to ${joinNames(members)}, because two other hosts must record which addresses it owns. This normally takes seconds`,
     },
   },
   connection: {
@@ -422,7 +423,7 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/unreachable-peers.md#large-packets-are-dropped',
     messages: {
       'no-announcement': ({ members }) =>
-        `${names(members)} connected over 30 s ago, but no announcement has arrived. The path may drop large packets: lower the interface MTU or clamp the TCP MSS. If another machine uses a copy of this host's key, stop the copy`,
+        `${joinNames(members)} connected over 30 s ago, but no announcement has arrived. The path may drop large packets: lower the interface MTU or clamp the TCP MSS. If another machine uses a copy of this host's key, stop the copy`,
     },
   },
   space: {
@@ -438,22 +439,22 @@ export const waits: Catalogue<WaitingArguments> = {
     riskyCauses: ['pinned', 'hold-down', 'owners-unreachable'],
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
-      requesting: request,
+      requesting: requestText,
       full: (args) =>
-        `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or ${addAddresses(args)}`,
+        `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or ${addAddressesAdvice(args)}`,
       stranded: strandedText,
       pinned: (args) =>
-        `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. If it never will, run \`${endPinsCommand(args.pinnedBy, args.needsKey)}\`; a later boot would duplicate addresses. Otherwise ${addAddresses(args)}`,
+        `the pool has no address to spare: some stay unused in case the forgotten host ${args.pinnedBy} boots again. If it never will, run \`${endPinsCommand(args.pinnedBy, args.needsKey)}\`; a later boot would duplicate addresses. Otherwise ${addAddressesAdvice(args)}`,
       'hold-down': holdDownText,
       cooldown: ({ pool, cooling, members, seconds }) =>
-        `no address is available yet: ${addresses(cooling)} in cooldown on ${names(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with \`hedgerow pool set ${pool} cooldown=TIME\``,
+        `no address is available yet: ${freeAddressesText(cooling)} in cooldown on ${joinNames(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with \`hedgerow pool set ${pool} cooldown=TIME\``,
       'owners-unreachable': ownersText,
       'no-quorum': ({ free }) =>
         `the open blocks of this host are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. Run \`hedgerow doctor\` for the recovery steps`,
       migration: (args) =>
-        `${shortage(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run \`hedgerow migration status\``,
+        `${shortageText(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run \`hedgerow migration status\``,
       storage: (args) =>
-        `${shortage(args)}, and it cannot open a block because its database rejects writes. Run \`hedgerow status\` for the cause, such as a full disk`,
+        `${shortageText(args)}, and it cannot open a block because its database rejects writes. Run \`hedgerow status\` for the cause, such as a full disk`,
     },
   },
   'hold-down': {
@@ -505,9 +506,9 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/dead-node.md',
     messages: {
       grant: ({ member, prefix, counter, isConnected }) =>
-        `grant ${counter} of ${prefix} to ${member} is not acknowledged. ${unacknowledged(member, isConnected)}`,
+        `grant ${counter} of ${prefix} to ${member} is not acknowledged. ${unacknowledgedAdvice(member, isConnected)}`,
       several: ({ member, count, isConnected }) =>
-        `a batch of ${count} grants to ${member} is not acknowledged. ${unacknowledged(member, isConnected)}`,
+        `a batch of ${count} grants to ${member} is not acknowledged. ${unacknowledgedAdvice(member, isConnected)}`,
     },
   },
   handover: {
@@ -534,7 +535,7 @@ export const waits: Catalogue<WaitingArguments> = {
     impact: "The host's address space stays unavailable until a quorum of its guardians agrees.",
     steps: [
       'Run `hedgerow forget NAME` again to wait for the result.',
-      `A force-forget of a host that still runs duplicates addresses. Only if its guardians are permanently off too, run ${forceForget}, naming all of them.`,
+      `A force-forget of a host that still runs duplicates addresses. Only if its guardians are permanently off too, run ${forceForgetCommand}, naming all of them.`,
     ],
     risk: risks.forget,
     riskyCauses: ['no-quorum', 'still-running'],
@@ -544,7 +545,7 @@ export const waits: Catalogue<WaitingArguments> = {
         `cannot forget ${member} yet: this host reaches ${reachable} of the ${guardians} hosts that record its addresses, and needs ${quorum}. If this host is cut off, run the command on another. Only if the missing hosts are permanently off too, forget all of them at once with \`unsafe\`; if one still runs, that duplicates addresses`,
       'no-own-quorum': ({ member, quorum, guardians, reachable }) =>
         `${member} is forgotten, but this host cannot take over its addresses yet: it reaches ${reachable} of ${guardians} hosts and needs ${quorum}. Run \`hedgerow doctor\` for the recovery steps`,
-      'still-running': ({ member, seenBy, waitMs }) => stillRunning(member, seenBy, waitMs),
+      'still-running': ({ member, seenBy, waitMs }) => stillRunningMessage(member, seenBy, waitMs),
       'contact-unknown': ({ member }) =>
         `forgetting ${member}: a host that has just connected is still checking whether it can reach ${member}, which takes about 30 s`,
       voting: ({ member }) => `forgetting ${member}: the other hosts have not answered yet`,
@@ -637,9 +638,11 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/held-addresses.md',
     messages: {
       'no-claim': ({ pool, addresses }) => {
-        const named = addresses.slice(0, 8).map(({ address, where }) => `${address} (in ${where})`);
-        const more = addresses.length > 8 ? ` and ${addresses.length - 8} more` : '';
-        return `addresses of pool ${pool} are live on this host without an allocation, and are held until they are gone: ${named.join(', ')}${more}. Restart those containers, or run \`hedgerow import\` if another allocator started them`;
+        const addressTexts = addresses
+          .slice(0, 8)
+          .map(({ address, where }) => `${address} (in ${where})`);
+        const omittedSuffix = addresses.length > 8 ? ` and ${addresses.length - 8} more` : '';
+        return `addresses of pool ${pool} are live on this host without an allocation, and are held until they are gone: ${addressTexts.join(', ')}${omittedSuffix}. Restart those containers, or run \`hedgerow import\` if another allocator started them`;
       },
     },
   },
@@ -712,6 +715,6 @@ export const waits: Catalogue<WaitingArguments> = {
   },
 };
 
-function toStart(members: readonly string[]): string {
-  return members.length === 0 ? '' : `: start or reconnect ${names(members)}`;
+function startMembersAdvice(members: readonly string[]): string {
+  return members.length === 0 ? '' : `: start or reconnect ${joinNames(members)}`;
 }

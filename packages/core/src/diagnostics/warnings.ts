@@ -3,16 +3,16 @@
  * a healthy cluster may have them. Each remedy is one or more sentences without the final period.
  */
 
-import { aloneIfCurrent, confirmDiskOn, names } from './phrases.ts';
+import { confirmDiskAdvice, joinNames, startAloneAdvice } from './phrases.ts';
 import { risks } from './risks.ts';
 import type { Catalogue, None, Wording } from './types.ts';
 
-type InPool = { readonly pool: string; readonly prefix: string };
-type Network = InPool & { readonly network: string; readonly device: string };
+type PoolPrefix = { readonly pool: string; readonly prefix: string };
+type Network = PoolPrefix & { readonly network: string; readonly device: string };
 /** `removal`: the command that deletes the bridge. */
 type Bridge = Network & { readonly removal: string };
 type Machine = { readonly mac: string; readonly device: string };
-type Vms = { readonly pool: string; readonly pod: string; readonly others: number };
+type AffectedVms = { readonly pool: string; readonly pod: string; readonly others: number };
 /** `member` and `name` identify a member that could become an operator. `sponsors` holds names, the operator's included. */
 type Promotion = {
   readonly member: string;
@@ -21,19 +21,19 @@ type Promotion = {
 };
 
 /** `project` is '' for the containers outside Compose. `isRemoved`: the project no longer has a container with the names. */
-type Rival = {
+type ConflictingProject = {
   readonly project: string;
   readonly hosts: readonly string[];
   readonly isRemoved: boolean;
 };
 /** `example` is a full name that exists, without the domain. */
-type Rivalry = {
+type NameConflict = {
   readonly names: readonly string[];
-  readonly projects: readonly Rival[];
+  readonly projects: readonly ConflictingProject[];
   readonly example?: string;
 };
 /** `chosen` is the one of `hosts` whose copy this host uses. `container` is that copy, and `runtime` is its command. */
-type Copies = {
+type ServiceCopies = {
   readonly name: string;
   readonly hosts: readonly string[];
   readonly chosen: string;
@@ -49,13 +49,13 @@ export interface WarningArguments {
     docker: Network;
     bridge: Bridge;
     'kept-bridge': Bridge & { readonly address: string };
-    route: InPool & {
+    route: PoolPrefix & {
       readonly network: string;
       readonly gateway: string | undefined;
       readonly device: string | undefined;
     };
-    'host-address': InPool & { readonly address: string; readonly device: string };
-    router: InPool & { readonly address: string };
+    'host-address': PoolPrefix & { readonly address: string; readonly device: string };
+    router: PoolPrefix & { readonly address: string };
   };
   'stale-routes': { 'other-cluster': { readonly prefix: string; readonly command: string } };
   foreign: {
@@ -66,9 +66,9 @@ export interface WarningArguments {
     proxy: Machine & { readonly pool: string };
   };
   'vm-migration': {
-    'long-name': Vms;
-    'not-sticky': Vms;
-    'large-blocks': Vms & { readonly bits: number };
+    'long-name': AffectedVms;
+    'not-sticky': AffectedVms;
+    'large-blocks': AffectedVms & { readonly bits: number };
   };
   'no-pool': { zone: { readonly zone: string; readonly detail: string } };
   'disk-full': { state: { readonly path: string } };
@@ -90,8 +90,8 @@ export interface WarningArguments {
     files: { readonly detail: string };
   };
   'dns-conflict': {
-    shared: Rivalry;
-    passed: Rivalry;
+    shared: NameConflict;
+    passed: NameConflict;
     hidden: { readonly name: string; readonly client: string; readonly container: string };
     ambiguous: {
       readonly name: string;
@@ -103,7 +103,7 @@ export interface WarningArguments {
       readonly link?: string;
     };
   };
-  'dns-copies': { volume: Copies; stopped: Copies; unreachable: Copies };
+  'dns-copies': { volume: ServiceCopies; stopped: ServiceCopies; unreachable: ServiceCopies };
   'server-down': { start: { readonly option: string; readonly detail: string } };
   'few-keys': { one: None; two: None };
 }
@@ -125,48 +125,49 @@ export function promotionCommand(member: string): string {
 const maxExcluded = 8;
 
 const steps = ['Apply the remedy that `hedgerow doctor` prints.'];
-const noAdmission = 'no host may admit hosts or forget hosts, and no token works';
+const noAdmissionText = 'no host may admit hosts or forget hosts, and no token works';
 
-function overlapped({ pool, prefix, network, device }: Network): string {
+function overlapText({ pool, prefix, network, device }: Network): string {
   return `pool ${pool} (${prefix}) overlaps ${network}, the network of ${device} on this host`;
 }
 
-function conflicting(args: Network): string {
-  return `${overlapped(args)}: containers could get addresses that are in use there, and this host installs no routes between hosts inside that network`;
+function overlapImpactText(args: Network): string {
+  return `${overlapText(args)}: containers could get addresses that are in use there, and this host installs no routes between hosts inside that network`;
 }
 
-function unsafeVms({ pool, pod, others }: Vms): string {
-  const who = others === 0 ? `${pod} has an address` : `${pod} and ${others} more have addresses`;
-  return `the KubeVirt pod ${who} of pool ${pool}: unless the VM uses masquerade, a live migration would release it while the guest still uses it, and another pod could get it`;
+function unsafeVmsText({ pool, pod, others }: AffectedVms): string {
+  const subject =
+    others === 0 ? `${pod} has an address` : `${pod} and ${others} more have addresses`;
+  return `the KubeVirt pod ${subject} of pool ${pool}: unless the VM uses masquerade, a live migration would release it while the guest still uses it, and another pod could get it`;
 }
 
-function rival({ project, hosts, isRemoved }: Rival): string {
-  const who = project === '' ? 'a container outside Compose' : `project ${project}`;
-  return `${who} (${isRemoved ? 'until recently ' : ''}on ${names(hosts)})`;
+function describeProject({ project, hosts, isRemoved }: ConflictingProject): string {
+  const subject = project === '' ? 'a container outside Compose' : `project ${project}`;
+  return `${subject} (${isRemoved ? 'until recently ' : ''}on ${joinNames(hosts)})`;
 }
 
-function shortNames(all: readonly string[]): string {
-  return `the short ${all.length === 1 ? 'name' : 'names'} ${names(all.map((name) => `"${name}"`))}`;
+function shortNamesText(all: readonly string[]): string {
+  return `the short ${all.length === 1 ? 'name' : 'names'} ${joinNames(all.map((name) => `"${name}"`))}`;
 }
 
-function fullName({ example = 'SERVICE.PROJECT' }: Rivalry): string {
+function fullName({ example = 'SERVICE.PROJECT' }: NameConflict): string {
   return `${example}.hedgerow.internal`;
 }
 
-function claimEnd({ projects }: Rivalry): string {
+function claimExpiryText({ projects }: NameConflict): string {
   return projects.some(({ isRemoved }) => isRemoved)
     ? '. The claim of a removed container ends after 15 minutes, or within 24 hours if its project has other containers'
     : '';
 }
 
-function promote({ member, name }: Promotion): string {
+function promotionAdvice({ member, name }: Promotion): string {
   return `To make ${name} an operator, run "${promotionCommand(member)}"`;
 }
 
-function withoutOperator({ sponsors }: Promotion): string {
-  if (sponsors.length === 0) return noAdmission;
-  const admits = sponsors.length === 1 ? `, and only ${sponsors[0]} may admit hosts` : '';
-  return `no host may forget hosts${admits}`;
+function noOperatorImpact({ sponsors }: Promotion): string {
+  if (sponsors.length === 0) return noAdmissionText;
+  const sponsorSuffix = sponsors.length === 1 ? `, and only ${sponsors[0]} may admit hosts` : '';
+  return `no host may forget hosts${sponsorSuffix}`;
 }
 
 /** All warnings and advice. */
@@ -181,21 +182,21 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/pools.md#a-pool-that-overlaps-a-host-network',
     messages: {
       network: (args) => ({
-        message: conflicting(args),
+        message: overlapImpactText(args),
         // Suggest `exclude=` only for a pool without ranges, because ranges already limit the addresses of containers.
         remedy: `Choose another prefix for one of them; or, if containers are meant to be on that network itself (macvlan), run: hedgerow pool set ${args.pool} routes=none gateway=ROUTER${args.hasRanges ? '' : ' exclude=CIDR'}`,
       }),
       docker: (args) => ({
-        message: conflicting(args),
+        message: overlapImpactText(args),
         remedy:
           'Choose another prefix for Docker ("bip" in /etc/docker/daemon.json) or for the pool',
       }),
       bridge: (args) => ({
-        message: conflicting(args),
+        message: overlapImpactText(args),
         remedy: `To migrate its containers to Hedgerow, run: hedgerow migration begin ${args.pool}. If the bridge is this host's LAN uplink, keep it; to put containers on that LAN, run: hedgerow pool set ${args.pool} routes=none. If nothing uses the bridge, remove it: ${args.removal}. Otherwise move that network out of the pool`,
       }),
       'kept-bridge': (args) => ({
-        message: `${overlapped(args)}, so this host cannot reach containers of other hosts inside that network`,
+        message: `${overlapText(args)}, so this host cannot reach containers of other hosts inside that network`,
         remedy: `If an imported network uses the bridge, exclude its gateway: hedgerow pool set ${args.pool} exclude+=${args.address}. If another allocator uses it, import that network. If it is unused, remove it: ${args.removal}`,
       }),
       route: ({ pool, prefix, network, gateway, device }) => {
@@ -242,7 +243,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
         const list = machines.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
         const changes = machines.slice(0, maxExcluded).map(({ address }) => `exclude+=${address}`);
         return {
-          message: `pool ${pool} has addresses that other machines use: ${names(list)}. This host does not allocate them`,
+          message: `pool ${pool} has addresses that other machines use: ${joinNames(list)}. This host does not allocate them`,
           remedy: `An address is usable 24 h after its last answer or, if its machine is gone, after \`hedgerow addr release ADDRESS --force\`. To exclude them on all hosts, run: hedgerow pool set ${pool} ${changes.join(' ')}`,
         };
       },
@@ -260,16 +261,16 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/pools.md#keep-a-vms-address-when-it-moves',
     messages: {
       'long-name': (args) => ({
-        message: unsafeVms(args),
+        message: unsafeVmsText(args),
         remedy:
           'Kubernetes cuts the pod name of a VM whose name has more than 42 characters, so the VM cannot be recognized. Give it a shorter name',
       }),
       'not-sticky': (args) => ({
-        message: unsafeVms(args),
+        message: unsafeVmsText(args),
         remedy: `Before it migrates, run "hedgerow pool set ${args.pool} sticky=1d"`,
       }),
       'large-blocks': (args) => ({
-        message: unsafeVms(args),
+        message: unsafeVmsText(args),
         remedy: `Add a sticky pool of single-address blocks with "hedgerow pool add NAME=CIDR,block=${args.bits},sticky=1d", name it in the network, and restart the VM`,
       }),
     },
@@ -346,7 +347,7 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
       unconfirmed: ({ members }) => ({
         message:
           'the state directory was copied, moved or restored, so this host withholds votes until other hosts confirm it',
-        remedy: `Start or upgrade ${names(members)}, or repair the network. ${aloneIfCurrent}`,
+        remedy: `Start or upgrade ${joinNames(members)}, or repair the network. ${startAloneAdvice}`,
       }),
       'no-peers': () => ({
         message:
@@ -365,8 +366,8 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/runbooks/clone.md#alarm-clone',
     messages: {
       'machine-changed': ({ members }) => ({
-        message: `the machine id of ${names(members)} changed, so containers cannot start there`,
-        remedy: confirmDiskOn(members),
+        message: `the machine id of ${joinNames(members)} changed, so containers cannot start there`,
+        remedy: confirmDiskAdvice(members),
       }),
     },
   },
@@ -395,8 +396,8 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/membership.md#operators',
     messages: {
       'none-left': (args) => ({
-        message: `no operator is left: ${withoutOperator(args)}`,
-        remedy: promote(args),
+        message: `no operator is left: ${noOperatorImpact(args)}`,
+        remedy: promotionAdvice(args),
       }),
     },
   },
@@ -408,8 +409,8 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/membership.md#operators',
     messages: {
       only: (args) => ({
-        message: `${args.operator} is the only operator: if it is lost, ${args.sponsors.length === 1 ? noAdmission : 'no host may forget hosts'}`,
-        remedy: promote(args),
+        message: `${args.operator} is the only operator: if it is lost, ${args.sponsors.length === 1 ? noAdmissionText : 'no host may forget hosts'}`,
+        remedy: promotionAdvice(args),
       }),
     },
   },
@@ -464,11 +465,11 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/names.md#short-names',
     messages: {
       shared: (args) => ({
-        message: `Hedgerow does not resolve ${shortNames(args.names)}, claimed by ${args.projects.map(rival).join(' and ')}, and Docker may answer plain "${args.names[0]}" with the wrong project's container`,
-        remedy: `Use full names, such as ${fullName(args)}. "hedgerow names" lists them${claimEnd(args)}`,
+        message: `Hedgerow does not resolve ${shortNamesText(args.names)}, claimed by ${args.projects.map(describeProject).join(' and ')}, and Docker may answer plain "${args.names[0]}" with the wrong project's container`,
+        remedy: `Use full names, such as ${fullName(args)}. "hedgerow names" lists them${claimExpiryText(args)}`,
       }),
       passed: (args) => ({
-        message: `${shortNames(args.names)} passed from ${args.projects.map(rival).join(' to ')}`,
+        message: `${shortNamesText(args.names)} passed from ${args.projects.map(describeProject).join(' to ')}`,
         remedy: `Stop any client of the former, and use full names, such as ${fullName(args)}. This warning ends within two days`,
       }),
       hidden: ({ name, client, container }) => ({
@@ -494,15 +495,15 @@ export const warnings: Catalogue<WarningArguments, Wording> = {
     runbook: 'docs/how-to/names.md#one-service-on-several-hosts',
     messages: {
       volume: ({ name, hosts, chosen, containers }) => ({
-        message: `${name}.hedgerow.internal keeps its data in a volume and runs on ${names(hosts)}. Clients on this host get the copy on ${chosen}`,
-        remedy: `Compare the data of ${names(containers.map(({ container, host }) => `${container} on ${host}`))}, and remove all but one of these containers. Give separate installations different project names, and intended replicas the label "hedgerow.replicas=true"`,
+        message: `${name}.hedgerow.internal keeps its data in a volume and runs on ${joinNames(hosts)}. Clients on this host get the copy on ${chosen}`,
+        remedy: `Compare the data of ${joinNames(containers.map(({ container, host }) => `${container} on ${host}`))}, and remove all but one of these containers. Give separate installations different project names, and intended replicas the label "hedgerow.replicas=true"`,
       }),
       stopped: ({ name, hosts, chosen, container, runtime }) => ({
-        message: `${name}.hedgerow.internal has copies on ${names(hosts)}, and does not resolve on this host while ${container} on ${chosen} is stopped`,
+        message: `${name}.hedgerow.internal has copies on ${joinNames(hosts)}, and does not resolve on this host while ${container} on ${chosen} is stopped`,
         remedy: `On ${chosen}, run "${runtime} start ${container}". If another copy has the data that you want, run "${runtime} rm ${container}" on ${chosen} instead`,
       }),
       unreachable: ({ name, hosts, chosen, container }) => ({
-        message: `${name}.hedgerow.internal has copies on ${names(hosts)}. Clients on this host stay with ${container} on ${chosen}, which is unreachable`,
+        message: `${name}.hedgerow.internal has copies on ${joinNames(hosts)}. Clients on this host stay with ${container} on ${chosen}, which is unreachable`,
         remedy: `Start ${chosen}. If it is permanently off, run "hedgerow forget ${chosen}", which moves the clients to another copy`,
       }),
     },

@@ -18,4 +18,4 @@ export {
   ticketsPath,
 } from '../claims/messages/tickets.ts';
 export { exclusionsHash, type FoundWish } from '../claims/messages/wanted.ts';
-export { addAddresses } from '../diagnostics/fullPool.ts';
+export { addAddressesAdvice } from '../diagnostics/fullPool.ts';

@@ -1,6 +1,6 @@
 /** The notices panel. In order: alarms, unreachable hosts, other conditions, their effects, and the recovery steps. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { adviceFor, waits } from '@hedgerow/core/internal/diagnostics';
+import { adviceFor, waitingCatalogue } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { plural } from '../../src/support/text.ts';
 import { furtherSteps, harmlessSteps } from '../../src/wording/outageSteps.ts';
@@ -139,7 +139,7 @@ function UnreachableNotice({ snapshot, silent, reasons }: UnreachableProps) {
           {withCommands(reason)}
         </p>
       ))}
-      <p class="more">Runbook: {waits.connection.runbook}</p>
+      <p class="more">Runbook: {waitingCatalogue.connection.runbook}</p>
     </article>
   );
 }

@@ -29,7 +29,7 @@ import {
 import { usableBlocksOf } from '@hedgerow/core/internal/allocation';
 import { announceName, announceTimeoutMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
-  addAddresses,
+  addAddressesAdvice,
   agentSocketPath,
   noSpaceMessage,
   noSpaceNotes,
@@ -314,7 +314,10 @@ async function whyNot(
         const hasRanges = chains
           .flat()
           .some((each) => each.pool.name === pool && each.pool.ranges !== undefined);
-        return refuse(code, `${what}: release addresses, or ${addAddresses({ pool, hasRanges })}`);
+        return refuse(
+          code,
+          `${what}: release addresses, or ${addAddressesAdvice({ pool, hasRanges })}`,
+        );
       }
       const listens = await answers(agentSocketPath(place.root));
       const why = whyNoSpace({ ...host, isListening: () => listens }, place, pool, excluded);

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formerNamesake, notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
+import { forgetRefusalText, refusal, reusedNameAdvice } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../api/index.ts';
 import type { ForgetReport } from '../contract/departures.ts';
 import { nameOrId } from '../support/text.ts';
@@ -66,7 +66,7 @@ export async function checkNamesake(
   if (former.length === 0 || current.length === 0) return ok(undefined);
   if (current.every(({ connected }) => connected))
     return refusal('connected', 'successor', { member: name, former });
-  io.err(formerNamesake(name, former));
+  io.err(reusedNameAdvice(name, former));
   return ok(undefined);
 }
 
@@ -82,7 +82,7 @@ export async function checkQuorum(
   if (yes && preview.hasGuardians) return ok(undefined);
   const isKeyStored = (await forceKeyPath(context)) !== undefined;
   const command = forceCommand(preview.forceWith, isKeyStored);
-  const why = notForgotten('needs-force', { member: nameOrId(report), command });
+  const why = forgetRefusalText('needs-force', { member: nameOrId(report), command });
   if (isKeyStored || authorityKey) return refusedBecause(report, why);
   return refuse(
     'refused',
@@ -102,7 +102,7 @@ export function checkPreview(
   if (report.keepsDurable && !unsafe) return ok(undefined);
   return refusedBecause(
     report,
-    notForgotten('durable', { members: [nameOrId(report)], count: report.durable }),
+    forgetRefusalText('durable', { members: [nameOrId(report)], count: report.durable }),
   );
 }
 
@@ -126,7 +126,7 @@ export async function checkOperator(
   )
     return ok(undefined);
   const operators = able.filter(({ member }) => member !== lost.member).map(nameOrId);
-  return refusedBecause(lost, notForgotten('not-operator', { operators }));
+  return refusedBecause(lost, forgetRefusalText('not-operator', { operators }));
 }
 
 /**

@@ -1,6 +1,6 @@
 /** What `hedgerow leave` and `hedgerow down` print while this node leaves. */
 import type { Result } from '@hedgerow/core';
-import { identityOf } from '@hedgerow/core/internal/diagnostics';
+import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../api/index.ts';
 import type { LeaveReport } from '../contract/departures.ts';
 import { probeNetwork, tunnelNetwork } from '../support/holderNames.ts';
@@ -20,7 +20,7 @@ export async function followLeave(
   const printed = new Set<string>();
   async function print(reasons: readonly Reason[]): Promise<void> {
     for (const reason of reasons) {
-      const identity = identityOf(reason);
+      const identity = diagnosticKey(reason);
       if (!printed.has(identity)) io.err(`waiting: ${await reasonText(config.run, reason)}`);
       printed.add(identity);
     }

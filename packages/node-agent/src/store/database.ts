@@ -3,7 +3,7 @@
 import { dirname } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import { replaceWithUp } from '@hedgerow/core/internal/diagnostics';
+import { replaceThisHostAdvice } from '@hedgerow/core/internal/diagnostics';
 import { syncTimes } from '../support/timings.ts';
 import { isManagedByUp } from '../support/upHost.ts';
 import { Damage, defineRowSum } from './rowSums.ts';
@@ -75,7 +75,7 @@ const explanations: Readonly<Record<StorageFault, string>> = {
 /** Says how to replace a member whose database is damaged or missing. */
 export function replacementAdvice(stateDir: string): string {
   return isManagedByUp(stateDir)
-    ? replaceWithUp
+    ? replaceThisHostAdvice
     : 'Stop the containers of this host, then run `hedgerow rejoin TOKEN` to join again as a new member';
 }
 

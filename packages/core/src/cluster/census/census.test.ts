@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { covers, prefixOf } from '../../address/index.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
+import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { tellForget, tellGiveUp } from '../../testing/events/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { forceForget, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
@@ -172,11 +172,11 @@ describe('a census', () => {
     const [first, second, third] = cluster.nodes as [SimNode, SimNode, SimNode];
     lose(cluster, [third]);
     expect(forceForget(first, [third])[0]).toContain(
-      notForgotten('quorum-reachable', { member: third.member }),
+      forgetRefusalText('quorum-reachable', { member: third.member }),
     );
     lose(cluster, [second]);
     expect(forceForget(first, [third])[0]).toContain(
-      notForgotten('census-incomplete', { members: [second.member] }),
+      forgetRefusalText('census-incomplete', { members: [second.member] }),
     );
     expect(forceForget(first, [second, third])).toEqual([done, done]);
   });

@@ -11,7 +11,7 @@
 
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
+import { forgetRefusalText } from '../../diagnostics/index.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
 import { isReleaseConfirmed } from '../../estate/durable.ts';
 import {
@@ -92,7 +92,7 @@ function durableProblem(
   const count = countDurableAtRisk(state, env, members);
   return isReleaseConfirmed(count, confirmedCount)
     ? undefined
-    : notForgotten('durable', { members, count });
+    : forgetRefusalText('durable', { members, count });
 }
 
 /** Starts a census. `named` are the members for which the outcome is reported. */

@@ -1,7 +1,7 @@
 /** The conditions of a census: when an operator may order one, who must answer it, and how long it may take. */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
+import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { type GiveUpOrder, isGiveUpOrdered } from '../../entries/order.ts';
 import { quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
@@ -29,7 +29,7 @@ export function forceForgetProblem(
 ): string | undefined {
   const { state } = turn;
   if (!hasValidOrders(turn, state.member, owners, orders)) {
-    return notForgotten('not-signed', {});
+    return forgetRefusalText('not-signed', {});
   }
   return censusProblem(turn, owners);
 }
@@ -37,31 +37,31 @@ export function forceForgetProblem(
 /** Returns why even an authority could not force-forget these members now, or undefined if it could. */
 export function censusProblem(turn: Turn, owners: readonly MemberId[]): string | undefined {
   const { state, env } = turn;
-  if (owners.includes(state.member)) return notForgotten('self', {});
-  if (state.quarantined) return notForgotten('quarantined', {});
-  if (isOwnSealed(turn)) return notForgotten('ended', {});
+  if (owners.includes(state.member)) return forgetRefusalText('self', {});
+  if (state.quarantined) return forgetRefusalText('quarantined', {});
+  if (isOwnSealed(turn)) return forgetRefusalText('ended', {});
   // A node with an outdated checkpoint would poll only the members that it knows, and inherit space that others own by
   // now.
-  if (mayBeOutdated(state)) return notForgotten('behind', {});
-  if (!hasSynchronized(turn)) return notForgotten('never-synchronized', {});
-  if (state.censuses.taken !== undefined) return notForgotten('census-running', {});
+  if (mayBeOutdated(state)) return forgetRefusalText('behind', {});
+  if (!hasSynchronized(turn)) return forgetRefusalText('never-synchronized', {});
+  if (state.censuses.taken !== undefined) return forgetRefusalText('census-running', {});
   if (!state.booted && !hasLostQuorum(turn, owners) && !isLastMember(turn, owners)) {
-    return notForgotten('starting', {});
+    return forgetRefusalText('starting', {});
   }
   for (const owner of owners) {
     const isRetiredOwner = isRetired(env.replica, owner) && hasLeftovers(turn, owner);
     if (!isRetiredOwner && !env.replica.admissions.wasAdmitted(owner))
-      return notForgotten('unknown', { member: owner });
+      return forgetRefusalText('unknown', { member: owner });
     if (!env.replica.registers.isGone(owner) && isReachable(state, owner)) {
-      return notForgotten('connected', { member: owner });
+      return forgetRefusalText('connected', { member: owner });
     }
     if (mustForgetFirst(turn, owner, owners)) {
-      return notForgotten('quorum-reachable', { member: owner });
+      return forgetRefusalText('quorum-reachable', { member: owner });
     }
   }
   const absent = censusParticipants(turn, owners).filter((each) => !mayBeReachable(turn, each));
   if (absent.length === 0) return undefined;
-  return notForgotten('census-incomplete', { members: absent });
+  return forgetRefusalText('census-incomplete', { members: absent });
 }
 
 /** True if this node would be the only remaining member, so that no other could confirm its register. */

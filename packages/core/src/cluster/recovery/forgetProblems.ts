@@ -1,7 +1,7 @@
 /** The reasons for refusing a `forget`, as messages that say what they mean and what to do. */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten, type RefusalArguments } from '../../diagnostics/index.ts';
+import { forgetRefusalText, type RefusalArguments } from '../../diagnostics/index.ts';
 import { isOrdered, type Order } from '../../entries/order.ts';
 import { isOwnSealed, isReachable, mayConnectSoon } from '../members/index.ts';
 import { guardiansOf, hasOwnQuorum } from '../register/index.ts';
@@ -22,7 +22,7 @@ export function forgetRefusal<Cause extends keyof Causes>(
   cause: Cause,
   args: Causes[Cause],
 ): ForgetRefusal {
-  return { cause, message: notForgotten(cause, args) };
+  return { cause, message: forgetRefusalText(cause, args) };
 }
 
 const unforceableCauses: ReadonlySet<string> = new Set<keyof Causes>([
@@ -72,7 +72,7 @@ export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undef
   if (hasOwnQuorum(state) || env.replica.registers.isGone(owner)) return undefined;
   const { quorum, members, reachable } = guardiansOf(state);
   const counts = { quorum, guardians: members.length, reachable };
-  return notForgotten('no-heir', { member: owner, heir: state.member, ...counts });
+  return forgetRefusalText('no-heir', { member: owner, heir: state.member, ...counts });
 }
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { notForgotten } from '../../diagnostics/index.ts';
+import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { durableKey } from '../../estate/durable.ts';
 import type { Holding, OutboxEntry } from '../../estate/index.ts';
 import { inheritanceLevel } from '../../membership/levels.ts';
@@ -51,14 +51,14 @@ describe('a forget', () => {
     const node = heir();
     node.connect(owner);
     expect(describeNextStep(node.turn(), 'forget', decidedCell())).toBe(
-      `refused: ${notForgotten('connected', { member: owner })}`,
+      `refused: ${forgetRefusalText('connected', { member: owner })}`,
     );
   });
 
   it('is refused while a guardian is in contact with the owner', () => {
     const next = describeNextStep(heir().turn(), 'forget', decidedCell(), ['h']);
     expect(next).toBe(
-      `refused: ${notForgotten('still-running', { member: owner, seenBy: ['h'] })}`,
+      `refused: ${forgetRefusalText('still-running', { member: owner, seenBy: ['h'] })}`,
     );
   });
 

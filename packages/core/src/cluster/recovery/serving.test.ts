@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
+import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { signOrder } from '../../entries/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Effect, Errand } from '../contract/index.ts';
@@ -77,7 +77,7 @@ describe('a forwarded request', () => {
     const node = new TestCluster(['a', 'b', 'c']).node('a');
     const [answer] = asked(node.turn(), 'b', forget);
     expect(answer).toBe(
-      `d: refused: ${notForgotten('still-running', { member: 'b', seenBy: ['a'] })}`,
+      `d: refused: ${forgetRefusalText('still-running', { member: 'b', seenBy: ['a'] })}`,
     );
     // A departed member may keep running while others need it as a guardian.
     node.preload(sealProof('b'));
@@ -93,7 +93,7 @@ describe('a forwarded request', () => {
       estate: { ...register.value.estate, sealed: true as const },
     };
     const left = { ...turn, state: { ...turn.state, register: { ...register, value } } };
-    expect(asked(left, 'b', forget)[0]).toBe(`d: failed: ${notForgotten('ended', {})}`);
+    expect(asked(left, 'b', forget)[0]).toBe(`d: failed: ${forgetRefusalText('ended', {})}`);
   });
 });
 

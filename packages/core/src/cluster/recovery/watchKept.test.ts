@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
+import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { signAdmission } from '../../entries/clusterEntry.ts';
 import type { Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
@@ -93,13 +93,13 @@ describe('a forget is refused with an explanation', () => {
     const admitted = { network, member: 'd', sequence: 1, salt: '0'.repeat(32) };
     node.receiveGossip(signAdmission(fakeSigner(founder), { ...admitted, role: 'member' }));
     node.connect('b');
-    expect(refusal(node, member)).toBe(notForgotten(cause, { member }));
+    expect(refusal(node, member)).toBe(forgetRefusalText(cause, { member }));
   });
 
   it('by a node that has not booted', () => {
     const node = new TestNode();
     node.preload(...announcements('b'));
-    expect(refusal(node, 'b')).toBe(notForgotten('starting', {}));
+    expect(refusal(node, 'b')).toBe(forgetRefusalText('starting', {}));
   });
 });
 

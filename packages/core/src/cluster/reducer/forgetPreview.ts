@@ -3,7 +3,7 @@
  * changes nothing.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { notForgotten } from '../../diagnostics/index.ts';
+import { forgetRefusalText } from '../../diagnostics/index.ts';
 import { censusProblem } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
 import { contactLeftMs, hasRecentlyTimedOut, hasSynchronized } from '../members/index.ts';
@@ -57,12 +57,12 @@ function predictLateRefusal(
 ): string | undefined {
   const self = turn.state.member;
   if (guardians.includes(self) && hasRecentlyTimedOut(turn, member))
-    return notForgotten('still-running', { member, seenBy: [self] });
+    return forgetRefusalText('still-running', { member, seenBy: [self] });
   if (guardians.length > 0) return undefined;
-  if (!hasSynchronized(turn)) return notForgotten('never-synchronized', {});
+  if (!hasSynchronized(turn)) return forgetRefusalText('never-synchronized', {});
   return turn.env.replica.members.has(member)
     ? undefined
-    : notForgotten('never-started', { member });
+    : forgetRefusalText('never-started', { member });
 }
 
 function membersToForce(

@@ -1,6 +1,6 @@
 /** Conditions whose beginning and end the journal reports: unreachable members, waiting codes and alarms. */
 
-import { identityOf } from '@hedgerow/core/internal/diagnostics';
+import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
 import type { News } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { shortId } from '../../support/text.ts';
@@ -27,7 +27,7 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
   for (const alarm of status.alarms) {
     const { code, message, records } = alarm;
     const about = { ...referenceOf(alarm), ...(records === undefined ? {} : { records }) };
-    found.set(`alarm ${identityOf(alarm)}`, {
+    found.set(`alarm ${diagnosticKey(alarm)}`, {
       begins: { level: 'error', code: 'alarm', message: `${code}: ${message}`, ...about },
       ends: `alarm cleared: ${code}`,
       logDelayMs: 0,
@@ -55,7 +55,7 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
       ...(member === undefined ? {} : { member }),
     };
     const where = pool === undefined ? '' : `${pool}: `;
-    found.set(`waiting ${pool} ${member} ${identityOf(waiting)}`, {
+    found.set(`waiting ${pool} ${member} ${diagnosticKey(waiting)}`, {
       begins: { level: 'warn', code: 'waiting', message: `waiting: ${where}${message}`, ...about },
       ends: `no longer waiting (was: ${where}${message})`,
       logDelayMs: waitingLogDelayMs,

@@ -2,7 +2,7 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { alarmsOf, type Env, type NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { aloneIfCurrent } from '@hedgerow/core/internal/diagnostics';
+import { startAloneAdvice } from '@hedgerow/core/internal/diagnostics';
 import type { NameLogStatus } from '@hedgerow/core/internal/nameLog';
 import type { AgentOptions } from '../../contract/agent.ts';
 import { alarmFor, stepsFor } from './audience.ts';
@@ -52,7 +52,7 @@ function quarantineText({ shell: { state }, options }: Needs): string | undefine
 function copyText(node: Needs, log: NameLogStatus | undefined): string | undefined {
   const awaited = log?.unconfirmedBy.filter((member) => member !== node.shell.state.member) ?? [];
   if (awaited.length === 0) return undefined;
-  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaited)} or repair the network. ${aloneIfCurrent}`;
+  return `The state directory was copied, moved or restored, so this host does not vote until other hosts confirm it. Start ${namesOf(node, awaited)} or repair the network. ${startAloneAdvice}`;
 }
 
 /** Lists each name once, because a replica that lost its volume has the name of its predecessor. */

@@ -1,5 +1,5 @@
 import { must } from '@hedgerow/core';
-import { identityOf } from '@hedgerow/core/internal/diagnostics';
+import { diagnosticKey } from '@hedgerow/core/internal/diagnostics';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
 import type { Foreign } from '../runtime/findings.ts';
@@ -71,5 +71,5 @@ it("each confirmed foreign machine with a container's address raises a separate 
   const machines = reports.map(({ address, confirmFromMs }) => ({ text: address, confirmFromMs }));
   const alarms = sharedWithMachines({ machines, reports } as unknown as Foreign);
   expect(alarms).toMatchObject([{ args: { container: 'c3' } }, { args: { container: 'c4' } }]);
-  expect(new Set(alarms.map(identityOf)).size).toBe(2);
+  expect(new Set(alarms.map(diagnosticKey)).size).toBe(2);
 });

@@ -3,7 +3,7 @@ import type { Refusal } from '@hedgerow/core';
 import { type NodeState, turnedAway, type Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { isClone } from '@hedgerow/core/internal/copies';
-import { identityOf, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
+import { diagnosticKey, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 
@@ -28,7 +28,7 @@ export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'
   const haveMoved =
     dials.length > 0 &&
     dials.every(({ connected, refusal }) => !connected && isNowhere.has(refusal?.code ?? ''));
-  const distinct = new Map(failed.map((each) => [identityOf(each), each]));
+  const distinct = new Map(failed.map((each) => [diagnosticKey(each), each]));
   return [...(haveMoved ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
 }
 

@@ -5,7 +5,7 @@ import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
 import {
   type Condition,
-  identityOf,
+  diagnosticKey,
   warning,
   warningText,
 } from '@hedgerow/core/internal/diagnostics';
@@ -182,8 +182,8 @@ async function scanNetworks(parts: Needs): Promise<readonly Condition[] | undefi
 
 /** Replaces the warnings that `status` shows, and logs the new ones. */
 function warn({ reports, log }: Needs, found: readonly Condition[]): void {
-  const before = new Set(reports.hostWarnings.map(identityOf));
+  const before = new Set(reports.hostWarnings.map(diagnosticKey));
   for (const each of found)
-    if (!before.has(identityOf(each))) log.warn({ code: each.code }, warningText(each));
+    if (!before.has(diagnosticKey(each))) log.warn({ code: each.code }, warningText(each));
   reports.hostWarnings = found;
 }

@@ -1,7 +1,7 @@
 /** Makes a snapshot of what an agent reports. Pure. */
 
 import type { MemberId } from '@hedgerow/core/crypto';
-import { identityOf, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
+import { diagnosticKey, riskOf, warningText } from '@hedgerow/core/internal/diagnostics';
 import type { MemberReport } from '../../contract/members.ts';
 import { noticesOf } from '../../contract/notices.ts';
 import type { MapReport, PeerStatus, Status } from '../../contract/status.ts';
@@ -111,7 +111,7 @@ function noticeRows(status: Status, members: readonly MemberReport[]): Rows<Noti
   for (const cause of causes) {
     const risk = riskOf('waiting', cause);
     const about = { code: cause.code, message: waitingText(cause), ...(risk && { risk }) };
-    rows.push([`waiting ${identityOf(cause)}`, { kind: 'waiting', ...about }]);
+    rows.push([`waiting ${diagnosticKey(cause)}`, { kind: 'waiting', ...about }]);
   }
   if (effect !== '') rows.push(['effect', { kind: 'effect', code: '', message: effect }]);
   if (recovery.length > 0) rows.push(['recovery', { kind: 'recovery', steps: recovery }]);

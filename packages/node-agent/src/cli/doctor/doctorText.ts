@@ -1,6 +1,6 @@
 /** Formats the result of `hedgerow doctor` as text. */
 
-import { membershipCodes, replaceHost } from '@hedgerow/core/internal/diagnostics';
+import { membershipCodes, replaceHostAdvice } from '@hedgerow/core/internal/diagnostics';
 import { followsFromOutage, lacksDonors } from '../../support/outage.ts';
 import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/healthText.ts';
@@ -90,7 +90,7 @@ function withEffectsFolded(
     level: 'warning',
     check: host.check,
     message: `this causes ${plural(effects.length, 'more warning')}, which --json lists`,
-    ...(isIsolated && !hasCommands && { todo: replaceHost }),
+    ...(isIsolated && !hasCommands && { todo: replaceHostAdvice }),
   };
   return findings
     .filter((each) => !effects.includes(each))
