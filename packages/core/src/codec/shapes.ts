@@ -21,7 +21,7 @@ import {
   maxSurveyExcluded,
 } from '../cluster/contract/index.ts';
 import { digestLength, toHex } from '../crypto/index.ts';
-import { maxDrained } from '../entries/drainOrder.ts';
+import { maxDrainMembers } from '../entries/drainOrder.ts';
 import type { MembershipEntry } from '../entries/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
@@ -273,8 +273,8 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('drains'),
     order: z.strictObject({
       sequence: counter,
-      draining: z.array(member).max(maxDrained),
-      deleted: z.array(member).max(maxDrained),
+      draining: z.array(member).max(maxDrainMembers),
+      deleted: z.array(member).max(maxDrainMembers),
       by: member,
       signature,
     }),

@@ -10,26 +10,26 @@ import { decodeEntry } from './entryCodec.ts';
 import type { AdditionBody, RecordBody, SignedAddition, SignedRecord } from './types.ts';
 
 /** Cache of decoded requests by certificate. Records are immutable, and examined repeatedly. */
-const known = new WeakMap<Uint8Array, SignedAddition | undefined>();
+const additionCache = new WeakMap<Uint8Array, SignedAddition | undefined>();
 
 /** The pool request that a record carries out. Undefined if it has none, or an invalid one. */
 export function additionIn({ body, certificate }: SignedRecord): SignedAddition | undefined {
   if (body.kind !== 'pool' || certificate === undefined) return undefined;
-  if (!known.has(certificate)) known.set(certificate, read(certificate));
-  const addition = known.get(certificate);
+  if (!additionCache.has(certificate)) additionCache.set(certificate, decodeAddition(certificate));
+  const addition = additionCache.get(certificate);
   if (addition === undefined || addition.body.network !== body.network) return undefined;
   return membershipEntryId(addition) === body.adds ? addition : undefined;
 }
 
-function read(certificate: Uint8Array): SignedAddition | undefined {
+function decodeAddition(certificate: Uint8Array): SignedAddition | undefined {
   const entry = decodeEntry(certificate);
   if (!entry.ok || entry.value.type !== 'addition') return undefined;
   const { pool, grows } = entry.value.body;
   if (!checkPool(pool).ok) return undefined;
   if (grows === undefined) return entry.value;
-  const former = prefixOf(grows);
-  const isWider = grows !== pool.prefix && covers(prefixOf(pool.prefix), former);
-  return isWider && former.length <= pool.blockLength ? entry.value : undefined;
+  const formerPrefix = prefixOf(grows);
+  const isWider = grows !== pool.prefix && covers(prefixOf(pool.prefix), formerPrefix);
+  return isWider && formerPrefix.length <= pool.blockLength ? entry.value : undefined;
 }
 
 /** The addresses that get an owner when this request to add or grow a pool is carried out. */

@@ -53,7 +53,7 @@ export function membershipEntryId(entry: ClusterEntry): RecordId {
   return sha256Hex(encode([entryTag, canonicalBytes(entry), entry.writer]));
 }
 
-function signed<const Entry extends Unsigned>(
+function signEntry<const Entry extends Unsigned>(
   signer: Signer,
   entry: Entry,
 ): Entry & Pick<ClusterEntry, 'writer' | 'signature'> {
@@ -62,32 +62,32 @@ function signed<const Entry extends Unsigned>(
 
 /** Signs the admission of a member. */
 export function signAdmission(signer: Signer, body: AdmissionBody): SignedAdmission {
-  return signed(signer, { type: 'admission', body });
+  return signEntry(signer, { type: 'admission', body });
 }
 
 /** Signs the revocation of a member, as an authority. */
 export function signRevocation(signer: Signer, body: RevocationBody): SignedRevocation {
-  return signed(signer, { type: 'revocation', body });
+  return signEntry(signer, { type: 'revocation', body });
 }
 
 /** Signs an authority's vote for the next list of authorities. */
 export function signAuthorities(signer: Signer, body: AuthoritiesBody): SignedAuthorities {
-  return signed(signer, { type: 'authorities', body });
+  return signEntry(signer, { type: 'authorities', body });
 }
 
 /** Signs a change of a pool's properties, as an authority. */
 export function signProperties(signer: Signer, body: PropertiesBody): SignedProperties {
-  return signed(signer, { type: 'properties', body });
+  return signEntry(signer, { type: 'properties', body });
 }
 
 /** Signs a request to add or grow a pool, as an authority. */
 export function signAddition(signer: Signer, body: AdditionBody): SignedAddition {
-  return signed(signer, { type: 'addition', body });
+  return signEntry(signer, { type: 'addition', body });
 }
 
 /** Signs a dispute resolution, as an authority or as a member that has yielded. */
 export function signRuling(signer: Signer, body: RulingBody): SignedRuling {
-  return signed(signer, { type: 'ruling', body });
+  return signEntry(signer, { type: 'ruling', body });
 }
 
 /** True if the entry's signature is valid. It does not check that the writer is entitled to write the entry. */

@@ -1,12 +1,12 @@
 /** Validates the shape and limits of the entries about members, authorities, pools and disputes. */
 import { isCanonicalAddress, isCanonicalPrefix } from '../pool/table.ts';
-import { propertiesProblem, wholePoolProblem } from './propertiesShape.ts';
+import { poolDefinitionProblem, propertiesProblem } from './propertiesShape.ts';
 import {
-  hasExactly,
+  hasExactKeys,
   idShape,
   isCount,
-  isFields,
   isListOf,
+  isRecord,
   matches,
   memberShape,
   networkShape,
@@ -16,14 +16,14 @@ import {
 /** Maximum number of authorities, in the genesis and in later votes. */
 export const maxAuthorities: number = 16;
 /** The most records that one dispute resolution upholds. They fit into one entry together with the yielding members. */
-export const maxUpheld = 256;
-export const maxYielding = 128;
+export const maxUpheldRecords = 256;
+export const maxYieldingMembers = 128;
 /** Maximum number of host addresses in an admission. */
-const maxSeen = 16;
+const maxNodeAddresses = 16;
 const saltShape = /^[0-9a-f]{32}$/;
 const roles: readonly unknown[] = ['member', 'sponsor', 'operator'];
 
-const keysOf: Readonly<Record<string, readonly string[]>> = {
+const keysByType: Readonly<Record<string, readonly string[]>> = {
   admission: ['network', 'member', 'sequence', 'role', 'salt'],
   revocation: ['network', 'member', 'sequence'],
   authorities: ['network', 'sequence', 'authorities'],
@@ -34,26 +34,27 @@ const keysOf: Readonly<Record<string, readonly string[]>> = {
 
 /** Validates the body of an entry about members, authorities, pools or disputes. Returns the problem, if any. */
 export function membershipProblem(type: unknown, body: unknown): Problem {
-  const keys = typeof type === 'string' && Object.hasOwn(keysOf, type) ? keysOf[type] : undefined;
+  const keys =
+    typeof type === 'string' && Object.hasOwn(keysByType, type) ? keysByType[type] : undefined;
   if (keys === undefined) return 'the entry is of no known type';
-  const withAddresses = type === 'admission' && isFields(body) && 'nodeAddresses' in body;
-  const isGrowth = type === 'addition' && isFields(body) && 'grows' in body;
-  if (!isFields(body) || !hasExactly(body, keys, withAddresses || isGrowth ? 1 : 0)) {
+  const hasAddresses = type === 'admission' && isRecord(body) && 'nodeAddresses' in body;
+  const isGrowth = type === 'addition' && isRecord(body) && 'grows' in body;
+  if (!isRecord(body) || !hasExactKeys(body, keys, hasAddresses || isGrowth ? 1 : 0)) {
     return `the body of an entry of type ${type} has missing or unknown fields`;
   }
   if (!matches(body.network, networkShape)) return 'the network is not a network id';
   if (!isCount(body.sequence)) return 'the sequence is not a whole number from 1 to 2^48';
   if (type === 'authorities') return authoritiesProblem(body.authorities);
   if (isGrowth && !isCanonicalPrefix(body.grows)) return 'the former prefix is not canonical';
-  if (type === 'addition') return wholePoolProblem(body.pool);
+  if (type === 'addition') return poolDefinitionProblem(body.pool);
   if (type === 'properties') return propertiesProblem(body.pool, body.properties);
   if (type === 'ruling') return resolutionProblem(body.stands, body.yields);
   if (!matches(body.member, memberShape)) return 'the member is not a member id';
   if (type === 'revocation') return undefined;
   if (!roles.includes(body.role)) return 'the role is none of member, sponsor and operator';
   if (!matches(body.salt, saltShape)) return 'the salt does not have 32 hex digits';
-  if (withAddresses && !isListOf(body.nodeAddresses, maxSeen, isCanonicalAddress)) {
-    return `the node addresses are not a list of at most ${maxSeen} canonical addresses`;
+  if (hasAddresses && !isListOf(body.nodeAddresses, maxNodeAddresses, isCanonicalAddress)) {
+    return `the node addresses are not a list of at most ${maxNodeAddresses} canonical addresses`;
   }
   return undefined;
 }
@@ -66,13 +67,15 @@ function authoritiesProblem(authorities: unknown): Problem {
   return isSorted(authorities) ? undefined : 'the authorities are not sorted or repeat';
 }
 
-function resolutionProblem(stands: unknown, yields: unknown): Problem {
-  const isRecords = isListOf(stands, maxUpheld, (id) => idShape.test(id)) && stands.length > 0;
-  if (!isRecords) return `a dispute resolution must uphold 1 to ${maxUpheld} valid records`;
-  if (!isListOf(yields, maxYielding, (member) => memberShape.test(member))) {
-    return `the yielding members are not a list of at most ${maxYielding} members`;
+function resolutionProblem(upheld: unknown, yieldingMembers: unknown): Problem {
+  const hasValidRecords =
+    isListOf(upheld, maxUpheldRecords, (id) => idShape.test(id)) && upheld.length > 0;
+  if (!hasValidRecords)
+    return `a dispute resolution must uphold 1 to ${maxUpheldRecords} valid records`;
+  if (!isListOf(yieldingMembers, maxYieldingMembers, (member) => memberShape.test(member))) {
+    return `the yielding members are not a list of at most ${maxYieldingMembers} members`;
   }
-  return isSorted(stands) && isSorted(yields)
+  return isSorted(upheld) && isSorted(yieldingMembers)
     ? undefined
     : 'a dispute resolution is not sorted or has duplicates';
 }

@@ -4,7 +4,7 @@ import type { MemberId, NetworkId, Signer } from '../crypto/types.ts';
 import type { Order, OrderTrust } from './order.ts';
 
 /** The most members in each list of a drain order, so that it fits into a message. */
-export const maxDrained = 4096;
+export const maxDrainMembers = 4096;
 
 /** The members that a drain order names. This type is not a stable API. */
 export interface DrainLists {
@@ -26,11 +26,11 @@ export function withCordons(
   cordoned: readonly MemberId[],
 ): readonly MemberId[] {
   const all = new Set([...draining, ...cordoned]);
-  return [...all, ...new Set(cordoned)].slice(0, maxDrained).sort();
+  return [...all, ...new Set(cordoned)].slice(0, maxDrainMembers).sort();
 }
 
 /** The draining members that are merely cordoned, so that their machines may well stay. */
-export function cordonedIn({ draining }: DrainLists): readonly MemberId[] {
+export function cordonedMembers({ draining }: DrainLists): readonly MemberId[] {
   return draining.filter((member, at) => member === draining[at - 1]);
 }
 
@@ -46,7 +46,7 @@ export function signDrainOrder(network: NetworkId, signer: Signer, body: Body): 
 }
 
 /** True if a current operator or authority signed this drain order. */
-export function isDrainOrdered(
+export function isValidDrainOrder(
   network: NetworkId,
   { admissions, verify }: OrderTrust,
   order: DrainOrder,

@@ -34,28 +34,38 @@ export function decodeEntry(bytes: unknown): Result<SignedEntry, Refusal<'malfor
       `an entry of ${bytes.length} bytes is over the limit of ${maxEntryBytes}`,
     );
   }
-  let plain: unknown;
+  let decoded: unknown;
   try {
-    plain = decode(bytes, strictCbor);
+    decoded = decode(bytes, strictCbor);
   } catch (error) {
     return refuse('malformed-entry', `an entry is not CBOR: ${(error as Error).message}`);
   }
-  const entry = checkEntry(plain);
-  if (entry.ok) for (const fields of [entry.value, entry.value.body]) shrink(fields);
+  const entry = checkEntry(decoded);
+  if (entry.ok) for (const fields of [entry.value, entry.value.body]) compactFields(fields);
   return entry;
 }
 
-/** The fields whose strings `shrink` interns, because many entries have the same values. */
-const names = new Set(['writer', 'network', 'member', 'owner', 'store', 'pool', 'kind', 'role']);
+/** The fields whose strings `compactFields` interns, because many entries have the same values. */
+const internedFields = new Set([
+  'writer',
+  'network',
+  'member',
+  'owner',
+  'store',
+  'pool',
+  'kind',
+  'role',
+]);
 
 /**
  * Reduces the memory of long-lived decoded fields, without changing their values. It interns common strings, and copies
  * arrays, because V8 leaves 16 spare slots in one that has grown.
  */
-function shrink(decoded: object): void {
+function compactFields(decoded: object): void {
   const fields = decoded as Record<string, unknown>;
   for (const [name, value] of Object.entries(fields)) {
     if (Array.isArray(value)) fields[name] = value.slice();
-    else if (typeof value === 'string' && names.has(name)) fields[name] = internString(value);
+    else if (typeof value === 'string' && internedFields.has(name))
+      fields[name] = internString(value);
   }
 }

@@ -7,11 +7,11 @@ import { membershipProblem } from './clusterShape.ts';
 import { isHostPrefixes, maxHostAddresses, maxHostPrefixes } from './hostPrefixes.ts';
 import { poolShape } from './propertiesShape.ts';
 import {
-  hasExactly,
+  hasExactKeys,
   idShape,
   isCount,
-  isFields,
   isListOf,
+  isRecord,
   matches,
   memberShape,
   networkShape,
@@ -71,9 +71,9 @@ export function checkEntry(value: unknown): Result<SignedEntry, Refusal<'malform
 }
 
 function entryProblem(value: unknown): Problem {
-  if (!isFields(value)) return 'an entry is not a map';
-  const withCertificate = value.type === 'ownership' && Object.hasOwn(value, 'certificate');
-  if (!hasExactly(value, entryKeys, withCertificate ? 1 : 0)) {
+  if (!isRecord(value)) return 'an entry is not a map';
+  const hasCertificate = value.type === 'ownership' && Object.hasOwn(value, 'certificate');
+  if (!hasExactKeys(value, entryKeys, hasCertificate ? 1 : 0)) {
     return 'an entry has missing or unknown fields';
   }
   if (!matches(value.writer, memberShape)) return 'the writer is not a member id';
@@ -85,13 +85,13 @@ function entryProblem(value: unknown): Problem {
   if (value.type !== 'ownership') return membershipProblem(value.type, value.body);
   return (
     recordProblem(value.body) ??
-    (withCertificate ? certificateProblem(value.certificate) : undefined)
+    (hasCertificate ? certificateProblem(value.certificate) : undefined)
   );
 }
 
 function recordProblem(body: unknown): Problem {
-  const adds = isFields(body) && body.kind === 'pool';
-  if (!isFields(body) || !hasExactly(body, adds ? [...recordKeys, 'adds'] : recordKeys, 0)) {
+  const addsPool = isRecord(body) && body.kind === 'pool';
+  if (!isRecord(body) || !hasExactKeys(body, addsPool ? [...recordKeys, 'adds'] : recordKeys, 0)) {
     return 'the body of a record has missing or unknown fields';
   }
   if (!matches(body.network, networkShape)) return 'the network is not a network id';
@@ -102,7 +102,8 @@ function recordProblem(body: unknown): Problem {
   if (typeof body.kind !== 'string' || !Object.hasOwn(kinds, body.kind)) {
     return 'the record is of no known kind';
   }
-  if (adds && !matches(body.adds, idShape)) return 'the pool that it adds is not named by an id';
+  if (addsPool && !matches(body.adds, idShape))
+    return 'the pool that it adds is not named by an id';
   return predecessorsProblem(body.predecessors, kinds[body.kind as RecordKind].root);
 }
 
@@ -129,7 +130,7 @@ function certificateProblem(certificate: unknown): Problem {
 }
 
 function registerProblem(body: unknown): Problem {
-  if (!isFields(body) || !hasExactly(body, registerKeys, 0)) {
+  if (!isRecord(body) || !hasExactKeys(body, registerKeys, 0)) {
     return 'the body of a proof about a register has missing or unknown fields';
   }
   if (!matches(body.network, networkShape)) return 'the network is not a network id';
@@ -138,11 +139,11 @@ function registerProblem(body: unknown): Problem {
 }
 
 function memberProblem(body: unknown, writer: string): Problem {
-  const withPools = isFields(body) && Object.hasOwn(body, 'inPools');
-  const withDurable = isFields(body) && Object.hasOwn(body, 'durable');
-  const withKey = isFields(body) && Object.hasOwn(body, 'tunnelKey');
-  const optional = Number(withPools) + Number(withDurable) + Number(withKey);
-  if (!isFields(body) || !hasExactly(body, memberKeys, optional)) {
+  const hasPools = isRecord(body) && Object.hasOwn(body, 'inPools');
+  const hasDurable = isRecord(body) && Object.hasOwn(body, 'durable');
+  const hasTunnelKey = isRecord(body) && Object.hasOwn(body, 'tunnelKey');
+  const optionalCount = Number(hasPools) + Number(hasDurable) + Number(hasTunnelKey);
+  if (!isRecord(body) || !hasExactKeys(body, memberKeys, optionalCount)) {
     return 'the body of an announcement has missing or unknown fields';
   }
   if (!matches(body.network, networkShape)) return 'the network is not a network id';
@@ -157,18 +158,18 @@ function memberProblem(body: unknown, writer: string): Problem {
   if (!isListOf(body.dial, maxAnnounced, (text) => dialShape.test(text))) {
     return `the addresses to dial are not a list of at most ${maxAnnounced} multiaddrs`;
   }
-  if (withPools && !isHostPrefixes(body.inPools)) {
+  if (hasPools && !isHostPrefixes(body.inPools)) {
     return `the addresses in pools are not at most ${maxHostPrefixes} prefixes, merged and sorted, of at most ${maxHostAddresses} addresses`;
   }
-  if (withKey && !matches(body.tunnelKey, tunnelKeyShape))
+  if (hasTunnelKey && !matches(body.tunnelKey, tunnelKeyShape))
     return 'the tunnel key of a member is not 32 bytes in base64';
-  return withDurable ? durableProblem(body.durable) : undefined;
+  return hasDurable ? durableProblem(body.durable) : undefined;
 }
 
 function durableProblem(durable: unknown): Problem {
   const isValid =
-    isFields(durable) &&
-    hasExactly(durable, ['count', 'serial'], Number(durable.isInheritable === true)) &&
+    isRecord(durable) &&
+    hasExactKeys(durable, ['count', 'serial'], Number(durable.isInheritable === true)) &&
     (durable.count === 0 || isCount(durable.count)) &&
     isCount(durable.serial);
   return isValid ? undefined : 'the durable addresses of a member are not a count and a serial';

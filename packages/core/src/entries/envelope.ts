@@ -28,15 +28,15 @@ export const bytesField: z.ZodType<Uint8Array> = z.custom<Uint8Array>(
 
 /**
  * Wraps `fields` in a signed register proof. Its `owner` names the kind of statement instead of a member. The inner
- * signature covers the bytes `signed`.
+ * signature covers the bytes `signingBytes`.
  */
 export function signEnvelope(
   signer: Signer,
   { network, owner }: { readonly network: NetworkId; readonly owner: string },
   fields: readonly unknown[],
-  signed: Uint8Array,
+  signingBytes: Uint8Array,
 ): SignedRegister {
-  const certificate = encode([signer.member, ...fields, signer.sign(signed)]);
+  const certificate = encode([signer.member, ...fields, signer.sign(signingBytes)]);
   return signRegister(signer, { network, owner, certificate });
 }
 

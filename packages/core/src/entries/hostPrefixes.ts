@@ -24,8 +24,12 @@ export const maxHostAddresses = 256;
 
 /** Merges host addresses into sorted prefixes for an announcement. Beyond the limits, larger prefixes are preferred. */
 export function hostPrefixes(addresses: readonly Address[]): readonly Cidr[] {
-  const single = addresses.map(({ family, value }) => ({ family, value, length: bitsOf(family) }));
-  const bySize = mergePrefixes(single).toSorted((a, b) => sizeNumber(b) - sizeNumber(a));
+  const singleAddresses = addresses.map(({ family, value }) => ({
+    family,
+    value,
+    length: bitsOf(family),
+  }));
+  const bySize = mergePrefixes(singleAddresses).toSorted((a, b) => sizeNumber(b) - sizeNumber(a));
   return noMoreThan(bySize, maxHostAddresses)
     .slice(0, maxHostPrefixes)
     .toSorted(comparePrefix)

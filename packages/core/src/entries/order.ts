@@ -9,7 +9,7 @@ import { encode } from 'cborg';
 import { concat, utf8 } from '../crypto/bytes.ts';
 import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
 
-const orderTag = utf8('hedgerow/forget-order/1\n');
+const forgetTag = utf8('hedgerow/forget-order/1\n');
 const leaveTag = utf8('hedgerow/leave-order/1\n');
 const forceForgetTag = utf8('hedgerow/give-up-order/1\n');
 
@@ -35,7 +35,7 @@ export interface OrderTrust {
 
 /** Signs the order to forget `owner`. Guardians accept it only from an authority or an operator. */
 export function signOrder(network: NetworkId, signer: Signer, owner: MemberId): Order {
-  return { by: signer.member, signature: signer.sign(orderBytes(orderTag, network, owner)) };
+  return { by: signer.member, signature: signer.sign(orderBytes(forgetTag, network, owner)) };
 }
 
 /** True if a current authority or operator signed this order to forget `owner`. */
@@ -46,7 +46,7 @@ export function isOrdered(
   order: Order | undefined,
 ): boolean {
   if (order === undefined || !admissions.mayOrder(order.by)) return false;
-  return verify(order.by, orderBytes(orderTag, network, owner), order.signature);
+  return verify(order.by, orderBytes(forgetTag, network, owner), order.signature);
 }
 
 /** Signs the order for `member` to leave. It needs no expiry, because a member that has left never returns. */

@@ -2,7 +2,7 @@
 
 import { isWhole } from '../pool/bounds.ts';
 import { isCanonicalPrefix, poolProperties } from '../pool/table.ts';
-import { isFields, matches, type Problem } from './shapeFields.ts';
+import { isRecord, matches, type Problem } from './shapeFields.ts';
 
 /** A valid pool name. It must match the rule in `checkPools`. */
 export const poolShape: RegExp = /^[a-z0-9-]{1,63}$/;
@@ -10,7 +10,7 @@ export const poolShape: RegExp = /^[a-z0-9-]{1,63}$/;
 /** Validates the pool name and the properties in an entry's body. Returns the problem, if any. */
 export function propertiesProblem(pool: unknown, properties: unknown): Problem {
   if (!matches(pool, poolShape)) return 'the pool is not the name of a pool';
-  if (!isFields(properties)) return 'the properties are not a map';
+  if (!isRecord(properties)) return 'the properties are not a map';
   const entries = Object.entries(properties);
   if (entries.length === 0) return 'it names no property';
   for (const [name, value] of entries) {
@@ -27,8 +27,8 @@ export function propertiesProblem(pool: unknown, properties: unknown): Problem {
  * Validates the shape of a complete pool definition, and returns the problem, if any. `checkPool` checks whether its
  * values are consistent.
  */
-export function wholePoolProblem(pool: unknown): Problem {
-  if (!isFields(pool)) return 'the pool is not a map';
+export function poolDefinitionProblem(pool: unknown): Problem {
+  if (!isRecord(pool)) return 'the pool is not a map';
   const { name, prefix, blockLength, subnet, durable, ownsExcluded, ...properties } = pool;
   if (!isCanonicalPrefix(prefix)) return 'the prefix of the pool is not a canonical CIDR prefix';
   if (!isWhole(blockLength, 1, 128)) return 'the block length of the pool is out of bounds';
@@ -37,6 +37,6 @@ export function wholePoolProblem(pool: unknown): Problem {
   if (Object.hasOwn(pool, 'ownsExcluded') && ownsExcluded !== true)
     return 'ownsExcluded is not true';
   if (Object.values(properties).includes(null)) return 'a property of the pool has no value';
-  const isBare = Object.keys(properties).length === 0;
-  return propertiesProblem(name, isBare ? { routes: 'none' } : properties);
+  const hasNoProperties = Object.keys(properties).length === 0;
+  return propertiesProblem(name, hasNoProperties ? { routes: 'none' } : properties);
 }

@@ -13,12 +13,16 @@ export const networkShape: RegExp = /^sha256:[0-9a-f]{64}$/;
 export const idShape: RegExp = /^[0-9a-f]{64}$/;
 export const memberShape: RegExp = /^[A-Za-z0-9._-]{1,128}$/;
 
-export function isFields(value: unknown): value is Fields {
+export function isRecord(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-export function hasExactly(fields: Fields, keys: readonly string[], optional: number): boolean {
-  if (Object.keys(fields).length !== keys.length + optional) return false;
+export function hasExactKeys(
+  fields: Fields,
+  keys: readonly string[],
+  optionalCount: number,
+): boolean {
+  if (Object.keys(fields).length !== keys.length + optionalCount) return false;
   return keys.every((key) => Object.hasOwn(fields, key));
 }
 
@@ -33,8 +37,8 @@ export function isCount(value: unknown): boolean {
 export function isListOf(
   value: unknown,
   maxLength: number,
-  each: (text: string) => boolean,
+  isValidItem: (text: string) => boolean,
 ): value is readonly string[] {
   if (!Array.isArray(value) || value.length > maxLength) return false;
-  return value.every((item: unknown) => typeof item === 'string' && each(item));
+  return value.every((item: unknown) => typeof item === 'string' && isValidItem(item));
 }

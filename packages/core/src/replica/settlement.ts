@@ -10,7 +10,7 @@
  */
 import { mergePrefixes, overlaps, type Prefix, prefixOf } from '../address/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
-import { maxUpheld, maxYielding } from '../entries/clusterShape.ts';
+import { maxUpheldRecords, maxYieldingMembers } from '../entries/clusterShape.ts';
 import type { RecordId, RulingBody } from '../entries/types.ts';
 import { needsCertificate } from '../ownership/lineage.ts';
 import type { Contender } from '../ownership/types.ts';
@@ -118,7 +118,7 @@ function buildResolutions(
   }
   const groups = new Map<string, { readonly yields: readonly MemberId[]; stands: RecordId[] }>();
   for (const each of named) {
-    const yields = others.in(each).slice(0, maxYielding).sort();
+    const yields = others.in(each).slice(0, maxYieldingMembers).sort();
     const group = groups.get(yields.join()) ?? { yields, stands: [] };
     groups.set(yields.join(), group);
     group.stands.push(each.record);
@@ -130,9 +130,9 @@ function buildResolutions(
 }
 
 function portions(stands: readonly RecordId[]): readonly (readonly RecordId[])[] {
-  const count = Math.ceil(stands.length / maxUpheld);
+  const count = Math.ceil(stands.length / maxUpheldRecords);
   return Array.from({ length: count }, (_, at) =>
-    stands.slice(at * maxUpheld, (at + 1) * maxUpheld),
+    stands.slice(at * maxUpheldRecords, (at + 1) * maxUpheldRecords),
   );
 }
 

@@ -1,11 +1,11 @@
 /** Operations that order drains, and report their progress. */
 import { ok } from '@hedgerow/core';
-import { maxDrained } from '@hedgerow/core/internal/drains';
+import { maxDrainMembers } from '@hedgerow/core/internal/drains';
 import * as z from 'zod';
 import type { DrainReport, DrainRequest } from '../contract/drains.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
-const members = z.array(z.string().min(1).max(64)).max(maxDrained);
+const members = z.array(z.string().min(1).max(64)).max(maxDrainMembers);
 
 /** The routes for drains. */
 export interface DrainRoutes {

@@ -3,7 +3,7 @@
  * that stay. It checks at once after a change, and then less and less often.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import { cordonedIn } from '../../entries/drainOrder.ts';
+import { cordonedMembers } from '../../entries/drainOrder.ts';
 import {
   currentMembers,
   hasDrains,
@@ -32,7 +32,7 @@ export function applyDrains(turn: Turn): void {
   const deleted = new Set(order.deleted.filter(isEffective));
   const listed = new Set([...order.draining.filter(isEffective), ...deleted]);
   const cordoned = new Set(
-    cordonedIn(order).filter((each) => isEffective(each) && !deleted.has(each)),
+    cordonedMembers(order).filter((each) => isEffective(each) && !deleted.has(each)),
   );
   const staying = living.size - listed.size;
   if (

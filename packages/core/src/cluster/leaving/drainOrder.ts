@@ -7,7 +7,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import {
   type DrainOrder,
-  isDrainOrdered,
+  isValidDrainOrder,
   signDrainOrder,
   withCordons,
 } from '../../entries/drainOrder.ts';
@@ -57,7 +57,7 @@ export function onDrains(turn: Turn, from: MemberId, message: DrainsMessage): vo
   if (current === undefined || isNewer(order, current)) {
     const { admissions } = env.replica;
     if (!admissions.mayOrder(order.by)) slice.unverifiedDrains = { from, message };
-    if (isDrainOrdered(state.network, { admissions, verify: env.verify }, order))
+    if (isValidDrainOrder(state.network, { admissions, verify: env.verify }, order))
       adoptOrder(turn, order, Math.min(leftMs, orderLifetimeMs));
   } else if (isNewer(current, order)) sendOrder(turn, from);
   slice.drains?.cooldownAwarePeers.add(from);

@@ -1,7 +1,7 @@
 /** The operations that order drains, and report their progress. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { maxDrained } from '@hedgerow/core/internal/drains';
+import { maxDrainMembers } from '@hedgerow/core/internal/drains';
 import type { DrainMethods, DrainReport, DrainRequest } from '../../contract/drains.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { drainReport } from '../status/drains.ts';
@@ -19,7 +19,9 @@ export function drainMethods({ parts, guard }: Binding): DrainMethods {
 
 function isIdList(list: unknown): boolean {
   return (
-    Array.isArray(list) && list.length <= maxDrained && list.every((id) => typeof id === 'string')
+    Array.isArray(list) &&
+    list.length <= maxDrainMembers &&
+    list.every((id) => typeof id === 'string')
   );
 }
 
@@ -30,7 +32,7 @@ function orderDrains(
   if (![draining, cordoned, deleted].every(isIdList))
     return refuse(
       'bad-option',
-      `\`draining\`, \`cordoned\` and \`deleted\` must be lists of at most ${maxDrained} member ids.`,
+      `\`draining\`, \`cordoned\` and \`deleted\` must be lists of at most ${maxDrainMembers} member ids.`,
     );
   const { env, shell } = parts;
   const { admissions, registers } = env.replica;
