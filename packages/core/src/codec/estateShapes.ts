@@ -2,9 +2,9 @@
 // hash does not change in transit.
 import * as z from 'zod';
 import type { Order } from '../entries/order.ts';
-import type { Change, Numbered } from '../estate/changes.ts';
+import type { Change, NumberedGrant } from '../estate/changes.ts';
 import type {
-  Bound,
+  DurableFields,
   Estate,
   Guardian,
   GuardianSet,
@@ -39,7 +39,7 @@ const target: z.ZodType<HandoverTarget> = z.strictObject({ member, id: nonce });
 export const promisedTo: z.ZodExactOptional<z.ZodType<HandoverTarget>> = z.exactOptional(target);
 
 /** The durable addresses of a block. */
-export const durableFields: Record<keyof Bound, z.ZodExactOptional<z.ZodString>> = {
+export const durableFields: Record<keyof DurableFields, z.ZodExactOptional<z.ZodString>> = {
   durableKeys: z.exactOptional(
     z.string().regex(/^(?:[0-9a-v]{12}(?:-\d{1,5})?:[0-9a-f]{1,32}(?: (?!$)|$))+$/),
   ),
@@ -89,7 +89,10 @@ export const estate: z.ZodType<Estate> = z.strictObject({
 /** An operator's signed order to forget a member. */
 export const order: z.ZodType<Order> = z.strictObject({ by: member, signature });
 
-const onwardGrant: z.ZodType<Numbered & Stamped> = z.strictObject({ ...grantFields, generation });
+const onwardGrant: z.ZodType<NumberedGrant & Stamped> = z.strictObject({
+  ...grantFields,
+  generation,
+});
 const heirFields = { to: member, counter, records: z.array(record), generation };
 const blockFields = { pool, block: prefix };
 

@@ -12,8 +12,8 @@ import { recordId } from '../entries/names.ts';
 import type { SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import type { Census, Changed } from './changes.ts';
-import { counted } from './floor.ts';
-import { withRecord } from './taking.ts';
+import { countersAfterAccept } from './floor.ts';
+import { acceptRecord } from './taking.ts';
 import type { Estate } from './types.ts';
 
 /** True if this estate refuses all grants to and from `member`, because it was force-forgotten. */
@@ -29,7 +29,7 @@ export function applyBar(estate: Estate, { member }: Census & { kind: 'shut' }):
     .filter(({ to }) => to === member)
     .map(({ record }) => record);
   return ok({
-    ...toPublish(estate, grantedRecords),
+    ...withUnpublished(estate, grantedRecords),
     outbox: estate.outbox.filter(({ to }) => to !== member),
     shut: [...(estate.shut ?? []), member].sort(),
   });
@@ -48,18 +48,18 @@ export function applyInherit(
   let next = estate;
   for (const record of records) {
     if (record.body.kind !== 'reclaim') return refuse('record', 'only reclaims are inherited');
-    const taken = withRecord(next, record, rest);
-    if (!taken.ok) return taken;
-    next = taken.value;
+    const result = acceptRecord(next, record, rest);
+    if (!result.ok) return result;
+    next = result.value;
   }
   return ok({
-    ...toPublish(next, records),
-    ...counted(estate, from, last + records.length, {}),
+    ...withUnpublished(next, records),
+    ...countersAfterAccept(estate, from, last + records.length, {}),
   });
 }
 
 /** Adds records to `unpublished`, where they stay until the replicated set has them. */
-export function toPublish(estate: Estate, records: readonly SignedRecord[]): Estate {
+export function withUnpublished(estate: Estate, records: readonly SignedRecord[]): Estate {
   if (records.length === 0) return estate;
   return { ...estate, unpublished: [...(estate.unpublished ?? []), ...records] };
 }
@@ -70,7 +70,8 @@ export function applyPublished(
   { records }: Census & { kind: 'published' },
 ): Changed {
   const { unpublished = [], ...rest } = estate;
-  const left = unpublished.filter(({ body }) => !records.includes(recordId(body)));
-  if (left.length === unpublished.length) return refuse('nothing', 'none of these is waited for');
-  return ok(left.length === 0 ? rest : { ...rest, unpublished: left });
+  const remaining = unpublished.filter(({ body }) => !records.includes(recordId(body)));
+  if (remaining.length === unpublished.length)
+    return refuse('nothing', 'none of these is waited for');
+  return ok(remaining.length === 0 ? rest : { ...rest, unpublished: remaining });
 }

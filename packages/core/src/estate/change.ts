@@ -12,30 +12,30 @@ import { addedRoots } from '../entries/addition.ts';
 import { recordId } from '../entries/names.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
-import { applyBar, applyInherit, applyPublished, isShut, toPublish } from './census.ts';
+import { applyBar, applyInherit, applyPublished, isShut, withUnpublished } from './census.ts';
 import type { Change, Changed, Pooling } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
 import { applyDurable } from './durable.ts';
-import { boundOf, openIfBound, serialAfter } from './durableTransfer.ts';
-import { applyDropCounter, counted, isBelowFloor, stamp } from './floor.ts';
-import { containing, normalise, ofUse, overlapping, without, withPart } from './holdings.ts';
+import { durableFieldsOf, nextDurableSerial, openIfBound } from './durableTransfer.ts';
+import { applyDropCounter, countersAfterAccept, isBelowFloor, stamp } from './floor.ts';
+import { containing, normalise, ofUse, overlapping, splitHolding, without } from './holdings.ts';
 import { applyEarmark, earmarkOf, isSameTarget, openIfEarmarked } from './promises.ts';
 import { applyPrune, applyReclaim, applyTakeBack } from './recovery.ts';
-import { withRecord } from './taking.ts';
+import { acceptRecord } from './taking.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
 /** The estate after the change, or why the change does not apply. */
 export function applyChange(estate: Estate, change: Change): Changed {
-  if (estate.sealed && !isForSealed(change)) {
+  if (estate.sealed && !isAllowedWhenSealed(change)) {
     return refuse('sealed', `the estate of ${estate.member} was sealed by a forget: it ended`);
   }
   switch (change.kind) {
     case 'boot':
       return ok({ ...estate, bootNonce: change.bootNonce });
     case 'commit':
-      return applyUse(estate, change.pool, change.block, 'reserve', 'committed');
+      return changeUse(estate, change.pool, change.block, 'reserve', 'committed');
     case 'release':
-      return applyUse(estate, change.pool, change.block, 'committed', 'reserve');
+      return changeUse(estate, change.pool, change.block, 'committed', 'reserve');
     case 'promise':
     case 'cancelPromise':
       return applyEarmark(estate, change);
@@ -61,7 +61,7 @@ export function applyChange(estate: Estate, change: Change): Changed {
     case 'takeBack':
       return applyTakeBack(estate, change);
     case 'rested':
-      return applyUse(estate, change.pool, change.prefix, 'resting', 'reserve');
+      return changeUse(estate, change.pool, change.prefix, 'resting', 'reserve');
     case 'prune':
       return applyPrune(estate, change);
     case 'dropCounter':
@@ -75,13 +75,18 @@ export function applyChange(estate: Estate, change: Change): Changed {
   }
 }
 
-const forSealed: readonly Change['kind'][] = ['acknowledged', 'takeBack', 'prune', 'published'];
+const allowedWhenSealed: readonly Change['kind'][] = [
+  'acknowledged',
+  'takeBack',
+  'prune',
+  'published',
+];
 
-function isForSealed({ kind }: Change): boolean {
-  return forSealed.includes(kind);
+function isAllowedWhenSealed({ kind }: Change): boolean {
+  return allowedWhenSealed.includes(kind);
 }
 
-function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use): Changed {
+function changeUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use): Changed {
   const prefix = prefixOf(block);
   const holding = containing(ofUse(estate.holdings, pool, from), pool, prefix);
   if (holding === undefined) {
@@ -94,7 +99,7 @@ function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use)
   if (holding.durableKeys !== undefined && !endsHoldDown)
     return refuse('not-committed', `${block} of pool ${pool} has durable addresses`);
   const part = openIfEarmarked(estate, { ...holding, prefix: block, use: to });
-  return ok({ ...estate, holdings: withPart(estate.holdings, holding, openIfBound(part)) });
+  return ok({ ...estate, holdings: splitHolding(estate.holdings, holding, openIfBound(part)) });
 }
 
 function applyYield(estate: Estate, pool: string, prefix: Cidr): Changed {
@@ -118,7 +123,7 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
   const isDurable = change.durableKeys !== undefined;
   const isOpen = isDurable || change.promisedTo?.member === to;
   const use = change.rest ? 'resting' : isOpen ? 'committed' : 'reserve';
-  const covered = parts.every(
+  const isGrantable = parts.every(
     (part) =>
       part.use === use &&
       part.durableKeys === change.durableKeys &&
@@ -126,30 +131,34 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
       isSameTarget(part.promisedTo, change.promisedTo) &&
       record.body.predecessors.includes(part.record),
   );
-  const left = without(estate.holdings, pool, prefix);
-  if (!covered || !isWhole(parts, record.body.prefix)) {
+  const remaining = without(estate.holdings, pool, prefix);
+  if (!isGrantable || !coversPrefix(parts, record.body.prefix)) {
     return refuse('not-reserve', `${record.body.prefix} is not wholly in reserve here`);
   }
-  const carried = { ...stamp(change.generation), ...earmarkOf(change), ...boundOf(change) };
+  const grantFields = {
+    ...stamp(change.generation),
+    ...earmarkOf(change),
+    ...durableFieldsOf(change),
+  };
   return ok({
     ...estate,
-    holdings: left,
-    ...serialAfter(estate, change),
+    holdings: remaining,
+    ...nextDurableSerial(estate, change),
     out: { ...estate.out, [to]: counter },
     outbox: [
       ...estate.outbox,
-      { to, counter, record, ...carried, ...(change.rest && { rest: true }) },
+      { to, counter, record, ...grantFields, ...(change.rest && { rest: true }) },
     ],
   });
 }
 
 /** True if the disjoint holdings in `parts` cover all of `cidr`. */
-function isWhole(parts: readonly Holding[], cidr: Cidr): boolean {
+function coversPrefix(parts: readonly Holding[], cidr: Cidr): boolean {
   const prefix = prefixOf(cidr);
   let covered = 0n;
   for (const part of parts) {
-    const own = prefixOf(part.prefix);
-    covered += sizeOf(covers(own, prefix) ? prefix : own);
+    const partPrefix = prefixOf(part.prefix);
+    covered += sizeOf(covers(partPrefix, prefix) ? prefix : partPrefix);
   }
   return covered === sizeOf(prefix);
 }
@@ -166,16 +175,16 @@ function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Chang
   if (counter !== last + 1) {
     return refuse('counter', `grant ${counter} from ${from} does not follow ${last}`);
   }
-  const taken = withRecord(estate, record, change.rest, {
+  const result = acceptRecord(estate, record, change.rest, {
     ...earmarkOf(change),
-    ...boundOf(change),
+    ...durableFieldsOf(change),
   });
-  if (!taken.ok) return taken;
-  const next = { ...taken.value, ...counted(estate, from, counter, change) };
+  if (!result.ok) return result;
+  const next = { ...result.value, ...countersAfterAccept(estate, from, counter, change) };
   // Keep a reclaim record and its certificate in the estate until they are published. After a crash, the guardians that
   // voted for the reclaim may no longer be available to certify it again.
-  const isProven = record.body.kind === 'reclaim' && record.certificate !== undefined;
-  return ok(isProven ? toPublish(next, [record]) : next);
+  const isCertified = record.body.kind === 'reclaim' && record.certificate !== undefined;
+  return ok(isCertified ? withUnpublished(next, [record]) : next);
 }
 
 function applyAcknowledged(estate: Estate, change: Change & { kind: 'acknowledged' }): Changed {
@@ -199,16 +208,26 @@ function applyAddPool(estate: Estate, { record }: Pooling): Changed {
   const keystoneHolding = estate.holdings.find(
     (each) => each.pool === pool && each.prefix === prefix,
   );
-  const follows =
+  const isSuccessor =
     version === (keystoneHolding?.version ?? 0) + 1 &&
     body.predecessors.join() === keystoneHolding?.record;
   const roots = addedRoots(record).map(holdingOf);
-  if (keystoneHolding === undefined || !follows || owner !== estate.member || roots.length === 0) {
+  if (
+    keystoneHolding === undefined ||
+    !isSuccessor ||
+    owner !== estate.member ||
+    roots.length === 0
+  ) {
     return refuse('record', `the record does not add a pool on the word of who owns ${prefix}`);
   }
-  const clash = estate.holdings.find((each) => roots.some((root) => meet(each, root)));
-  if (clash !== undefined) {
-    return refuse('overlap', `the pool overlaps ${clash.prefix} of pool ${clash.pool}`);
+  const overlappingHolding = estate.holdings.find((each) =>
+    roots.some((root) => holdingsOverlap(each, root)),
+  );
+  if (overlappingHolding !== undefined) {
+    return refuse(
+      'overlap',
+      `the pool overlaps ${overlappingHolding.prefix} of pool ${overlappingHolding.pool}`,
+    );
   }
   const others = estate.holdings.filter((each) => each !== keystoneHolding);
   const holdings = normalise([
@@ -216,7 +235,7 @@ function applyAddPool(estate: Estate, { record }: Pooling): Changed {
     { ...keystoneHolding, version, record: recordId(body) },
     ...roots,
   ]);
-  return ok({ ...toPublish(estate, [record]), holdings });
+  return ok({ ...withUnpublished(estate, [record]), holdings });
 }
 
 function holdingOf(body: RecordBody): Holding {
@@ -224,6 +243,6 @@ function holdingOf(body: RecordBody): Holding {
   return { pool, prefix, version, record: recordId(body), use: 'reserve' };
 }
 
-function meet(one: Holding, other: Holding): boolean {
+function holdingsOverlap(one: Holding, other: Holding): boolean {
   return overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
 }

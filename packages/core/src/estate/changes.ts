@@ -114,7 +114,7 @@ export type ChangeRefusal = Refusal<
 export type Changed = Result<Estate, ChangeRefusal>;
 
 /** A grant's record, with its recipient and its sequence number among the grants to that recipient. */
-export interface Numbered {
+export interface NumberedGrant {
   readonly to: MemberId;
   readonly counter: number;
   readonly record: SignedRecord;
@@ -154,7 +154,7 @@ export type Recovery =
    * Takes back a grant whose recipient was sealed without accepting it. If this estate is sealed too, `onward` passes
    * the space to an heir.
    */
-  | ({ readonly kind: 'takeBack'; readonly onward?: Numbered & Stamped } & Numbered)
+  | ({ readonly kind: 'takeBack'; readonly onward?: NumberedGrant & Stamped } & NumberedGrant)
   /** Ends a prefix's hold-down, which makes it reserve unless it is earmarked or has durable addresses. */
   | { readonly kind: 'rested'; readonly pool: string; readonly prefix: Cidr }
   /** Drops the counter of grants from a member. The floor keeps its old grants from being accepted again. */

@@ -12,7 +12,7 @@ import { maxPredecessors } from '../entries/entryShape.ts';
 import { recordId } from '../entries/names.ts';
 import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
-import { toPublish } from './census.ts';
+import { withUnpublished } from './census.ts';
 import type { Changed, Coalescing } from './changes.ts';
 import { groupBy, mergedPrefixes, normalise, overlapping } from './holdings.ts';
 import { grantBody } from './pick.ts';
@@ -31,24 +31,24 @@ const maxUncoalescedPieces = 2;
 export function coalesceBodies(estate: Estate, network: NetworkId): readonly RecordBody[] {
   const usable = estate.holdings.filter(({ use }) => use !== 'resting');
   return [...groupBy(usable, ({ pool }) => pool)].flatMap(([pool, holdings]) =>
-    [...byAggregate(holdings)]
-      .flatMap(([prefix, parts]) => fragmented(prefix, parts))
+    [...groupByAggregate(holdings)]
+      .flatMap(([prefix, parts]) => findFragmented(prefix, parts))
       .map(([prefix, parts]): RecordBody => {
-        const whole = { ...estate, holdings: parts };
-        const body = grantBody(whole, network, pool, formatPrefix(prefix), estate.member);
+        const subEstate = { ...estate, holdings: parts };
+        const body = grantBody(subEstate, network, pool, formatPrefix(prefix), estate.member);
         return { ...body, kind: 'coalesce' };
       }),
   );
 }
 
 /** A prefix, and the holdings that fill it. */
-type Filled = readonly [Prefix, readonly Holding[]];
+type FilledPrefix = readonly [Prefix, readonly Holding[]];
 
 /**
  * Yields the largest prefixes that the holdings of one pool fill, each with its holdings. Prefixes and holdings are
  * both in address order, so one pass suffices.
  */
-function* byAggregate(holdings: readonly Holding[]): Generator<Filled, void> {
+function* groupByAggregate(holdings: readonly Holding[]): Generator<FilledPrefix, void> {
   let end = 0;
   for (const prefix of mergedPrefixes(holdings)) {
     const start = end;
@@ -61,12 +61,12 @@ function* byAggregate(holdings: readonly Holding[]): Generator<Filled, void> {
  * Returns the largest parts of a prefix that are worth coalescing, and whose records are few enough to be the
  * predecessors of one new record.
  */
-function fragmented(prefix: Prefix, parts: readonly Holding[]): readonly Filled[] {
+function findFragmented(prefix: Prefix, parts: readonly Holding[]): readonly FilledPrefix[] {
   if (parts.length <= maxUncoalescedPieces) return [];
   const byRecord = groupBy(parts, ({ record }) => record);
   if (byRecord.size > maxPredecessors) {
-    const within = (half: Prefix): Holding[] => parts.filter((part) => isInside(part, half));
-    return (halves(prefix) ?? []).flatMap((half) => fragmented(half, within(half)));
+    const partsWithin = (half: Prefix): Holding[] => parts.filter((part) => isInside(part, half));
+    return (halves(prefix) ?? []).flatMap((half) => findFragmented(half, partsWithin(half)));
   }
   const pieces = byRecord.size === 1 ? 1 : [...byRecord.values()].flatMap(mergedPrefixes).length;
   return pieces > maxUncoalescedPieces ? [[prefix, parts]] : [];
@@ -90,9 +90,9 @@ export function applyCoalesce(estate: Estate, { record }: Coalescing): Changed {
   const holdings = estate.holdings.map((each) =>
     replaced.has(each) ? { ...each, version, record: id } : each,
   );
-  return ok({ ...toPublish(estate, [record]), holdings: normalise(holdings) });
+  return ok({ ...withUnpublished(estate, [record]), holdings: normalise(holdings) });
 }
 
-function isInside({ prefix }: Holding, around: Prefix): boolean {
-  return covers(around, prefixOf(prefix));
+function isInside({ prefix }: Holding, outer: Prefix): boolean {
+  return covers(outer, prefixOf(prefix));
 }

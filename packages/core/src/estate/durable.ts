@@ -10,7 +10,7 @@ import { sha256Hex, utf8 } from '../crypto/bytes.ts';
 import { getOrCompute } from '../memoized.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import type { Changed, ChangeRefusal, DurableBinding, DurableChange } from './changes.ts';
-import type { Bound, Estate, Holding } from './types.ts';
+import type { DurableFields, Estate, Holding } from './types.ts';
 
 /** The most durable addresses of one member. */
 export const maxDurable = 16_384;
@@ -33,7 +33,7 @@ export function escapeName(name: string): string {
 }
 
 /** Returns the `key:offset` entries of one block. */
-function entriesOf({ durableKeys }: Bound): readonly string[] {
+function bindingEntries({ durableKeys }: DurableFields): readonly string[] {
   return durableKeys?.split(' ') ?? [];
 }
 
@@ -41,31 +41,32 @@ function entriesOf({ durableKeys }: Bound): readonly string[] {
 export function bindingsOf(
   holding: Pick<Holding, 'pool' | 'prefix' | 'durableKeys'>,
 ): readonly DurableBinding[] {
-  return entriesOf(holding).map((entry) => {
+  return bindingEntries(holding).map((entry) => {
     const [key = '', offset = ''] = entry.split(':');
     return { pool: holding.pool, block: holding.prefix, key, offset };
   });
 }
 
 /** Returns a block's names in the order of `bindingsOf`. An unknown name is empty or missing. */
-export function namesOf({ durableNames }: Bound): readonly string[] {
+export function namesOf({ durableNames }: DurableFields): readonly string[] {
   const names = durableNames?.split(' ') ?? [];
   return names.map((name) => name.replace(/%25|%20|%EF%BB%BF/g, decodeURIComponent));
 }
 
-const counts = new WeakMap<Bound, number>();
-const weights = new WeakMap<Bound, number>();
+const bindingCounts = new WeakMap<DurableFields, number>();
+const byteSizes = new WeakMap<DurableFields, number>();
 
 /** How many durable addresses these holdings or transfers have. */
-export function countIn(blocks: readonly Bound[]): number {
+export function countBindings(blocks: readonly DurableFields[]): number {
   let sum = 0;
-  for (const block of blocks) sum += getOrCompute(counts, block, () => entriesOf(block).length);
+  for (const block of blocks)
+    sum += getOrCompute(bindingCounts, block, () => bindingEntries(block).length);
   return sum;
 }
 
 /** How many durable addresses a member has. */
 export function durableCount({ holdings, durableSerial }: Estate): number {
-  return durableSerial === undefined ? 0 : countIn(holdings);
+  return durableSerial === undefined ? 0 : countBindings(holdings);
 }
 
 /** The approximate sizes of an encoded holding, and of one entry in `durableKeys`. */
@@ -73,23 +74,24 @@ const holdingBytes = 192;
 const bindingBytes = 16;
 
 /** The size of these holdings with their durable addresses and names, in units of one plain holding. */
-export function weightIn(blocks: readonly Bound[]): number {
+export function holdingsWeight(blocks: readonly DurableFields[]): number {
   let bytes = 0;
-  for (const block of blocks) if (block.durableKeys) bytes += getOrCompute(weights, block, bytesOf);
+  for (const block of blocks)
+    if (block.durableKeys) bytes += getOrCompute(byteSizes, block, durableBytes);
   return blocks.length + bytes / holdingBytes;
 }
 
-function bytesOf(block: Bound): number {
-  return countIn([block]) * bindingBytes + utf8(block.durableNames ?? '').length;
+function durableBytes(block: DurableFields): number {
+  return countBindings([block]) * bindingBytes + utf8(block.durableNames ?? '').length;
 }
 
 /** Returns an estate's size, where each holding counts as 1, and durable addresses and names add to that. */
-export function weightOf({ holdings, durableSerial }: Estate): number {
-  return durableSerial === undefined ? holdings.length : weightIn(holdings);
+export function estateWeight({ holdings, durableSerial }: Estate): number {
+  return durableSerial === undefined ? holdings.length : holdingsWeight(holdings);
 }
 
 /**
- * An estate of this size (see `weightOf`) stores no more durable names, so that `maxDurable` addresses still fit.
+ * An estate of this size (see `estateWeight`) stores no more durable names, so that `maxDurable` addresses still fit.
  * Guardians apply this limit too, so changing it or the weights needs a feature level.
  */
 export const maxWeightWithNames = 2048;
@@ -120,22 +122,22 @@ function changedHolding(
   { kind, pool, key, offset, durableName }: DurableChange,
 ): Result<Holding, ChangeRefusal> {
   const entry = `${key}:${offset}`;
-  const before = entriesOf(holding);
-  const at = before.indexOf(entry);
+  const oldEntries = bindingEntries(holding);
+  const at = oldEntries.indexOf(entry);
   if (at >= 0 === (kind === 'bindDurable')) return refuse('nothing', 'the change was already made');
-  const stored = holding.durableNames?.split(' ') ?? [];
-  const names = before.map((_, index) => stored[index] ?? '');
+  const storedNames = holding.durableNames?.split(' ') ?? [];
+  const names = oldEntries.map((_, index) => storedNames[index] ?? '');
   if (kind === 'unbindDurable')
-    return ok(withEntries(holding, before.toSpliced(at, 1), names.toSpliced(at, 1)));
-  const name = durableName && weightOf(estate) < maxWeightWithNames ? durableName : '';
+    return ok(withEntries(holding, oldEntries.toSpliced(at, 1), names.toSpliced(at, 1)));
+  const name = durableName && estateWeight(estate) < maxWeightWithNames ? durableName : '';
   if (kind === 'nameDurable') {
     if (name === '' || names[at] === name) return refuse('nothing', 'there is no name to store');
-    return ok(withEntries(holding, before, names.with(at, name)));
+    return ok(withEntries(holding, oldEntries, names.with(at, name)));
   }
-  if (before.some((each) => each.endsWith(`:${offset}`)))
+  if (oldEntries.some((each) => each.endsWith(`:${offset}`)))
     return refuse('overlap', 'another name has the address');
   if (hasKey(estate, pool, key)) return refuse('overlap', 'the name has another address');
-  return ok(withEntries(holding, [...before, entry], [...names, name]));
+  return ok(withEntries(holding, [...oldEntries, entry], [...names, name]));
 }
 
 /**
@@ -153,17 +155,17 @@ function hasKey({ holdings }: Estate, pool: string, key: string): boolean {
 }
 
 function withEntries(
-  { durableKeys: _, durableNames, ...plain }: Holding,
+  { durableKeys: _, durableNames, ...bareHolding }: Holding,
   entries: readonly string[],
   names: readonly string[],
 ): Holding {
-  if (entries.length === 0) return plain;
-  const bound = { ...plain, durableKeys: entries.join(' ') };
+  if (entries.length === 0) return bareHolding;
+  const withKeys = { ...bareHolding, durableKeys: entries.join(' ') };
   const hasNames = durableNames !== undefined || names.some(Boolean);
-  return hasNames ? { ...bound, durableNames: names.join(' ') } : bound;
+  return hasNames ? { ...withKeys, durableNames: names.join(' ') } : withKeys;
 }
 
 /** True if there are no durable addresses to release, or the operator has confirmed how many there are. */
-export function isReleaseConfirmed(count: number, confirmed: number | undefined): boolean {
-  return count === 0 || count === confirmed;
+export function isReleaseConfirmed(count: number, confirmedCount: number | undefined): boolean {
+  return count === 0 || count === confirmedCount;
 }

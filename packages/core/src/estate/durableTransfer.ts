@@ -5,18 +5,21 @@
  */
 import { bindingsOf, nameHashOf } from './durable.ts';
 import { normalise } from './holdings.ts';
-import type { Bound, Estate, Holding } from './types.ts';
+import type { DurableFields, Estate, Holding } from './types.ts';
 
 /**
  * Returns the fields that list durable addresses, to copy into a holding, a grant or an outbox entry. If there are such
  * addresses, the result includes `durableNames` even if it is empty, to show that it needs feature level 4.
  */
-export function boundOf({ durableKeys, durableNames = '' }: Bound): Bound {
+export function durableFieldsOf({ durableKeys, durableNames = '' }: DurableFields): DurableFields {
   return durableKeys === undefined ? {} : { durableKeys, durableNames };
 }
 
 /** Returns the estate's next `durableSerial` if the block that arrives or leaves has durable addresses. */
-export function serialAfter(estate: Estate, moved: Bound): Pick<Estate, 'durableSerial'> {
+export function nextDurableSerial(
+  estate: Estate,
+  moved: DurableFields,
+): Pick<Estate, 'durableSerial'> {
   return moved.durableKeys === undefined ? {} : { durableSerial: (estate.durableSerial ?? 0) + 1 };
 }
 
@@ -27,10 +30,10 @@ export function openIfBound(holding: Holding): Holding {
 }
 
 /** Adds a holding that was accepted or taken back, with any durable addresses that it has. */
-export function withArrival(estate: Estate, holding: Holding): Estate {
-  const arrived = openIfBound(withUniqueKeys(estate, holding));
-  const holdings = normalise([...estate.holdings, arrived]);
-  return { ...estate, holdings, ...serialAfter(estate, holding) };
+export function addHolding(estate: Estate, holding: Holding): Estate {
+  const newHolding = openIfBound(withUniqueKeys(estate, holding));
+  const holdings = normalise([...estate.holdings, newHolding]);
+  return { ...estate, holdings, ...nextDurableSerial(estate, holding) };
 }
 
 /**
@@ -39,12 +42,12 @@ export function withArrival(estate: Estate, holding: Holding): Estate {
  */
 function withUniqueKeys({ holdings }: Estate, holding: Holding): Holding {
   if (holding.durableKeys === undefined) return holding;
-  const own = holdings.filter(({ pool }) => pool === holding.pool).flatMap(bindingsOf);
-  const taken = new Set(own.map(({ key }) => key));
+  const ownBindings = holdings.filter(({ pool }) => pool === holding.pool).flatMap(bindingsOf);
+  const usedKeys = new Set(ownBindings.map(({ key }) => key));
   const entries = bindingsOf(holding).map(({ key, offset }) => {
     let unique = key;
-    for (let copy = 2; taken.has(unique); copy++) unique = `${nameHashOf(key)}-${copy}`;
-    taken.add(unique);
+    for (let copy = 2; usedKeys.has(unique); copy++) unique = `${nameHashOf(key)}-${copy}`;
+    usedKeys.add(unique);
     return `${unique}:${offset}`;
   });
   return { ...holding, durableKeys: entries.join(' ') };

@@ -42,7 +42,7 @@ export function lastGeneration({ generations }: Accepted, donor: MemberId): numb
 }
 
 /** Returns the estate's grant counters and generations after it has accepted this grant from `donor`. */
-export function counted(
+export function countersAfterAccept(
   estate: Estate,
   donor: MemberId,
   counter: number,

@@ -1,7 +1,7 @@
 // Merging, finding and subtracting holdings, in several pools and both address families.
 import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../address/index.ts';
-import { withPart } from './holdings.ts';
+import { splitHolding } from './holdings.ts';
 import type { Holding } from './index.ts';
 import { containing, normalise, ofUse, overlapping, reserveBlocks, without } from './index.ts';
 
@@ -113,7 +113,7 @@ it('withPart gives the same holdings as a full normalisation, over a series of c
       use: whole.use === 'reserve' ? 'committed' : 'reserve',
     };
     const expected = normalise([...without(holdings, 'q', prefixOf(prefix)), part]);
-    holdings = withPart(holdings, whole, part);
+    holdings = splitHolding(holdings, whole, part);
     expect(holdings).toEqual(expected);
   }
 });

@@ -23,7 +23,7 @@ import type { Estate, Holding, Use } from './types.ts';
  * True if two holdings may merge when they are adjacent. They must have the same record and `use`. Neither may be an
  * open block, be earmarked for a handover, or have durable addresses.
  */
-function sameOrigin(a: Holding, b: Holding): boolean {
+function canMerge(a: Holding, b: Holding): boolean {
   if (a.promisedTo !== undefined || b.promisedTo !== undefined) return false;
   if (a.durableKeys !== undefined || b.durableKeys !== undefined) return false;
   return a.pool === b.pool && a.record === b.record && a.use === b.use && a.use !== 'committed';
@@ -35,7 +35,7 @@ function compareHoldings(a: Holding, b: Holding): number {
 }
 
 /** Returns the prefix whose lower half is `a` and whose upper half is `b`, or undefined if there is none. */
-function joined(a: Cidr, b: Cidr): Cidr | undefined {
+function joinHalves(a: Cidr, b: Cidr): Cidr | undefined {
   const left = prefixOf(a);
   const right = prefixOf(b);
   const parent = supernet(left);
@@ -52,7 +52,7 @@ export function normalise(holdings: readonly Holding[]): readonly Holding[] {
   for (const next of [...holdings].sort(compareHoldings)) {
     let piece = next;
     for (let last = result.at(-1); last !== undefined; last = result.at(-1)) {
-      const prefix = sameOrigin(last, piece) ? joined(last.prefix, piece.prefix) : undefined;
+      const prefix = canMerge(last, piece) ? joinHalves(last.prefix, piece.prefix) : undefined;
       if (prefix === undefined) break;
       result.pop();
       piece = { ...piece, prefix };
@@ -62,24 +62,24 @@ export function normalise(holdings: readonly Holding[]): readonly Holding[] {
   return result;
 }
 
-/** Results of `withPart`, which are known to be sorted and merged. */
+/** Results of `splitHolding`, which are known to be sorted and merged. */
 const normalised = new WeakSet<readonly Holding[]>();
 
 /**
  * Returns the holdings with `part` split off from the holding `whole`. An open block never merges with its neighbours,
  * so opening a series of blocks sorts the whole list only once.
  */
-export function withPart(
+export function splitHolding(
   holdings: readonly Holding[],
   whole: Holding,
   part: Holding,
 ): readonly Holding[] {
-  const cut = (from: readonly Holding[]): readonly Holding[] =>
+  const splitOffPart = (from: readonly Holding[]): readonly Holding[] =>
     normalise([...without(from, part.pool, prefixOf(part.prefix)), part]);
-  const isLocal = part.use === 'committed' && normalised.has(holdings);
-  const result = isLocal
-    ? holdings.toSpliced(holdings.indexOf(whole), 1, ...cut([whole]))
-    : cut(holdings);
+  const canSplice = part.use === 'committed' && normalised.has(holdings);
+  const result = canSplice
+    ? holdings.toSpliced(holdings.indexOf(whole), 1, ...splitOffPart([whole]))
+    : splitOffPart(holdings);
   normalised.add(result);
   return result;
 }
@@ -101,11 +101,11 @@ export function without(
 ): readonly Holding[] {
   const remaining: Holding[] = [];
   for (const holding of holdings) {
-    const own = prefixOf(holding.prefix);
-    if (holding.pool !== pool || !(covers(own, prefix) || covers(prefix, own)))
+    const heldPrefix = prefixOf(holding.prefix);
+    if (holding.pool !== pool || !(covers(heldPrefix, prefix) || covers(prefix, heldPrefix)))
       remaining.push(holding);
     else
-      for (const rest of subtract(own, [prefix])) {
+      for (const rest of subtract(heldPrefix, [prefix])) {
         remaining.push({ ...holding, prefix: formatPrefix(rest) });
       }
   }

@@ -23,13 +23,13 @@ import type { Pool } from '../pool/types.ts';
 import { exactReserveBlocks, ofUse, overlapping } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';
 
-/** Cache of `aggregates`, by holdings and pool. Holdings are immutable, and queried at every step. */
-const merged = new WeakMap<readonly Holding[], Map<string, readonly Prefix[]>>();
+/** Cache of `reserveAggregates`, by holdings and pool. Holdings are immutable, and queried at every step. */
+const aggregateCache = new WeakMap<readonly Holding[], Map<string, readonly Prefix[]>>();
 
 /** A pool's reserve, merged into the largest possible prefixes regardless of records. */
-function aggregates({ holdings }: Estate, pool: string): readonly Prefix[] {
-  const known = getOrCompute(merged, holdings, () => new Map<string, readonly Prefix[]>());
-  return getOrCompute(known, pool, () =>
+function reserveAggregates({ holdings }: Estate, pool: string): readonly Prefix[] {
+  const byPool = getOrCompute(aggregateCache, holdings, () => new Map<string, readonly Prefix[]>());
+  return getOrCompute(byPool, pool, () =>
     mergePrefixes(ofUse(holdings, pool, 'reserve').map((h) => prefixOf(h.prefix))),
   );
 }
@@ -70,11 +70,11 @@ export function pickGrant(
   const spare = blocks - BigInt(keep);
   if (spare < 1n) return undefined;
   const maxBlocks = spare < blocks / 2n ? spare : blocks / 2n;
-  const half = pool.blockLength - floorLog2(maxBlocks);
-  const wanted = Math.max(Math.min(length, pool.blockLength), half);
-  const from = bestFit(aggregates(estate, pool.name), wanted);
-  if (from === undefined) return undefined;
-  let picked = lastPart(from, Math.max(wanted, from.length));
+  const minLength = pool.blockLength - floorLog2(maxBlocks);
+  const wantedLength = Math.max(Math.min(length, pool.blockLength), minLength);
+  const source = bestFit(reserveAggregates(estate, pool.name), wantedLength);
+  if (source === undefined) return undefined;
+  let picked = lastPart(source, Math.max(wantedLength, source.length));
   while (predecessorsOf(estate, pool.name, picked).length > maxPredecessors) {
     picked = lastPart(picked, picked.length + 1);
   }
@@ -88,8 +88,8 @@ function floorLog2(value: bigint): number {
 
 /** The next block to open: the first of the smallest reserve prefix, so that large ones stay whole. */
 export function pickCommit(estate: Estate, pool: Pool): Cidr | undefined {
-  const from = bestFit(aggregates(estate, pool.name), pool.blockLength);
-  return from === undefined ? undefined : formatPrefix(firstPart(from, pool.blockLength));
+  const source = bestFit(reserveAggregates(estate, pool.name), pool.blockLength);
+  return source === undefined ? undefined : formatPrefix(firstPart(source, pool.blockLength));
 }
 
 /**
@@ -102,44 +102,49 @@ export function pickOutside(
   excluded: readonly Prefix[],
   isUsable: (block: Prefix) => boolean,
 ): Cidr | undefined {
-  const from = aggregates(estate, pool.name).filter(({ length }) => length <= pool.blockLength);
-  for (const prefix of from.toSorted((a, b) => b.length - a.length)) {
-    const block = firstOutside(prefix, pool.blockLength, excluded, isUsable);
+  const candidates = reserveAggregates(estate, pool.name).filter(
+    ({ length }) => length <= pool.blockLength,
+  );
+  for (const prefix of candidates.toSorted((a, b) => b.length - a.length)) {
+    const block = firstUsableBlock(prefix, pool.blockLength, excluded, isUsable);
     if (block !== undefined) return formatPrefix(block);
   }
   return undefined;
 }
 
-function firstOutside(
+function firstUsableBlock(
   prefix: Prefix,
   length: number,
   excluded: readonly Prefix[],
   isUsable: (block: Prefix) => boolean,
 ): Prefix | undefined {
-  const near = excluded.filter((one) => overlaps(one, prefix));
-  if (near.some((one) => covers(one, prefix))) return undefined;
+  const exclusions = excluded.filter((one) => overlaps(one, prefix));
+  if (exclusions.some((one) => covers(one, prefix))) return undefined;
   const first = firstPart(prefix, length);
   if (isUsable(first)) return first;
   if (prefix.length >= length) return undefined;
   const [low, high] = halves(prefix) as readonly [Prefix, Prefix];
-  return firstOutside(low, length, near, isUsable) ?? firstOutside(high, length, near, isUsable);
+  return (
+    firstUsableBlock(low, length, exclusions, isUsable) ??
+    firstUsableBlock(high, length, exclusions, isUsable)
+  );
 }
 
 /**
  * A pool's whole reserve, for a leaving member to grant: the fewest prefixes of at most `maxPredecessors` records each.
  */
 export function wholeReserve(estate: Estate, pool: string): readonly Cidr[] {
-  const joined = (prefix: Prefix): readonly Prefix[] => {
+  const splitToLimit = (prefix: Prefix): readonly Prefix[] => {
     if (predecessorsOf(estate, pool, prefix).length <= maxPredecessors) return [prefix];
-    return (halves(prefix) ?? []).flatMap(joined);
+    return (halves(prefix) ?? []).flatMap(splitToLimit);
   };
-  return aggregates(estate, pool).flatMap(joined).map(formatPrefix);
+  return reserveAggregates(estate, pool).flatMap(splitToLimit).map(formatPrefix);
 }
 
 /** Returns the block in CIDR notation if it lies wholly in the reserve, and undefined otherwise. */
 export function reservedBlock(estate: Estate, pool: Pool, block: Prefix): Cidr | undefined {
-  const isThere = aggregates(estate, pool.name).some((prefix) => covers(prefix, block));
-  return isThere ? formatPrefix(block) : undefined;
+  const isInReserve = reserveAggregates(estate, pool.name).some((prefix) => covers(prefix, block));
+  return isInReserve ? formatPrefix(block) : undefined;
 }
 
 function predecessorsOf(estate: Estate, pool: string, prefix: Prefix): readonly Holding[] {

@@ -24,9 +24,9 @@ export function isSameTarget(one?: HandoverTarget, other?: HandoverTarget): bool
  * an open block instead of reserve. The earmark ends if this member is its target.
  */
 export function openIfEarmarked({ member }: Estate, holding: Holding): Holding {
-  const { promisedTo, ...plain } = holding;
+  const { promisedTo, ...bareHolding } = holding;
   if (promisedTo === undefined || holding.use === 'resting') return holding;
-  return { ...(promisedTo.member === member ? plain : holding), use: 'committed' };
+  return { ...(promisedTo.member === member ? bareHolding : holding), use: 'committed' };
 }
 
 /** Earmarks a block for a handover's target, or cancels that. A block has at most one target. */
@@ -38,10 +38,10 @@ export function applyEarmark(estate: Estate, change: Promising): Changed {
     return refuse('not-committed', `${block} of pool ${pool} is not committed here`);
   if (!isSameTarget(holding.promisedTo, isNew ? undefined : promisedTo))
     return refuse('nothing', `${block} of pool ${pool} has another promise, or none`);
-  const { promisedTo: _, ...plain } = holding;
+  const { promisedTo: _, ...bareHolding } = holding;
   const next: Holding = isNew
-    ? { ...plain, promisedTo }
-    : { ...plain, use: rest ? 'resting' : plain.use };
+    ? { ...bareHolding, promisedTo }
+    : { ...bareHolding, use: rest ? 'resting' : bareHolding.use };
   const holdings = estate.holdings.map((each) => (each === holding ? next : each));
   return ok({ ...estate, holdings: normalise(holdings) });
 }

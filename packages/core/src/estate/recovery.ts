@@ -13,9 +13,9 @@ import { recordId } from '../entries/names.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { isShut } from './census.ts';
-import type { Changed, Numbered, Recovery } from './changes.ts';
+import type { Changed, NumberedGrant, Recovery } from './changes.ts';
 import { durableCount, isReleaseConfirmed } from './durable.ts';
-import { boundOf, withArrival } from './durableTransfer.ts';
+import { addHolding, durableFieldsOf } from './durableTransfer.ts';
 import { stamp } from './floor.ts';
 import { containing, heldPrefixes, overlapping, without } from './holdings.ts';
 import { earmarkOf } from './promises.ts';
@@ -31,7 +31,7 @@ export function reclaimBodies(
   heir: MemberId,
   kind: 'reclaim' | 'seal',
 ): readonly RecordBody[] {
-  return leaving(estate, kind).map((holding) => reclaimBody(network, heir, holding));
+  return holdingsToReclaim(estate, kind).map((holding) => reclaimBody(network, heir, holding));
 }
 
 /** The body of the record that hands one part of the reserve to an heir. Undefined if that part is not in reserve. */
@@ -39,18 +39,21 @@ export function partialReclaimBody(
   { holdings }: Estate,
   network: NetworkId,
   heir: MemberId,
-  part: Part,
+  part: PoolPrefix,
 ): RecordBody | undefined {
   const holding = reservePart(holdings, part);
   return holding && reclaimBody(network, heir, holding);
 }
 
-interface Part {
+interface PoolPrefix {
   readonly pool: string;
   readonly prefix: Cidr;
 }
 
-function reservePart(holdings: readonly Holding[], { pool, prefix }: Part): Holding | undefined {
+function reservePart(
+  holdings: readonly Holding[],
+  { pool, prefix }: PoolPrefix,
+): Holding | undefined {
   const holding = containing(holdings, pool, prefixOf(prefix));
   return holding?.use === 'reserve' ? { ...holding, prefix } : undefined;
 }
@@ -71,7 +74,7 @@ const maxPrefixes = 1024;
  * True if the estate is too fragmented for another reclaim of only part of its reserve. Each such reclaim cuts a block
  * out of a larger prefix, which leaves one fragment for every prefix length between the two.
  */
-export function isTooSplit(estate: Estate): boolean {
+export function isTooFragmented(estate: Estate): boolean {
   return estate.holdings.length > maxPrefixes && heldPrefixes(estate).length > maxPrefixes;
 }
 
@@ -79,11 +82,11 @@ export function isTooSplit(estate: Estate): boolean {
 function applyPartialReclaim(estate: Estate, change: Recovery & { kind: 'reclaim' }): Changed {
   const { to, counter, records, generation } = change;
   if (records.length === 0) return refuse('nothing', 'a partial reclaim names no prefix');
-  if (isTooSplit(estate)) return refuse('nothing', `${estate.member} has too many fragments`);
+  if (isTooFragmented(estate)) return refuse('nothing', `${estate.member} has too many fragments`);
   let { holdings } = estate;
   for (const record of records) {
     const part = reservePart(holdings, record.body);
-    if (part === undefined || !isFor(part, to, record))
+    if (part === undefined || !isReclaimOf(part, to, record))
       return refuse('record', `the record does not reclaim ${record.body.prefix} from the reserve`);
     holdings = without(holdings, part.pool, prefixOf(part.prefix));
   }
@@ -97,7 +100,7 @@ function applyPartialReclaim(estate: Estate, change: Recovery & { kind: 'reclaim
   return ok({ ...estate, holdings, out, outbox: [...estate.outbox, ...entries] });
 }
 
-function leaving(estate: Estate, kind: 'reclaim' | 'seal'): readonly Holding[] {
+function holdingsToReclaim(estate: Estate, kind: 'reclaim' | 'seal'): readonly Holding[] {
   return kind === 'seal'
     ? estate.holdings
     : estate.holdings.filter((each) => each.use === 'reserve');
@@ -122,7 +125,7 @@ export function applyReclaim(
     return refuse('shut', `${to} was force-forgotten and cannot be an heir`);
   }
   const last = estate.out[to] ?? 0;
-  const reclaimed = leaving(estate, kind);
+  const reclaimed = holdingsToReclaim(estate, kind);
   if (counter !== last + 1) {
     return refuse('counter', `reclaim ${counter} for ${to} does not follow ${last}`);
   }
@@ -132,7 +135,7 @@ export function applyReclaim(
   }
   if (
     reclaimed.length !== records.length ||
-    !reclaimed.every((each, i) => isFor(each, to, records[i]))
+    !reclaimed.every((each, i) => isReclaimOf(each, to, records[i]))
   ) {
     return refuse('record', 'the records are not those of the holdings that are reclaimed');
   }
@@ -145,7 +148,7 @@ export function applyReclaim(
       record,
       ...stamp(change.generation),
       ...earmarkOf(holding),
-      ...(keepsDurable && boundOf(holding)),
+      ...(keepsDurable && durableFieldsOf(holding)),
     };
     return use === 'resting' || (use === 'committed' && needsHoldDown)
       ? { ...entry, rest: true }
@@ -160,18 +163,18 @@ export function applyReclaim(
   return ok(kind === 'seal' ? { ...after, sealed: true } : after);
 }
 
-function isFor(holding: Holding, heir: MemberId, record: SignedRecord | undefined): boolean {
+function isReclaimOf(holding: Holding, heir: MemberId, record: SignedRecord | undefined): boolean {
   const body = record?.body;
   return (
     body?.kind === 'reclaim' &&
     body.owner === heir &&
     body.pool === holding.pool &&
     body.prefix === holding.prefix &&
-    follows(body, holding.version, holding.record)
+    isSuccessorOf(body, holding.version, holding.record)
   );
 }
 
-function follows(body: RecordBody, version: number, record: string): boolean {
+function isSuccessorOf(body: RecordBody, version: number, record: string): boolean {
   return (
     body.version === version + 1 &&
     body.predecessors.length === 1 &&
@@ -182,22 +185,22 @@ function follows(body: RecordBody, version: number, record: string): boolean {
 /** Takes back a grant that was never accepted. A sealed estate passes the space to an heir in the same change. */
 export function applyTakeBack(
   estate: Estate,
-  { to, counter, record, onward }: Recovery & { kind: 'takeBack' },
+  { to, counter, record, onward: onwardGrant }: Recovery & { kind: 'takeBack' },
 ): Changed {
   const entry = estate.outbox.find((each) => each.to === to && each.counter === counter);
   if (entry === undefined) return refuse('nothing', `no grant ${counter} to ${to} is on its way`);
   const { body } = record;
   const granted = entry.record.body;
-  const isIts = body.kind === 'take-back' && body.owner === estate.member;
-  if (!isIts || !isSamePlace(body, granted, recordId(granted))) {
+  const isOwnTakeBack = body.kind === 'take-back' && body.owner === estate.member;
+  if (!isOwnTakeBack || !succeedsSamePrefix(body, granted, recordId(granted))) {
     return refuse('record', `the record does not take back grant ${counter} to ${to}`);
   }
   const outbox = estate.outbox.filter((each) => each !== entry);
-  if (estate.sealed) return forwardToHeir({ ...estate, outbox }, entry, body, onward);
+  if (estate.sealed) return forwardToHeir({ ...estate, outbox }, entry, body, onwardGrant);
   if (overlapping(estate.holdings, body.pool, prefixOf(body.prefix)).length > 0) {
     return refuse('overlap', `${body.prefix} overlaps what this member holds already`);
   }
-  const { rest, ...earmark } = returned(entry);
+  const { rest, ...earmark } = takeBackFields(entry);
   const holding: Holding = {
     pool: body.pool,
     prefix: body.prefix,
@@ -205,9 +208,9 @@ export function applyTakeBack(
     record: recordId(body),
     use: rest ? 'resting' : 'reserve',
     ...earmark,
-    ...boundOf(entry),
+    ...durableFieldsOf(entry),
   };
-  return ok(withArrival({ ...estate, outbox }, holding));
+  return ok(addHolding({ ...estate, outbox }, holding));
 }
 
 /**
@@ -215,35 +218,43 @@ export function applyTakeBack(
  * returns in hold-down, because a pod on the target may use it. The address stays earmarked, unless the target is the
  * grant's recipient, whose register is now sealed.
  */
-function returned({ to, rest, promisedTo }: OutboxEntry): Pick<OutboxEntry, 'rest' | 'promisedTo'> {
+function takeBackFields({
+  to,
+  rest,
+  promisedTo,
+}: OutboxEntry): Pick<OutboxEntry, 'rest' | 'promisedTo'> {
   if (promisedTo === undefined) return rest ? { rest } : {};
   return promisedTo.member === to ? { rest: true } : { rest: true, promisedTo };
 }
 
-function isSamePlace(body: RecordBody, before: RecordBody, record: string): boolean {
-  const isThere = body.pool === before.pool && body.prefix === before.prefix;
-  return isThere && follows(body, before.version, record);
+function succeedsSamePrefix(body: RecordBody, before: RecordBody, record: string): boolean {
+  const isSamePrefix = body.pool === before.pool && body.prefix === before.prefix;
+  return isSamePrefix && isSuccessorOf(body, before.version, record);
 }
 
 function forwardToHeir(
   estate: Estate,
-  taken: OutboxEntry,
+  returnedGrant: OutboxEntry,
   takeBack: RecordBody,
-  onward: (Numbered & Stamped) | undefined,
+  onwardGrant: (NumberedGrant & Stamped) | undefined,
 ): Changed {
-  if (onward === undefined) {
+  if (onwardGrant === undefined) {
     return refuse('sealed', 'a sealed estate keeps nothing: name the heir of what comes back');
   }
-  const { to, counter, record } = onward;
+  const { to, counter, record } = onwardGrant;
   const last = estate.out[to] ?? 0;
   if (counter !== last + 1) {
     return refuse('counter', `reclaim ${counter} for ${to} does not follow ${last}`);
   }
   const isReclaim = record.body.kind === 'reclaim' && record.body.owner === to;
-  if (!isReclaim || !isSamePlace(record.body, takeBack, recordId(takeBack))) {
+  if (!isReclaim || !succeedsSamePrefix(record.body, takeBack, recordId(takeBack))) {
     return refuse('record', 'the record does not hand on what was taken back');
   }
-  const entry: OutboxEntry = { ...onward, ...returned(taken), ...boundOf(taken) };
+  const entry: OutboxEntry = {
+    ...onwardGrant,
+    ...takeBackFields(returnedGrant),
+    ...durableFieldsOf(returnedGrant),
+  };
   return ok({
     ...estate,
     out: { ...estate.out, [to]: counter },

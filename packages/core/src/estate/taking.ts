@@ -5,20 +5,20 @@ import { recordId } from '../entries/names.ts';
 import type { SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import type { Changed } from './changes.ts';
-import { withArrival } from './durableTransfer.ts';
+import { addHolding } from './durableTransfer.ts';
 import { overlapping } from './holdings.ts';
 import { openIfEarmarked } from './promises.ts';
-import type { Bound, Earmarked, Estate, OutboxEntry } from './types.ts';
+import type { DurableFields, Earmarked, Estate, OutboxEntry } from './types.ts';
 
 /**
  * Adds the record's prefix to the estate, in hold-down if `isHeldDown` is set. Refuses if it overlaps a holding or the
  * outbox.
  */
-export function withRecord(
+export function acceptRecord(
   estate: Estate,
   { body }: SignedRecord,
   isHeldDown: boolean | undefined,
-  carried: Earmarked & Bound = {},
+  grantFields: Earmarked & DurableFields = {},
 ): Changed {
   if (body.owner !== estate.member) {
     return refuse('not-owner', `the grant is for ${body.owner}, not for this member`);
@@ -37,9 +37,9 @@ export function withRecord(
     version,
     record: recordId(body),
     use: isHeldDown ? 'resting' : 'reserve',
-    ...carried,
+    ...grantFields,
   });
-  return ok(withArrival(estate, holding));
+  return ok(addHolding(estate, holding));
 }
 
 function overlapsGrant({ record }: OutboxEntry, pool: string, prefix: Prefix): boolean {

@@ -17,11 +17,14 @@ export const mostTraded = 4096;
  * True if the estate has reached `mostTraded`, so its owner exchanges grants only with members that it has counters
  * for.
  */
-export function isTradedOut({ in: taken, out: outCounters }: Estate): boolean {
-  const gave = Object.keys(outCounters);
-  const counted = Object.keys(taken).length;
-  if (gave.length + counted < mostTraded) return false;
-  return gave.filter((member) => taken[member] === undefined).length + counted >= mostTraded;
+export function isTradedOut({ in: inCounters, out: outCounters }: Estate): boolean {
+  const recipients = Object.keys(outCounters);
+  const donorCount = Object.keys(inCounters).length;
+  if (recipients.length + donorCount < mostTraded) return false;
+  return (
+    recipients.filter((member) => inCounters[member] === undefined).length + donorCount >=
+    mostTraded
+  );
 }
 
 /** True if the estate may exchange grants with this member: it has a counter for it, or room for another. */

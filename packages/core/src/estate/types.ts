@@ -26,7 +26,7 @@ export interface Earmarked {
 }
 
 /** The durable addresses of one block. Outside a committed holding, they need feature level 4. */
-export interface Bound {
+export interface DurableFields {
   /**
    * The block's durable bindings, separated by spaces. Each is `key:offset`: the hash of the durable name, and the
    * address's position in the block. This field needs feature level 3.
@@ -40,7 +40,7 @@ export interface Bound {
 }
 
 /** One CIDR piece of what a member owns. */
-export interface Holding extends Earmarked, Bound {
+export interface Holding extends Earmarked, DurableFields {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly version: number;
@@ -56,7 +56,7 @@ export interface Stamped {
 }
 
 /** A grant whose space has left the donor's holdings. The donor resends it until the recipient acknowledges it. */
-export interface OutboxEntry extends Stamped, Earmarked, Bound {
+export interface OutboxEntry extends Stamped, Earmarked, DurableFields {
   readonly to: MemberId;
   /** Numbers this estate's grants to `to`, from 1 and without gaps. */
   readonly counter: number;

@@ -15,10 +15,10 @@ export {
   durableCount,
   durableKey,
   escapeName,
+  estateWeight,
   isReleaseConfirmed,
   maxDurable,
   maxWeightWithNames,
   nameHashOf,
   namesOf,
-  weightOf,
 } from '../estate/durable.ts';

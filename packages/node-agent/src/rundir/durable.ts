@@ -26,12 +26,12 @@ import {
   type DurableChange,
   durableKey,
   escapeName,
+  estateWeight,
   isWritingDurable,
   maxWeightWithNames,
   mayChangeDurable,
   nameHashOf,
   namesOf,
-  weightOf,
 } from '@hedgerow/core/internal/durable';
 import {
   addressOf,
@@ -347,7 +347,7 @@ export class DurableAddresses {
    */
   #missingNames(): DurableChange[] {
     const { estate } = this.#context.state.register.value;
-    if (weightOf(estate) >= maxWeightWithNames) return [];
+    if (estateWeight(estate) >= maxWeightWithNames) return [];
     const changes: DurableChange[] = [];
     for (const id of this.#unnamed) {
       const binding = this.#names.has(id) ? this.#bound.get(id) : undefined;

@@ -3,7 +3,7 @@
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { signRecord } from '../../entries/names.ts';
-import { boundOf } from '../../estate/durableTransfer.ts';
+import { durableFieldsOf } from '../../estate/durableTransfer.ts';
 import {
   applyChange,
   type Change,
@@ -157,7 +157,7 @@ function intentToChange(
     record,
     ...generationStamp(turn),
     ...earmarkOf(intent),
-    ...(durable && boundOf(durable)),
+    ...(durable && durableFieldsOf(durable)),
   };
 }
 
@@ -178,7 +178,7 @@ function grantInHoldDown(
     rest: true,
     ...generationStamp(turn),
     ...earmarkOf(holding),
-    ...boundOf(holding),
+    ...durableFieldsOf(holding),
   };
 }
 

@@ -2,7 +2,7 @@
  * Whether this node could accept a grant now. It requests space only then, because no member can use a grant that waits
  * in the donor's outbox.
  */
-import { weightOf } from '../../estate/durable.ts';
+import { estateWeight } from '../../estate/durable.ts';
 import { type Estate, heldPrefixes } from '../../estate/index.ts';
 import { maxCensusItems, maxHoldings } from '../contract/index.ts';
 import { hasOwnQuorum, mayAcceptSpace } from '../register/index.ts';
@@ -16,7 +16,7 @@ import { isIntentPending } from '../writes/index.ts';
 export function isEstateFull(estate: Estate): boolean {
   const { length } = estate.holdings;
   return (
-    weightOf(estate) >= maxHoldings ||
+    estateWeight(estate) >= maxHoldings ||
     (length >= maxCensusItems && heldPrefixes(estate).length >= maxCensusItems)
   );
 }

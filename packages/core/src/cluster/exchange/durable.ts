@@ -2,32 +2,32 @@
 import { prefixOf, sizeOf } from '../../address/index.ts';
 import {
   bindingsOf,
-  countIn,
+  countBindings,
+  estateWeight,
+  holdingsWeight,
   maxDurable,
   maxWeightWithNames,
-  weightIn,
-  weightOf,
 } from '../../estate/durable.ts';
-import { boundOf } from '../../estate/durableTransfer.ts';
-import type { Bound, Estate, OutboxEntry } from '../../estate/types.ts';
+import { durableFieldsOf } from '../../estate/durableTransfer.ts';
+import type { DurableFields, Estate, OutboxEntry } from '../../estate/types.ts';
 import { maxHoldings } from '../contract/index.ts';
 import type { NodeState } from '../state/index.ts';
 
 /** True if the estate has capacity for these blocks and their durable addresses, not counting the names. */
-export function hasCapacityFor(estate: Estate, blocks: readonly Bound[]): boolean {
-  if (countIn(blocks) === 0) return true;
+export function hasCapacityFor(estate: Estate, blocks: readonly DurableFields[]): boolean {
+  if (countBindings(blocks) === 0) return true;
   const blocksWithoutNames = blocks.map((block) => ({ ...block, durableNames: '' }));
-  return weightOf(estate) + weightIn(blocksWithoutNames) <= maxHoldings;
+  return estateWeight(estate) + holdingsWeight(blocksWithoutNames) <= maxHoldings;
 }
 
 /**
  * Returns the change that accepts a grant, if the estate has capacity for it. Omits the durable names if only their
  * addresses fit. Returns undefined if the addresses do not fit either, so that the grant must wait.
  */
-export function fitToCapacity<T extends Bound>(estate: Estate, accept: T): T | undefined {
+export function fitToCapacity<T extends DurableFields>(estate: Estate, accept: T): T | undefined {
   if (accept.durableKeys === undefined) return accept;
   if (!hasCapacityFor(estate, [accept])) return undefined;
-  return weightOf(estate) + weightIn([accept]) <= maxWeightWithNames
+  return estateWeight(estate) + holdingsWeight([accept]) <= maxWeightWithNames
     ? accept
     : { ...accept, durableNames: '' };
 }
@@ -38,12 +38,12 @@ export function fitToCapacity<T extends Bound>(estate: Estate, accept: T): T | u
  */
 export function validBindings(
   { pools }: Pick<NodeState, 'pools'>,
-  transfer: Bound & Pick<OutboxEntry, 'record'>,
-): Bound {
+  transfer: DurableFields & Pick<OutboxEntry, 'record'>,
+): DurableFields {
   const { body } = transfer.record;
   const block = prefixOf(body.prefix);
   if (block.length !== pools.get(body.pool)?.blockLength) return {};
-  const bindings = boundOf(transfer);
+  const bindings = durableFieldsOf(transfer);
   const offsets = bindingsOf({ ...body, ...bindings }).map(({ offset }) => offset);
   if (offsets.length > maxDurable || new Set(offsets).size < offsets.length) return {};
   const isValid = (offset: string): boolean =>

@@ -4,7 +4,7 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { boundOf } from '../../estate/durableTransfer.ts';
+import { durableFieldsOf } from '../../estate/durableTransfer.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
 import { earmarkOf } from '../../estate/promises.ts';
 import { sendGrantCooldowns } from '../blocks/index.ts';
@@ -45,7 +45,7 @@ function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
     counter,
     ...stamp(generation),
     ...earmarkOf(entry),
-    ...boundOf(entry),
+    ...durableFieldsOf(entry),
     ...(entry.rest && { rest: entry.rest }),
   };
   return state.isLeaving ? { ...message, isLeaving: true } : message;

@@ -1,7 +1,7 @@
 /** What this node knows about the durable addresses of another member, without a quorum of that member's guardians. */
 import type { MemberId } from '../../crypto/types.ts';
 import { recordId } from '../../entries/names.ts';
-import { countIn, durableCount } from '../../estate/durable.ts';
+import { countBindings, durableCount } from '../../estate/durable.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
 import { latestAcceptor } from './acceptors.ts';
@@ -42,6 +42,6 @@ export function countDurableAtRisk(
     .filter(({ record }) => env.replica.view.status(recordId(record.body)) === undefined);
   return members.reduce(
     (sum, each) => sum + knownDurableCount(state, env, each),
-    countIn(transfers),
+    countBindings(transfers),
   );
 }

@@ -1,7 +1,7 @@
 /** A leaving node grants each block with durable addresses to an heir, once the block has left the run directory. */
 import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { countIn, maxWeightWithNames, weightIn } from '../../estate/durable.ts';
+import { countBindings, holdingsWeight, maxWeightWithNames } from '../../estate/durable.ts';
 import type { Holding } from '../../estate/index.ts';
 import { mayChangeDurable, usableEstate } from '../blocks/index.ts';
 import { knownDurableCount } from '../guarding/index.ts';
@@ -58,8 +58,8 @@ function isWithdrawn(state: NodeState, { pool, prefix, use, promisedTo }: Holdin
 function chooseHeir({ state, env }: Turn, heirs: readonly MemberId[]): MemberId | undefined {
   const { holdings, outbox } = estateOf(state);
   const blocks = [...holdings, ...outbox].filter((each) => each.durableKeys);
-  const count = countIn(blocks);
-  const capacity = (count * maxWeightWithNames) / weightIn(blocks);
+  const count = countBindings(blocks);
+  const capacity = (count * maxWeightWithNames) / holdingsWeight(blocks);
   const durableCountOf = (heir: MemberId): number => knownDurableCount(state, env, heir);
   const sorted = heirs.toSorted();
   return (

@@ -4,7 +4,7 @@
  * rollback of its disk by the serial number.
  */
 import type { MemberBody } from '../../entries/types.ts';
-import { countIn, durableCount } from '../../estate/durable.ts';
+import { countBindings, durableCount } from '../../estate/durable.ts';
 import { inheritanceLevel } from '../../membership/levels.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, mayOpenBlocks, type State, type Turn } from '../state/index.ts';
@@ -34,7 +34,7 @@ export function durableAnnounceAtMs(state: State, { replica }: Env): number {
   if (serial >= durableSerial) return Number.POSITIVE_INFINITY;
   // Keep announcing the former number of durable addresses until the heir has accepted them, because a force-forget of
   // this node would lose the transfer.
-  if (countIn(estateOf(state).outbox) > 0) return Number.POSITIVE_INFINITY;
+  if (countBindings(estateOf(state).outbox) > 0) return Number.POSITIVE_INFINITY;
   const isFirst = count === 0 && durableCount(estateOf(state)) > 0;
   if (isFirst || state.toldDurableMs === undefined) return 0;
   return state.toldDurableMs + replica.published(state.member).entries ** 2 / 90;

@@ -11,7 +11,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { signRecord } from '../../entries/names.ts';
 import { containing, type Estate, type GuardianSet } from '../../estate/index.ts';
-import { isTooSplit, partialReclaimBody } from '../../estate/recovery.ts';
+import { isTooFragmented, partialReclaimBody } from '../../estate/recovery.ts';
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/index.ts';
 import type { Message, RefusalReason } from '../contract/index.ts';
@@ -97,7 +97,7 @@ function whyNoReclaim(turn: Turn, estate: Estate, set: GuardianSet): GrantRefusa
     return grantRefusal('not-ready', 'no-quorum', {});
   if (!supportsPartialReclaims(turn, estate.member, set))
     return grantRefusal('not-ready', 'outdated', {});
-  const isFragmented = isTooSplit(estate) || isTooSplit(estateOf(turn.state));
+  const isFragmented = isTooFragmented(estate) || isTooFragmented(estateOf(turn.state));
   return isFragmented ? grantRefusal('no-reserve', 'fragmented', {}) : undefined;
 }
 

@@ -4,7 +4,13 @@
  */
 import { addressOf } from '../../claims/agent/durableClaims.ts';
 import type { DurableBinding } from '../../estate/changes.ts';
-import { bindingsOf, countIn, durableCount, nameHashOf, namesOf } from '../../estate/durable.ts';
+import {
+  bindingsOf,
+  countBindings,
+  durableCount,
+  nameHashOf,
+  namesOf,
+} from '../../estate/durable.ts';
 import type { Estate, Holding } from '../../estate/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { newEntries } from '../truth/index.ts';
@@ -161,7 +167,7 @@ export function durableKept(): Checker {
     after: Estate,
   ): string | undefined {
     const count = durableCount(before);
-    if (countIn(newEntries(before, after)) >= count) return undefined;
+    if (countBindings(newEntries(before, after)) >= count) return undefined;
     if (!confirmed.has(`${member} ${count}`))
       return `${name} was forgotten without a confirmation of its ${count} durable addresses`;
     for (const [address, { node, to }] of answersOf(cluster))

@@ -6,11 +6,11 @@ import { defaultWaitMs } from '@hedgerow/core/claims';
 import {
   type DurableBinding,
   durableKey,
+  estateWeight,
   isDurableInheritable,
   maxDurable,
   maxHoldings,
   mayChangeDurable,
-  weightOf,
 } from '@hedgerow/core/internal/durable';
 import {
   addressOf,
@@ -309,7 +309,7 @@ function checkCapacity(parts: Needs, more: number): Result<void> {
   if (departures.own !== 'no')
     return refuse('leaving', 'This host is leaving the cluster. Allocate on another host.');
   const count = durable.bound.size + durable.pending.size;
-  if (count + more > maxDurable || weightOf(shell.state.register.value.estate) >= maxHoldings)
+  if (count + more > maxDurable || estateWeight(shell.state.register.value.estate) >= maxHoldings)
     return refuse(
       'limit',
       `This host has reached its limit, with ${count} durable addresses. Release some, or allocate on another host.`,
