@@ -15,8 +15,14 @@ import { must } from '../result.ts';
 import { coversAll, type Fence } from './fence.ts';
 import { Fences } from './fences.ts';
 import { withFence } from './published.ts';
-import { maxHeld, type Statement, signStatement } from './statement.ts';
-import { afterStep, awaited, confirmation, type FenceStep, type Position } from './steps.ts';
+import { maxHeldAddresses, type Statement, signStatement } from './statement.ts';
+import {
+  confirmingStatement,
+  type FenceStep,
+  type MigrationFacts,
+  statementAfterStep,
+  unconfirmedMembers,
+} from './steps.ts';
 
 const network = `sha256:${'0'.repeat(64)}`;
 const whole = prefixOf('10.0.0.0/16');
@@ -35,7 +41,7 @@ function cluster() {
   const fences = empty();
   const entries: SignedRegister[] = [];
   const of = (self: string) => fences.of(self).get('pods') as Fence;
-  const position = (self: string, recipients: string[] = []): Position => ({
+  const position = (self: string, recipients: string[] = []): MigrationFacts => ({
     ...fences.standings,
     self,
     pool: 'pods',
@@ -54,16 +60,16 @@ function cluster() {
   };
   const confirmAll = (): void => {
     for (const member of ['O', 'A', 'B', 'O', 'A', 'B'])
-      state(member, confirmation(position(member)));
+      state(member, confirmingStatement(position(member)));
   };
   const take = (self: string, step: FenceStep): void => {
-    state(self, must(afterStep(position(self), step)));
+    state(self, must(statementAfterStep(position(self), step)));
     confirmAll();
   };
   /** A statement that no honest member would make. */
   const forge = (self: string, fields: Partial<Statement>): void => {
     const honest = must(
-      afterStep({ ...position('O'), fence: undefined }, { step: 'begin', range: [whole] }),
+      statementAfterStep({ ...position('O'), fence: undefined }, { step: 'begin', range: [whole] }),
     );
     state(self, { ...(honest as Statement), sequence: 100 + entries.length, ...fields });
   };
@@ -103,9 +109,9 @@ describe('a member that is not an operator', () => {
     const { forge, state, position, entries, of } = cluster();
     forge('A', { range: prefixes('10.0.0.0/32'), ordered: [], sequence: 1000 });
     forge('B', { range: prefixes('10.0.0.2/32'), ordered: [] });
-    state('A', confirmation(position('A')));
+    state('A', confirmingStatement(position('A')));
     forge('B', { range: prefixes('10.0.0.4/32'), ordered: [] });
-    expect(confirmation(position('A'))).toBeUndefined();
+    expect(confirmingStatement(position('A'))).toBeUndefined();
     expect([entries.length, texts(of('O').range)]).toEqual([4, ['10.0.0.0/16']]);
   });
 });
@@ -138,14 +144,14 @@ describe('a fence statement', () => {
     const { take, position } = cluster();
     take('O', { step: 'begin', range: [whole] });
     const first = prefixOf('fd00::/128');
-    const held = Array.from({ length: maxHeld + 1 }, (_, at) => ({
+    const held = Array.from({ length: maxHeldAddresses + 1 }, (_, at) => ({
       ...first,
       value: first.value + BigInt(at),
     }));
-    expect(afterStep(position('A'), { step: 'hold', held })).toMatchObject({
+    expect(statementAfterStep(position('A'), { step: 'hold', held })).toMatchObject({
       error: { code: 'too-many' },
     });
-    expect(afterStep(position('A'), { step: 'hold', held: held.slice(1) }).ok).toBe(true);
+    expect(statementAfterStep(position('A'), { step: 'hold', held: held.slice(1) }).ok).toBe(true);
   });
 });
 
@@ -190,7 +196,7 @@ describe('a migration', () => {
       own: prefixes('10.0.1.0/24'),
       held: prefixes('10.0.1.1/32'),
     };
-    expect(must(afterStep(position('A'), again))).toBeUndefined();
+    expect(must(statementAfterStep(position('A'), again))).toBeUndefined();
   });
 
   it('lets neither of two nodes allocate where their own ranges overlap', () => {
@@ -202,7 +208,7 @@ describe('a migration', () => {
   it('cannot be ended by force alone while an import is unfinished', () => {
     const { take, position } = imported();
     take('B', { step: 'begin', range: [whole], isImport: true });
-    const refused = afterStep(position('O'), { step: 'end', force: true });
+    const refused = statementAfterStep(position('O'), { step: 'end', force: true });
     expect(refused).toMatchObject({ error: { code: 'not-imported' } });
   });
 
@@ -228,10 +234,10 @@ describe('a migration', () => {
 
   it('waits for a recipient of space that only its donor knows of', () => {
     const { state, position } = cluster();
-    state('A', must(afterStep(position('A'), { step: 'begin', range: [whole] })));
-    state('O', confirmation(position('O', ['A', 'joiner'])));
-    state('B', confirmation(position('B')));
-    expect(awaited(position('A'), false)).toEqual(['joiner']);
+    state('A', must(statementAfterStep(position('A'), { step: 'begin', range: [whole] })));
+    state('O', confirmingStatement(position('O', ['A', 'joiner'])));
+    state('B', confirmingStatement(position('B')));
+    expect(unconfirmedMembers(position('A'), false)).toEqual(['joiner']);
   });
 });
 

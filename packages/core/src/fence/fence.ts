@@ -7,7 +7,7 @@
  */
 import { mergePrefixes, type Prefix, subtract } from '../address/index.ts';
 import type { MemberId } from '../crypto/types.ts';
-import { type Statement, tagOf } from './statement.ts';
+import { type Statement, shortMemberId } from './statement.ts';
 
 /** The latest statement of each member about one pool. */
 export type Statements = ReadonlyMap<MemberId, Statement>;
@@ -40,26 +40,29 @@ export interface Fence {
   readonly held: ReadonlyMap<MemberId, readonly Prefix[]>;
   /** All addresses that the migration forbids this node to allocate, as merged prefixes. */
   readonly fenced: readonly Prefix[];
-  /** The short ids (`tagOf`) of departed members whose held addresses an operator has removed from the fence. */
+  /** The short ids (`shortMemberId`) of departed members whose held addresses an operator has removed from the fence. */
   readonly dropped: readonly string[];
   readonly statements: Statements;
 }
 
 /** The addresses of `prefixes` that are not in `others`. */
-export function minus(prefixes: readonly Prefix[], others: readonly Prefix[]): readonly Prefix[] {
+export function subtractPrefixes(
+  prefixes: readonly Prefix[],
+  others: readonly Prefix[],
+): readonly Prefix[] {
   return prefixes.flatMap((prefix) => subtract(prefix, others));
 }
 
 /** True where every address of `inner` lies in `outer`. */
 export function coversAll(outer: readonly Prefix[], inner: readonly Prefix[]): boolean {
-  return minus(inner, outer).length === 0;
+  return subtractPrefixes(inner, outer).length === 0;
 }
 
 /**
  * Computes a pool's fence as the node `self` must obey it. `isInUse` is true if any member ever stated that it had
  * allocations in the pool before the first migration.
  */
-export function fenceOf(
+export function computeFence(
   self: MemberId,
   { statements, isInUse }: { readonly statements: Statements; readonly isInUse: boolean },
   { isOperator, hasDeparted }: Standings,
@@ -67,37 +70,42 @@ export function fenceOf(
   const all = [...statements];
   // Trust the fence statements of operators and of this node. Because its own statement counts, whatever this node has
   // confirmed stays in effect even if the operator that ordered it is revoked.
-  const trusted = all.flatMap(([member, each]) =>
+  const trustedStatements = all.flatMap(([member, each]) =>
     member === self || isOperator(member) ? [each] : [],
   );
-  const generation = trusted.reduce((max, each) => Math.max(max, each.generation), 1);
+  const generation = trustedStatements.reduce((max, each) => Math.max(max, each.generation), 1);
   const isCurrent = (each: Statement): boolean => each.generation === generation;
-  const orders = trusted.filter(isCurrent);
-  const isEnded = orders.some((each) => each.isEnded && hasHolders(statements, each));
+  const orders = trustedStatements.filter(isCurrent);
+  const isEnded = orders.some((each) => each.isEnded && hasHolderStatements(statements, each));
   const isOpenToAll = generation === 1 && !isInUse && !isEnded;
   const current = isEnded ? [] : all.filter(([, each]) => isCurrent(each));
-  const ordered = isEnded ? [] : mergePrefixes(orders.flatMap((each) => each.ordered));
-  const proposed = isOpenToAll ? current.flatMap(([, each]) => each.range) : [];
-  const range = mergePrefixes([...ordered, ...proposed]);
+  const orderedRanges = isEnded ? [] : mergePrefixes(orders.flatMap((each) => each.ordered));
+  const proposedRanges = isOpenToAll ? current.flatMap(([, each]) => each.range) : [];
+  const range = mergePrefixes([...orderedRanges, ...proposedRanges]);
   const state = isEnded ? 'ended' : range.length > 0 ? 'open' : 'none';
-  const othersOwn = current.flatMap(([member, each]) =>
+  const othersExclusiveRanges = current.flatMap(([member, each]) =>
     member === self || hasDeparted(member) ? [] : each.own,
   );
-  const own = minus(current.find(([member]) => member === self)?.[1].own ?? [], othersOwn);
-  const dropped = [...new Set(trusted.flatMap((each) => each.dropped))].sort();
+  const own = subtractPrefixes(
+    current.find(([member]) => member === self)?.[1].own ?? [],
+    othersExclusiveRanges,
+  );
+  const dropped = [...new Set(trustedStatements.flatMap((each) => each.dropped))].sort();
   const isDropped = (member: MemberId): boolean =>
-    hasDeparted(member) && dropped.includes(tagOf(member));
+    hasDeparted(member) && dropped.includes(shortMemberId(member));
   const holders = all.filter(([member, each]) => each.held.length > 0 && !isDropped(member));
   const held = new Map(state === 'none' ? [] : holders.map(([member, { held }]) => [member, held]));
-  const fenced = mergePrefixes([...minus(range, own), ...[...held.values()].flat()]);
-  const ranges = { range, ordered, own, othersOwn, fenced };
+  const fenced = mergePrefixes([...subtractPrefixes(range, own), ...[...held.values()].flat()]);
+  const ranges = { range, ordered: orderedRanges, own, othersOwn: othersExclusiveRanges, fenced };
   return { state, generation, isOpenToAll, ...ranges, held, dropped, statements };
 }
 
-function hasHolders(statements: Statements, { holders }: Statement): boolean {
+function hasHolderStatements(statements: Statements, { holders }: Statement): boolean {
   if (holders.length === 0) return true;
-  const known = new Map([...statements].map(([member, { sequence }]) => [tagOf(member), sequence]));
-  return holders.every(([tag, sequence]) => (known.get(tag) ?? 0) >= sequence);
+  const sequenceByTag = new Map(
+    [...statements].map(([member, { sequence }]) => [shortMemberId(member), sequence]),
+  );
+  return holders.every(([tag, sequence]) => (sequenceByTag.get(tag) ?? 0) >= sequence);
 }
 
 /** True if the member's latest fence statement confirms this fence, or its end. */
@@ -117,13 +125,13 @@ export function isInForce(fence: Fence | undefined): fence is Fence {
  * True if the member may be granted space of the pool. While a fence is in force, the member must have confirmed it
  * first, because it could otherwise allocate fenced addresses from that space.
  */
-export function mayReceive(fence: Fence | undefined, member: MemberId): boolean {
+export function mayReceiveSpace(fence: Fence | undefined, member: MemberId): boolean {
   return !isInForce(fence) || hasConfirmed(fence, member);
 }
 
 /** True if the operator's fence statement acknowledges the member's latest return to its old allocator. */
-export function knowsOfReturn(fence: Fence, operator: MemberId, member: MemberId): boolean {
+export function hasAcknowledgedUndo(fence: Fence, operator: MemberId, member: MemberId): boolean {
   const { returnsSeen = [] } = fence.statements.get(operator) ?? {};
-  const seen = returnsSeen.find(([tag]) => tag === tagOf(member))?.[1] ?? 0;
-  return seen >= (fence.statements.get(member)?.returns ?? 0);
+  const seenCount = returnsSeen.find(([tag]) => tag === shortMemberId(member))?.[1] ?? 0;
+  return seenCount >= (fence.statements.get(member)?.returns ?? 0);
 }

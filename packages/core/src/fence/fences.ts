@@ -4,7 +4,7 @@ import type { MemberId, Verify } from '../crypto/types.ts';
 import type { SignedRegister } from '../entries/types.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import type { RegisterBook } from '../register/types.ts';
-import { type Fence, fenceOf, type Standings } from './fence.ts';
+import { computeFence, type Fence, type Standings } from './fence.ts';
 import { readStatement, type Statement } from './statement.ts';
 
 /** The fence of each pool, by pool name. Pools without fence statements are omitted. */
@@ -13,12 +13,12 @@ export type FencesByPool = ReadonlyMap<string, Fence>;
 /** The fences of a replicated set that has no fence statements. */
 export const noFences: FencesByPool = new Map();
 
-interface Stated {
+interface PoolStatements {
   readonly latest: Map<MemberId, { readonly statement: Statement; readonly id: string }>;
   /**
    * The members that ever stated that they had allocations in the pool (`isInUse`). Later statements do not undo that.
    */
-  readonly users: Set<MemberId>;
+  readonly membersInUse: Set<MemberId>;
 }
 
 /** Collects the members' fence statements, and derives each pool's fence from them. */
@@ -26,9 +26,9 @@ export class Fences {
   readonly standings: Standings;
   readonly #admissions: Pick<Admissions, 'wasAdmitted'>;
   readonly #verify: Verify;
-  readonly #pools = new Map<string, Stated>();
+  readonly #pools = new Map<string, PoolStatements>();
   /** Cache of `of`, by node, because simulated nodes share one set. */
-  readonly #derived = new Map<MemberId, FencesByPool>();
+  readonly #fenceCache = new Map<MemberId, FencesByPool>();
 
   constructor(
     admissions: Pick<Admissions, 'wasAdmitted' | 'isAdmitted' | 'mayOrder'>,
@@ -45,21 +45,21 @@ export class Fences {
 
   /** Adds an entry that carries a fence statement. Ignores it if it is malformed or forged. */
   add(entry: SignedRegister): void {
-    const read = readStatement(entry, this.#verify);
-    if (read === undefined) return;
-    const { writer, statement } = read;
-    const stated: Stated = this.#pools.get(statement.pool) ?? {
+    const verified = readStatement(entry, this.#verify);
+    if (verified === undefined) return;
+    const { writer, statement } = verified;
+    const poolState: PoolStatements = this.#pools.get(statement.pool) ?? {
       latest: new Map(),
-      users: new Set(),
+      membersInUse: new Set(),
     };
-    this.#pools.set(statement.pool, stated);
-    if (statement.isInUse) stated.users.add(writer);
+    this.#pools.set(statement.pool, poolState);
+    if (statement.isInUse) poolState.membersInUse.add(writer);
     const id = sha256Hex(entry.body.certificate);
-    const known = stated.latest.get(writer);
-    const ahead = statement.sequence - (known?.statement.sequence ?? 0);
+    const previous = poolState.latest.get(writer);
+    const sequenceDiff = statement.sequence - (previous?.statement.sequence ?? 0);
     // After a rollback, two statements can have the same sequence. Every node then picks the one with the lower id.
-    if (ahead > 0 || (ahead === 0 && id < (known?.id ?? '')))
-      stated.latest.set(writer, { statement, id });
+    if (sequenceDiff > 0 || (sequenceDiff === 0 && id < (previous?.id ?? '')))
+      poolState.latest.set(writer, { statement, id });
     this.recheck();
   }
 
@@ -73,25 +73,25 @@ export class Fences {
 
   /** Clears the cached fences. Call it when members, their roles or their departures may have changed. */
   recheck(): void {
-    this.#derived.clear();
+    this.#fenceCache.clear();
   }
 
   /** Returns the fences that the node `self` must obey. The result is cached until the replicated set changes. */
   of(self: MemberId): FencesByPool {
     if (this.#pools.size === 0) return noFences;
-    const fences = this.#derived.get(self) ?? this.#derive(self);
-    this.#derived.set(self, fences);
+    const fences = this.#fenceCache.get(self) ?? this.#derive(self);
+    this.#fenceCache.set(self, fences);
     return fences;
   }
 
   #derive(self: MemberId): FencesByPool {
-    const counts = (member: MemberId): boolean => this.#admissions.wasAdmitted(member);
+    const wasAdmitted = (member: MemberId): boolean => this.#admissions.wasAdmitted(member);
     const fences = new Map<string, Fence>();
-    for (const [pool, { latest, users }] of [...this.#pools].sort(byKey)) {
-      const counted = [...latest].filter(([member]) => counts(member)).sort(byKey);
-      const statements = new Map(counted.map(([member, { statement }]) => [member, statement]));
-      const isInUse = [...users].some(counts);
-      fences.set(pool, fenceOf(self, { statements, isInUse }, this.standings));
+    for (const [pool, { latest, membersInUse }] of [...this.#pools].sort(byKey)) {
+      const admitted = [...latest].filter(([member]) => wasAdmitted(member)).sort(byKey);
+      const statements = new Map(admitted.map(([member, { statement }]) => [member, statement]));
+      const isInUse = [...membersInUse].some(wasAdmitted);
+      fences.set(pool, computeFence(self, { statements, isInUse }, this.standings));
     }
     return fences;
   }

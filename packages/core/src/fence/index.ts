@@ -7,18 +7,18 @@ export {
   type Fence,
   hasConfirmed,
   isInForce,
-  mayReceive,
-  minus,
+  mayReceiveSpace,
+  subtractPrefixes,
 } from './fence.ts';
 export { Fences, type FencesByPool, noFences } from './fences.ts';
-export { type FencedPool, fitIntoFile, withFence, within } from './published.ts';
-export { isStatement, maxHeld, type Stage, signStatement } from './statement.ts';
+export { clipToPool, type FencedPool, fitIntoFile, withFence } from './published.ts';
+export { isStatement, maxHeldAddresses, type Stage, signStatement } from './statement.ts';
 export {
-  afterStep,
-  awaited,
-  confirmation,
+  confirmingStatement,
   type FenceStep,
   initialFences,
-  type Position,
+  type MigrationFacts,
   stageOf,
+  statementAfterStep,
+  unconfirmedMembers,
 } from './steps.ts';

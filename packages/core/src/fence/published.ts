@@ -15,7 +15,7 @@ import {
 import { coarsen } from '../address/sets.ts';
 import { formatPoolFile, maxPoolFileBytes } from '../claims/layout/poolFile.ts';
 import type { Pool } from '../pool/types.ts';
-import { minus } from './fence.ts';
+import { subtractPrefixes } from './fence.ts';
 
 /** A pool for `pool.json`. */
 export interface FencedPool extends Pool {
@@ -27,13 +27,13 @@ export interface FencedPool extends Pool {
  * The most fenced prefixes that `pool.json` lists exactly, because a plugin parses all of them at each ADD. Beyond
  * that, those outside this node's blocks are merged into larger ones.
  */
-const maxExact = 128;
+const maxExactPrefixes = 128;
 
 /** The bytes that stay free in `pool.json` for the keys that the fence adds, and for a longer cooldown. */
 const spareBytes = 64;
 
 /** The parts of these prefixes that lie in the pool. */
-export function within(pool: Prefix, prefixes: readonly Prefix[]): readonly Prefix[] {
+export function clipToPool(pool: Prefix, prefixes: readonly Prefix[]): readonly Prefix[] {
   const inside = prefixes.filter((each) => overlaps(each, pool));
   return inside.some((each) => covers(each, pool)) ? [pool] : inside;
 }
@@ -59,24 +59,30 @@ export function fitIntoFile(
   prefixes: readonly Prefix[],
   blocks: readonly Prefix[],
 ): readonly Prefix[] {
-  const exact = within(prefixOf(pool.prefix), prefixes);
-  if (exact.length === 0) return [];
+  const exactPrefixes = clipToPool(prefixOf(pool.prefix), prefixes);
+  if (exactPrefixes.length === 0) return [];
   const freeBytes = maxPoolFileBytes - formatPoolFile(pool, 0).length - spareBytes;
   const fits = (list: readonly Prefix[]): boolean =>
     list.reduce((bytes, each) => bytes + formatPrefix(each).length + 3, 0) <= freeBytes;
   return coarsen(
     prefixOf(pool.prefix),
-    exact.length > maxExact ? exactIn(pool, exact, blocks) : exact,
+    exactPrefixes.length > maxExactPrefixes
+      ? coarsenOutsideBlocks(pool, exactPrefixes, blocks)
+      : exactPrefixes,
     fits,
   );
 }
 
-function exactIn(
+function coarsenOutsideBlocks(
   pool: Pool,
   fenced: readonly Prefix[],
   blocks: readonly Prefix[],
 ): readonly Prefix[] {
-  const near = fenced.filter((each) => blocks.some((block) => overlaps(block, each)));
-  const far = coarsen(prefixOf(pool.prefix), fenced, ({ length }) => length <= maxExact);
-  return mergePrefixes([...near, ...minus(far, blocks)]);
+  const inBlocks = fenced.filter((each) => blocks.some((block) => overlaps(block, each)));
+  const coarsened = coarsen(
+    prefixOf(pool.prefix),
+    fenced,
+    ({ length }) => length <= maxExactPrefixes,
+  );
+  return mergePrefixes([...inBlocks, ...subtractPrefixes(coarsened, blocks)]);
 }

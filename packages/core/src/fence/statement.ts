@@ -13,7 +13,7 @@ import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 /** A node's progress in a migration. `returned` means that its old allocator runs again after an undo. */
 export type Stage = 'none' | 'importing' | 'imported' | 'returned';
 
-/** Pairs of a member's short id (`tagOf`) and a counter. */
+/** Pairs of a member's short id (`shortMemberId`) and a counter. */
 export type Marks = readonly (readonly [tag: string, count: number])[];
 
 /** A member's complete migration state for one pool. Its statement with the highest sequence replaces all others. */
@@ -59,13 +59,13 @@ export interface Statement {
    */
   readonly holders: Marks;
   /**
-   * In an operator's statement, the short ids (`tagOf`) of departed members whose held addresses are no longer fenced.
+   * In an operator's statement, the short ids (`shortMemberId`) of departed members whose held addresses are no longer fenced.
    */
   readonly dropped: readonly string[];
 }
 
 /** Maximum number of addresses in a statement's `held`. */
-export const maxHeld = 800;
+export const maxHeldAddresses = 800;
 /** Most prefixes in a range. */
 export const maxRangePrefixes = 256;
 /**
@@ -73,20 +73,20 @@ export const maxRangePrefixes = 256;
  */
 const maxReturns = 1000;
 
-const carrier = 'migration-fence';
+const envelopeOwner = 'migration-fence';
 const signingTag = utf8('hedgerow/fence-statement/1\n');
 
 /**
  * A member's short id: the end of its member id. A thousand fit into one statement, yet an attacker cannot generate a
  * key that matches one.
  */
-export function tagOf(member: MemberId): string {
+export function shortMemberId(member: MemberId): string {
   return member.slice(-10);
 }
 
 /** True for an entry that carries a fence statement, valid or not. */
 export function isStatement(entry: SignedEntry): boolean {
-  return entry.type === 'register' && entry.body.owner === carrier;
+  return entry.type === 'register' && entry.body.owner === envelopeOwner;
 }
 
 /** Each prefix as its family, its length and its address, most significant byte first. */
@@ -117,11 +117,11 @@ function unpack(bytes: Uint8Array): readonly Prefix[] | undefined {
 const count = z.int().min(1).max(maxVersion);
 const tag = z.string().max(10);
 
-function prefixList(maxLength: number, fits: (prefix: Prefix) => boolean = () => true) {
+function prefixList(maxLength: number, isValid: (prefix: Prefix) => boolean = () => true) {
   return bytesField
     .transform(unpack)
     .pipe(z.custom<readonly Prefix[]>(Array.isArray))
-    .refine((list) => list.length <= maxLength && list.every(fits));
+    .refine((list) => list.length <= maxLength && list.every(isValid));
 }
 
 /** Fields that a later version adds are ignored. */
@@ -135,7 +135,7 @@ const statementShape: z.ZodType<Statement> = z.object({
   isInUse: z.boolean(),
   stage: z.enum(['none', 'importing', 'imported', 'returned']),
   own: prefixList(maxRangePrefixes),
-  held: prefixList(maxHeld, ({ family, length }) => length === bitsOf(family)),
+  held: prefixList(maxHeldAddresses, ({ family, length }) => length === bitsOf(family)),
   returns: z.int().min(0).max(maxReturns),
   returnsSeen: z.array(z.tuple([tag, count])),
   holders: z.array(z.tuple([tag, count])),
@@ -174,26 +174,31 @@ export function signStatement(
   statement: Statement,
 ): SignedRegister {
   const body = encodeStatement(statement);
-  return signEnvelope(signer, { network, owner: carrier }, [body], signingBytes(network, body));
+  return signEnvelope(
+    signer,
+    { network, owner: envelopeOwner },
+    [body],
+    signingBytes(network, body),
+  );
 }
 
 /** Cache of parsed statements. Evaluating a proposed checkpoint reads the same entries again. */
-const parsed = new WeakMap<Uint8Array, Statement>();
+const statementCache = new WeakMap<Uint8Array, Statement>();
 
 /** The statement in an entry and the member that signed it. Undefined for anything malformed or forged. */
 export function readStatement(
   { body: { network, certificate } }: SignedRegister,
   verify: Verify,
 ): { readonly writer: MemberId; readonly statement: Statement } | undefined {
-  const read = readEnvelope(certificate, fieldsShape);
-  if (read === undefined) return undefined;
-  const { member: writer, signature } = read;
-  const [body] = read.fields;
+  const envelope = readEnvelope(certificate, fieldsShape);
+  if (envelope === undefined) return undefined;
+  const { member: writer, signature } = envelope;
+  const [body] = envelope.fields;
   try {
     if (!verify(writer, signingBytes(network, body), signature)) return undefined;
     const statement =
-      parsed.get(certificate) ?? statementShape.parse(decode(body, { strict: true }));
-    parsed.set(certificate, statement);
+      statementCache.get(certificate) ?? statementShape.parse(decode(body, { strict: true }));
+    statementCache.set(certificate, statement);
     return { writer, statement };
   } catch {
     return undefined;

@@ -25,7 +25,7 @@ import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm, type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { acknowledgedCounter, mayTrade, mostTraded, reserveBlocks } from '../../estate/index.ts';
-import { mayReceive } from '../../fence/index.ts';
+import { mayReceiveSpace } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { isHalfFull } from '../../replica/limits.ts';
 import {
@@ -227,7 +227,7 @@ export function whyNotReady(
   if (!isReady || state.retryAtMs !== undefined) return grantRefusal('not-ready', 'donor', {});
   if (env.replica.registers.isGone(to) || isBarredByCensus(state, to))
     return grantRefusal('not-ready', 'requester-removed', {});
-  if (mayReceive(state.fences.get(pool), to)) return undefined;
+  if (mayReceiveSpace(state.fences.get(pool), to)) return undefined;
   return grantRefusal('not-ready', 'fence-unconfirmed', {});
 }
 

@@ -7,12 +7,12 @@
 
 import { prefixOf } from '../../address/index.ts';
 import {
-  afterStep,
-  confirmation,
+  confirmingStatement,
   isStatement,
+  type MigrationFacts,
   noFences,
-  type Position,
   signStatement,
+  statementAfterStep,
 } from '../../fence/index.ts';
 import type { Statement } from '../../fence/statement.ts';
 import type { Env, Input } from '../contract/index.ts';
@@ -35,14 +35,15 @@ export function applyFences(turn: Turn): void {
   }
   if (fences.size === 0 || state.confirmedFor === state.pools || !mayPublishFence(state)) return;
   slice.confirmedFor = state.pools;
-  for (const pool of fences.keys()) publish(turn, confirmation(migrationState(state, env, pool)));
+  for (const pool of fences.keys())
+    publish(turn, confirmingStatement(migrationState(state, env, pool)));
 }
 
-/** Takes a step of a migration. A step that `afterStep` refuses, or that comes while `isFencePending`, changes nothing. */
+/** Takes a step of a migration. A step that `statementAfterStep` refuses, or that comes while `isFencePending`, changes nothing. */
 export function onMigration(turn: Turn, input: Extract<Input, { type: 'migration' }>): void {
   const { state, env } = turn;
   if (!mayPublishFence(state)) return;
-  const next = afterStep(migrationState(state, env, input.pool), input.step);
+  const next = statementAfterStep(migrationState(state, env, input.pool), input.step);
   if (next.ok) publish(turn, next.value);
 }
 
@@ -72,7 +73,7 @@ export function migrationState(
   state: NodeState,
   { replica }: Pick<Env, 'replica'>,
   name: string,
-): Position {
+): MigrationFacts {
   const { member: self, pools, blocks } = state;
   const pool = pools.get(name);
   if (replica.fences === undefined)

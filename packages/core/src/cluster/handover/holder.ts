@@ -12,7 +12,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Promising } from '../../estate/changes.ts';
 import { isSameTarget } from '../../estate/promises.ts';
 import type { Estate, HandoverTarget, Holding } from '../../estate/types.ts';
-import { mayReceive } from '../../fence/index.ts';
+import { mayReceiveSpace } from '../../fence/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import {
   closeBlock,
@@ -113,7 +113,7 @@ function handoverRefusal(
   if (holding?.use !== 'committed' || length !== bitsOf(family) || !isUsed) return 'not-ready';
   if (holding.durableKeys !== undefined) return 'other-workload';
   if (hasDeparted(turn, target.member)) return 'not-ready';
-  if (!mayReceive(state.fences.get(piece.pool), target.member)) return 'not-ready';
+  if (!mayReceiveSpace(state.fences.get(piece.pool), target.member)) return 'not-ready';
   if (isOfflineBlock(state, piece.pool, piece.prefix)) return 'offline';
   const { promisedTo: other = target } = holding;
   // Ignore an earlier earmark whose target has departed, so that the VM can migrate again.

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { wholeReserve } from '../../estate/index.ts';
-import { mayReceive } from '../../fence/index.ts';
+import { mayReceiveSpace } from '../../fence/index.ts';
 import { servesZone } from '../../pool/zones.ts';
 import { certify, encodeCertificate } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
@@ -106,7 +106,7 @@ function recipientsOf(turn: Turn, pool: string, heirs: readonly MemberId[]): rea
   return preferZone(
     turn,
     pool,
-    heirs.filter((heir) => mayReceive(state.fences.get(pool), heir)),
+    heirs.filter((heir) => mayReceiveSpace(state.fences.get(pool), heir)),
   );
 }
 

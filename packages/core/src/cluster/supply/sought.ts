@@ -6,7 +6,7 @@ import { bitsOf, formatPrefix, type Prefix, prefixOf } from '../../address/index
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
 import { type Estate, reservedBlock } from '../../estate/index.ts';
-import { type Fence, minus, within } from '../../fence/index.ts';
+import { clipToPool, type Fence, subtractPrefixes } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, usableEstate } from '../blocks/index.ts';
 import { maxHoldings } from '../contract/index.ts';
@@ -113,12 +113,15 @@ export function acquireUnfencedBlock(
     ...capacityOf(pool).unusable,
   ];
   const isWanted = state.wanted.has(pool.name);
-  const ownRanges = within(poolPrefix, fence.own).filter(
+  const ownRanges = clipToPool(poolPrefix, fence.own).filter(
     ({ length }) => isWanted || length <= pool.blockLength,
   );
-  const areas = [ownRanges, isWanted ? minus([poolPrefix], fence.range) : []];
+  const areas = [ownRanges, isWanted ? subtractPrefixes([poolPrefix], fence.range) : []];
   for (const area of areas) {
-    const block = drawBlock(turn, pool, minus(area, unusable), [...fence.fenced, ...excluded]);
+    const block = drawBlock(turn, pool, subtractPrefixes(area, unusable), [
+      ...fence.fenced,
+      ...excluded,
+    ]);
     if (block !== undefined) return acquireBlock(turn, pool, block);
   }
 }
@@ -136,9 +139,14 @@ export function acquireAllowedBlock(
 ): void {
   if (hasRecentRequest(turn, pool)) return;
   if (!excludesMostBlocks(pool, excluded) && !hasReserve) return;
-  const allowed = minus([prefixOf(pool.prefix)], excluded);
+  const allowed = subtractPrefixes([prefixOf(pool.prefix)], excluded);
   const unusable = [...excluded, ...fencedPrefixes(turn.state, pool.name)];
-  const block = drawBlock(turn, pool, minus(allowed, capacityOf(pool).unusable), unusable);
+  const block = drawBlock(
+    turn,
+    pool,
+    subtractPrefixes(allowed, capacityOf(pool).unusable),
+    unusable,
+  );
   if (block !== undefined) acquireBlock(turn, pool, block);
 }
 

@@ -4,7 +4,13 @@
  */
 import { bitsOf, enclosingPrefix, type Prefix, parseAddress } from '../../address/index.ts';
 import { isFencePending, migrationState } from '../../cluster/fences/index.ts';
-import { awaited, coversAll, type FenceStep, minus, type Position } from '../../fence/index.ts';
+import {
+  coversAll,
+  type FenceStep,
+  type MigrationFacts,
+  subtractPrefixes,
+  unconfirmedMembers,
+} from '../../fence/index.ts';
 import { must } from '../../result.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { OldAllocator, type OldMachine } from '../truth/index.ts';
@@ -71,7 +77,7 @@ function appear(cluster: World, isShared: boolean): OldAllocator {
 }
 
 /** The agent's view of the migration. Undefined while it cannot take a step. */
-function positionAt({ node: { state, replica, late }, old }: Scene): Position | undefined {
+function positionAt({ node: { state, replica, late }, old }: Scene): MigrationFacts | undefined {
   const isIdle =
     state?.booted === true && !state.isInDoubt && !isFencePending(state) && late.size === 0;
   return isIdle && replica !== undefined
@@ -90,7 +96,7 @@ function take({ node, old }: Scene, step: FenceStep): void {
 function fence(
   scene: Scene,
   step: Extract<FenceStep, { range: unknown }>,
-  confirmed: (position: Position) => void,
+  confirmed: (position: MigrationFacts) => void,
 ): void {
   const { node, cluster } = scene;
   if (busy.has(node) || positionAt(scene) === undefined) return;
@@ -100,7 +106,7 @@ function fence(
   const poll = (left: number): void => {
     const position = positionAt(scene);
     const isFenced = position !== undefined && coversAll(position.fence?.range ?? [], step.range);
-    const isDone = isFenced && awaited(position, step.step === 'undo').length === 0;
+    const isDone = isFenced && unconfirmedMembers(position, step.step === 'undo').length === 0;
     if (life === node.life && !isDone && left > 0)
       return cluster.after(pollIntervalMs, () => poll(left - 1));
     busy.delete(node);
@@ -199,7 +205,7 @@ function heldBy({ cluster, machine }: Scene): readonly Prefix[] {
 /** Releases the held addresses whose containers have stopped, as the agent does when it finds them on no interface. */
 function releaseEnded(scene: Scene): void {
   const position = positionAt(scene);
-  const held = minus(position?.fence?.held.get(position.self) ?? [], heldBy(scene));
+  const held = subtractPrefixes(position?.fence?.held.get(position.self) ?? [], heldBy(scene));
   if (held.length > 0) take(scene, { step: 'release', held });
 }
 

@@ -4,12 +4,12 @@ import { overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
-  afterStep,
   coversAll,
   hasConfirmed,
+  type MigrationFacts,
   migrationState,
-  type Position,
   stageOf,
+  statementAfterStep,
 } from '@hedgerow/core/internal/fence';
 import { encode } from 'cborg';
 import * as z from 'zod';
@@ -31,7 +31,7 @@ const fenceLevel = 1;
  */
 export async function checkMembers(
   parts: Parts,
-  { fence, self, pool, members, isOperator }: Position,
+  { fence, self, pool, members, isOperator }: MigrationFacts,
   range: readonly Prefix[],
 ): Promise<Result<void>> {
   const isFenced = fence !== undefined && coversAll(fence.range, range);
@@ -71,7 +71,7 @@ async function isUsing(parts: Parts, pool: string, member: MemberId): Promise<bo
 /** Members that are not connected and would have to confirm a new fence over `range`. In a large cluster most are not connected, so none count. */
 export function unreachable(
   parts: Parts,
-  position: Position,
+  position: MigrationFacts,
   range: readonly Prefix[],
 ): readonly MemberId[] {
   const { fence, self, members } = position;
@@ -98,7 +98,7 @@ export function unconfirmed(
  */
 export async function checkUnused(
   parts: Parts,
-  { fence, self, pool, members }: Position,
+  { fence, self, pool, members }: MigrationFacts,
   range: readonly Prefix[],
 ): Promise<Result<void>> {
   const { view } = parts.env.replica;
@@ -179,7 +179,7 @@ export async function checkEnd(
   const position = migrationState(parts.shell.state, parts.env, pool);
   const { fence } = position;
   // Skip this check for a step that is invalid anyway. Taking the step reports the reason.
-  if (fence?.state !== 'open' || !afterStep(position, request).ok) return ok(undefined);
+  if (fence?.state !== 'open' || !statementAfterStep(position, request).ok) return ok(undefined);
   const members = position.members();
   const answers = await Promise.all(members.map((member) => requestScan(parts, member)));
   if (abandon) return ok(undefined);

@@ -15,14 +15,14 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import {
-  afterStep,
-  awaited,
+  clipToPool,
   coversAll,
   type FenceStep,
   isFencePending,
+  type MigrationFacts,
   migrationState,
-  type Position,
-  within,
+  statementAfterStep,
+  unconfirmedMembers,
 } from '@hedgerow/core/internal/fence';
 import { refuseFence } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
@@ -139,7 +139,7 @@ async function untilSpread(parts: Parts, pool: string, until: Until): Promise<vo
     await until(() => performance.now() >= scanDeadlineMs);
 }
 
-function positionIn({ shell, env }: Parts, pool: string): Position {
+function positionIn({ shell, env }: Parts, pool: string): MigrationFacts {
   return migrationState(shell.state, env, pool);
 }
 
@@ -155,7 +155,7 @@ async function state(
     node.booted && !node.isInDoubt && !isFencePending(node) && parts.poolFiles.isFencePublished();
   // Check in a loop, because another call may take a migration step just after the wait ends.
   while (!isIdle()) if (!(await until(isIdle))) return notReady();
-  const next = afterStep(positionIn(parts, pool), step);
+  const next = statementAfterStep(positionIn(parts, pool), step);
   if (!next.ok) return refuse(next.error.code, `${next.error.message} Nothing was changed.`);
   parts.shell.dispatch({ type: 'migration', pool, step });
   return (await until(isIdle)) ? ok(undefined) : notReady();
@@ -175,10 +175,10 @@ async function fence(
   until: Until,
 ): Promise<Result<void>> {
   const { pool } = request;
-  const now = (): Position => positionIn(parts, pool);
+  const now = (): MigrationFacts => positionIn(parts, pool);
   const isUndo = step.step === 'undo';
   const wasOwn = coversAll(now().fence?.own ?? [], step.range);
-  const allowed = afterStep(now(), step);
+  const allowed = statementAfterStep(now(), step);
   if (!allowed.ok)
     return refuse(allowed.error.code, `${allowed.error.message} Nothing was changed.`);
   const absent = (): readonly string[] => unreachable(parts, now(), step.range);
@@ -190,9 +190,9 @@ async function fence(
   const stated = able.ok ? await state(parts, pool, step, until) : able;
   if (!stated.ok) return stated;
   const isLifted = (): boolean => !coversAll(now().fence?.range ?? [], step.range);
-  await until(() => isLifted() || awaited(now(), isUndo).length === 0);
+  await until(() => isLifted() || unconfirmedMembers(now(), isUndo).length === 0);
   if (isLifted()) return lifted(now());
-  const missing = awaited(now(), isUndo);
+  const missing = unconfirmedMembers(now(), isUndo);
   if (missing.length > 0) return unconfirmed(pool, missing, 'The fence stays in place meanwhile.');
   const isChecked = request.step === 'undo' && request.force !== true && !wasOwn;
   return isChecked ? checkUnused(parts, now(), step.range) : ok(undefined);
@@ -202,7 +202,7 @@ async function fence(
  * Returns the refusal for a fence that did not take effect. Either an operator ended the migration meanwhile, or the
  * pool is already in use and this node is not an operator.
  */
-function lifted({ pool, fence }: Position): Result<never> {
+function lifted({ pool, fence }: MigrationFacts): Result<never> {
   if (fence?.state === 'ended') {
     return refuse(
       'not-migrating',
@@ -283,7 +283,7 @@ function readRange(texts: readonly string[], pool: Prefix | undefined): Result<r
     if (pool !== undefined && !overlaps(pool, prefix.value)) return outside(text, pool);
     range.push(prefix.value);
   }
-  return ok(mergePrefixes(pool === undefined ? range : within(pool, range)));
+  return ok(mergePrefixes(pool === undefined ? range : clipToPool(pool, range)));
 }
 
 function readAddresses(

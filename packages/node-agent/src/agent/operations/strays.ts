@@ -5,7 +5,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { contains, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { type FenceStep, isFencePending, minus, stageOf } from '@hedgerow/core/internal/fence';
+import {
+  type FenceStep,
+  isFencePending,
+  stageOf,
+  subtractPrefixes,
+} from '@hedgerow/core/internal/fence';
 import { addressesSeen } from '../../host/leaks/index.ts';
 import { single } from '../../support/addresses.ts';
 import { placeIn } from '../runtime/assemble.ts';
@@ -80,7 +85,7 @@ export function oldRangeOf({ shell: { state } }: Needs, pool: string): readonly 
   const fence = state.fences?.get(pool);
   if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
   const own = fence.statements.get(state.member)?.own ?? [];
-  return own.length > 0 ? own : minus(fence.range, fence.othersOwn);
+  return own.length > 0 ? own : subtractPrefixes(fence.range, fence.othersOwn);
 }
 
 /**

@@ -13,7 +13,7 @@ import {
 import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgerow/core/book';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Holding } from '@hedgerow/core/estate';
-import { type Fence, stageOf, within } from '@hedgerow/core/internal/fence';
+import { clipToPool, type Fence, stageOf } from '@hedgerow/core/internal/fence';
 import { prefixesOf, spanOf, withoutSpans } from '@hedgerow/core/internal/pool';
 import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
@@ -96,7 +96,7 @@ export function unavailableIn(pool: Pool, facts: PoolFacts): readonly Unavailabl
     ...foreign,
     ...because('host-or-router', facts.hostAndRouters.map(single)),
     ...because('member-host', facts.memberHosts),
-    ...because('fenced', within(whole, fence?.fenced ?? [])),
+    ...because('fenced', clipToPool(whole, fence?.fenced ?? [])),
     ...because('closed', spaceOf(holdings.filter(({ isClosed }) => isClosed))),
     ...because('outside-zone', servesZone(pool, zone) ? [] : spaceOf(holdings)),
     ...because('disabled', pool.disabled ? [whole] : []),

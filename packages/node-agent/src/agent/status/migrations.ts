@@ -8,12 +8,12 @@ import {
 } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
+  clipToPool,
   type Fence,
   hasConfirmed,
   isInForce,
   migrationState,
   stageOf,
-  within,
 } from '@hedgerow/core/internal/fence';
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
 import { addressesOfHost } from '../../host/leaks/index.ts';
@@ -45,7 +45,7 @@ export function migrationOf({ env, shell }: Known, pool: string): MigrationRepor
   // Ignore an unknown pool unless an operator or this node fenced it, because any member can invent a pool name.
   if (prefix === undefined && fence.ordered.length === 0) return undefined;
   const inPool = (all: readonly Prefix[]): readonly Prefix[] =>
-    prefix === undefined ? all : within(prefix, all);
+    prefix === undefined ? all : clipToPool(prefix, all);
   const fenced = inPool(fence.fenced);
   const size = fenced.reduce((sum, each) => sum + sizeNumber(each), 0);
   return {

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, prefixOf } from '@hedgerow/core/address';
-import { maxHeld } from '@hedgerow/core/internal/fence';
+import { maxHeldAddresses } from '@hedgerow/core/internal/fence';
 import type { Allocator } from '../../allocator/index.ts';
 import { addressesOfHost } from '../../host/leaks/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
@@ -207,9 +207,9 @@ function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonl
 function tooManyHeld(steps: readonly Step[]): readonly string[] {
   const held = steps.filter(({ state }) => state === 'hold' || state === 'held');
   const paths = held.find(({ isUncertain }) => isUncertain)?.sandboxes?.map(({ path }) => path);
-  if (held.length <= maxHeld || paths === undefined) return [];
+  if (held.length <= maxHeldAddresses || paths === undefined) return [];
   return [
-    `${held.length} addresses may be in use here, and a host can fence ${maxHeld}: stop the containers of ${paths.join(', ')}, or remove these namespaces if they are unused`,
+    `${held.length} addresses may be in use here, and a host can fence ${maxHeldAddresses}: stop the containers of ${paths.join(', ')}, or remove these namespaces if they are unused`,
   ];
 }
 

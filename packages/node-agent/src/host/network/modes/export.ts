@@ -1,7 +1,7 @@
 /** Implements `routes: export`, which lists this node's blocks in a routing table for a routing daemon to announce. */
 
 import { formatAddress, formatPrefix, mergePrefixes, prefixOf } from '@hedgerow/core/address';
-import { within } from '@hedgerow/core/internal/fence';
+import { clipToPool } from '@hedgerow/core/internal/fence';
 import { defaultExportTable } from '../../../contract/routing.ts';
 import { isPodBridge, onlyRouted } from '../routes/desired.ts';
 import type { Route } from '../routes/kernel.ts';
@@ -48,7 +48,7 @@ function routesPastBridges(inputs: KernelInputs): readonly Route[] {
     if (bridge === undefined || hop === undefined || hop.device === bridge.device) return [];
     const remote = [...view.pieces(pool.name)].filter(({ owner }) => owner !== self);
     const prefixes = mergePrefixes(remote.map(({ prefix }) => prefixOf(prefix)));
-    return within(bridge.prefix, prefixes).map((prefix) => ({
+    return clipToPool(bridge.prefix, prefixes).map((prefix) => ({
       prefix: formatPrefix(prefix),
       via: formatAddress(hop.address),
       fallbackOn: hop.device,

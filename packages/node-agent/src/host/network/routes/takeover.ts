@@ -5,7 +5,7 @@
  */
 import { covers, formatPrefix, type Prefix, prefixOf, subtract } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { type Fence, minus, stageOf, within } from '@hedgerow/core/internal/fence';
+import { clipToPool, type Fence, stageOf, subtractPrefixes } from '@hedgerow/core/internal/fence';
 import type { KernelInputs } from '../state.ts';
 
 /**
@@ -29,7 +29,7 @@ export function routableView(inputs: KernelInputs): KernelInputs['view'] {
       if (fence === undefined) return view.pieces(pool);
       const old = carriedByOldNetwork(inputs, pool, fence);
       return [...view.pieces(pool)].flatMap((piece) => {
-        const spared = minus(old, importedRange(fence, self, piece.owner));
+        const spared = subtractPrefixes(old, importedRange(fence, self, piece.owner));
         const parts = subtract(prefixOf(piece.prefix), spared);
         return parts.map((part) => ({ ...piece, prefix: formatPrefix(part) }));
       });
@@ -50,7 +50,7 @@ function carriedByOldNetwork(
   const whole = pools.filter(({ name }) => name === pool).map(({ prefix }) => prefixOf(prefix));
   return [...networks, ...otherRoutes]
     .filter(({ prefix }) => !whole.some((each) => covers(prefix, each)))
-    .flatMap(({ prefix }) => within(prefix, fence.range));
+    .flatMap(({ prefix }) => clipToPool(prefix, fence.range));
 }
 
 /**
