@@ -3,7 +3,7 @@ import { mergePrefixes, prefixOf } from '../../packages/core/src/address/index.t
 import type { Prefix } from '../../packages/core/src/address/types.ts';
 import type { Tuning } from '../../packages/core/src/cluster/index.ts';
 import type { SignedEntry } from '../../packages/core/src/entries/types.ts';
-import { coalesceLevel, isLevel } from '../../packages/core/src/membership/levels.ts';
+import { coalesceLevel, isLevelEntry } from '../../packages/core/src/membership/levels.ts';
 import type { Replica } from '../../packages/core/src/replica/types.ts';
 import {
   allFaultEvents,
@@ -142,6 +142,6 @@ export function countEntries(replica: Replica): ReadonlyMap<string, number> {
 
 function kindOf(entry: SignedEntry): string {
   if (entry.type === 'ownership') return entry.body.kind;
-  if (entry.type === 'register') return isLevel(entry) ? 'level' : 'proof';
+  if (entry.type === 'register') return isLevelEntry(entry) ? 'level' : 'proof';
   return entry.type;
 }

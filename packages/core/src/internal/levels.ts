@@ -7,5 +7,5 @@ export {
   growthLevel,
   levelOfEntry,
   levelOfPool,
-  valueLevel,
+  nameValueLevel,
 } from '../membership/levels.ts';

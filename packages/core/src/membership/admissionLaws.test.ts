@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { MembershipEntry } from '../entries/types.ts';
 import { Admissions, provesAdmission } from './admissions.ts';
-import { admit, revoke, roleByTheRules, roots, vote } from './testAdmissions.ts';
+import { admit, referenceRole, revoke, roots, vote } from './testAdmissions.ts';
 
 const everybody = ['A', 'B', 'F', 'a', 'b', 'c', 'd'];
 const who = fc.constantFrom(...everybody);
@@ -35,7 +35,7 @@ it('the roles of members match the reference model after each entry', () => {
       all.forEach((each, at) => {
         admissions.add(each);
         const known = all.slice(0, at + 1);
-        const expected = everybody.map((member) => roleByTheRules(known, member));
+        const expected = everybody.map((member) => referenceRole(known, member));
         expect(rolesOf(admissions)).toEqual(expected);
       });
     }),

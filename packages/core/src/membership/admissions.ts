@@ -15,7 +15,7 @@ import type {
   SignedRevocation,
 } from '../entries/types.ts';
 import { Authorities } from './authorities.ts';
-import { isBefore, keepLatest, latest, type Words } from './latest.ts';
+import { keepLatest, latestEntry, takesPrecedence, type Words } from './latest.ts';
 import type { Genesis } from './types.ts';
 
 /** The parts of the genesis that determine who may admit members. */
@@ -44,20 +44,21 @@ export class Admissions {
   readonly #writers = new Set<MemberId>();
   readonly roots: TrustRoots;
   /** A second instance that evaluates these admissions as if no member had been revoked and no authority removed. */
-  readonly #former: Admissions;
+  readonly #withoutRevocations: Admissions;
   /** Cache of `standing`, cleared for the members that a new entry can affect. */
-  readonly #known = new Map<MemberId, Standing | undefined>();
+  readonly #standingCache = new Map<MemberId, Standing | undefined>();
 
   /**
    * Creates an instance that knows only the genesis. Callers omit `shared`: the constructor uses it to share its
-   * admissions with an inner instance that ignores revocations (`#former`).
+   * admissions with an inner instance that ignores revocations (`#withoutRevocations`).
    */
   constructor(roots: TrustRoots, shared?: Map<MemberId, Words<SignedAdmission>>) {
     this.roots = roots;
     this.#founders = new Set(roots.founders.map(({ member }) => member));
     this.#authorities = new Authorities(roots.authorities);
     this.#admissions = shared ?? new Map();
-    this.#former = shared === undefined ? new Admissions(roots, this.#admissions) : this;
+    this.#withoutRevocations =
+      shared === undefined ? new Admissions(roots, this.#admissions) : this;
   }
 
   /** The current and past authorities, and the sequence number of the current list. */
@@ -68,13 +69,13 @@ export class Admissions {
   /** Adds an entry whose signature was verified. True if any membership or role may have changed. */
   add(entry: MembershipEntry): boolean {
     if (entry.type === 'authorities') {
-      this.#former.#vote(entry);
-      return this.#vote(entry);
+      this.#withoutRevocations.#addVote(entry);
+      return this.#addVote(entry);
     }
     const { member } = entry.body;
     if (entry.type === 'admission') {
       keepLatest(this.#admissions, member, entry);
-      this.#former.#invalidateCache(entry);
+      this.#withoutRevocations.#invalidateCache(entry);
     } else keepLatest(this.#revocations, member, entry);
     this.#invalidateCache(entry);
     return true;
@@ -82,10 +83,10 @@ export class Admissions {
 
   /** A member's role and admission. Undefined for a non-member. */
   standing(member: MemberId): Standing | undefined {
-    const known = this.#known.get(member);
-    if (known !== undefined || this.#known.has(member)) return known;
+    const cached = this.#standingCache.get(member);
+    if (cached !== undefined || this.#standingCache.has(member)) return cached;
     const standing = this.#computeStanding(member);
-    this.#known.set(member, standing);
+    this.#standingCache.set(member, standing);
     return standing;
   }
 
@@ -96,7 +97,7 @@ export class Admissions {
 
   /** Like `isAdmitted`, but also true after a revocation, because the member's name and space must remain visible. */
   wasAdmitted(member: MemberId): boolean {
-    return this.#former.isAdmitted(member);
+    return this.#withoutRevocations.isAdmitted(member);
   }
 
   /** True if this key signed an admission or a revocation, so other memberships may depend on its own. */
@@ -130,13 +131,16 @@ export class Admissions {
     if (this.#authorities.current.includes(writer)) return true;
     if (this.standing(writer)?.role === 'operator') return true;
     if (when === 'now') return false;
-    return this.#authorities.ever.has(writer) || this.#former.standing(writer)?.role === 'operator';
+    return (
+      this.#authorities.ever.has(writer) ||
+      this.#withoutRevocations.standing(writer)?.role === 'operator'
+    );
   }
 
   /** All members, sorted. */
   members(): readonly MemberId[] {
-    const named = new Set([...this.#founders, ...this.#admissions.keys()]);
-    return [...named].filter((member) => this.isAdmitted(member)).sort();
+    const candidates = new Set([...this.#founders, ...this.#admissions.keys()]);
+    return [...candidates].filter((member) => this.isAdmitted(member)).sort();
   }
 
   /**
@@ -144,7 +148,7 @@ export class Admissions {
    * removed.
    */
   signedBy(writer: MemberId): readonly OfMember[] {
-    const admissions = this.members().map((member) => this.#decisive(member));
+    const admissions = this.members().map((member) => this.#effectiveAdmission(member));
     const revocations = [...this.#revocations.keys()].map((member) => this.#revocation(member));
     return [...admissions, ...revocations].flatMap((entry) =>
       entry?.writer === writer ? [entry] : [],
@@ -157,16 +161,16 @@ export class Admissions {
    */
   proofOf(member: MemberId): readonly MembershipEntry[] | undefined {
     if (!this.isAdmitted(member)) return undefined;
-    const admission = this.#decisive(member);
+    const admission = this.#effectiveAdmission(member);
     if (admission === undefined) return [];
     const { writer } = admission;
-    const before = this.#authorities.votesFor(writer) ?? this.proofOf(writer) ?? [];
-    return [...before, admission];
+    const writerProof = this.#authorities.votesFor(writer) ?? this.proofOf(writer) ?? [];
+    return [...writerProof, admission];
   }
 
-  #vote(vote: SignedAuthorities): boolean {
+  #addVote(vote: SignedAuthorities): boolean {
     const isChanged = this.#authorities.add(vote);
-    if (isChanged) this.#known.clear();
+    if (isChanged) this.#standingCache.clear();
     return isChanged;
   }
 
@@ -175,14 +179,14 @@ export class Admissions {
    * cache.
    */
   #invalidateCache({ body: { member }, writer }: OfMember): void {
-    if (this.#writers.has(member)) this.#known.clear();
-    else this.#known.delete(member);
+    if (this.#writers.has(member)) this.#standingCache.clear();
+    else this.#standingCache.delete(member);
     this.#writers.add(writer);
   }
 
   #computeStanding(member: MemberId): Standing | undefined {
     if (this.isRevoked(member)) return undefined;
-    const admission = this.#decisive(member);
+    const admission = this.#effectiveAdmission(member);
     if (admission === undefined) {
       if (!this.#founders.has(member)) return undefined;
       return { role: 'operator', salt: this.roots.nonce, by: undefined, nodeAddresses: [] };
@@ -193,21 +197,21 @@ export class Admissions {
   }
 
   #revocation(member: MemberId): SignedRevocation | undefined {
-    return latest(this.#revocations.get(member), (writer) => this.#isAuthority(writer));
+    return latestEntry(this.#revocations.get(member), (writer) => this.#isAuthority(writer));
   }
 
   /** Returns a member's effective admission. An authority's takes precedence, then a founder's, then a sponsor's. */
-  #decisive(member: MemberId): SignedAdmission | undefined {
-    const direct = this.#direct(member);
-    if (direct !== undefined || this.#founders.has(member)) return direct;
-    return latest(this.#admissions.get(member), (writer) => this.#isSponsor(writer));
+  #effectiveAdmission(member: MemberId): SignedAdmission | undefined {
+    const directAdmission = this.#directAdmission(member);
+    if (directAdmission !== undefined || this.#founders.has(member)) return directAdmission;
+    return latestEntry(this.#admissions.get(member), (writer) => this.#isSponsor(writer));
   }
 
-  #direct(member: MemberId): SignedAdmission | undefined {
+  #directAdmission(member: MemberId): SignedAdmission | undefined {
     const all = this.#admissions.get(member);
-    const byAuthority = latest(all, (writer) => this.#isAuthority(writer));
+    const byAuthority = latestEntry(all, (writer) => this.#isAuthority(writer));
     if (byAuthority !== undefined || this.#founders.has(member)) return byAuthority;
-    return latest(all, (writer) => this.#isFounder(writer), outranks);
+    return latestEntry(all, (writer) => this.#isFounder(writer), outranks);
   }
 
   /** The roles that this writer may assign in an admission. */
@@ -217,21 +221,21 @@ export class Admissions {
   }
 
   #isAuthority(writer: MemberId): boolean {
-    if (this.#former === this) return this.#authorities.ever.has(writer);
+    if (this.#withoutRevocations === this) return this.#authorities.ever.has(writer);
     return this.#authorities.current.includes(writer);
   }
 
   /** True for a founder that no authority has revoked or demoted. */
   #isFounder(writer: MemberId): boolean {
     if (!this.#founders.has(writer) || this.isRevoked(writer)) return false;
-    return (this.#direct(writer)?.body.role ?? 'operator') === 'operator';
+    return (this.#directAdmission(writer)?.body.role ?? 'operator') === 'operator';
   }
 
   /**
    * True if an authority or a founder admitted this member as sponsor or operator. A sponsor cannot pass that role on.
    */
   #isSponsor(writer: MemberId): boolean {
-    const role = this.#direct(writer)?.body.role ?? 'member';
+    const role = this.#directAdmission(writer)?.body.role ?? 'member';
     return role !== 'member' && !this.isRevoked(writer);
   }
 }
@@ -245,8 +249,8 @@ const roles: readonly Role[] = ['member', 'sponsor', 'operator'];
  * sponsor, and so remove all members that this sponsor admitted.
  */
 function outranks(one: SignedAdmission, other: SignedAdmission): boolean {
-  const above = roles.indexOf(one.body.role) - roles.indexOf(other.body.role);
-  return above > 0 || (above === 0 && isBefore(one, other));
+  const roleDiff = roles.indexOf(one.body.role) - roles.indexOf(other.body.role);
+  return roleDiff > 0 || (roleDiff === 0 && takesPrecedence(one, other));
 }
 
 /** True if these entries and the genesis alone prove a membership. The caller verifies their signatures. */

@@ -16,7 +16,7 @@ interface Proposal {
    * True once a majority of a preceding list of authorities has voted for this list. The preceding list must be that of
    * the genesis, or have been elected in the same way.
    */
-  isProven: boolean;
+  hasMajority: boolean;
 }
 
 /** A list of authorities that was in force, with the votes that elected it. */
@@ -27,18 +27,18 @@ interface Term {
 
 /** The succession of authorities. */
 export class Authorities {
-  readonly #first: Term;
+  readonly #genesisTerm: Term;
   /** The proposed lists, by sequence and then by their joined keys. */
   readonly #proposals = new Map<number, Map<string, Proposal>>();
   /** The lists that won a majority, by sequence. There can be several if an authority voted for two. */
-  readonly #proven = new Map<number, Proposal[]>();
-  readonly #ever: Set<MemberId>;
+  readonly #electedLists = new Map<number, Proposal[]>();
+  readonly #allAuthorities: Set<MemberId>;
   #terms: readonly Term[];
 
   constructor(first: readonly MemberId[]) {
-    this.#first = { authorities: first, votes: [] };
-    this.#ever = new Set(first);
-    this.#terms = [this.#first];
+    this.#genesisTerm = { authorities: first, votes: [] };
+    this.#allAuthorities = new Set(first);
+    this.#terms = [this.#genesisTerm];
   }
 
   /** The current authorities. */
@@ -51,7 +51,7 @@ export class Authorities {
    * decisions can depend on it.
    */
   get ever(): ReadonlySet<MemberId> {
-    return this.#ever;
+    return this.#allAuthorities;
   }
 
   /** The sequence number of the current list of authorities. It rises by one with each new list. */
@@ -67,11 +67,11 @@ export class Authorities {
 
   /** Adds a vote whose signature was verified. True if the current authorities changed. */
   add(vote: SignedAuthorities): boolean {
-    const proposal = this.#proposalOf(vote);
+    const proposal = this.#ensureProposal(vote);
     if (proposal.votes.has(vote.writer)) return false;
     proposal.votes.set(vote.writer, vote);
-    this.#prove(proposal);
-    if (!proposal.isProven) return false;
+    this.#markElected(proposal);
+    if (!proposal.hasMajority) return false;
     const before = this.current;
     this.#terms = this.#succession();
     return this.current.join() !== before.join();
@@ -82,49 +82,54 @@ export class Authorities {
    */
   votesFor(authority: MemberId): readonly SignedAuthorities[] | undefined {
     if (!this.current.includes(authority)) return undefined;
-    const since = this.#terms.findIndex(({ authorities }) => authorities.includes(authority));
-    return this.#terms.slice(0, since + 1).flatMap(({ votes }) => votes);
+    const firstTermIndex = this.#terms.findIndex(({ authorities }) =>
+      authorities.includes(authority),
+    );
+    return this.#terms.slice(0, firstTermIndex + 1).flatMap(({ votes }) => votes);
   }
 
-  #proposalOf({ body: { sequence, authorities } }: SignedAuthorities): Proposal {
+  #ensureProposal({ body: { sequence, authorities } }: SignedAuthorities): Proposal {
     const proposals = this.#proposals.get(sequence) ?? new Map<string, Proposal>();
     this.#proposals.set(sequence, proposals);
     const name = authorities.join();
     const known = proposals.get(name);
     if (known !== undefined) return known;
-    const proposal = { sequence, name, authorities, votes: new Map(), isProven: false };
+    const proposal = { sequence, name, authorities, votes: new Map(), hasMajority: false };
     proposals.set(name, proposal);
     return proposal;
   }
 
   /**
-   * Sets `isProven` on a proposed list of authorities if it has a majority, and then on the later lists that depend on
+   * Sets `hasMajority` on a proposed list of authorities if it has a majority, and then on the later lists that depend on
    * it. Avoids recursion.
    */
-  #prove(first: Proposal): void {
-    const work = [first];
-    for (let next = work.pop(); next !== undefined; next = work.pop()) {
+  #markElected(first: Proposal): void {
+    const pending = [first];
+    for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
       const { sequence, authorities, votes } = next;
-      if (next.isProven || !this.#before(sequence).some((voters) => isElected(voters, votes))) {
+      if (
+        next.hasMajority ||
+        !this.#precedingLists(sequence).some((voters) => isElected(voters, votes))
+      ) {
         continue;
       }
-      next.isProven = true;
-      this.#proven.set(sequence, [...(this.#proven.get(sequence) ?? []), next]);
-      for (const authority of authorities) this.#ever.add(authority);
-      for (const after of this.#proposals.get(sequence + 1)?.values() ?? []) work.push(after);
+      next.hasMajority = true;
+      this.#electedLists.set(sequence, [...(this.#electedLists.get(sequence) ?? []), next]);
+      for (const authority of authorities) this.#allAuthorities.add(authority);
+      for (const after of this.#proposals.get(sequence + 1)?.values() ?? []) pending.push(after);
     }
   }
 
   /** The valid lists of authorities that may elect the list with this sequence number. */
-  #before(sequence: number): readonly (readonly MemberId[])[] {
-    if (sequence === 2) return [this.#first.authorities];
-    return (this.#proven.get(sequence - 1) ?? []).map(({ authorities }) => authorities);
+  #precedingLists(sequence: number): readonly (readonly MemberId[])[] {
+    if (sequence === 2) return [this.#genesisTerm.authorities];
+    return (this.#electedLists.get(sequence - 1) ?? []).map(({ authorities }) => authorities);
   }
 
   #succession(): readonly Term[] {
-    const terms: Term[] = [this.#first];
-    for (let last = this.#first; ; ) {
-      const next = this.#elected(last.authorities, terms.length + 1);
+    const terms: Term[] = [this.#genesisTerm];
+    for (let last = this.#genesisTerm; ; ) {
+      const next = this.#electedTerm(last.authorities, terms.length + 1);
       if (next === undefined) return terms;
       terms.push(next);
       last = next;
@@ -135,8 +140,8 @@ export class Authorities {
    * The list of authorities that `voters` elected. If double votes gave two lists a majority, every node picks the one
    * that sorts first.
    */
-  #elected(voters: readonly MemberId[], sequence: number): Term | undefined {
-    const elected = (this.#proven.get(sequence) ?? [])
+  #electedTerm(voters: readonly MemberId[], sequence: number): Term | undefined {
+    const elected = (this.#electedLists.get(sequence) ?? [])
       .filter(({ votes }) => isElected(voters, votes))
       .sort((one, other) => (one.name < other.name ? -1 : 1));
     const [first] = elected;

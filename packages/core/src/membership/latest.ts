@@ -7,44 +7,47 @@ import type { ClusterEntry } from '../entries/types.ts';
 /** Each writer's latest entry on one subject. The usual case of a single writer needs no map. */
 export type Words<E> = E | Map<MemberId, E>;
 
-/** Stores an entry under the subject `matter`, unless its writer already has a later one there. */
+/** Stores an entry under the subject `subject`, unless its writer already has a later one there. */
 export function keepLatest<E extends ClusterEntry>(
-  all: Map<string, Words<E>>,
-  matter: string,
+  bySubject: Map<string, Words<E>>,
+  subject: string,
   entry: E,
 ): void {
-  const entries = all.get(matter);
-  if (entries === undefined) return void all.set(matter, entry);
-  if (hasSeveral(entries)) {
-    const known = entries.get(entry.writer);
-    if (known === undefined || isBefore(entry, known)) entries.set(entry.writer, entry);
+  const entries = bySubject.get(subject);
+  if (entries === undefined) return void bySubject.set(subject, entry);
+  if (hasSeveralWriters(entries)) {
+    const previous = entries.get(entry.writer);
+    if (previous === undefined || takesPrecedence(entry, previous))
+      entries.set(entry.writer, entry);
   } else if (entries.writer !== entry.writer) {
-    const both = [entries, entry].map((each) => [each.writer, each] as const);
-    all.set(matter, new Map(both));
-  } else if (isBefore(entry, entries)) all.set(matter, entry);
+    const entriesByWriter = [entries, entry].map((each) => [each.writer, each] as const);
+    bySubject.set(subject, new Map(entriesByWriter));
+  } else if (takesPrecedence(entry, entries)) bySubject.set(subject, entry);
 }
 
-function hasSeveral<E extends ClusterEntry>(entries: Words<E>): entries is Map<MemberId, E> {
+function hasSeveralWriters<E extends ClusterEntry>(entries: Words<E>): entries is Map<MemberId, E> {
   return entries instanceof Map;
 }
 
-/** The winning entry among the writers that `may` allows. By default, the highest sequence wins. */
-export function latest<E extends ClusterEntry>(
+/** The winning entry among the writers that `isEntitled` allows. By default, the highest sequence wins. */
+export function latestEntry<E extends ClusterEntry>(
   entries: Words<E> | undefined,
-  may: (writer: MemberId) => boolean,
-  wins: (one: E, other: E) => boolean = isBefore,
+  isEntitled: (writer: MemberId) => boolean,
+  outranks: (one: E, other: E) => boolean = takesPrecedence,
 ): E | undefined {
   if (entries === undefined) return undefined;
-  if (!hasSeveral(entries)) return may(entries.writer) ? entries : undefined;
+  if (!hasSeveralWriters(entries)) return isEntitled(entries.writer) ? entries : undefined;
   let best: E | undefined;
   for (const entry of entries.values()) {
-    if (may(entry.writer) && (best === undefined || wins(entry, best))) best = entry;
+    if (isEntitled(entry.writer) && (best === undefined || outranks(entry, best))) best = entry;
   }
   return best;
 }
 
 /** True if `one` takes precedence: it has the higher sequence or, in a tie, the lower id. */
-export function isBefore(one: ClusterEntry, other: ClusterEntry): boolean {
-  const ahead = one.body.sequence - other.body.sequence;
-  return ahead > 0 || (ahead === 0 && membershipEntryId(one) < membershipEntryId(other));
+export function takesPrecedence(one: ClusterEntry, other: ClusterEntry): boolean {
+  const sequenceDiff = one.body.sequence - other.body.sequence;
+  return (
+    sequenceDiff > 0 || (sequenceDiff === 0 && membershipEntryId(one) < membershipEntryId(other))
+  );
 }

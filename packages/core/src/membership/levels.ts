@@ -38,10 +38,10 @@ export const handoverLevel = 3;
 export const durableLevel = 3;
 
 /** The feature level needed to read durable names in a register, and transfers that carry durable addresses. */
-export const inheritanceLevel = 4;
+export const durableInheritanceLevel = 4;
 
 /** The feature level needed to read the values and revisions in the name log. */
-export const valueLevel = 5;
+export const nameValueLevel = 5;
 
 /** The feature level that an agent needs to keep the pinned blocks of other members unused. */
 export const pinLevel = 5;
@@ -68,7 +68,7 @@ export const coalesceLevel = 1;
  * The feature level needed for each field that is fixed when a pool is added. The levels of the other fields are in the
  * table of pool properties.
  */
-const fixedFields: Readonly<Record<Exclude<keyof Pool, PropertyName>, number>> = {
+const fixedFieldLevels: Readonly<Record<Exclude<keyof Pool, PropertyName>, number>> = {
   name: 0,
   prefix: 0,
   blockLength: 0,
@@ -79,7 +79,7 @@ const fixedFields: Readonly<Record<Exclude<keyof Pool, PropertyName>, number>> =
 };
 
 const fieldLevels: ReadonlyMap<string, number> = new Map([
-  ...Object.entries(fixedFields),
+  ...Object.entries(fixedFieldLevels),
   ...poolProperties.map(({ field, level }) => [field, level] as const),
 ]);
 
@@ -97,13 +97,13 @@ export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
   if (entry.type === 'member' && entry.body.tunnelKey !== undefined) return encryptionLevel;
   if (entry.type === 'member' && entry.body.durable)
-    return entry.body.durable.isInheritable ? inheritanceLevel : durableLevel;
+    return entry.body.durable.isInheritable ? durableInheritanceLevel : durableLevel;
   if (entry.type === 'register') return isPinStatement(entry) ? pinLevel : 0;
   if (entry.type !== 'addition') return 0;
   return Math.max(levelOfPool(entry.body.pool), entry.body.grows === undefined ? 0 : growthLevel);
 }
 
-const carrier = 'feature-level';
+const envelopeOwner = 'feature-level';
 
 const fieldsShape = z.tuple([z.int().min(1)]);
 
@@ -113,12 +113,17 @@ function signingBytes(network: NetworkId, level: number): Uint8Array {
 
 /** Signs the announcement of the signer's feature level, as an entry of the replicated set. */
 export function signLevel(signer: Signer, network: NetworkId, level: number): SignedRegister {
-  return signEnvelope(signer, { network, owner: carrier }, [level], signingBytes(network, level));
+  return signEnvelope(
+    signer,
+    { network, owner: envelopeOwner },
+    [level],
+    signingBytes(network, level),
+  );
 }
 
 /** True for an entry that carries a level, valid or not. */
-export function isLevel({ body }: SignedRegister): boolean {
-  return body.owner === carrier;
+export function isLevelEntry({ body }: SignedRegister): boolean {
+  return body.owner === envelopeOwner;
 }
 
 /** Returns the member whose feature level this entry announces, without verifying the signature. */
@@ -130,40 +135,40 @@ export function memberOfLevel({ body }: SignedRegister): MemberId | undefined {
 export class Levels {
   readonly #verify: Verify;
   /** Pending signature checks, run on a member's first lookup. This saves one verification per member at startup. */
-  readonly #unchecked = new Map<MemberId, (() => number)[]>();
-  readonly #checked = new Map<MemberId, number>();
-  #needed: number;
+  readonly #pendingChecks = new Map<MemberId, (() => number)[]>();
+  readonly #verifiedLevels = new Map<MemberId, number>();
+  #neededLevel: number;
 
   /** `pools` are those of the genesis. `minLevel` is a lower bound for `needed`. */
   constructor(pools: readonly Pool[], verify: Verify, minLevel = 0) {
     this.#verify = verify;
-    this.#needed = Math.max(minLevel, ...pools.map(levelOfPool));
+    this.#neededLevel = Math.max(minLevel, ...pools.map(levelOfPool));
   }
 
   /** The feature level that an agent needs to read the genesis and the whole replicated set. It never decreases. */
   get needed(): number {
-    return this.#needed;
+    return this.#neededLevel;
   }
 
   /** The highest level that a member has announced; 0 if none. */
   of(member: MemberId): number {
-    for (const check of this.#unchecked.get(member) ?? [])
-      this.#checked.set(member, Math.max(this.#checked.get(member) ?? 0, check()));
-    this.#unchecked.delete(member);
-    return this.#checked.get(member) ?? 0;
+    for (const check of this.#pendingChecks.get(member) ?? [])
+      this.#verifiedLevels.set(member, Math.max(this.#verifiedLevels.get(member) ?? 0, check()));
+    this.#pendingChecks.delete(member);
+    return this.#verifiedLevels.get(member) ?? 0;
   }
 
   /** Updates the feature levels from any entry of the set. Ignores a level announcement that is malformed or forged. */
   add(entry: SignedEntry): void {
-    this.#needed = Math.max(this.#needed, levelOfEntry(entry));
-    if (entry.type !== 'register' || !isLevel(entry)) return;
+    this.#neededLevel = Math.max(this.#neededLevel, levelOfEntry(entry));
+    if (entry.type !== 'register' || !isLevelEntry(entry)) return;
     const { network, certificate } = entry.body;
-    const read = readEnvelope(certificate, fieldsShape);
-    if (read === undefined) return;
-    const { member, signature } = read;
-    const [level] = read.fields;
-    const checks = this.#unchecked.get(member) ?? [];
+    const envelope = readEnvelope(certificate, fieldsShape);
+    if (envelope === undefined) return;
+    const { member, signature } = envelope;
+    const [level] = envelope.fields;
+    const checks = this.#pendingChecks.get(member) ?? [];
     checks.push(() => (this.#verify(member, signingBytes(network, level), signature) ? level : 0));
-    this.#unchecked.set(member, checks);
+    this.#pendingChecks.set(member, checks);
   }
 }

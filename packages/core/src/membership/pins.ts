@@ -49,7 +49,7 @@ export interface Confirmation {
 }
 
 /** What `Pins` needs to know about the members. */
-interface Standing {
+interface MembershipFacts {
   readonly admissions: Pick<Admissions, 'mayOrder' | 'wasAdmitted'>;
   readonly registers: {
     isGone(member: MemberId): boolean;
@@ -58,8 +58,8 @@ interface Standing {
   readonly verify: Verify;
 }
 
-const statementCarrier = 'pins';
-const confirmationCarrier = 'pins-ended';
+const statementEnvelopeOwner = 'pins';
+const confirmationEnvelopeOwner = 'pins-ended';
 
 const prefix = z.string().refine(isCanonicalPrefix);
 const statementShape = z.tuple([
@@ -72,8 +72,8 @@ const confirmationShape = z.tuple([
   z.array(z.tuple([prefix, z.string().min(16)])).max(maxPins),
 ]);
 
-function signingBytes(network: NetworkId, carrier: string, fields: readonly unknown[]): Uint8Array {
-  return encode([`hedgerow/${carrier}/1`, network, fields]);
+function signingBytes(network: NetworkId, owner: string, fields: readonly unknown[]): Uint8Array {
+  return encode([`hedgerow/${owner}/1`, network, fields]);
 }
 
 function sign(
@@ -93,7 +93,7 @@ export function signPins(
   blocks: readonly Pin[],
 ): SignedRegister {
   const pairs = blocks.map(({ pool, prefix }) => [pool, prefix]);
-  return sign(signer, network, statementCarrier, [(previous?.sequence ?? 0) + 1, pairs]);
+  return sign(signer, network, statementEnvelopeOwner, [(previous?.sequence ?? 0) + 1, pairs]);
 }
 
 /** Signs a confirmation with at most `maxPins` waivers. */
@@ -102,19 +102,19 @@ export function signConfirmation(
   network: NetworkId,
   { member, order, waivers }: Confirmation,
 ): SignedRegister {
-  const ordered = order === undefined ? null : [order.by, order.signature];
+  const orderFields = order === undefined ? null : [order.by, order.signature];
   const pairs = waivers.map(({ prefix, record }) => [prefix, record.slice(0, 16)]);
-  return sign(signer, network, confirmationCarrier, [member, ordered, pairs]);
+  return sign(signer, network, confirmationEnvelopeOwner, [member, orderFields, pairs]);
 }
 
 /** True for an entry that carries a pin statement, valid or not. */
 export function isPinStatement({ body }: SignedRegister): boolean {
-  return body.owner === statementCarrier;
+  return body.owner === statementEnvelopeOwner;
 }
 
 /** True for an entry that carries a pin statement or a confirmation, valid or not. */
-export function isAboutPins(entry: SignedRegister): boolean {
-  return isPinStatement(entry) || entry.body.owner === confirmationCarrier;
+export function isPinEntry(entry: SignedRegister): boolean {
+  return isPinStatement(entry) || entry.body.owner === confirmationEnvelopeOwner;
 }
 
 /** Returns the member whose pins a statement lists, without verifying the signature. */
@@ -124,12 +124,12 @@ export function memberOfPins({ body }: SignedRegister): MemberId | undefined {
 
 /** Tracks each member's pins. The answers depend only on which entries were added, not on their order. */
 export class Pins {
-  readonly #standing: Standing;
+  readonly #membership: MembershipFacts;
   readonly #statements = new Map<MemberId, PinStatement>();
   readonly #confirmations: (Confirmation & { readonly signer: MemberId })[] = [];
 
-  constructor(standing: Standing) {
-    this.#standing = standing;
+  constructor(membership: MembershipFacts) {
+    this.#membership = membership;
   }
 
   /** A member's latest statement, whether or not its pins have ended. */
@@ -139,7 +139,7 @@ export class Pins {
 
   /** The statements whose pins have not ended. */
   inForce(): readonly PinStatement[] {
-    const { admissions, registers } = this.#standing;
+    const { admissions, registers } = this.#membership;
     const confirmed = new Set(this.confirmations().map(({ member }) => member));
     return [...this.#statements.values()].filter(
       ({ member, blocks }) =>
@@ -154,7 +154,7 @@ export class Pins {
    * revocation, because other members may use the blocks by then.
    */
   confirmations(): readonly Confirmation[] {
-    const { admissions, registers } = this.#standing;
+    const { admissions, registers } = this.#membership;
     return this.#confirmations.filter(
       ({ member, order, signer }) =>
         registers.isGone(member) &&
@@ -170,7 +170,7 @@ export class Pins {
   isNeeded(entry: SignedRegister): boolean {
     const latest = this.#statements.get(memberOfPins(entry) ?? '');
     if (latest?.id !== entryId(entry)) return false;
-    const { admissions, registers } = this.#standing;
+    const { admissions, registers } = this.#membership;
     const { member, blocks } = latest;
     if (!registers.isGone(member)) return admissions.wasAdmitted(member);
     return blocks.length > 0 && !this.confirmations().some((each) => each.member === member);
@@ -183,39 +183,43 @@ export class Pins {
   }
 
   #addStatement(entry: SignedRegister): void {
-    const read = this.#open(entry, statementShape);
-    if (read === undefined) return;
-    const { member, fields } = read;
+    const envelope = this.#verifyEnvelope(entry, statementShape);
+    if (envelope === undefined) return;
+    const { member, fields } = envelope;
     const [sequence, pairs] = fields;
     const id = entryId(entry);
-    const known = this.#statements.get(member) ?? { sequence: 0, id };
+    const previous = this.#statements.get(member) ?? { sequence: 0, id };
     // A rolled-back member may use a sequence twice. The ids then decide, so that all nodes choose the same statement.
-    if (sequence < known.sequence || (sequence === known.sequence && id < known.id)) return;
+    if (sequence < previous.sequence || (sequence === previous.sequence && id < previous.id))
+      return;
     const blocks = pairs.map(([pool, prefix]) => ({ pool, prefix }));
     this.#statements.set(member, { id, member, sequence, blocks });
   }
 
   #addConfirmation(entry: SignedRegister): void {
-    const read = this.#open(entry, confirmationShape);
-    if (read === undefined) return;
-    const [member, ordered, pairs] = read.fields;
-    const claimedOrder = ordered === null ? undefined : { by: ordered[0], signature: ordered[1] };
+    const envelope = this.#verifyEnvelope(entry, confirmationShape);
+    if (envelope === undefined) return;
+    const [member, orderFields, pairs] = envelope.fields;
+    const claimedOrder =
+      orderFields === null ? undefined : { by: orderFields[0], signature: orderFields[1] };
     // Check only the order's signature here, because its signer's role may change.
-    const anySigner = { admissions: { mayOrder: () => true }, verify: this.#standing.verify };
+    const anySigner = { admissions: { mayOrder: () => true }, verify: this.#membership.verify };
     const order = isOrdered(entry.body.network, anySigner, member, claimedOrder)
       ? claimedOrder
       : undefined;
     const waivers = pairs.map(([prefix, record]) => ({ prefix, record }));
-    this.#confirmations.push({ member, order, waivers, signer: read.member });
+    this.#confirmations.push({ member, order, waivers, signer: envelope.member });
   }
 
-  #open<Fields extends readonly unknown[]>(
+  #verifyEnvelope<Fields extends readonly unknown[]>(
     { body: { network, owner, certificate } }: SignedRegister,
     shape: z.ZodType<Fields>,
   ): { readonly member: MemberId; readonly fields: Fields } | undefined {
-    const read = readEnvelope(certificate, shape);
-    if (read === undefined) return undefined;
-    const signed = signingBytes(network, owner, read.fields);
-    return this.#standing.verify(read.member, signed, read.signature) ? read : undefined;
+    const envelope = readEnvelope(certificate, shape);
+    if (envelope === undefined) return undefined;
+    const signed = signingBytes(network, owner, envelope.fields);
+    return this.#membership.verify(envelope.member, signed, envelope.signature)
+      ? envelope
+      : undefined;
   }
 }

@@ -17,11 +17,11 @@ import { all, by, follow, network, picture } from '../ownership/testRecords.ts';
 import { type Pool, parsePoolSpec } from '../pool/index.ts';
 import { must } from '../result.ts';
 import { levelOfEntry } from './levels.ts';
-import { afterAddition, withFormerSubnets } from './pools.ts';
+import { applyPoolAddition, withFormerSubnets } from './pools.ts';
 
 function grow(pools: readonly Pool[], prefix: string) {
   const pool = pools[0] as Pool;
-  return afterAddition(pools, { pool: { ...pool, prefix }, grows: pool.prefix });
+  return applyPoolAddition(pools, { pool: { ...pool, prefix }, grows: pool.prefix });
 }
 
 describe('a grown pool', () => {

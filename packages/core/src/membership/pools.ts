@@ -32,48 +32,48 @@ import { propertyNames } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 import { ok, type Result } from '../result.ts';
 import type { Authorities } from './authorities.ts';
-import { keepLatest, latest, type Words } from './latest.ts';
+import { keepLatest, latestEntry, type Words } from './latest.ts';
 
 /** Pools by name, in the order of the genesis, and then in that in which they were added. */
 export type PoolsByName = ReadonlyMap<string, Pool>;
 
-type ByMatter<E> = Map<string, Words<E>>;
+type BySubject<E> = Map<string, Words<E>>;
 
 /** Derives the current pools and the pending pool requests from the replicated set. */
 export class Pools {
-  readonly #first: readonly Pool[];
+  readonly #genesisPools: readonly Pool[];
   readonly #authorities: Pick<Authorities, 'current' | 'ever'>;
   readonly #view: Pick<OwnershipView, 'added'>;
   /**
    * Each writer's latest valid property change, by pool and property. A change may arrive before its pool, so this map
    * is rebuilt from the list of all changes (`#allChanges`) when a pool is added or grows.
    */
-  readonly #latestChanges: ByMatter<SignedProperties> = new Map();
+  readonly #latestChanges: BySubject<SignedProperties> = new Map();
   readonly #allChanges: SignedProperties[] = [];
   /** Requests to add or grow a pool, by pool name. */
-  readonly #poolRequests: ByMatter<SignedAddition> = new Map();
+  readonly #poolRequests: BySubject<SignedAddition> = new Map();
   /** The pools as created and grown, without later property changes. */
   #initialPools: PoolsByName;
   #current: PoolsByName;
-  #wanted: readonly SignedAddition[] = [];
+  #pendingRequests: readonly SignedAddition[] = [];
   /** The authorities for which the pools were last computed. Undefined if an entry has arrived since. */
-  #spoken: readonly MemberId[] | undefined;
+  #cachedAuthorities: readonly MemberId[] | undefined;
   /**
    * The number of pool additions plus the number of past and current authorities, when the pools were last computed.
    * Both only grow, so their sum reveals any change.
    */
-  #seen = 0;
+  #cachedInputCount = 0;
 
-  /** `first` are the pools of the genesis. `authorities` and `view` are live objects, read again on each query. */
+  /** `genesisPools` are the pools of the genesis. `authorities` and `view` are live objects, read again on each query. */
   constructor(
-    first: readonly Pool[],
+    genesisPools: readonly Pool[],
     authorities: Pick<Authorities, 'current' | 'ever'>,
     view: Pick<OwnershipView, 'added'> = { added: [] },
   ) {
-    this.#first = first;
+    this.#genesisPools = genesisPools;
     this.#authorities = authorities;
     this.#view = view;
-    this.#initialPools = byName(first);
+    this.#initialPools = byName(genesisPools);
     this.#current = this.#initialPools;
   }
 
@@ -88,7 +88,7 @@ export class Pools {
    */
   get wanted(): readonly SignedAddition[] {
     this.#refresh();
-    return this.#wanted;
+    return this.#pendingRequests;
   }
 
   /**
@@ -97,7 +97,7 @@ export class Pools {
    */
   static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
     pools.#refresh();
-    const declared = pools.#changed(pools.#initialPools.get(pool.name) ?? pool);
+    const declared = pools.#withChanges(pools.#initialPools.get(pool.name) ?? pool);
     return withFormerSubnets(withProperties(declared, properties));
   }
 
@@ -110,8 +110,8 @@ export class Pools {
     const created = pools.#initialPools.get(pool.name) ?? pool;
     const changes = pools.#allChanges
       .filter(({ body }) => body.pool === pool.name)
-      .flatMap(({ body }) => propertyNames.map((name) => only(body.properties, name)))
-      .filter((change) => fits(created, change));
+      .flatMap(({ body }) => propertyNames.map((name) => pickProperty(body.properties, name)))
+      .filter((change) => isValidProperty(created, change));
     return [created, ...changes.map((change) => withProperties(created, change))];
   }
 
@@ -123,24 +123,26 @@ export class Pools {
     request: Pick<AdditionBody, 'pool' | 'grows'>,
   ): Result<Pool> {
     pools.#refresh();
-    const next = afterAddition([...pools.#initialPools.values()], request);
+    const next = applyPoolAddition([...pools.#initialPools.values()], request);
     if (!next.ok) return next;
     const pool = byName(next.value).get(request.pool.name) as Pool;
-    return ok(withFormerSubnets(pools.#changed(pool)));
+    return ok(withFormerSubnets(pools.#withChanges(pool)));
   }
 
   /** Adds a property change or a pool request whose signature was verified. */
   add(entry: SignedProperties | SignedAddition): void {
-    this.#spoken = undefined;
+    this.#cachedAuthorities = undefined;
     if (entry.type === 'addition')
       return keepLatest(this.#poolRequests, entry.body.pool.name, entry);
     this.#allChanges.push(entry);
-    this.#keep(entry);
+    this.#indexChange(entry);
   }
 
   /** The sequence number for this pool's next property change or request. */
   nextSequence(pool: Pick<Pool, 'name'>): number {
-    const sequences = propertyNames.map((name) => this.#decisive(pool, name)?.body.sequence ?? 0);
+    const sequences = propertyNames.map(
+      (name) => this.#effectiveChange(pool, name)?.body.sequence ?? 0,
+    );
     const request = this.#latestRequest(pool.name)?.body.sequence ?? 0;
     return 1 + Math.max(request, ...sequences);
   }
@@ -153,9 +155,9 @@ export class Pools {
     this.#refresh();
     return [...this.#initialPools.values()].flatMap((pool) =>
       propertyNames.flatMap((name) => {
-        const change = this.#decisive(pool, name);
+        const change = this.#effectiveChange(pool, name);
         if (change?.writer !== writer) return [];
-        return [{ ...change.body, properties: only(change.body.properties, name) }];
+        return [{ ...change.body, properties: pickProperty(change.body.properties, name) }];
       }),
     );
   }
@@ -164,64 +166,69 @@ export class Pools {
   #refresh(): void {
     const { current: authorities, ever } = this.#authorities;
     const { added } = this.#view;
-    const seen = added.length + ever.size;
-    if (this.#spoken === authorities && this.#seen === seen) return;
-    this.#spoken = authorities;
-    this.#seen = seen;
-    if (added.length > 0) this.#found(added);
+    const inputCount = added.length + ever.size;
+    if (this.#cachedAuthorities === authorities && this.#cachedInputCount === inputCount) return;
+    this.#cachedAuthorities = authorities;
+    this.#cachedInputCount = inputCount;
+    if (added.length > 0) this.#applyAdditions(added);
     const next = new Map(
-      [...this.#initialPools].map(([name, pool]) => [name, withFormerSubnets(this.#changed(pool))]),
+      [...this.#initialPools].map(([name, pool]) => [
+        name,
+        withFormerSubnets(this.#withChanges(pool)),
+      ]),
     );
-    if (textOf(next) !== textOf(this.#current)) this.#current = next;
+    if (serializePools(next) !== serializePools(this.#current)) this.#current = next;
     const all = [...this.#initialPools.values()];
-    this.#wanted = [...this.#poolRequests.keys()].sort().flatMap((name) => {
+    this.#pendingRequests = [...this.#poolRequests.keys()].sort().flatMap((name) => {
       const request = this.#latestRequest(name);
-      return request !== undefined && afterAddition(all, request.body).ok ? [request] : [];
+      return request !== undefined && applyPoolAddition(all, request.body).ok ? [request] : [];
     });
   }
 
   /** Applies the additions that any past or current authority requested. A pool must outlast its authority's removal. */
-  #found(added: readonly Added[]): void {
-    let all = this.#first;
+  #applyAdditions(added: readonly Added[]): void {
+    let all = this.#genesisPools;
     for (const { addition } of [...added].sort(compareAdded)) {
       if (!this.#authorities.ever.has(addition.writer)) continue;
-      const next = afterAddition(all, addition.body);
+      const next = applyPoolAddition(all, addition.body);
       if (next.ok) all = next.value;
     }
     const initialPools = byName(all);
-    if (textOf(initialPools) === textOf(this.#initialPools)) return;
+    if (serializePools(initialPools) === serializePools(this.#initialPools)) return;
     this.#initialPools = initialPools;
     this.#latestChanges.clear();
-    for (const entry of this.#allChanges) this.#keep(entry);
+    for (const entry of this.#allChanges) this.#indexChange(entry);
   }
 
-  #keep(entry: SignedProperties): void {
+  #indexChange(entry: SignedProperties): void {
     const pool = this.#initialPools.get(entry.body.pool);
     if (pool === undefined) return;
     for (const name of propertyNames) {
-      if (fits(pool, only(entry.body.properties, name)))
+      if (isValidProperty(pool, pickProperty(entry.body.properties, name)))
         keepLatest(this.#latestChanges, keyOf(pool, name), entry);
     }
   }
 
-  #changed(pool: Pool): Pool {
+  #withChanges(pool: Pool): Pool {
     return propertyNames.reduce((changed, name) => {
-      const change = this.#decisive(pool, name);
+      const change = this.#effectiveChange(pool, name);
       return change === undefined
         ? changed
-        : withProperties(changed, only(change.body.properties, name));
+        : withProperties(changed, pickProperty(change.body.properties, name));
     }, pool);
   }
 
-  #decisive(pool: Pick<Pool, 'name'>, name: PropertyName): SignedProperties | undefined {
-    return latest(this.#latestChanges.get(keyOf(pool, name)), (writer) => this.#mayNow(writer));
+  #effectiveChange(pool: Pick<Pool, 'name'>, name: PropertyName): SignedProperties | undefined {
+    return latestEntry(this.#latestChanges.get(keyOf(pool, name)), (writer) =>
+      this.#isAuthority(writer),
+    );
   }
 
   #latestRequest(name: string): SignedAddition | undefined {
-    return latest(this.#poolRequests.get(name), (writer) => this.#mayNow(writer));
+    return latestEntry(this.#poolRequests.get(name), (writer) => this.#isAuthority(writer));
   }
 
-  #mayNow(writer: MemberId): boolean {
+  #isAuthority(writer: MemberId): boolean {
     return this.#authorities.current.includes(writer);
   }
 }
@@ -239,17 +246,17 @@ function keyOf(pool: Pick<Pool, 'name'>, name: PropertyName): string {
 }
 
 /** Picks one property. The result is empty if that property is absent. */
-function only(properties: Properties, name: PropertyName): Properties {
+function pickProperty(properties: Properties, name: PropertyName): Properties {
   return Object.hasOwn(properties, name) ? { [name]: properties[name] } : {};
 }
 
 /** True if this single property is valid for the pool's prefix. Its validity does not depend on other properties. */
-function fits(pool: Pool, property: Properties): boolean {
+function isValidProperty(pool: Pool, property: Properties): boolean {
   if (Object.keys(property).length === 0) return false;
   return propertyProblem(withProperties(pool, property), prefixOf(pool.prefix)) === undefined;
 }
 
-function textOf(pools: PoolsByName): string {
+function serializePools(pools: PoolsByName): string {
   return JSON.stringify([...pools.values()]);
 }
 
@@ -263,30 +270,34 @@ function textOf(pools: PoolsByName): string {
  * Returns the pools after one was added or has grown. Refuses a request that would make pools overlap, or that does not
  * match the pool that it grows.
  */
-export function afterAddition(
+export function applyPoolAddition(
   pools: readonly Pool[],
   { pool, grows }: Pick<AdditionBody, 'pool' | 'grows'>,
 ): Result<readonly Pool[], PoolRefusal> {
   if (grows === undefined) return checkPools([...pools, pool]);
-  const now = pools.find(({ name }) => name === pool.name);
-  if (now?.prefix !== grows || now.blockLength !== pool.blockLength)
+  const current = pools.find(({ name }) => name === pool.name);
+  if (current?.prefix !== grows || current.blockLength !== pool.blockLength)
     return badPool(pool.name, `it does not have the prefix ${grows}`);
-  const problem = growthProblem(now, prefixOf(pool.prefix));
+  const problem = growthProblem(current, prefixOf(pool.prefix));
   if (problem !== undefined) return badPool(pool.name, problem);
-  const grown = { ...now, prefix: pool.prefix, grownFrom: [...(now.grownFrom ?? []), grows] };
-  return checkPools(pools.map((each) => (each === now ? grown : each)));
+  const grown = {
+    ...current,
+    prefix: pool.prefix,
+    grownFrom: [...(current.grownFrom ?? []), grows],
+  };
+  return checkPools(pools.map((each) => (each === current ? grown : each)));
 }
 
 function growthProblem({ prefix, subnet }: Pool, wider: Prefix): string | undefined {
-  const now = prefixOf(prefix);
-  if (subnet === 'pool' && sizeOf(now) <= 2n) {
+  const current = prefixOf(prefix);
+  if (subnet === 'pool' && sizeOf(current) <= 2n) {
     return `${prefix} cannot grow, because an allocated address could become the network or broadcast address; add another pool instead`;
   }
-  if (covers(wider, now) && wider.length < now.length) return undefined;
-  const why = covers(now, wider)
+  if (covers(wider, current) && wider.length < current.length) return undefined;
+  const why = covers(current, wider)
     ? `a pool cannot shrink, and ${formatPrefix(wider)} is only part of ${prefix}`
     : `${formatPrefix(wider)} does not contain ${prefix}`;
-  const next = formatPrefix(enclosingPrefix(now, now.length - 1));
+  const next = formatPrefix(enclosingPrefix(current, current.length - 1));
   return `${why}; choose a prefix that contains it, such as ${next}, or add another pool`;
 }
 
@@ -298,21 +309,24 @@ export function withFormerSubnets(pool: Pool): Pool {
   const [first, ...later] = pool.grownFrom ?? [];
   if (first === undefined || pool.subnet === 'block') return pool;
   const router = gatewayOf(bookPool({ ...pool, prefix: first }));
-  const pinned = router === undefined ? pool : { gateway: formatAddress(router), ...pool };
-  const now = reservedBy(pinned, pool.prefix);
-  const before = [reservedBy(pool, first), ...later.map((each) => reservedBy(pinned, each))];
+  const withGateway = router === undefined ? pool : { gateway: formatAddress(router), ...pool };
+  const reservedNow = reservedAddresses(withGateway, pool.prefix);
+  const reservedBefore = [
+    reservedAddresses(pool, first),
+    ...later.map((each) => reservedAddresses(withGateway, each)),
+  ];
   const { family } = prefixOf(first);
-  const stillReserved = before
+  const stillReserved = reservedBefore
     .flat()
-    .filter((value) => !now.includes(value))
+    .filter((value) => !reservedNow.includes(value))
     .map((value) => ({ family, value, length: bitsOf(family) }));
-  if (stillReserved.length === 0) return pinned;
+  if (stillReserved.length === 0) return withGateway;
   const exclude = mergePrefixes([...(pool.exclude ?? []).map(prefixOf), ...stillReserved]);
-  return { ...pinned, exclude: exclude.map(formatPrefix) };
+  return { ...withGateway, exclude: exclude.map(formatPrefix) };
 }
 
 /** Ignores `durable`, so that a first address that `gateway=none` frees only for requests never becomes automatic. */
-function reservedBy({ durable: _, ...pool }: Pool, prefix: Cidr): readonly bigint[] {
-  const book = bookPool({ ...pool, prefix });
-  return [...reservedRoles(book, book.prefix).keys()];
+function reservedAddresses({ durable: _, ...pool }: Pool, prefix: Cidr): readonly bigint[] {
+  const parsedPool = bookPool({ ...pool, prefix });
+  return [...reservedRoles(parsedPool, parsedPool.prefix).keys()];
 }

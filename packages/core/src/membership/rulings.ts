@@ -28,11 +28,11 @@ const none: readonly never[] = [];
 /** The dispute resolutions in the replicated set, with their signers. */
 export class Rulings {
   readonly #authorities: Pick<Authorities, 'current'>;
-  readonly #all = new Map<string, Resolution>();
-  #standing: readonly string[] = none;
+  readonly #resolutions = new Map<string, Resolution>();
+  #upheldRecords: readonly string[] = none;
   #waiting: readonly WaitingRuling[] = none;
-  /** The authorities for which `#standing` and `#waiting` were computed. Undefined if they must be recomputed. */
-  #spoken: readonly MemberId[] | undefined;
+  /** The authorities for which `#upheldRecords` and `#waiting` were computed. Undefined if they must be recomputed. */
+  #cachedAuthorities: readonly MemberId[] | undefined;
 
   /** `authorities` is a live object, read again on each query. */
   constructor(authorities: Pick<Authorities, 'current'>) {
@@ -42,7 +42,7 @@ export class Rulings {
   /** Ids of the upheld records, from earlier resolutions first. Returns the same array until they change. */
   get standing(): readonly string[] {
     this.#refresh();
-    return this.#standing;
+    return this.#upheldRecords;
   }
 
   /** The resolutions that wait for a member to yield, except those whose records are all upheld already. */
@@ -54,16 +54,19 @@ export class Rulings {
   /** Adds one signer's copy of a resolution. Its signature must have been verified. */
   add({ body, writer }: SignedRuling): void {
     const name = JSON.stringify([body.sequence, body.stands, body.yields]);
-    const resolution = this.#all.get(name) ?? { name, body, signers: new Set() };
-    this.#all.set(name, resolution);
+    const resolution = this.#resolutions.get(name) ?? { name, body, signers: new Set() };
+    this.#resolutions.set(name, resolution);
     resolution.signers.add(writer);
     // Any member can publish many resolutions, so one that no authority signed must not cause a recomputation.
-    if (this.#isSigned(resolution)) this.#spoken = undefined;
+    if (this.#isAuthoritySigned(resolution)) this.#cachedAuthorities = undefined;
   }
 
   /** The sequence number for the next resolution. */
   nextSequence(): number {
-    return this.#signed().reduce((next, { body }) => Math.max(next, body.sequence + 1), 1);
+    return this.#signedResolutions().reduce(
+      (next, { body }) => Math.max(next, body.sequence + 1),
+      1,
+    );
   }
 
   /**
@@ -72,36 +75,34 @@ export class Rulings {
    */
   saidBy(writer: MemberId): readonly RulingBody[] {
     const others = this.#authorities.current.filter((each) => each !== writer);
-    return this.#signed()
+    return this.#signedResolutions()
       .filter(({ signers }) => signers.has(writer) && !others.some((each) => signers.has(each)))
       .map(({ body }) => body);
   }
 
   #refresh(): void {
     const { current } = this.#authorities;
-    if (this.#all.size === 0 || this.#spoken === current) return;
-    this.#spoken = current;
-    const signed = this.#signed().map(({ body, signers }) => {
+    if (this.#resolutions.size === 0 || this.#cachedAuthorities === current) return;
+    this.#cachedAuthorities = current;
+    const signed = this.#signedResolutions().map(({ body, signers }) => {
       return { body, missing: body.yields.filter((member) => !signers.has(member)) };
     });
-    const standing = signed.flatMap(({ body, missing }) =>
-      missing.length === 0 ? body.stands : [],
-    );
-    if (!isSame(standing, this.#standing)) this.#standing = standing;
-    const known = new Set(standing);
+    const upheld = signed.flatMap(({ body, missing }) => (missing.length === 0 ? body.stands : []));
+    if (!isSame(upheld, this.#upheldRecords)) this.#upheldRecords = upheld;
+    const upheldIds = new Set(upheld);
     this.#waiting = signed.filter(
-      ({ body, missing }) => missing.length > 0 && !body.stands.every((id) => known.has(id)),
+      ({ body, missing }) => missing.length > 0 && !body.stands.every((id) => upheldIds.has(id)),
     );
   }
 
   /** The resolutions that a current authority signed, oldest first, in the same order on every node. */
-  #signed(): readonly Resolution[] {
-    return [...this.#all.values()]
-      .filter((resolution) => this.#isSigned(resolution))
+  #signedResolutions(): readonly Resolution[] {
+    return [...this.#resolutions.values()]
+      .filter((resolution) => this.#isAuthoritySigned(resolution))
       .sort((a, b) => a.body.sequence - b.body.sequence || (a.name < b.name ? -1 : 1));
   }
 
-  #isSigned({ signers }: Resolution): boolean {
+  #isAuthoritySigned({ signers }: Resolution): boolean {
     return this.#authorities.current.some((authority) => signers.has(authority));
   }
 }

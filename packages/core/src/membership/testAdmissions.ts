@@ -42,19 +42,19 @@ export function vote(
 }
 
 /** The role of a member as the rules say it, read off the whole set each time. */
-export function roleByTheRules(
+export function referenceRole(
   entries: readonly MembershipEntry[],
   member: MemberId,
 ): Role | undefined {
   const authorities = authoritiesOf(entries, 1, roots.authorities);
-  const isRevoked = (who: MemberId) =>
+  const isRevoked = (key: MemberId) =>
     entries.some(
       ({ type, body, writer }) =>
-        type === 'revocation' && body.member === who && authorities.includes(writer),
+        type === 'revocation' && body.member === key && authorities.includes(writer),
     );
-  const assignedRole = (who: MemberId, writers: readonly MemberId[]): Role | undefined => {
+  const assignedRole = (key: MemberId, writers: readonly MemberId[]): Role | undefined => {
     const admissions = entries.flatMap((entry) =>
-      entry.type === 'admission' && entry.body.member === who && writers.includes(entry.writer)
+      entry.type === 'admission' && entry.body.member === key && writers.includes(entry.writer)
         ? [entry]
         : [],
     );
@@ -63,23 +63,25 @@ export function roleByTheRules(
     best.sort((one, other) => (membershipEntryId(one) < membershipEntryId(other) ? -1 : 1));
     return best[0]?.body.role;
   };
-  const isFounder = (who: MemberId) => roots.founders.some((each) => each.member === who);
+  const isFounder = (key: MemberId) => roots.founders.some((each) => each.member === key);
   const founders = roots.founders
     .map((founder) => founder.member)
     .filter(
-      (who) => !isRevoked(who) && (assignedRole(who, authorities) ?? 'operator') === 'operator',
+      (key) => !isRevoked(key) && (assignedRole(key, authorities) ?? 'operator') === 'operator',
     );
-  const direct = (who: MemberId) =>
-    assignedRole(who, authorities) ??
-    (isFounder(who)
+  const directRole = (key: MemberId) =>
+    assignedRole(key, authorities) ??
+    (isFounder(key)
       ? 'operator'
-      : highestRole(founders.map((founder) => assignedRole(who, [founder]))));
+      : highestRole(founders.map((founder) => assignedRole(key, [founder]))));
   const writers = [...new Set(entries.map(({ writer }) => writer))];
   const sponsors = writers.filter(
-    (who) => !isRevoked(who) && (direct(who) ?? 'member') !== 'member',
+    (key) => !isRevoked(key) && (directRole(key) ?? 'member') !== 'member',
   );
   if (isRevoked(member)) return undefined;
-  return direct(member) ?? (assignedRole(member, sponsors) === undefined ? undefined : 'member');
+  return (
+    directRole(member) ?? (assignedRole(member, sponsors) === undefined ? undefined : 'member')
+  );
 }
 
 /** The most privileged of these roles. */
@@ -90,17 +92,17 @@ function highestRole(roles: readonly (Role | undefined)[]): Role | undefined {
 function authoritiesOf(
   entries: readonly MembershipEntry[],
   sequence: number,
-  present: readonly MemberId[],
+  current: readonly MemberId[],
 ): readonly MemberId[] {
   const votes = entries.flatMap((entry) =>
     entry.type === 'authorities' && entry.body.sequence === sequence + 1 ? [entry] : [],
   );
   const lists = votes.map(({ body }) => body.authorities.join()).sort();
   const elected = lists.find((list) => {
-    const voters = present.filter((who) =>
-      votes.some(({ writer, body }) => writer === who && body.authorities.join() === list),
+    const voters = current.filter((key) =>
+      votes.some(({ writer, body }) => writer === key && body.authorities.join() === list),
     );
-    return voters.length > present.length / 2;
+    return voters.length > current.length / 2;
   });
-  return elected === undefined ? present : authoritiesOf(entries, sequence + 1, elected.split(','));
+  return elected === undefined ? current : authoritiesOf(entries, sequence + 1, elected.split(','));
 }

@@ -23,7 +23,7 @@ import {
 } from '../entries/index.ts';
 import type { GuardianSet } from '../estate/index.ts';
 import { Fences, isStatement } from '../fence/index.ts';
-import { isLevel, memberOfLevel } from '../membership/levels.ts';
+import { isLevelEntry, memberOfLevel } from '../membership/levels.ts';
 import { isPinStatement } from '../membership/pins.ts';
 import { decodeProof } from '../register/index.ts';
 import type { Work } from '../work.ts';
@@ -217,7 +217,7 @@ function proofMatters({ registers, pins }: Ledger, entry: SignedRegister): boole
   if (entry.body.owner === voteEnvelopeOwner) return false;
   if (isStatement(entry)) return true;
   if (isPinStatement(entry)) return pins?.isNeeded(entry) === true;
-  if (isLevel(entry)) {
+  if (isLevelEntry(entry)) {
     const member = memberOfLevel(entry);
     return member !== undefined && !registers.isGone(member);
   }

@@ -13,8 +13,8 @@ import type {
 } from '../entries/index.ts';
 import { Fences, isStatement } from '../fence/index.ts';
 import { Admissions, type TrustRoots } from '../membership/admissions.ts';
-import { checkpointLevel, isLevel, Levels } from '../membership/levels.ts';
-import { isAboutPins, Pins } from '../membership/pins.ts';
+import { checkpointLevel, isLevelEntry, Levels } from '../membership/levels.ts';
+import { isPinEntry, Pins } from '../membership/pins.ts';
 import { Pools } from '../membership/pools.ts';
 import { Rulings } from '../membership/rulings.ts';
 import type { Genesis } from '../membership/types.ts';
@@ -103,7 +103,7 @@ export function enter(
     case 'ownership':
       return view.add(entry);
     case 'register':
-      return isLevel(entry) ? unchanged : enterProof(ledger, entry, place);
+      return isLevelEntry(entry) ? unchanged : enterProof(ledger, entry, place);
     case 'member':
       return unchanged;
     case 'properties':
@@ -133,7 +133,7 @@ function enterProof(
     fences?.add(entry);
     return unchanged;
   }
-  if (isAboutPins(entry)) {
+  if (isPinEntry(entry)) {
     pins?.add(entry);
     return unchanged;
   }

@@ -5,7 +5,7 @@
  */
 import type { MemberBody } from '../../entries/types.ts';
 import { countBindings, durableCount } from '../../estate/durable.ts';
-import { inheritanceLevel } from '../../membership/levels.ts';
+import { durableInheritanceLevel } from '../../membership/levels.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, mayOpenBlocks, type State, type Turn } from '../state/index.ts';
 
@@ -16,10 +16,10 @@ import { estateOf, mayOpenBlocks, type State, type Turn } from '../state/index.t
 export function isDurableInheritable({ replica }: Pick<Env, 'replica'>): boolean {
   const { admissions, registers, levels } = replica;
   if (levels === undefined) return false;
-  if (levels.needed >= inheritanceLevel) return true;
+  if (levels.needed >= durableInheritanceLevel) return true;
   return admissions
     .members()
-    .every((each) => registers.isGone(each) || levels.of(each) >= inheritanceLevel);
+    .every((each) => registers.isGone(each) || levels.of(each) >= durableInheritanceLevel);
 }
 
 /**

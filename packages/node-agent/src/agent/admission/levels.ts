@@ -5,7 +5,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { checkpointLevel, encryptionLevel, valueLevel } from '@hedgerow/core/internal/levels';
+import { checkpointLevel, encryptionLevel, nameValueLevel } from '@hedgerow/core/internal/levels';
 import { listed, shortId } from '../../support/text.ts';
 
 /** What a running agent knows about the other members. */
@@ -84,7 +84,7 @@ export function checkJoinerLevel(
   level: number,
   hasRevisions = false,
 ): Result<void> {
-  const needed = Math.max(replica.levels?.needed ?? 0, hasRevisions ? valueLevel : 0);
+  const needed = Math.max(replica.levels?.needed ?? 0, hasRevisions ? nameValueLevel : 0);
   const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
   if (!lacksCheckpoints && level >= needed) return ok(undefined);
   let why = 'whose pools have settings or durable addresses';

@@ -1,7 +1,7 @@
 /** Keeps values and updates out of the name log until every member can read them. An older replica would drop a value. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { valueLevel } from '@hedgerow/core/internal/levels';
+import { nameValueLevel } from '@hedgerow/core/internal/levels';
 import { checkLevel } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { WaitOptions } from '../runtime/sharedNames.ts';
@@ -15,7 +15,7 @@ const pollMs = 50;
 /** Refuses while a member may be unable to read values. Codes: `too-old`, `version-unknown`. */
 export function checkValuesWork(parts: Needs): Result<void> {
   if (parts.sharedNames.table.revision > 0) return ok(undefined);
-  return checkLevel(parts, valueLevel, 'A value, an update or a conditional release of a name');
+  return checkLevel(parts, nameValueLevel, 'A value, an update or a conditional release of a name');
 }
 
 /** Like `checkValuesWork`, but first waits briefly for missing announcements. Further code: `aborted`. */

@@ -2,7 +2,7 @@
 import { bookPool } from '@hedgerow/core/book';
 import type { Env } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { valueLevel } from '@hedgerow/core/internal/levels';
+import { nameValueLevel } from '@hedgerow/core/internal/levels';
 import type { NameLogView } from '@hedgerow/core/internal/nameLog';
 import type { Genesis } from '@hedgerow/core/membership';
 import { membersBelow } from '../admission/levels.ts';
@@ -28,7 +28,7 @@ export function nameLogView(node: ViewSources, isLeaving: boolean): NameLogView 
     lostWith: (member) => lostWith(node, [...known], member),
     pools: new Map(pools.map((pool) => [pool.name, bookPool(pool)])),
     isCreatorGone: pools.some(({ name }) => hasCreatorDeparted(node, name)),
-    allReadValues: () => membersBelow(env, env.signer.member, valueLevel).length === 0,
+    allReadValues: () => membersBelow(env, env.signer.member, nameValueLevel).length === 0,
     isLeaving,
     isCopied: node.isCopied === true,
   };
