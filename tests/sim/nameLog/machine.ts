@@ -8,7 +8,7 @@ import {
   type NameLogView,
   type NameOutcome,
 } from '@hedgerow/core/internal/nameLog';
-import type { Sizes } from '../../../packages/core/src/nameLog/limits.ts';
+import type { SizeLimits } from '../../../packages/core/src/nameLog/limits.ts';
 import type { Random } from '../../../packages/core/src/testing/chance/random.ts';
 
 export type Standing = 'member' | 'gone' | 'forced';
@@ -17,7 +17,7 @@ export type Standing = 'member' | 'gone' | 'forced';
 interface World {
   readonly nowMs: number;
   readonly random: Random;
-  readonly sizes: Sizes;
+  readonly sizes: SizeLimits;
   readonly pools: NameLogView['pools'];
   readonly membership: readonly [member: string, standing: Standing][];
   readonly rates: { readonly slowDisk: number };

@@ -1,7 +1,7 @@
 // Replicas of the name log in virtual time, with a network and a membership list that each node learns late.
 import { type BookPool, bookPool } from '@hedgerow/core/book';
 import type { NameCommand, NameLogOutput, NameOutcome } from '@hedgerow/core/internal/nameLog';
-import { defaultSizes, type Sizes } from '../../../packages/core/src/nameLog/limits.ts';
+import { defaultSizes, type SizeLimits } from '../../../packages/core/src/nameLog/limits.ts';
 import type { Pool } from '../../../packages/core/src/pool/types.ts';
 import { Random } from '../../../packages/core/src/testing/chance/random.ts';
 import { Machine, type Standing } from './machine.ts';
@@ -14,7 +14,7 @@ export function poolsOf(...pools: readonly Partial<Pool>[]): ReadonlyMap<string,
 
 export class World {
   readonly random: Random;
-  readonly sizes: Sizes;
+  readonly sizes: SizeLimits;
   readonly pools: ReadonlyMap<string, BookPool>;
   /** The machines that exist, including those that have crashed. */
   machines: Machine[] = [];
@@ -31,7 +31,12 @@ export class World {
   readonly #agenda = new Map<number, (() => void)[]>();
   #serial = 0;
 
-  constructor(seed: number, founders: number, pools = poolsOf({}), sizes: Partial<Sizes> = {}) {
+  constructor(
+    seed: number,
+    founders: number,
+    pools = poolsOf({}),
+    sizes: Partial<SizeLimits> = {},
+  ) {
     this.random = new Random(seed);
     this.pools = pools;
     this.sizes = { ...defaultSizes, ...sizes };

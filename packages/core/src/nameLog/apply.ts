@@ -13,11 +13,11 @@ export function applyEntry(replica: Replica, entry: Entry): void {
   const { storage } = replica;
   for (const row of entry.rows) {
     const released = row.kind === 'released' && storage.table.byAddress(row.pool, row.address);
-    if (released) report(replica, 'released', released);
-    if (row.kind === 'bound') report(replica, 'allocated', row);
+    if (released) reportChange(replica, 'released', released);
+    if (row.kind === 'bound') reportChange(replica, 'allocated', row);
     storage.put(storage.head.generation, storage.table, row);
   }
-  remember(replica, entry);
+  appendToTail(replica, entry);
   storage.update({ at: { index: entry.index, author: entry.author }, accepted: undefined });
   if (votersIn(entry.rows)) stepDown(replica);
   collectAnswers(replica);
@@ -47,7 +47,7 @@ export function applySnapshot(
   collectAnswers(replica);
 }
 
-function remember(replica: Replica, entry: Entry): void {
+function appendToTail(replica: Replica, entry: Entry): void {
   const after = replica.storage.head.at;
   replica.tail.set(after.index, { after, entry, appliedMs: replica.nowMs });
   replica.tailWeight += entryWeight(entry);
@@ -68,14 +68,15 @@ function reportMissing(
 ): void {
   for (const { byAddress } of table.pools.values())
     for (const row of byAddress.values()) {
-      const twin = other.byAddress(row.pool, row.address);
-      const isUpdated = twin?.revision !== row.revision || twin?.value !== row.value;
+      const otherRow = other.byAddress(row.pool, row.address);
+      const isUpdated = otherRow?.revision !== row.revision || otherRow?.value !== row.value;
       // A name without a value may have been released and allocated again, and its watchers may know nothing of updates.
-      const isStillHeld = type === 'released' && twin?.value !== undefined;
-      if (twin?.name !== row.name || (isUpdated && !isStillHeld)) report(replica, type, row);
+      const isStillHeld = type === 'released' && otherRow?.value !== undefined;
+      if (otherRow?.name !== row.name || (isUpdated && !isStillHeld))
+        reportChange(replica, type, row);
     }
 }
 
-function report(replica: Replica, type: NameChange['type'], binding: NameBinding): void {
+function reportChange(replica: Replica, type: NameChange['type'], binding: NameBinding): void {
   replica.changes.push({ type, ...bindingOf(binding) });
 }

@@ -5,8 +5,8 @@
  */
 import { Draft } from './draft.ts';
 import { execute } from './execute.ts';
-import { subjectsOf } from './lateCalls.ts';
-import { maxEntryRequests, silenceMs } from './limits.ts';
+import { conflictKeysOf } from './lateCalls.ts';
+import { maxEntryRequests, peerTimeoutMs } from './limits.ts';
 import { type Batch, batchSize } from './messages.ts';
 import { type Leader, type QueuedBatch, type Replica, send } from './replica.ts';
 import type { Row } from './rows.ts';
@@ -23,14 +23,14 @@ export function enqueue({ storage }: Replica, { batches }: Leader, batch: Batch)
 }
 
 /** Executes the batches that are ready, and returns the rows of the next entry. */
-export function executeBatches(replica: Replica, { batches, recent }: Leader): readonly Row[] {
+export function executeBatches(replica: Replica, { batches, recentKeys }: Leader): readonly Row[] {
   if (batches.size === 0) return [];
   const index = replica.storage.head.at.index + 1;
   const draft = new Draft(replica.storage.table, index);
   const { pools, allReadValues } = replica.view;
-  const space = { draft, pools, allReadValues, limit: replica.sizes.names };
+  const workspace = { draft, pools, allReadValues, limit: replica.sizes.names };
   const sessions: Row[] = [];
-  const reserved = new Set<string>();
+  const reservedKeys = new Set<string>();
   let size = 0;
   for (const [member, queued] of batches) {
     const { batch } = queued;
@@ -43,19 +43,19 @@ export function executeBatches(replica: Replica, { batches, recent }: Leader): r
       batches.delete(member);
       continue;
     }
-    const subjects = batch.commands.flatMap((command) => subjectsOf(draft, command));
-    if (subjects.some((subject) => reserved.has(subject))) continue;
-    const lastIndex = recent.lastIndex(subjects);
+    const conflictKeys = batch.commands.flatMap((command) => conflictKeysOf(draft, command));
+    if (conflictKeys.some((key) => reservedKeys.has(key))) continue;
+    const lastIndex = recentKeys.lastIndex(conflictKeys);
     if (lastIndex > batch.seen) {
       requestRenewal(replica, queued, lastIndex);
-      if (queued.isRenewed) for (const subject of subjects) reserved.add(subject);
+      if (queued.isRenewed) for (const key of conflictKeys) reservedKeys.add(key);
       continue;
     }
     batches.delete(member);
-    recent.add(subjects, index);
+    recentKeys.add(conflictKeys, index);
     size += batchSize(batch);
     const outcomes = batch.commands.map((command) =>
-      omitSentValues(command, execute(space, command)),
+      omitSentValues(command, execute(workspace, command)),
     );
     sessions.push({ kind: 'session', member, batch: batch.id, index, outcomes });
   }
@@ -63,13 +63,13 @@ export function executeBatches(replica: Replica, { batches, recent }: Leader): r
 }
 
 function requestRenewal(replica: Replica, queued: QueuedBatch, index: number): void {
-  if (queued.requestedMs !== undefined) return;
-  queued.requestedMs = replica.nowMs;
+  if (queued.renewRequestedAtMs !== undefined) return;
+  queued.renewRequestedAtMs = replica.nowMs;
   send(replica, [queued.batch.member], { type: 'renew', batch: queued.batch.id, index });
 }
 
-function isAbandoned({ nowMs }: Replica, { requestedMs }: QueuedBatch): boolean {
-  return requestedMs !== undefined && nowMs - requestedMs >= silenceMs;
+function isAbandoned({ nowMs }: Replica, { renewRequestedAtMs }: QueuedBatch): boolean {
+  return renewRequestedAtMs !== undefined && nowMs - renewRequestedAtMs >= peerTimeoutMs;
 }
 
 /** True if the batch may be a duplicate, because the table has applied a batch of its sender after the index `seen`. */

@@ -4,51 +4,61 @@
  */
 import type { MemberId } from '../crypto/types.ts';
 import { enqueue } from './batches.ts';
-import { maxRequests, retryMs } from './limits.ts';
-import { type Message, sizeOf } from './messages.ts';
-import { contact, type Forwarded, leaderOf, otherMembers, type Replica, send } from './replica.ts';
+import { maxRequests, retryIntervalMs } from './limits.ts';
+import { commandSize, type Message } from './messages.ts';
+import {
+  type ForwardedBatch,
+  leaderOf,
+  otherMembers,
+  type Replica,
+  reachablePeer,
+  send,
+} from './replica.ts';
 import type { NameCommand } from './types.ts';
 import { restoreSentValues } from './values.ts';
 
 /** Returns the member to forward calls to: the leader, or a reachable member that is in contact with the leader. */
 export function routeToLeader(replica: Replica): MemberId | undefined {
   return (
-    leaderOf(replica) ?? otherMembers(replica).find((member) => contact(replica, member)?.hasLeader)
+    leaderOf(replica) ??
+    otherMembers(replica).find((member) => reachablePeer(replica, member)?.hasLeader)
   );
 }
 
 /** Sends the next batch, or repeats the current one. */
-export function forwardDue(replica: Replica): void {
+export function forwardCallsIfDue(replica: Replica): void {
   const hasWork = replica.forwarded || replica.queue.size > 0 || replica.storage.head.hasForked;
   if (!hasWork) return;
   const to = routeToLeader(replica);
   if (to === undefined) return;
   replica.forwarded ??= takeBatch(replica);
-  const { id, commands, sent, renewAt } = replica.forwarded;
+  const { id, commands, sent, renewAtIndex } = replica.forwarded;
   const { term, at } = replica.storage.head;
-  const isInFlight = sent?.to === to && sent.term === term && replica.nowMs - sent.atMs < retryMs;
-  if (renewAt !== undefined && at.index >= renewAt) replica.forwarded.renewAt = undefined;
+  const isInFlight =
+    sent?.to === to && sent.term === term && replica.nowMs - sent.atMs < retryIntervalMs;
+  if (renewAtIndex !== undefined && at.index >= renewAtIndex)
+    replica.forwarded.renewAtIndex = undefined;
   else if (isInFlight) return;
   replica.forwarded.sent = { to, term, atMs: replica.nowMs };
   const batch = { member: replica.self.member, id, seen: at.index, commands };
   send(replica, [to], { type: 'forward', batch });
 }
 
-function takeBatch(replica: Replica): Forwarded {
+function takeBatch(replica: Replica): ForwardedBatch {
   const id = `${replica.self.start}/${++replica.serial}`;
   if (replica.storage.head.hasForked)
-    return { id, calls: [], commands: [{ type: 'suspend' }], awaited: new Set() };
+    return { id, calls: [], commands: [{ type: 'suspend' }], awaitedCalls: new Set() };
   const calls: number[] = [];
   const commands: NameCommand[] = [];
   let size = 0;
   for (const [call, command] of replica.queue) {
-    size += sizeOf(command);
+    size += commandSize(command);
     if (size > maxRequests) break;
     replica.queue.delete(call);
     calls.push(call);
     commands.push(command);
   }
-  return { id, calls, commands, awaited: new Set(calls) };
+  return { id, calls, commands, awaitedCalls: new Set(calls) };
 }
 
 /** Queues a forwarded batch if this replica leads. Otherwise relays it to the leader, unless it was relayed before. */
@@ -60,7 +70,7 @@ export function onForward(replica: Replica, from: MemberId, { batch }: Message<'
 
 /** Notes that the leader wants the current batch again, with a later `seen`. */
 export function onRenew({ forwarded }: Replica, { batch, index }: Message<'renew'>): void {
-  if (forwarded?.id === batch) forwarded.renewAt = index;
+  if (forwarded?.id === batch) forwarded.renewAtIndex = index;
 }
 
 /** Answers the calls of the current batch if the table has their results. */
@@ -70,12 +80,12 @@ export function collectAnswers(replica: Replica): void {
   if (forwarded === undefined || session?.batch !== forwarded.id) return;
   replica.forwarded = undefined;
   if (forwarded.commands[0]?.type === 'suspend') replica.storage.update({ hasForked: false });
-  for (const [place, call] of forwarded.calls.entries()) {
-    const outcome = session.outcomes[place];
-    if (outcome && forwarded.awaited.has(call))
+  for (const [position, call] of forwarded.calls.entries()) {
+    const outcome = session.outcomes[position];
+    if (outcome && forwarded.awaitedCalls.has(call))
       replica.answers.push({
         call,
-        outcome: restoreSentValues(forwarded.commands[place], outcome),
+        outcome: restoreSentValues(forwarded.commands[position], outcome),
       });
   }
 }
@@ -84,9 +94,9 @@ export function collectAnswers(replica: Replica): void {
 export function cancelCall(replica: Replica, call: number): boolean {
   if (replica.queue.delete(call)) return false;
   const { forwarded } = replica;
-  if (!forwarded?.awaited.delete(call)) return true;
+  if (!forwarded?.awaitedCalls.delete(call)) return true;
   // A read takes the call's place, so that the results fit whichever version of the batch the leader executes.
   forwarded.commands = forwarded.commands.with(forwarded.calls.indexOf(call), { type: 'read' });
-  if (forwarded.awaited.size === 0) replica.forwarded = undefined;
+  if (forwarded.awaitedCalls.size === 0) replica.forwarded = undefined;
   return true;
 }

@@ -5,15 +5,15 @@
 import type { MemberId } from '../crypto/types.ts';
 import { applySnapshot, learnEntry } from './apply.ts';
 import { checkEntry } from './checkEntry.ts';
-import { keepDiscarded } from './discarded.ts';
-import { contradicts, nowhere, winningRivals } from './forks.ts';
-import { absenceMs, retryMs } from './limits.ts';
+import { saveDiscardedNames } from './discarded.ts';
+import { contradicts, nullPosition, winningRivals } from './forks.ts';
+import { absenceTimeoutMs, retryIntervalMs } from './limits.ts';
 import type { Message } from './messages.ts';
 import {
-  contact,
   type Download,
   leaderOf,
   type Replica,
+  reachablePeer,
   sendWhenStored,
   type Upload,
 } from './replica.ts';
@@ -24,28 +24,30 @@ import {
   isSamePosition,
   type Position,
   type Row,
-  weightOf,
+  rowWeight,
 } from './rows.ts';
 import { Table } from './table.ts';
 
 /** Requests what this replica lacks, and discards snapshots that are no longer needed. */
-export function catchUpDue(replica: Replica): void {
-  for (const [member, { usedMs }] of replica.uploads)
-    if (replica.nowMs - usedMs > absenceMs) replica.uploads.delete(member);
+export function catchUpIfDue(replica: Replica): void {
+  for (const [member, { lastUsedMs }] of replica.uploads)
+    if (replica.nowMs - lastUsedMs > absenceTimeoutMs) replica.uploads.delete(member);
   if (replica.nowMs < replica.fetchAtMs) return;
   const winners = winningRivals(replica);
   const source = [replica.download?.from, leaderOf(replica), ...replica.peers.keys()]
     .filter((member) => member !== undefined)
-    .find((member) => winners.includes(member) || isAhead(replica, contact(replica, member)?.at));
+    .find(
+      (member) => winners.includes(member) || isAhead(replica, reachablePeer(replica, member)?.at),
+    );
   if (source !== replica.download?.from) discardDownload(replica);
   if (source === undefined) return;
-  replica.fetchAtMs = replica.nowMs + retryMs;
+  replica.fetchAtMs = replica.nowMs + retryIntervalMs;
   const { download } = replica;
   sendWhenStored(replica, source, {
     type: 'fetch',
     snapshot: download?.id,
     offset: download?.offset ?? 0,
-    ...(winners.includes(source) && { at: nowhere }),
+    ...(winners.includes(source) && { at: nullPosition }),
   });
 }
 
@@ -62,12 +64,12 @@ export function onFetch(replica: Replica, from: MemberId, message: Message<'fetc
   if (entries.length > 0)
     return sendWhenStored(replica, from, { type: 'entries', after: message.at, entries });
   // An earlier upload may be from before the fork.
-  if (isSamePosition(message.at, nowhere) && !message.snapshot) replica.uploads.delete(from);
-  const upload = uploadFor(replica, from, message.at);
+  if (isSamePosition(message.at, nullPosition) && !message.snapshot) replica.uploads.delete(from);
+  const upload = ensureUpload(replica, from, message.at);
   const offset = message.snapshot === upload.id ? message.offset : 0;
   const rows = chunkOf(upload.rows, offset, replica.sizes.chunkRows);
   const isLast = offset + rows.length >= upload.rows.length;
-  upload.usedMs = replica.nowMs;
+  upload.lastUsedMs = replica.nowMs;
   sendWhenStored(replica, from, {
     type: 'chunk',
     snapshot: upload.id,
@@ -91,13 +93,13 @@ function entriesAfter({ tail, sizes }: Replica, after: Position): readonly Entry
   return entries;
 }
 
-function uploadFor(replica: Replica, member: MemberId, peerAt: Position): Upload {
+function ensureUpload(replica: Replica, member: MemberId, peerPosition: Position): Upload {
   const { head, table } = replica.storage;
   const current = replica.uploads.get(member);
-  if (current && (current.of.index > peerAt.index || isSamePosition(current.of, head.at)))
+  if (current && (current.of.index > peerPosition.index || isSamePosition(current.of, head.at)))
     return current;
   const id = `${replica.self.start}/${++replica.serial}`;
-  const upload = { id, of: head.at, rows: table.rows(), usedMs: replica.nowMs };
+  const upload = { id, of: head.at, rows: table.rows(), lastUsedMs: replica.nowMs };
   replica.uploads.set(member, upload);
   return upload;
 }
@@ -106,7 +108,7 @@ function chunkOf(rows: readonly Row[], offset: number, maxWeight: number): reado
   const chunk: Row[] = [];
   let weight = 0;
   for (const row of rows.slice(offset, offset + maxWeight)) {
-    weight += weightOf(row);
+    weight += rowWeight(row);
     if (weight > maxWeight && chunk.length > 0) break;
     chunk.push(row);
   }
@@ -175,8 +177,8 @@ function storeChunk(
 }
 
 /** Discards all that this replica knew or did in a history that has lost a fork, except its names. */
-function abandonHistory(replica: Replica, winner: Table, winnerAt: Position): void {
-  keepDiscarded(replica, winner, winnerAt);
+function abandonHistory(replica: Replica, winner: Table, winnerPosition: Position): void {
+  saveDiscardedNames(replica, winner, winnerPosition);
   becomeNewStore(replica);
   replica.peers.clear();
   replica.uploads.clear();

@@ -4,7 +4,7 @@
  */
 import type { MemberId } from '../crypto/types.ts';
 import { maxVoters } from './limits.ts';
-import { contact, type Electorate, type Replica } from './replica.ts';
+import { type Electorate, type Replica, reachablePeer } from './replica.ts';
 import { isRolledBack } from './rollback.ts';
 import { type Row, votersIn } from './rows.ts';
 import type { Voter } from './types.ts';
@@ -25,15 +25,15 @@ export function isCensusPermitted(replica: Replica): boolean {
   if (!isMajorityLost(replica, voters)) return true;
   if (voters.some(({ member }) => replica.view.departure(member) === 'forced')) return true;
   if (voters.some((voter) => isRolledBack(replica, voter))) return true;
-  const waiting = [...replica.queue.values(), ...(replica.forwarded?.commands ?? [])];
-  return waiting.some(({ type }) => type === 'recover');
+  const pendingCommands = [...replica.queue.values(), ...(replica.forwarded?.commands ?? [])];
+  return pendingCommands.some(({ type }) => type === 'recover');
 }
 
 /** All members with their stores, or undefined while one is unreachable. */
 export function censusElectorate(replica: Replica): Electorate | undefined {
   const voters: Voter[] = [];
   for (const member of replica.view.members.toSorted()) {
-    const peer = contact(replica, member);
+    const peer = reachablePeer(replica, member);
     if (peer === undefined) return undefined;
     voters.push({ member, store: peer.store });
   }
@@ -47,26 +47,29 @@ export function agreesOnMembers({ view }: Replica, polled: readonly MemberId[]):
 
 /**
  * Builds the rows of the entry that a census proposes, which appoints new voters. The entry carries over the changes in
- * `inherited`, which the former voters may have decided.
+ * `inheritedRows`, which the former voters may have decided.
  */
 export function censusRows(
   replica: Replica,
   electorate: Electorate,
-  inherited: readonly Row[],
+  inheritedRows: readonly Row[],
 ): readonly Row[] {
   const { table, head } = replica.storage;
-  const mayHaveLost =
+  const mayHaveLostChanges =
     isMajorityLost(replica, table.voters) ||
-    isMajorityLost(replica, votersIn(inherited) ?? []) ||
+    isMajorityLost(replica, votersIn(inheritedRows) ?? []) ||
     mayHaveMissedCensus(replica) ||
     (head.at.index === 0 && replica.view.isCreatorGone);
-  const staying = electorate.voters.filter(({ member }) => !contact(replica, member)?.isLeaving);
-  const voters = (staying.length > 0 ? staying : electorate.voters).slice(0, maxVoters);
-  const rows: Row[] = inherited.filter(({ kind }) => kind !== 'voters' && kind !== 'authors');
+  const stayingVoters = electorate.voters.filter(
+    ({ member }) => !reachablePeer(replica, member)?.isLeaving,
+  );
+  const voters = (stayingVoters.length > 0 ? stayingVoters : electorate.voters).slice(0, maxVoters);
+  const rows: Row[] = inheritedRows.filter(({ kind }) => kind !== 'voters' && kind !== 'authors');
   rows.push({ kind: 'voters', voters, index: head.at.index + 1 });
-  if (mayHaveLost) rows.push({ kind: 'unverified', isSet: true });
-  const last = inherited.findLast((row) => row.kind === 'revision')?.last ?? table.revision;
-  if (mayHaveLost && last > 0) rows.push({ kind: 'revision', last: skipLostRevisions(last) });
+  if (mayHaveLostChanges) rows.push({ kind: 'unverified', isSet: true });
+  const last = inheritedRows.findLast((row) => row.kind === 'revision')?.last ?? table.revision;
+  if (mayHaveLostChanges && last > 0)
+    rows.push({ kind: 'revision', last: skipLostRevisions(last) });
   return rows;
 }
 

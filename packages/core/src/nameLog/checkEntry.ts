@@ -7,12 +7,12 @@ import type { BoundRow, Entry } from './rows.ts';
 
 /** Returns whether the entry may follow this replica's history. If not, the status reports it until the next start. */
 export function checkEntry(replica: Replica, from: MemberId, entry: Entry): boolean {
-  const detail = problemOf(replica, entry);
+  const detail = entryProblem(replica, entry);
   if (detail !== undefined) replica.invalidEntry = { member: from, detail };
   return detail === undefined;
 }
 
-function problemOf({ storage }: Replica, { index, rows }: Entry): string | undefined {
+function entryProblem({ storage }: Replica, { index, rows }: Entry): string | undefined {
   const last = storage.head.at.index;
   if (index !== last + 1) return `entry ${index} follows entry ${last}`;
   const draft = new Draft(storage.table, index);

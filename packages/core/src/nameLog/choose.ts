@@ -31,10 +31,12 @@ function permittedSpans(pool: BookPool, excluded: readonly Prefix[]): readonly S
 function nextUnused(draft: Draft, pool: BookPool, spans: readonly Span[]): AddressText | undefined {
   const cursor = draft.cursors.get(pool.name) ?? draft.table.cursors.get(pool.name);
   const start = cursor === undefined ? 0n : must(parseAddress(cursor)).value + 1n;
-  const ahead = spans.map((span) => (span.first < start ? { ...span, first: start } : span));
-  for (const { family, first, last } of [...ahead, ...spans]) {
+  const spansAfterCursor = spans.map((span) =>
+    span.first < start ? { ...span, first: start } : span,
+  );
+  for (const { family, first, last } of [...spansAfterCursor, ...spans]) {
     for (const value of draft.table.pool(pool.name).unused(first, last)) {
-      if (hasRoleInBlock(pool, { family, value })) continue;
+      if (isReservedInBlock(pool, { family, value })) continue;
       const address = formatAddress({ family, value });
       if (draft.hasChanged(pool.name, address)) continue;
       draft.cursors.set(pool.name, address);
@@ -51,7 +53,7 @@ function oldestReleased(
 ): AddressText | undefined {
   for (const text of releasedInOrder(draft, pool.name)) {
     const address = must(parseAddress(text));
-    if (inSpans(spans, address) && !hasRoleInBlock(pool, address)) return text;
+    if (inSpans(spans, address) && !isReservedInBlock(pool, address)) return text;
   }
   return undefined;
 }
@@ -67,6 +69,6 @@ function* releasedInOrder(draft: Draft, pool: string): Generator<AddressText> {
  * True if the address is reserved within its block, such as the block's gateway. This needs a separate check with
  * `subnet=block`, because the allocatable ranges of the whole pool include such addresses.
  */
-function hasRoleInBlock(pool: BookPool, address: Address): boolean {
+function isReservedInBlock(pool: BookPool, address: Address): boolean {
   return pool.subnet === 'block' && reservedRoles(pool, blockOf(pool, address)).has(address.value);
 }

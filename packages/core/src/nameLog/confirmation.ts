@@ -10,7 +10,7 @@ import { isSamePosition } from './rows.ts';
 import { isLost, isMajority, isVoter } from './voters.ts';
 
 /** Answers the probe of an unconfirmed peer, and records the first such answer of each member. */
-export function noteWitness(replica: Replica, from: MemberId, message: Message): void {
+export function recordWitness(replica: Replica, from: MemberId, message: Message): void {
   if (message.type === 'probe' && message.isUnconfirmed)
     sendWhenStored(replica, from, { type: 'witness', accepted: replica.storage.head.accepted });
   if (!isUnconfirmed(replica) || replica.witnesses.has(from)) return;
@@ -20,7 +20,7 @@ export function noteWitness(replica: Replica, from: MemberId, message: Message):
 }
 
 /** Once enough members have answered, stores what this replica may have forgotten, and then confirms the store. */
-export function confirmDue(replica: Replica): void {
+export function confirmStoreIfReady(replica: Replica): void {
   if (!isUnconfirmed(replica) || missingWitnesses(replica).length > 0) return;
   const { storage, self } = replica;
   for (const { at, accepted } of replica.witnesses.values()) {
@@ -32,7 +32,7 @@ export function confirmDue(replica: Replica): void {
 }
 
 /** The members for which the confirmation waits. The last is this one, while it writes to its disk. */
-export function unconfirmedBy(replica: Replica): readonly MemberId[] {
+export function awaitedWitnesses(replica: Replica): readonly MemberId[] {
   if (!isUnconfirmed(replica)) return [];
   const missing = missingWitnesses(replica);
   return missing.length > 0 ? missing : [replica.self.member];
@@ -42,15 +42,21 @@ function missingWitnesses(replica: Replica): readonly MemberId[] {
   if (replica.isNewStore) return [];
   const { head, table } = replica.storage;
   const { voters } = table;
-  const learned = new Map([...replica.witnesses].filter(([, { at }]) => at.index <= head.at.index));
+  const usableWitnesses = new Map(
+    [...replica.witnesses].filter(([, { at }]) => at.index <= head.at.index),
+  );
   const mayHideMajority = isMajority(voters, ({ member }) => {
-    const witness = learned.get(member);
+    const witness = usableWitnesses.get(member);
     return !witness || witness.isUnconfirmed || !isVoter(voters, member, witness.store);
   });
   if (voters.length > 0 && !mayHideMajority) return [];
   // If the table has a vacancy, any member may have become a voter since.
-  const intact = voters.filter((voter) => !isLost(replica, voter)).map(({ member }) => member);
+  const intactVoters = voters
+    .filter((voter) => !isLost(replica, voter))
+    .map(({ member }) => member);
   return otherMembers(replica).filter(
-    (member) => !learned.has(member) && (intact.length < maxVoters || intact.includes(member)),
+    (member) =>
+      !usableWitnesses.has(member) &&
+      (intactVoters.length < maxVoters || intactVoters.includes(member)),
   );
 }

@@ -52,10 +52,10 @@ export class Draft {
 
   put(row: AddressRow): void {
     const { pool, address } = row;
-    const before = this.byAddress(pool, address);
-    if (before) this.#names.set(`${pool} ${before.name}`, undefined);
+    const previous = this.byAddress(pool, address);
+    if (previous) this.#names.set(`${pool} ${previous.name}`, undefined);
     if (row.kind === 'bound') this.#names.set(`${pool} ${row.name}`, row);
-    this.#counts.set(pool, this.count(pool) + (row.kind === 'bound' ? 1 : 0) - (before ? 1 : 0));
+    this.#counts.set(pool, this.count(pool) + (row.kind === 'bound' ? 1 : 0) - (previous ? 1 : 0));
     this.#addresses.set(`${pool} ${address}`, row);
     this.changes.push(row);
   }

@@ -10,18 +10,18 @@ import {
   isCensusPermitted,
   needsCensus,
 } from './census.ts';
-import { RecentSubjects } from './lateCalls.ts';
+import { RecentConflictKeys } from './lateCalls.ts';
 import { newEntry, propose } from './leading.ts';
-import { heartbeatMs, silenceMs } from './limits.ts';
+import { heartbeatIntervalMs, peerTimeoutMs } from './limits.ts';
 import type { Message } from './messages.ts';
 import {
   type Candidate,
-  contact,
   type Electorate,
   isUnconfirmed,
   type Leader,
   leaderOf,
   type Replica,
+  reachablePeer,
   sendWhenStored,
   stepDown,
 } from './replica.ts';
@@ -29,13 +29,13 @@ import { isSamePosition } from './rows.ts';
 import { isQuorum, isReachable, isVoter } from './voters.ts';
 
 /** Campaigns if this replica could win. The reachable voters take turns, so that they rarely compete. */
-export function campaignDue(replica: Replica): void {
+export function campaignIfDue(replica: Replica): void {
   const electorate = leaderOf(replica) === undefined ? electorateOf(replica) : undefined;
   if (electorate === undefined || !couldWin(replica, electorate)) {
     if (replica.role === undefined) replica.campaignAtMs = undefined;
     return;
   }
-  replica.campaignAtMs ??= replica.nowMs + turnMs(replica, electorate);
+  replica.campaignAtMs ??= replica.nowMs + campaignDelayMs(replica, electorate);
   if (replica.nowMs >= replica.campaignAtMs) campaign(replica, electorate);
 }
 
@@ -55,18 +55,18 @@ function electorateOf(replica: Replica): Electorate | undefined {
 
 function couldWin(replica: Replica, electorate: Electorate): boolean {
   return isQuorum(electorate, ({ member, store }) => {
-    const peer = contact(replica, member);
+    const peer = reachablePeer(replica, member);
     return (
       peer?.store === store && !peer.hasLeader && peer.at.index <= replica.storage.head.at.index
     );
   });
 }
 
-function turnMs(replica: Replica, { voters }: Electorate): number {
-  const earlier = voters.filter(
+function campaignDelayMs(replica: Replica, { voters }: Electorate): number {
+  const earlierVoters = voters.filter(
     (voter) => voter.member < replica.self.member && isReachable(replica, voter),
   );
-  return Math.min(earlier.length * 2 * heartbeatMs, silenceMs);
+  return Math.min(earlierVoters.length * 2 * heartbeatIntervalMs, peerTimeoutMs);
 }
 
 function campaign(replica: Replica, electorate: Electorate): void {
@@ -74,7 +74,7 @@ function campaign(replica: Replica, electorate: Electorate): void {
   stepDown(replica);
   storage.update({ term: storage.head.term + 1, promisedTo: self.start });
   replica.role = { type: 'candidate', electorate, promises: new Map() };
-  replica.campaignAtMs = replica.nowMs + silenceMs + turnMs(replica, electorate);
+  replica.campaignAtMs = replica.nowMs + peerTimeoutMs + campaignDelayMs(replica, electorate);
   requestPromises(replica, replica.role);
 }
 
@@ -97,7 +97,7 @@ export function onPrepare(replica: Replica, from: MemberId, message: Message<'pr
     return sendWhenStored(replica, from, { type: 'state' });
   if (promisedTo === undefined) {
     replica.storage.update({ promisedTo: start });
-    replica.campaignAtMs = replica.nowMs + silenceMs;
+    replica.campaignAtMs = replica.nowMs + peerTimeoutMs;
   }
   const vote = isSamePosition(at, message.at) ? accepted : undefined;
   sendWhenStored(replica, from, { type: 'promise', start, accepted: vote });
@@ -109,31 +109,32 @@ export function onPromise(replica: Replica, from: MemberId, message: Message<'pr
   if (role?.type !== 'candidate' || message.start !== replica.self.start) return;
   if (!isVoter(role.electorate.voters, from, message.store)) return;
   role.promises.set(from, message.accepted);
-  if (isQuorum(role.electorate, ({ member }) => role.promises.has(member))) lead(replica, role);
+  if (isQuorum(role.electorate, ({ member }) => role.promises.has(member)))
+    becomeLeader(replica, role);
 }
 
 /**
  * Makes the candidate the leader. Of the entries that the promises report, the one with the highest term may have been
  * decided, so the new leader proposes it first.
  */
-function lead(replica: Replica, { electorate, promises }: Candidate): void {
+function becomeLeader(replica: Replica, { electorate, promises }: Candidate): void {
   const votes = [...promises.values()].filter((vote) => vote !== undefined);
-  const inherited = votes.sort((a, b) => b.term - a.term)[0]?.entry;
-  const lastOfOthers = inherited ?? replica.storage.head.at;
-  const recent = new RecentSubjects(lastOfOthers.index, replica.sizes.tailRows);
+  const inheritedEntry = votes.sort((a, b) => b.term - a.term)[0]?.entry;
+  const lastInherited = inheritedEntry ?? replica.storage.head.at;
+  const recentKeys = new RecentConflictKeys(lastInherited.index, replica.sizes.tailRows);
   const leader: Leader = {
     type: 'leader',
     electorate,
     sinceMs: replica.nowMs,
     batches: new Map(),
-    recent,
+    recentKeys,
   };
   replica.role = leader;
   replica.heartbeatAtMs = replica.nowMs;
   if (electorate.isCensus) {
-    const rows = censusRows(replica, electorate, inherited?.rows ?? []);
+    const rows = censusRows(replica, electorate, inheritedEntry?.rows ?? []);
     propose(replica, leader, newEntry(replica, rows));
-  } else if (inherited) {
-    propose(replica, leader, inherited);
+  } else if (inheritedEntry) {
+    propose(replica, leader, inheritedEntry);
   }
 }

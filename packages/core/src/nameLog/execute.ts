@@ -16,15 +16,15 @@ import { isSameValue, skipLostRevisions } from './values.ts';
 import { checkUnbound, refuseDisabled, type Workspace } from './workspace.ts';
 
 type Command<Type> = Extract<NameCommand, { type: Type }>;
-type Choice = Result<NameBinding, NameRefusal>;
+type BindingResult = Result<NameBinding, NameRefusal>;
 
 /** Adds a command's changes to the draft. A refused command adds none. */
-export function execute(space: Workspace, command: NameCommand): NameOutcome {
-  if (command.type === 'allocate') return allocate(space, command);
-  if (command.type === 'update') return update(space, command);
-  if (command.type === 'release') return release(space, command);
-  if (command.type === 'suspend') suspend(space.draft);
-  if (command.type === 'resume') space.draft.isUnverified = false;
+export function execute(workspace: Workspace, command: NameCommand): NameOutcome {
+  if (command.type === 'allocate') return allocate(workspace, command);
+  if (command.type === 'update') return update(workspace, command);
+  if (command.type === 'release') return release(workspace, command);
+  if (command.type === 'suspend') suspend(workspace.draft);
+  if (command.type === 'resume') workspace.draft.isUnverified = false;
   return ok([]);
 }
 
@@ -33,28 +33,33 @@ function suspend(draft: Draft): void {
   draft.revision = skipLostRevisions(draft.revision);
 }
 
-function allocate(space: Workspace, { requests, exclude = [] }: Command<'allocate'>): NameOutcome {
-  const { draft } = space;
+function allocate(
+  workspace: Workspace,
+  { requests, exclude = [] }: Command<'allocate'>,
+): NameOutcome {
+  const { draft } = workspace;
   const excluded = exclude.map((each) => prefixOf(each));
-  const before = draft.changes.length;
+  const changeCount = draft.changes.length;
   const bindings: NameBinding[] = [];
   for (const request of requests) {
-    const choice =
-      otherValue(draft, request) ?? existing(draft, request) ?? bind(space, request, excluded);
-    if (!choice.ok) {
-      draft.rollBack(before);
-      return choice;
+    const result =
+      refuseOtherValue(draft, request) ??
+      existingBinding(draft, request) ??
+      bind(workspace, request, excluded);
+    if (!result.ok) {
+      draft.rollBack(changeCount);
+      return result;
     }
-    bindings.push(choice.value);
+    bindings.push(result.value);
   }
   return ok(bindings);
 }
 
 /** Refuses a value that an existing name lacks, so that a second caller neither overwrites the first nor seems to. */
-function otherValue(draft: Draft, { name, value }: NameRequest): Choice | undefined {
+function refuseOtherValue(draft: Draft, { name, value }: NameRequest): BindingResult | undefined {
   if (value === undefined) return undefined;
-  const [held] = draft.rowsOf(name);
-  if (held === undefined || isSameValue(held.value, value)) return undefined;
+  const [current] = draft.rowsOf(name);
+  if (current === undefined || isSameValue(current.value, value)) return undefined;
   return refuse(
     'has-other',
     `${quote(name)} already exists without this value; update the name to change its value`,
@@ -62,43 +67,50 @@ function otherValue(draft: Draft, { name, value }: NameRequest): Choice | undefi
 }
 
 /** The value and the revision of a new binding. A name that has an address in another pool keeps both. */
-function contentOf(
+function valueAndRevision(
   { draft, allReadValues }: Workspace,
   { name, value }: NameRequest,
 ): Pick<NameBinding, 'value' | 'revision'> {
-  const [held] = draft.rowsOf(name);
-  if (held) return { value: held.value, revision: held.revision };
+  const [current] = draft.rowsOf(name);
+  if (current) return { value: current.value, revision: current.revision };
   // The sender of a value has checked the members' feature levels.
   const hasRevisions = draft.revision > 0 || value !== undefined || allReadValues?.();
   return hasRevisions ? { value, revision: ++draft.revision } : {};
 }
 
-function existing(draft: Draft, { name, pools, address }: NameRequest): Choice | undefined {
+function existingBinding(
+  draft: Draft,
+  { name, pools, address }: NameRequest,
+): BindingResult | undefined {
   const all = pools.flatMap((pool) => draft.byName(pool, name) ?? []);
-  const held = all.find((each) => each.address === address) ?? all[0];
-  if (held === undefined) return undefined;
-  if (address === undefined || address === held.address) return ok(bindingOf(held));
+  const current = all.find((each) => each.address === address) ?? all[0];
+  if (current === undefined) return undefined;
+  if (address === undefined || address === current.address) return ok(bindingOf(current));
   return refuse(
     'has-other',
-    `${quote(name)} already has ${held.address} in pool ${held.pool}; release it before you request ${address}`,
+    `${quote(name)} already has ${current.address} in pool ${current.pool}; release it before you request ${address}`,
   );
 }
 
 /** Binds the name in the first pool that can serve it. If none can, the first pool's refusal counts. */
-function bind(space: Workspace, request: NameRequest, excluded: readonly Prefix[]): Choice {
+function bind(
+  workspace: Workspace,
+  request: NameRequest,
+  excluded: readonly Prefix[],
+): BindingResult {
   const { name, address } = request;
-  let refusal: Choice | undefined;
-  for (const pool of request.pools.flatMap((each) => space.pools.get(each) ?? [])) {
+  let refusal: BindingResult | undefined;
+  for (const pool of request.pools.flatMap((each) => workspace.pools.get(each) ?? [])) {
     if (address !== undefined && !contains(pool.prefix, must(parseAddress(address)))) continue;
-    const free = freeAddress(space, pool, request, excluded);
+    const free = findFreeAddress(workspace, pool, request, excluded);
     if (free.ok) {
       const binding = bindingOf({
         pool: pool.name,
         address: free.value,
         name,
-        ...contentOf(space, request),
+        ...valueAndRevision(workspace, request),
       });
-      space.draft.put({ kind: 'bound', ...binding });
+      workspace.draft.put({ kind: 'bound', ...binding });
       return ok(binding);
     }
     refusal ??= free;
@@ -112,7 +124,7 @@ function bind(space: Workspace, request: NameRequest, excluded: readonly Prefix[
   );
 }
 
-function freeAddress(
+function findFreeAddress(
   { draft, limit }: Workspace,
   pool: BookPool,
   { address: requested, isAdopted }: NameRequest,

@@ -4,12 +4,12 @@
  */
 import type { MemberId } from '../crypto/types.ts';
 import type { Header, Message } from './messages.ts';
-import { contact, lastReport, type Replica } from './replica.ts';
+import { lastReport, type Replica, reachablePeer } from './replica.ts';
 import type { Position } from './rows.ts';
 import type { Table } from './table.ts';
 
 /** A position in no history. A replica that has lost a fork fetches from here, so that any peer sends a snapshot. */
-export const nowhere: Position = { index: 0, author: 'nowhere' };
+export const nullPosition: Position = { index: 0, author: 'nowhere' };
 
 /** The author of an entry of the table's history, or undefined if the table no longer lists it. */
 export function authorAt({ authors }: Table, index: number): string | undefined {
@@ -31,8 +31,8 @@ export function isFromRival(
   if (message.at.index <= head.at.index) return contradicts(table, message.at);
   if (message.type === 'fork')
     return message.of.index <= head.at.index && !contradicts(table, message.of);
-  const before = peers.get(from);
-  return before?.store === message.store && before.isRival;
+  const previous = peers.get(from);
+  return previous?.store === message.store && previous.isRival;
 }
 
 /** The reachable rivals. */
@@ -46,7 +46,7 @@ export function rivalsOf(replica: Replica): readonly MemberId[] {
 export function isContested(replica: Replica): boolean {
   if (rivalsOf(replica).length === 0) return false;
   const { members } = replica.view;
-  return members.filter((member) => contact(replica, member)).length * 2 <= members.length;
+  return members.filter((member) => reachablePeer(replica, member)).length * 2 <= members.length;
 }
 
 /** The rivals whose history replaces this replica's. */
@@ -57,7 +57,7 @@ export function winningRivals(replica: Replica): readonly MemberId[] {
 }
 
 /** True if rivals may take this replica's history. */
-export function prevails(replica: Replica): boolean {
+export function hasWinningHistory(replica: Replica): boolean {
   return !isContested(replica) || winningAuthor(replica) === replica.storage.head.at.author;
 }
 
@@ -68,18 +68,18 @@ export function prevails(replica: Replica): boolean {
 function winningAuthor(replica: Replica): string | undefined {
   const { members } = replica.view;
   const reports = members.flatMap((member) => lastReport(replica, member) ?? []);
-  const support = ({ at }: Header): number =>
+  const countSupport = ({ at }: Header): number =>
     reports.filter((other) => other.at.author === at.author).length;
-  const allListVoters = reports.every(({ marks }) => marks !== undefined);
-  const voters = ({ marks = [] }: Header): number => (allListVoters ? marks.length : 0);
+  const allReportVoters = reports.every(({ marks }) => marks !== undefined);
+  const countVoters = ({ marks = [] }: Header): number => (allReportVoters ? marks.length : 0);
   const [best] = reports.toSorted(
     (a, b) =>
-      support(b) - support(a) ||
-      voters(b) - voters(a) ||
+      countSupport(b) - countSupport(a) ||
+      countVoters(b) - countVoters(a) ||
       b.at.index - a.at.index ||
       (a.at.author < b.at.author ? -1 : 1),
   );
   if (best === undefined) return undefined;
-  const isDecided = support(best) * 2 > members.length || reports.length === members.length;
+  const isDecided = countSupport(best) * 2 > members.length || reports.length === members.length;
   return isDecided ? best.at.author : undefined;
 }

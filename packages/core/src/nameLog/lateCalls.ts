@@ -7,7 +7,7 @@ import type { Draft } from './draft.ts';
 import type { NameCommand } from './types.ts';
 
 /** Returns a key for each thing that a command may change. Commands that share a key must not overtake each other. */
-export function subjectsOf(draft: Draft, command: NameCommand): readonly string[] {
+export function conflictKeysOf(draft: Draft, command: NameCommand): readonly string[] {
   switch (command.type) {
     case 'allocate':
       return command.requests.flatMap(({ name, address }) => keysOf([name], address));
@@ -33,7 +33,7 @@ function keysOf(names: readonly (string | undefined)[], address?: string): reado
 }
 
 /** The subjects of the commands that one leader has executed, including those that changed nothing. */
-export class RecentSubjects {
+export class RecentConflictKeys {
   readonly #indexes = new Map<string, number>();
   readonly #capacity: number;
   /** Any subject may have had a command up to this index. */
@@ -45,12 +45,12 @@ export class RecentSubjects {
   }
 
   /** The index of the last entry that may have a command for one of the subjects, or 0 if the list is empty. */
-  lastIndex(subjects: readonly string[]): number {
-    return Math.max(0, ...subjects.map((each) => this.#indexes.get(each) ?? this.#unknownUpTo));
+  lastIndex(keys: readonly string[]): number {
+    return Math.max(0, ...keys.map((each) => this.#indexes.get(each) ?? this.#unknownUpTo));
   }
 
-  add(subjects: readonly string[], index: number): void {
-    for (const subject of subjects) this.#indexes.set(subject, index);
+  add(keys: readonly string[], index: number): void {
+    for (const key of keys) this.#indexes.set(key, index);
     if (this.#indexes.size <= this.#capacity) return;
     this.#indexes.clear();
     this.#unknownUpTo = index;

@@ -1,7 +1,7 @@
 /** The leader's work. It proposes an entry only after the previous one is decided, and batches what arrives meanwhile. */
 import { executeBatches } from './batches.ts';
 import { checkEntry } from './checkEntry.ts';
-import { retryMs } from './limits.ts';
+import { retryIntervalMs } from './limits.ts';
 import { followers, type Leader, type Replica, send, stepDown } from './replica.ts';
 import { hasAnsweredSinceSleep, wake } from './rest.ts';
 import type { Entry, Row } from './rows.ts';
@@ -11,7 +11,7 @@ import { isMajority, isQuorum, isReachable, nextVoters } from './voters.ts';
 const maxAuthors = 64;
 
 /** Proposes the next entry, or repeats the current one. A leader without a reachable quorum steps down. */
-export function leadDue(replica: Replica, leader: Leader): void {
+export function advanceLeader(replica: Replica, leader: Leader): void {
   if (!isQuorum(leader.electorate, (voter) => isReachable(replica, voter)))
     return stepDown(replica);
   const { proposal } = leader;
@@ -20,10 +20,10 @@ export function leadDue(replica: Replica, leader: Leader): void {
     if (rows.length === 0) return;
     const entry = newEntry(replica, rows);
     if (checkEntry(replica, replica.self.member, entry)) propose(replica, leader, entry);
-  } else if (replica.nowMs - proposal.sentMs >= retryMs) {
+  } else if (replica.nowMs - proposal.sentMs >= retryIntervalMs) {
     proposal.sentMs = replica.nowMs;
-    const silent = followers(replica).filter((member) => !proposal.votes.has(member));
-    send(replica, silent, { type: 'lead', entry: proposal.entry });
+    const pendingVoters = followers(replica).filter((member) => !proposal.votes.has(member));
+    send(replica, pendingVoters, { type: 'lead', entry: proposal.entry });
   }
 }
 
@@ -32,8 +32,8 @@ export function newEntry({ storage, self }: Replica, rows: readonly Row[]): Entr
   const { at, term } = storage.head;
   const position = { index: at.index + 1, author: `${self.start}/${term}` };
   if (position.author === at.author) return { ...position, rows };
-  const firsts = [...storage.table.authors, position].slice(-maxAuthors);
-  return { ...position, rows: [...rows, { kind: 'authors', firsts }] };
+  const firstPositions = [...storage.table.authors, position].slice(-maxAuthors);
+  return { ...position, rows: [...rows, { kind: 'authors', firsts: firstPositions }] };
 }
 
 /** Sends an entry to all replicas. The leader votes like any other, so all disks write at the same time. */
@@ -48,6 +48,8 @@ function nextRows(replica: Replica, leader: Leader): readonly Row[] {
   if (voters === undefined) return executeBatches(replica, leader);
   // A voter may have failed while the log slept, so the new list could lack a majority.
   wake(replica);
-  const isSafe = isMajority(voters, ({ member }) => hasAnsweredSinceSleep(replica, member));
-  return isSafe ? [{ kind: 'voters', voters, index }] : executeBatches(replica, leader);
+  const hasFreshMajority = isMajority(voters, ({ member }) =>
+    hasAnsweredSinceSleep(replica, member),
+  );
+  return hasFreshMajority ? [{ kind: 'voters', voters, index }] : executeBatches(replica, leader);
 }

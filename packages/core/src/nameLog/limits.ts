@@ -12,7 +12,7 @@ export const maxValueBytes: number = 1024;
 export const maxVoters: number = 5;
 
 /** The name log's size limits. The simulator lowers them, so that short runs reach them. */
-export interface Sizes {
+export interface SizeLimits {
   readonly names: number;
   /** How many rows of recent entries a replica keeps in memory. A peer that lags further needs a snapshot. */
   readonly tailRows: number;
@@ -21,23 +21,23 @@ export interface Sizes {
 }
 
 /** The sizes of a real node. */
-export const defaultSizes: Sizes = { names: maxNames, tailRows: 32_768, chunkRows: 512 };
+export const defaultSizes: SizeLimits = { names: maxNames, tailRows: 32_768, chunkRows: 512 };
 
 /** The interval of the leader's heartbeats, and of the `probe` messages that a leaderless or leaving replica sends. */
-export const heartbeatMs: number = 250;
+export const heartbeatIntervalMs: number = 250;
 /** After this long without work, the log sleeps. */
-export const idleMs: number = 2000;
+export const idleTimeoutMs: number = 2000;
 /**
  * How much longer a sleeping leader waits between heartbeats. Higher values save traffic, but the status takes longer
  * to show a member that has stopped voting and is still connected.
  */
 export const maxSleepMs: number = 60_000;
 /** How long a replica waits for an answer before it repeats a request. */
-export const retryMs: number = 500;
+export const retryIntervalMs: number = 500;
 /** After this silence, a peer counts as unreachable. Lower values speed up takeovers, and cause needless elections. */
-export const silenceMs: number = 2000;
+export const peerTimeoutMs: number = 2000;
 /**
  * After a peer has been silent for this long, the leader replaces it as a voter if another member is available. A
  * snapshot that was being sent to that peer is discarded.
  */
-export const absenceMs: number = 30_000;
+export const absenceTimeoutMs: number = 30_000;

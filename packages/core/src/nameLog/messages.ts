@@ -71,7 +71,7 @@ export type Message<Type = Body['type']> = Header & Extract<Body, { type: Type }
  * Returns a command's size for batching, where an ordinary request counts as 1. Long lists of pools and exclusions add
  * to the size, because they also take room in a message.
  */
-export function sizeOf(command: NameCommand): number {
+export function commandSize(command: NameCommand): number {
   if (command.type === 'release') return command.pools.length;
   if (command.type === 'update') return command.poolCount;
   if (command.type !== 'allocate') return 1;
@@ -84,5 +84,5 @@ export function sizeOf(command: NameCommand): number {
 
 /** The size of a batch, in requests. */
 export function batchSize({ commands }: Pick<Batch, 'commands'>): number {
-  return commands.reduce((sum, command) => sum + sizeOf(command), 0);
+  return commands.reduce((sum, command) => sum + commandSize(command), 0);
 }

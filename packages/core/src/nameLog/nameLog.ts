@@ -3,13 +3,13 @@ import type { MemberId } from '../crypto/types.ts';
 import { refuse } from '../result.ts';
 import { cancelCall } from './calls.ts';
 import { authorAt } from './forks.ts';
-import { defaultSizes, heartbeatMs, type Sizes } from './limits.ts';
+import { defaultSizes, heartbeatIntervalMs, type SizeLimits } from './limits.ts';
 import type { Message } from './messages.ts';
 import type { Envelope, Replica } from './replica.ts';
 import { advanceClock, wake } from './rest.ts';
 import type { Position } from './rows.ts';
 import { statusOf } from './status.ts';
-import { handle, runDue } from './step.ts';
+import { handleMessage, runDueTasks } from './step.ts';
 import { type NameLogLoader, Storage } from './storage.ts';
 import type {
   NameBinding,
@@ -29,8 +29,8 @@ import { commandProblem, decodeMessage, encodeMessage } from './wire.ts';
 export class NameLog {
   readonly #replica: Replica;
   /** The messages that wait for the write in flight, or undefined if there is no such write. */
-  #afterWrite: readonly Envelope[] | undefined;
-  #writtenMs: number;
+  #sendsAfterWrite: readonly Envelope[] | undefined;
+  #lastWriteAtMs: number;
 
   /** Creates a replica from the stored rows in `loaded`. The caller must not use that loader again. */
   constructor(
@@ -38,19 +38,19 @@ export class NameLog {
     loaded: NameLogLoader,
     view: NameLogView,
     nowMs: number,
-    sizes: Sizes = defaultSizes,
+    sizes: SizeLimits = defaultSizes,
   ) {
-    this.#writtenMs = nowMs;
+    this.#lastWriteAtMs = nowMs;
     this.#replica = {
       self: { ...self, store: self.store + (loaded.head.storeSuffix ?? '') },
       sizes,
       view,
       nowMs,
       sleep: {
-        programMs: nowMs,
-        activeMs: nowMs,
-        stoodAtMs: -Infinity,
-        leftMs: 0,
+        realClockMs: nowMs,
+        lastActiveMs: nowMs,
+        pausedAtMs: -Infinity,
+        remainingMs: 0,
         idlePeers: new Set(),
       },
       storage: new Storage(loaded),
@@ -64,7 +64,7 @@ export class NameLog {
       fetchAtMs: nowMs,
       queue: new Map(),
       outbox: [],
-      held: new Map(),
+      heldMessages: new Map(),
       answers: [],
       changes: [],
     };
@@ -118,7 +118,7 @@ export class NameLog {
     advanceClock(replica, nowMs);
     if (from === replica.self.member || !replica.view.members.includes(from)) return;
     const message = decodeMessage(bytes);
-    if (message) handle(replica, from, message);
+    if (message) handleMessage(replica, from, message);
   }
 
   /** Makes a sleeping replica check that it still has a quorum. */
@@ -128,8 +128,8 @@ export class NameLog {
 
   /** Reports that the last write is durable. */
   stored(): void {
-    this.#replica.outbox.push(...(this.#afterWrite ?? []));
-    this.#afterWrite = undefined;
+    this.#replica.outbox.push(...(this.#sendsAfterWrite ?? []));
+    this.#sendsAfterWrite = undefined;
   }
 
   /** Does the work that is due, and returns what the program must do. */
@@ -140,10 +140,11 @@ export class NameLog {
     let writes: NameLogOutput['writes'] | undefined;
     do {
       for (const envelope of replica.outbox.splice(0)) {
-        if (envelope.to === replica.self.member) handle(replica, envelope.to, envelope.message);
+        if (envelope.to === replica.self.member)
+          handleMessage(replica, envelope.to, envelope.message);
         else outgoing.push(envelope);
       }
-      runDue(replica);
+      runDueTasks(replica);
       if (replica.outbox.length === 0) writes = this.#startWrite();
     } while (replica.outbox.length > 0);
     return {
@@ -159,12 +160,13 @@ export class NameLog {
    * for the write of the next vote.
    */
   #startWrite(): NameLogOutput['writes'] | undefined {
-    const { held, storage, nowMs } = this.#replica;
-    if (this.#afterWrite !== undefined) return undefined;
-    if (held.size === 0 && nowMs - this.#writtenMs < heartbeatMs) return undefined;
-    this.#writtenMs = nowMs;
-    this.#afterWrite = [...held.values()];
-    held.clear();
+    const { heldMessages, storage, nowMs } = this.#replica;
+    if (this.#sendsAfterWrite !== undefined) return undefined;
+    if (heldMessages.size === 0 && nowMs - this.#lastWriteAtMs < heartbeatIntervalMs)
+      return undefined;
+    this.#lastWriteAtMs = nowMs;
+    this.#sendsAfterWrite = [...heldMessages.values()];
+    heldMessages.clear();
     const writes = storage.takeWrite();
     if (writes.size === 0) this.stored();
     return writes;

@@ -4,7 +4,7 @@ import type { AddressText } from '../address/types.ts';
 import { must } from '../result.ts';
 import type { AddressRow, BoundRow, ReleasedRow } from './rows.ts';
 
-const fullGroup = (1n << 256n) - 1n;
+const fullBitmap = (1n << 256n) - 1n;
 
 /** The bound and the released addresses of one pool. */
 export class PoolTable {
@@ -13,7 +13,7 @@ export class PoolTable {
   /** The released addresses, the oldest first. */
   released: Map<AddressText, ReleasedRow> = new Map();
   /** One bit for each address that has a row, in groups of 256 addresses. */
-  readonly #groups = new Map<string, bigint>();
+  readonly #bitmaps = new Map<string, bigint>();
 
   /** Replaces the row of an address. */
   put(row: AddressRow): void {
@@ -39,8 +39,8 @@ export class PoolTable {
   /** Yields the addresses from `first` to `last` that have no row. */
   *unused(first: bigint, last: bigint): Generator<bigint> {
     for (let value = first; value <= last; value++) {
-      const bits = this.#groups.get(groupOf(value)) ?? 0n;
-      if (bits === fullGroup) value |= 255n;
+      const bits = this.#bitmaps.get(groupOf(value)) ?? 0n;
+      if (bits === fullBitmap) value |= 255n;
       else if ((bits & bitOf(value)) === 0n) yield value;
     }
   }
@@ -48,10 +48,10 @@ export class PoolTable {
   #updateBitmap({ kind, address }: AddressRow): void {
     const { value } = must(parseAddress(address));
     const group = groupOf(value);
-    const before = this.#groups.get(group) ?? 0n;
+    const before = this.#bitmaps.get(group) ?? 0n;
     const bits = kind === 'unused' ? before & ~bitOf(value) : before | bitOf(value);
-    if (bits === 0n) this.#groups.delete(group);
-    else this.#groups.set(group, bits);
+    if (bits === 0n) this.#bitmaps.delete(group);
+    else this.#bitmaps.set(group, bits);
   }
 }
 

@@ -6,23 +6,23 @@ import type { NameBinding, NameOutcome, NameRelease } from './types.ts';
 import { refuseRevision, unbind, type Workspace } from './workspace.ts';
 
 /** Removes the selected bindings from the draft, and returns them. A refused release removes none. */
-export function release(space: Workspace, command: NameRelease): NameOutcome {
-  const held = selectedBy(space.draft, command);
+export function release(workspace: Workspace, command: NameRelease): NameOutcome {
+  const selected = selectBindings(workspace.draft, command);
   if (command.conditional) {
     const { ifRevision } = command.conditional;
-    if (held.length === 0) return refuse('unknown-name', 'nothing matches the release');
-    const changed = held.find(({ revision = 0 }) => revision !== ifRevision);
+    if (selected.length === 0) return refuse('unknown-name', 'nothing matches the release');
+    const changed = selected.find(({ revision = 0 }) => revision !== ifRevision);
     if (changed) return refuseRevision(changed, ifRevision);
   }
-  for (const binding of held) unbind(space, binding);
-  return ok(held.map(bindingOf));
+  for (const binding of selected) unbind(workspace, binding);
+  return ok(selected.map(bindingOf));
 }
 
-function selectedBy(draft: Draft, command: NameRelease): readonly NameBinding[] {
+function selectBindings(draft: Draft, command: NameRelease): readonly NameBinding[] {
   const { name, address } = command.conditional ?? command;
   return [...new Set(command.pools)].flatMap((pool) => {
-    const held =
+    const selected =
       name === undefined ? draft.byAddress(pool, address ?? '') : draft.byName(pool, name);
-    return held && (address === undefined || held.address === address) ? [held] : [];
+    return selected && (address === undefined || selected.address === address) ? [selected] : [];
   });
 }

@@ -1,7 +1,7 @@
 /** The state of one replica, and the two ways in which it sends a message. */
 import type { MemberId } from '../crypto/types.ts';
-import type { RecentSubjects } from './lateCalls.ts';
-import { type Sizes, silenceMs } from './limits.ts';
+import type { RecentConflictKeys } from './lateCalls.ts';
+import { peerTimeoutMs, type SizeLimits } from './limits.ts';
 import type { Batch, Body, Header, Message } from './messages.ts';
 import type { Accepted, Entry, Position, Row } from './rows.ts';
 import type { Storage } from './storage.ts';
@@ -44,7 +44,7 @@ export interface QueuedBatch {
   /** True if its sender has repeated it with a later `seen`. */
   readonly isRenewed: boolean;
   /** When the leader asked the sender to renew it. */
-  requestedMs?: number;
+  renewRequestedAtMs?: number;
 }
 
 /** A replica that proposes entries, one at a time. */
@@ -53,15 +53,15 @@ export interface Leader {
   readonly electorate: Electorate;
   readonly sinceMs: number;
   /** Since when a member has been ready to become a voter. */
-  spareSinceMs?: number | undefined;
+  standbyReadySinceMs?: number | undefined;
   /** The batches that wait for the next entry. */
   readonly batches: Map<MemberId, QueuedBatch>;
-  readonly recent: RecentSubjects;
+  readonly recentKeys: RecentConflictKeys;
   proposal?: { readonly entry: Entry; readonly votes: Set<MemberId>; sentMs: number } | undefined;
 }
 
 /** An entry with the position that it follows. */
-interface Step {
+interface LinkedEntry {
   readonly after: Position;
   readonly entry: Entry;
 }
@@ -71,7 +71,7 @@ export interface Upload {
   readonly id: string;
   readonly of: Position;
   readonly rows: readonly Row[];
-  usedMs: number;
+  lastUsedMs: number;
 }
 
 /** A snapshot that this replica receives. */
@@ -84,14 +84,14 @@ export interface Download {
 }
 
 /** The batch that this replica is forwarding. */
-export interface Forwarded {
+export interface ForwardedBatch {
   readonly id: string;
   readonly calls: readonly number[];
   commands: readonly NameCommand[];
   /** The calls that have not been cancelled. */
-  readonly awaited: Set<number>;
+  readonly awaitedCalls: Set<number>;
   /** The leader wants the batch again once this replica has applied this index. */
-  renewAt?: number | undefined;
+  renewAtIndex?: number | undefined;
   sent?: { readonly to: MemberId; readonly term: number; readonly atMs: number } | undefined;
 }
 
@@ -104,13 +104,13 @@ export interface Envelope {
 /** The state of `rest.ts`. */
 interface SleepState {
   /** The last reading of the program's clock. */
-  programMs: number;
+  realClockMs: number;
   /** When the replica last had work. */
-  activeMs: number;
+  lastActiveMs: number;
   /** The time at which the replica's clock last paused. */
-  stoodAtMs: number;
+  pausedAtMs: number;
   /** For how long the replica's clock may stay paused before the next heartbeat. */
-  leftMs: number;
+  remainingMs: number;
   /** The peers that have offered the current sleep, or agreed to it. */
   readonly idlePeers: Set<MemberId>;
 }
@@ -118,7 +118,7 @@ interface SleepState {
 /** Everything that a replica knows. Only `storage` survives a restart. */
 export interface Replica {
   self: NameLogIdentity;
-  readonly sizes: Sizes;
+  readonly sizes: SizeLimits;
   readonly storage: Storage;
   readonly peers: Map<MemberId, Peer>;
   view: NameLogView;
@@ -136,13 +136,17 @@ export interface Replica {
   role?: Candidate | Leader | undefined;
   /** The leader that this replica follows. `proposal` is that leader's entry, if one awaits this replica's vote. */
   following?:
-    | { readonly member: MemberId; readonly lastContactMs: number; proposal: Step | undefined }
+    | {
+        readonly member: MemberId;
+        readonly lastContactMs: number;
+        proposal: LinkedEntry | undefined;
+      }
     | undefined;
   campaignAtMs?: number | undefined;
   heartbeatAtMs: number;
 
   /** The recently applied entries, the oldest first. Each is keyed by the index of the entry before it. */
-  readonly tail: Map<number, Step & { readonly appliedMs: number }>;
+  readonly tail: Map<number, LinkedEntry & { readonly appliedMs: number }>;
   tailWeight: number;
   readonly uploads: Map<MemberId, Upload>;
   download?: Download | undefined;
@@ -150,11 +154,11 @@ export interface Replica {
 
   /** The calls that have not been forwarded yet. */
   readonly queue: Map<number, NameCommand>;
-  forwarded?: Forwarded | undefined;
+  forwarded?: ForwardedBatch | undefined;
 
   readonly outbox: Envelope[];
   /** The messages that wait for the next write. A later one replaces one of the same type to the same member. */
-  readonly held: Map<string, Envelope>;
+  readonly heldMessages: Map<string, Envelope>;
   readonly answers: { readonly call: number; readonly outcome: NameOutcome }[];
   readonly changes: NameChange[];
 }
@@ -162,7 +166,9 @@ export interface Replica {
 /** The leader with which this replica is in direct contact, which may be itself. */
 export function leaderOf({ role, self, following, nowMs }: Replica): MemberId | undefined {
   if (role?.type === 'leader') return self.member;
-  return following && nowMs - following.lastContactMs < silenceMs ? following.member : undefined;
+  return following && nowMs - following.lastContactMs < peerTimeoutMs
+    ? following.member
+    : undefined;
 }
 
 /**
@@ -171,11 +177,11 @@ export function leaderOf({ role, self, following, nowMs }: Replica): MemberId | 
 export function lastReport(replica: Replica, member: MemberId): Header | undefined {
   if (member === replica.self.member) return headerOf(replica);
   const peer = replica.peers.get(member);
-  return peer && replica.nowMs - peer.lastContactMs < silenceMs ? peer : undefined;
+  return peer && replica.nowMs - peer.lastContactMs < peerTimeoutMs ? peer : undefined;
 }
 
 /** Like `lastReport`, but a member with a contradicting history counts as unreachable. */
-export function contact(replica: Replica, member: MemberId): Header | undefined {
+export function reachablePeer(replica: Replica, member: MemberId): Header | undefined {
   return replica.peers.get(member)?.isRival ? undefined : lastReport(replica, member);
 }
 
@@ -191,7 +197,7 @@ export function otherMembers({ view, self }: Replica): readonly MemberId[] {
 
 /** The other members that are reachable. */
 export function followers(replica: Replica): readonly MemberId[] {
-  return otherMembers(replica).filter((member) => contact(replica, member));
+  return otherMembers(replica).filter((member) => reachablePeer(replica, member));
 }
 
 /** Sends a message without waiting for a disk write. Promises and votes must use `sendWhenStored` instead. */
@@ -202,7 +208,10 @@ export function send(replica: Replica, recipients: readonly MemberId[], body: Bo
 
 /** Sends a message once the replica's present state is on disk. */
 export function sendWhenStored(replica: Replica, to: MemberId, body: Body & Partial<Header>): void {
-  replica.held.set(`${to} ${body.type}`, { to, message: { ...headerOf(replica), ...body } });
+  replica.heldMessages.set(`${to} ${body.type}`, {
+    to,
+    message: { ...headerOf(replica), ...body },
+  });
 }
 
 /** Stops leading, campaigning and following. */

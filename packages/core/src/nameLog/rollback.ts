@@ -11,9 +11,9 @@ import type { Voter } from './types.ts';
 /** Raises the marks by what a message shows. If this replica is below its own mark, it becomes a new store. */
 export function recordVoterProgress(replica: Replica, from: MemberId, message: Message): void {
   const { storage } = replica;
-  const { at, accepted, marks: known = [] } = storage.head;
+  const { at, accepted, marks: knownMarks = [] } = storage.head;
   const sender = { member: from, store: message.store, index: storedIndexIn(message) };
-  const all = [...known, ...(message.marks ?? []), sender];
+  const all = [...knownMarks, ...(message.marks ?? []), sender];
   if (highestStoredIndex(all, replica.self) > (accepted?.entry ?? at).index)
     becomeNewStore(replica);
   const voterProgress = storage.table.voters.map((voter) => ({
@@ -21,8 +21,8 @@ export function recordVoterProgress(replica: Replica, from: MemberId, message: M
     index: highestStoredIndex(all, voter),
   }));
   if (
-    voterProgress.length !== known.length ||
-    voterProgress.some((progress) => progress.index > highestStoredIndex(known, progress))
+    voterProgress.length !== knownMarks.length ||
+    voterProgress.some((progress) => progress.index > highestStoredIndex(knownMarks, progress))
   )
     storage.update({ marks: voterProgress });
 }
@@ -37,10 +37,10 @@ function highestStoredIndex(
   voterProgress: readonly VoterProgress[],
   { member, store }: Voter,
 ): number {
-  const own = voterProgress.filter(
+  const voterMarks = voterProgress.filter(
     (progress) => progress.member === member && progress.store === store,
   );
-  return Math.max(0, ...own.map(({ index }) => index));
+  return Math.max(0, ...voterMarks.map(({ index }) => index));
 }
 
 /** Gives up this replica's vote. The leader makes it a voter again once its table is current. */

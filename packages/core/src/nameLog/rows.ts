@@ -3,7 +3,7 @@ import type { AddressText } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { NameBinding, NameOutcome, Voter } from './types.ts';
 
-interface InPool {
+interface PoolAddress {
   readonly pool: string;
   readonly address: AddressText;
 }
@@ -14,9 +14,9 @@ export type BoundRow = NameBinding & {
   readonly renameId?: string | undefined;
 };
 /** A free address, with the index of the entry that released it. */
-export type ReleasedRow = InPool & { readonly kind: 'released'; readonly index: number };
+export type ReleasedRow = PoolAddress & { readonly kind: 'released'; readonly index: number };
 /** The state of one address. `unused` deletes its row. */
-export type AddressRow = BoundRow | ReleasedRow | (InPool & { readonly kind: 'unused' });
+export type AddressRow = BoundRow | ReleasedRow | (PoolAddress & { readonly kind: 'unused' });
 
 /** The last batch of a member that was applied, with its results. */
 export interface SessionRow {
@@ -41,7 +41,7 @@ export interface Position {
 export type Row =
   | AddressRow
   | SessionRow
-  | (InPool & { readonly kind: 'cursor' })
+  | (PoolAddress & { readonly kind: 'cursor' })
   | { readonly kind: 'voters'; readonly voters: readonly Voter[]; readonly index: number }
   | { readonly kind: 'authors'; readonly firsts: readonly Position[] }
   | { readonly kind: 'revision'; readonly last: number }
@@ -71,7 +71,7 @@ export function bindingOf({ pool, address, name, value, revision }: NameBinding)
 }
 
 /** The size of a row, in units of at most 2 kB in a message. A binding counts as 1, and its value as 1 more. */
-export function weightOf(row: Row): number {
+export function rowWeight(row: Row): number {
   if (row.kind === 'bound') return bindingsWeight([row]);
   if (row.kind !== 'session') return 1;
   return row.outcomes.reduce(
@@ -84,9 +84,9 @@ function bindingsWeight(bindings: readonly NameBinding[]): number {
   return bindings.reduce((sum, { value }) => sum + (value === undefined ? 1 : 2), 0);
 }
 
-/** The size of an entry, in the unit of `weightOf`. */
+/** The size of an entry, in the unit of `rowWeight`. */
 export function entryWeight({ rows }: Entry): number {
-  return rows.reduce((sum, row) => sum + weightOf(row), 1);
+  return rows.reduce((sum, row) => sum + rowWeight(row), 1);
 }
 
 /** True if both name the same point of the same history. */

@@ -2,10 +2,10 @@
 import type { MemberId } from '../crypto/types.ts';
 import { routeToLeader } from './calls.ts';
 import { isCensusPermitted, needsCensus } from './census.ts';
-import { unconfirmedBy } from './confirmation.ts';
+import { awaitedWitnesses } from './confirmation.ts';
 import { rivalsOf } from './forks.ts';
 import { maxVoters } from './limits.ts';
-import { contact, isUnconfirmed, leaderOf, otherMembers, type Replica } from './replica.ts';
+import { isUnconfirmed, leaderOf, otherMembers, type Replica, reachablePeer } from './replica.ts';
 import type { NameLogStatus } from './types.ts';
 import { isMajority, isVoter } from './voters.ts';
 
@@ -14,18 +14,18 @@ export function statusOf(replica: Replica): NameLogStatus {
   const { table, head } = replica.storage;
   const state = stateOf(replica);
   const needed = neededMembers(replica, state);
-  const votes = isVoter(table.voters, replica.self.member, replica.self.store);
+  const isSelfVoter = isVoter(table.voters, replica.self.member, replica.self.store);
   return {
     state,
     leader: leaderOf(replica),
     voters: table.voters.map(({ member }) => member),
     needed,
-    missing: state === 'serving' ? [] : needed.filter((member) => !contact(replica, member)),
+    missing: state === 'serving' ? [] : needed.filter((member) => !reachablePeer(replica, member)),
     index: head.at.index,
-    hasJoined: votes || hasNoVacancy(replica),
-    mayLeave: replica.view.isLeaving && !votes && areVotersInformed(replica),
+    hasJoined: isSelfVoter || hasNoVacancy(replica),
+    mayLeave: replica.view.isLeaving && !isSelfVoter && isVoterListStored(replica),
     isUnverified: table.isUnverified,
-    unconfirmedBy: unconfirmedBy(replica),
+    unconfirmedBy: awaitedWitnesses(replica),
     rivals: rivalsOf(replica),
     discarded: head.hasLostFork ? replica.storage.discarded.length : undefined,
     invalidEntry: replica.invalidEntry,
@@ -40,7 +40,7 @@ function hasNoVacancy(replica: Replica): boolean {
   const { table, head } = replica.storage;
   if (table.voters.length < maxVoters) return false;
   return otherMembers(replica)
-    .flatMap((member) => contact(replica, member) ?? [])
+    .flatMap((member) => reachablePeer(replica, member) ?? [])
     .filter(({ at }) => at.index > head.at.index)
     .every(({ marks }) => marks === undefined || marks.length >= maxVoters);
 }
@@ -63,10 +63,10 @@ function neededMembers(replica: Replica, state: NameLogStatus['state']): readonl
  * True if a majority of the voters has stored the entry that appointed the current voters. A voter counts only if it is
  * reachable, and has stored no entry that this replica lacks.
  */
-function areVotersInformed(replica: Replica): boolean {
+function isVoterListStored(replica: Replica): boolean {
   const { table, head } = replica.storage;
   return isMajority(table.voters, ({ member, store }) => {
-    const peer = contact(replica, member);
+    const peer = reachablePeer(replica, member);
     const storedIndex = replica.peers.get(member)?.storedIndex ?? 0;
     return (
       peer?.store === store && storedIndex >= table.votersIndex && storedIndex <= head.at.index

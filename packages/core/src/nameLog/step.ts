@@ -1,14 +1,14 @@
 /** Routes a replica's messages, and runs the work that is due. */
 import type { MemberId } from '../crypto/types.ts';
 import { learnEntry } from './apply.ts';
-import { forwardDue, onForward, onRenew } from './calls.ts';
-import { catchUpDue, onChunk, onEntries, onFetch } from './catchUp.ts';
-import { confirmDue, noteWitness } from './confirmation.ts';
-import { closeForkDue } from './discarded.ts';
-import { campaignDue, onPrepare, onPromise, requestPromises } from './election.ts';
-import { isContested, isFromRival, nowhere, prevails, rivalsOf } from './forks.ts';
-import { leadDue } from './leading.ts';
-import { heartbeatMs } from './limits.ts';
+import { forwardCallsIfDue, onForward, onRenew } from './calls.ts';
+import { catchUpIfDue, onChunk, onEntries, onFetch } from './catchUp.ts';
+import { confirmStoreIfReady, recordWitness } from './confirmation.ts';
+import { clearForkIfVerified } from './discarded.ts';
+import { campaignIfDue, onPrepare, onPromise, requestPromises } from './election.ts';
+import { hasWinningHistory, isContested, isFromRival, nullPosition, rivalsOf } from './forks.ts';
+import { advanceLeader } from './leading.ts';
+import { heartbeatIntervalMs } from './limits.ts';
 import type { Message } from './messages.ts';
 import {
   isUnconfirmed,
@@ -19,21 +19,21 @@ import {
   sendWhenStored,
   stepDown,
 } from './replica.ts';
-import { isIdle, missesSleepingLeader, noteActivity, renewSleep } from './rest.ts';
+import { isIdle, missesSleepingLeader, recordActivity, renewSleep } from './rest.ts';
 import { recordVoterProgress } from './rollback.ts';
 import { isSamePosition } from './rows.ts';
-import { onLead, onVote, voteDue } from './voting.ts';
+import { onLead, onVote, voteIfReady } from './voting.ts';
 
 /** Handles one message. The handlers see only messages of the replica's current term. */
-export function handle(replica: Replica, from: MemberId, message: Message): void {
+export function handleMessage(replica: Replica, from: MemberId, message: Message): void {
   const { storage } = replica;
-  if (from !== replica.self.member) notePeer(replica, from, message);
-  noteActivity(replica, from, message);
+  if (from !== replica.self.member) updatePeer(replica, from, message);
+  recordActivity(replica, from, message);
   recordVoterProgress(replica, from, message);
-  if (replica.peers.get(from)?.isRival && !settlesFork(replica, message))
+  if (replica.peers.get(from)?.isRival && !isForkRepair(replica, message))
     return rejectRival(replica, from, message);
   if (message.type === 'fork') return;
-  noteWitness(replica, from, message);
+  recordWitness(replica, from, message);
   if (message.term < storage.head.term) return sendWhenStored(replica, from, { type: 'state' });
   adoptTerm(replica, message);
   const { accepted } = storage.head;
@@ -41,10 +41,10 @@ export function handle(replica: Replica, from: MemberId, message: Message): void
   route(replica, from, message);
 }
 
-function notePeer(replica: Replica, from: MemberId, message: Message): void {
+function updatePeer(replica: Replica, from: MemberId, message: Message): void {
   const { peers, nowMs } = replica;
   const { store, term, at, isLeaving, hasLeader, marks } = message;
-  if (isSamePosition(at, nowhere)) return;
+  if (isSamePosition(at, nullPosition)) return;
   const storedIndex = message.type === 'state' ? at.index : (peers.get(from)?.storedIndex ?? 0);
   const isRival = isFromRival(replica, from, message);
   peers.set(from, {
@@ -68,8 +68,8 @@ function adoptTerm(replica: Replica, { term }: Message): void {
 }
 
 /** True if a rival's message belongs to the transfer of the winning history. */
-function settlesFork(replica: Replica, { type, at }: Message): boolean {
-  if (type === 'fetch') return isSamePosition(at, nowhere) || prevails(replica);
+function isForkRepair(replica: Replica, { type, at }: Message): boolean {
+  if (type === 'fetch') return isSamePosition(at, nullPosition) || hasWinningHistory(replica);
   return type === 'chunk';
 }
 
@@ -111,32 +111,32 @@ function route(replica: Replica, from: MemberId, message: Message): void {
 }
 
 /** Runs the replica's pending work, such as campaigning, voting, catching up and forwarding calls. */
-export function runDue(replica: Replica): void {
-  confirmDue(replica);
-  closeForkDue(replica);
-  voteDue(replica);
-  catchUpDue(replica);
-  if (!isUnconfirmed(replica) && !isContested(replica)) campaignDue(replica);
+export function runDueTasks(replica: Replica): void {
+  confirmStoreIfReady(replica);
+  clearForkIfVerified(replica);
+  voteIfReady(replica);
+  catchUpIfDue(replica);
+  if (!isUnconfirmed(replica) && !isContested(replica)) campaignIfDue(replica);
   else if (replica.role) stepDown(replica);
-  heartbeatDue(replica);
-  forwardDue(replica);
-  if (replica.role?.type === 'leader') leadDue(replica, replica.role);
+  sendHeartbeatIfDue(replica);
+  forwardCallsIfDue(replica);
+  if (replica.role?.type === 'leader') advanceLeader(replica, replica.role);
 }
 
-function heartbeatDue(replica: Replica): void {
+function sendHeartbeatIfDue(replica: Replica): void {
   const { role, nowMs } = replica;
   if (nowMs < replica.heartbeatAtMs) return;
-  replica.heartbeatAtMs = nowMs + heartbeatMs;
+  replica.heartbeatAtMs = nowMs + heartbeatIntervalMs;
   if (role?.type === 'leader') {
     renewSleep(replica);
     return send(replica, otherMembers(replica), { type: 'lead', isIdle: isIdle(replica) });
   }
   if (role?.type === 'candidate') requestPromises(replica, role);
-  const needsAll =
+  const mustProbeAll =
     replica.view.isLeaving ||
     isUnconfirmed(replica) ||
     rivalsOf(replica).length > 0 ||
     missesSleepingLeader(replica);
-  if (leaderOf(replica) !== undefined && !needsAll) return;
+  if (leaderOf(replica) !== undefined && !mustProbeAll) return;
   for (const member of otherMembers(replica)) sendWhenStored(replica, member, { type: 'probe' });
 }

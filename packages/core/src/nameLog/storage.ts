@@ -88,10 +88,10 @@ export class Storage {
   }
 
   setDiscarded(rows: readonly BoundRow[]): void {
-    for (const place of this.discarded.keys())
-      this.#unwritten.set(discardedPrefix + place, undefined);
-    for (const [place, row] of rows.entries())
-      this.#unwritten.set(discardedPrefix + place, JSON.stringify(row));
+    for (const index of this.discarded.keys())
+      this.#unwritten.set(discardedPrefix + index, undefined);
+    for (const [index, row] of rows.entries())
+      this.#unwritten.set(discardedPrefix + index, JSON.stringify(row));
     this.discarded = rows;
   }
 

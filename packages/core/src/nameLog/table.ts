@@ -18,13 +18,13 @@ export class Table implements NameTableReader {
   isUnverified: boolean = false;
   revision: number = 0;
   /** The rows that are not in `pools`, by key. */
-  readonly #others = new Map<string, Row>();
+  readonly #metadataRows = new Map<string, Row>();
 
   /** Replaces the row with the same key. */
   put(row: Row): void {
     if (row.kind === 'bound' || row.kind === 'released' || row.kind === 'unused')
       return this.pool(row.pool).put(row);
-    this.#others.set(keyOf(row), row);
+    this.#metadataRows.set(keyOf(row), row);
     if (row.kind === 'cursor') this.cursors.set(row.pool, row.address);
     if (row.kind === 'session') this.sessions.set(row.member, row);
     if (row.kind === 'authors') this.authors = row.firsts;
@@ -45,7 +45,7 @@ export class Table implements NameTableReader {
 
   /** A snapshot. Rows are immutable, so this copies only references. */
   rows(): Row[] {
-    let rows = [...this.#others.values()];
+    let rows = [...this.#metadataRows.values()];
     for (const { byAddress, released } of this.pools.values())
       rows = rows.concat([...byAddress.values()], [...released.values()]);
     return rows;

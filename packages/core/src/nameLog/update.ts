@@ -13,31 +13,34 @@ import {
 } from './workspace.ts';
 
 /** Adds the changes of an update to the draft, and returns the name's bindings. A refused update adds none. */
-export function update(space: Workspace, command: NameUpdate): NameOutcome {
+export function update(workspace: Workspace, command: NameUpdate): NameOutcome {
   const { name, newName = name, poolCount, ifRevision } = command;
-  const held = space.draft.rowsOf(name);
-  const rivals = newName === name ? [] : space.draft.rowsOf(newName);
-  if (Math.max(held.length, rivals.length) > poolCount)
+  const current = workspace.draft.rowsOf(name);
+  const newNameRows = newName === name ? [] : workspace.draft.rowsOf(newName);
+  if (Math.max(current.length, newNameRows.length) > poolCount)
     return refuse(
       'limit',
       `this update covers only ${poolCount} pools; release the name in some, or retry if a pool was just added`,
     );
-  if (held[0] === undefined) return repeatedRename(command, rivals);
-  const { revision = 0 } = held[0];
+  if (current[0] === undefined) return checkRepeatedRename(command, newNameRows);
+  const { revision = 0 } = current[0];
   if (ifRevision !== undefined && ifRevision !== revision)
-    return refuseRevision(held[0], ifRevision);
-  if (rivals.length > 0)
+    return refuseRevision(current[0], ifRevision);
+  if (newNameRows.length > 0)
     return refuse(
       'name-taken',
       `${quote(newName)} already exists; release it, or choose another name`,
     );
-  const movable = checkMoves(space, command);
-  if (!movable.ok) return movable;
-  return ok(rewrite(space, command, held).map(bindingOf));
+  const moveCheck = checkMoves(workspace, command);
+  if (!moveCheck.ok) return moveCheck;
+  return ok(rewriteRows(workspace, command, current).map(bindingOf));
 }
 
 /** Answers an update of a missing name. It succeeds if this very rename was the last change of the new name. */
-function repeatedRename({ name, renameId }: NameUpdate, renamed: readonly BoundRow[]): NameOutcome {
+function checkRepeatedRename(
+  { name, renameId }: NameUpdate,
+  renamed: readonly BoundRow[],
+): NameOutcome {
   if (renameId !== undefined && renamed.some((row) => row.renameId === renameId))
     return ok(renamed.map(bindingOf));
   return refuse('unknown-name', `${quote(name)} has no address; allocate it first`);
@@ -48,13 +51,13 @@ function checkMoves(
   { name, moves = [] }: NameUpdate,
 ): Result<void, NameRefusal> {
   for (const { pool, address } of moves) {
-    const held = draft.byName(pool, name);
-    if (held === undefined)
+    const current = draft.byName(pool, name);
+    if (current === undefined)
       return refuse(
         'outside',
         `${address} is in pool ${pool}, where ${quote(name)} has no address to change; allocate it there`,
       );
-    if (held.address === address) continue;
+    if (current.address === address) continue;
     if (pools.get(pool)?.isDisabled) return refuseDisabled(pool);
     const free = checkUnbound(draft, pool, address);
     if (!free.ok) return free;
@@ -62,22 +65,22 @@ function checkMoves(
   return ok(undefined);
 }
 
-function rewrite(
-  space: Workspace,
+function rewriteRows(
+  workspace: Workspace,
   command: NameUpdate,
-  held: readonly BoundRow[],
+  current: readonly BoundRow[],
 ): readonly BoundRow[] {
-  const { draft } = space;
-  const { newName: name = command.name, value = held[0]?.value, moves, renameId } = command;
+  const { draft } = workspace;
+  const { newName: name = command.name, value = current[0]?.value, moves, renameId } = command;
   const addressFor = (row: BoundRow): string =>
     moves?.find(({ pool }) => pool === row.pool)?.address ?? row.address;
-  const vacated = held.filter((row) => row.name !== name || row.address !== addressFor(row));
-  const isUnchanged = vacated.length === 0 && isSameValue(held[0]?.value, value);
+  const vacated = current.filter((row) => row.name !== name || row.address !== addressFor(row));
+  const isUnchanged = vacated.length === 0 && isSameValue(current[0]?.value, value);
   // A conditional update always uses its revision up, so that only one of several callers succeeds.
-  if (isUnchanged && command.ifRevision === undefined) return held;
+  if (isUnchanged && command.ifRevision === undefined) return current;
   const content = { name, value, revision: ++draft.revision, renameId };
-  const rows = held.map((row) => ({ ...row, ...content, address: addressFor(row) }));
-  for (const row of vacated) unbind(space, row);
+  const rows = current.map((row) => ({ ...row, ...content, address: addressFor(row) }));
+  for (const row of vacated) unbind(workspace, row);
   for (const row of rows) draft.put(row);
   return rows;
 }

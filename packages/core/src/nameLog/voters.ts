@@ -1,7 +1,7 @@
 /** Quorums, and how the voters follow the cluster's membership. */
 import type { MemberId } from '../crypto/types.ts';
-import { absenceMs, maxVoters, silenceMs } from './limits.ts';
-import { contact, type Electorate, type Leader, type Replica } from './replica.ts';
+import { absenceTimeoutMs, maxVoters, peerTimeoutMs } from './limits.ts';
+import { type Electorate, type Leader, type Replica, reachablePeer } from './replica.ts';
 import type { Voter } from './types.ts';
 
 /** A member that lacks at most this many entries may become a voter, however long ago they were decided. */
@@ -27,7 +27,7 @@ export function isVoter(voters: readonly Voter[], member: MemberId, store: strin
 
 /** True if the voter is reachable, and can vote: it still has its store, which awaits no confirmation. */
 export function isReachable(replica: Replica, { member, store }: Voter): boolean {
-  const peer = contact(replica, member);
+  const peer = reachablePeer(replica, member);
   return peer?.store === store && !peer.isUnconfirmed;
 }
 
@@ -45,20 +45,20 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
   const { voters } = replica.storage.table;
   const without = (removed: Voter): readonly Voter[] => voters.filter((each) => each !== removed);
   const lost = voters.filter((voter) => isLost(replica, voter));
-  const leaving = voters.filter(({ member }) => contact(replica, member)?.isLeaving);
-  const timeoutMs = voters.length === maxVoters ? absenceMs : silenceMs;
+  const leaving = voters.filter(({ member }) => reachablePeer(replica, member)?.isLeaving);
+  const timeoutMs = voters.length === maxVoters ? absenceTimeoutMs : peerTimeoutMs;
   const absent = voters
     .filter(
       (voter) =>
         replica.nowMs - Math.max(lastContactMs(replica, voter), leader.sinceMs) > timeoutMs,
     )
     .sort((a, b) => lastContactMs(replica, a) - lastContactMs(replica, b));
-  const [spare] = spares(replica);
-  leader.spareSinceMs = spare && (leader.spareSinceMs ?? replica.nowMs);
+  const [standby] = spareVoters(replica);
+  leader.standbyReadySinceMs = standby && (leader.standbyReadySinceMs ?? replica.nowMs);
   const options: (readonly Voter[])[] = [];
-  if (spare) {
-    options.push(...[...lost, ...absent, ...leaving].map((voter) => [...without(voter), spare]));
-    if (mayGrow(replica, leader)) options.push([...voters, spare]);
+  if (standby) {
+    options.push(...[...lost, ...absent, ...leaving].map((voter) => [...without(voter), standby]));
+    if (mayAddVoter(replica, leader)) options.push([...voters, standby]);
   }
   options.push(...lost.map(without));
   // Four voters tolerate no more failures than three, so an absent fourth only raises the majority.
@@ -75,11 +75,12 @@ export function nextVoters(replica: Replica, leader: Leader): readonly Voter[] |
  * True if there is a vacancy, and filling it needs no larger majority or every voter has answered since the spare
  * appeared. A replica that has just lost its volume can return as that spare while its former self still seems reachable.
  */
-function mayGrow(replica: Replica, { spareSinceMs = 0 }: Leader): boolean {
+function mayAddVoter(replica: Replica, { standbyReadySinceMs = 0 }: Leader): boolean {
   const { voters } = replica.storage.table;
   if (voters.length >= maxVoters) return false;
   return (
-    voters.length % 2 === 0 || voters.every((voter) => lastContactMs(replica, voter) > spareSinceMs)
+    voters.length % 2 === 0 ||
+    voters.every((voter) => lastContactMs(replica, voter) > standbyReadySinceMs)
   );
 }
 
@@ -89,13 +90,13 @@ function lastContactMs({ self, peers, nowMs }: Replica, { member }: Voter): numb
 }
 
 /** The members that do not vote, want to stay, and have a current copy of the table. */
-function spares(replica: Replica): readonly Voter[] {
+function spareVoters(replica: Replica): readonly Voter[] {
   const { table } = replica.storage;
   return replica.view.members.flatMap((member) => {
     if (table.voters.some((voter) => voter.member === member)) return [];
-    const peer = contact(replica, member);
+    const peer = reachablePeer(replica, member);
     if (peer === undefined || peer.isLeaving) return [];
-    return isCurrent(replica, peer.at.index) ? [{ member, store: peer.store }] : [];
+    return isCaughtUp(replica, peer.at.index) ? [{ member, store: peer.store }] : [];
   });
 }
 
@@ -103,9 +104,9 @@ function spares(replica: Replica): readonly Voter[] {
  * True if a member that has applied the history up to `index` lacks only a few entries, or only recent ones. Counting
  * entries alone would keep a slow member from becoming a voter, because a busy leader decides many per round trip.
  */
-function isCurrent({ storage, tail, nowMs }: Replica, index: number): boolean {
+function isCaughtUp({ storage, tail, nowMs }: Replica, index: number): boolean {
   if (index === 0) return false;
   if (index >= storage.head.at.index - maxLag) return true;
   const firstMissing = tail.get(index);
-  return firstMissing !== undefined && nowMs - firstMissing.appliedMs < silenceMs;
+  return firstMissing !== undefined && nowMs - firstMissing.appliedMs < peerTimeoutMs;
 }

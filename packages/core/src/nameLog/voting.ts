@@ -15,13 +15,13 @@ export function onLead(replica: Replica, from: MemberId, { at, entry }: Message<
     if (from !== replica.self.member) replica.role = undefined;
     const proposal = entry && { after: at, entry };
     replica.following = { member: from, lastContactMs: replica.nowMs, proposal };
-    if (voteDue(replica)) return;
+    if (voteIfReady(replica)) return;
   }
   sendWhenStored(replica, from, { type: 'state', isIdle: isIdle(replica) });
 }
 
 /** Votes for the leader's proposal if this replica has all earlier entries, and returns whether it did. */
-export function voteDue(replica: Replica): boolean {
+export function voteIfReady(replica: Replica): boolean {
   const { following, storage } = replica;
   if (isUnconfirmed(replica)) return false;
   if (!following?.proposal || !isSamePosition(following.proposal.after, storage.head.at))

@@ -7,7 +7,7 @@ import * as z from 'zod';
 import { formatAddress, parseAddress } from '../address/index.ts';
 import { counter, member, nonce, pool, prefix } from '../codec/fields.ts';
 import { maxRequests, maxValueBytes, maxVoters } from './limits.ts';
-import { type Body, batchSize, type Header, type Message, sizeOf } from './messages.ts';
+import { type Body, batchSize, commandSize, type Header, type Message } from './messages.ts';
 import type { Row } from './rows.ts';
 import type { NameCommand } from './types.ts';
 import { isJson } from './values.ts';
@@ -165,6 +165,6 @@ export function decodeMessage(bytes: Uint8Array): Message | undefined {
 export function commandProblem(value: NameCommand): string | undefined {
   const issue = command.safeParse(value).error?.issues[0];
   if (issue) return `${issue.path.join('.')}: ${issue.message}`;
-  if (sizeOf(value) <= maxRequests) return undefined;
+  if (commandSize(value) <= maxRequests) return undefined;
   return `the request has more than ${maxRequests} addresses, or too many exclusions; split it`;
 }

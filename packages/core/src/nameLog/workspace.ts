@@ -46,9 +46,9 @@ export function checkUnbound(
 }
 
 /** Frees the address of a binding. */
-export function unbind(space: Workspace, { pool, address }: NameBinding): void {
-  trimReleased(space, pool);
-  space.draft.put({ kind: 'released', pool, address, index: space.draft.index });
+export function unbind(workspace: Workspace, { pool, address }: NameBinding): void {
+  trimReleased(workspace, pool);
+  workspace.draft.put({ kind: 'released', pool, address, index: workspace.draft.index });
 }
 
 /**
